@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { createServer as createSecure } from "node:tls";
+import { freePort } from "../../dev/servers/process";
 
 /** What happens to a connection: `drip` lets a byte a second through, `cut` ends it in the middle of the first answer. */
 export type Mode = "pass" | "mute" | "drip" | "cut" | "garbage";
@@ -27,13 +28,13 @@ export class FaultProxy {
   ) {}
 
   async start(): Promise<this> {
+    // An ephemeral port could go to another socket between `stop` and the next `start`.
+    this.port ||= await freePort();
     const serve = (socket: Socket) => this.serve(socket);
     this.server = this.secured ? createSecure(this.secured, serve) : createServer(serve);
     this.server.on("tlsClientError", () => {});
     this.server.listen(this.port, "127.0.0.1");
     await once(this.server, "listening");
-    const address = this.server.address();
-    this.port = typeof address === "object" && address ? address.port : 0;
     return this;
   }
 

@@ -231,7 +231,9 @@ describe("the verdict on a group of another kind", () => {
       await all.actors.tell({ do: "end", name: "next", outcome: "commit" });
       for (const group of ["waits", "waits-too"]) {
         const { sample } = await all.untilSeen(group, "at the end", ({ partitions: [partition] }) =>
-          partition?.sample.lastStable === 24n && ["OK", "TXN_TAIL"].includes(partition.verdict.state)
+          partition?.sample.lastStable === 24n &&
+          (partition.sample.committed ?? 0n) >= 23n &&
+          ["OK", "TXN_TAIL"].includes(partition.verdict.state)
             ? partition
             : undefined,
         );

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { Cluster } from "ioredis";
 import { redlock5 } from "../../../dev/servers/locks/node";
-import { redisCli } from "../../../dev/servers/redis";
 import { eventually } from "../../support/eventually";
+import { joinCluster } from "../../systems/redis/join-cluster";
 import { masters, stopAll } from "../../systems/redis/locks/masters";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { events, Watching } from "./watching";
@@ -86,10 +86,7 @@ describe("a lock that is taken while the panel is open", () => {
     const nodes: readonly OwnServer[] = await Promise.all(
       [1, 2, 3].map((n) => ownServer(["--cluster-enabled", "yes"], `later-cluster${n}`)),
     );
-    const [first] = nodes;
-    assert.ok(first);
-    const places = nodes.map(({ port }) => `127.0.0.1:${port}`);
-    await redisCli(first, ["--cluster", "create", ...places, "--cluster-yes", "--cluster-replicas", "0"]);
+    const first = await joinCluster(nodes);
     const watching = await Watching.begin(first, {});
     const panel = panelOn(watching);
     await panel.read();

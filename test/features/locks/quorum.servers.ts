@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { redlock4, redlock5 } from "../../../dev/servers/locks/node";
-import { freezeRedis } from "../../../dev/servers/redis";
+import { freezeRedis, redisCli } from "../../../dev/servers/redis";
 import { eventually } from "../../support/eventually";
 import { NEVER } from "../../support/session";
 import { locksOf, masters, stopAll } from "../../systems/redis/locks/masters";
@@ -84,6 +84,8 @@ describe("the quorum of locks on five real masters", () => {
     const [first, second] = [await left.acquire("q", 600_000), await right.acquire("q", 600_000)];
     const all = redlock5(five);
     await assert.rejects(all.acquire("q", 600_000));
+    // The library gives up after three refusals, while the free master may still have the value of this attempt.
+    await eventually(async () => assert.match(await redisCli(one(4), ["INFO", "commandstats"]), /cmdstat_del:/));
     const status = await watching.see("q");
     assert.deepEqual([status.state, holdersOf(status), status.quorum?.have], ["split", [], 2]);
     assert.deepEqual(

@@ -30,7 +30,9 @@ describe("a cluster whose broker goes away", () => {
 
   before(async () => {
     const ports = { port: await freePort(), controllerPort: await freePort() };
-    start = { libs: ".local/lib", dir, nodes: 2, heap: "384m", ...ports };
+    // The frozen broker must keep its partition while the calls before the read of that partition time out.
+    const properties = { "broker.session.timeout.ms": "20000" };
+    start = { libs: ".local/lib", dir, nodes: 2, heap: "384m", properties, ...ports };
     tools = new Tools(await startKafka(start));
     await tools.createTopics(
       {
@@ -79,7 +81,8 @@ describe("a cluster whose broker goes away", () => {
   };
 
   it("is whole at first, from whichever broker is asked", async () => {
-    await groupsAreWhole();
+    // The coordinators may still be loading partitions that none of the commits has needed.
+    await eventually(groupsAreWhole);
     assert.deepEqual(Object.keys(rows(await children("brokers"))), ["1", "2"]);
     const dead = await freePort();
     const other = await opened({ brokers: [`localhost:${dead}`, tools.server.brokers[1] ?? ""] });

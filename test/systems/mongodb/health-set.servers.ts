@@ -6,7 +6,6 @@ import { freePort } from "../../../dev/servers/process";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session, Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
-import { CutProxy } from "../../support/cut-proxy";
 import { healthOf } from "../../support/health";
 import { openSystem, using } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
@@ -101,9 +100,8 @@ describeMongodb("the health of a MongoDB replica set of three", () => {
 
   it("believes a secondary about members that are unreachable from here", async () => {
     const { primary, first, second } = await roles();
-    const closed = await new CutProxy(0).start();
-    await closed.stop();
-    const hostMap = { [primary]: `127.0.0.1:${closed.port}`, [second]: `127.0.0.1:${closed.port}` };
+    const closedPort = await freePort();
+    const hostMap = { [primary]: `127.0.0.1:${closedPort}`, [second]: `127.0.0.1:${closedPort}` };
     // A secondary learns the states of the others a heartbeat later.
     const health = await using(open(first, { hostMap }), (own) =>
       until(own, "its view", ({ tolerates }) => tolerates === 1),

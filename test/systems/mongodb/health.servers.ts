@@ -119,12 +119,11 @@ describeMongodb("the health of MongoDB", () => {
 
     await tellMongodb(config.port, "admin", { replSetStepDown: 600, force: true });
     await using(open(router), async (session) => {
-      const { state, findings } = await eventually(
-        "the failure",
-        () => healthOf(session),
-        ({ state }) => state !== "available",
-      );
-      assert.deepEqual([state, findings.map(({ rule }) => rule)], ["degraded", ["no-config-primary"]]);
+      // After an error from the former primary, the router lists it as down until its next hello.
+      await eventually(async () => {
+        const { state, findings } = await healthOf(session);
+        assert.deepEqual([state, findings.map(({ rule }) => rule)], ["degraded", ["no-config-primary"]]);
+      });
     });
     await insert();
 
@@ -134,7 +133,7 @@ describeMongodb("the health of MongoDB", () => {
       const after = await eventually(
         "the failure",
         () => healthOf(session),
-        ({ state }) => state !== "degraded",
+        ({ state }) => state === "unavailable",
       );
       assert.equal(after.summary, "Unavailable: shard-rs has no primary");
     });

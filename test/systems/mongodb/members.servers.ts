@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { startMongodb, tellMongodb } from "../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
+import { freePort } from "../../../dev/servers/process";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import { documentsIn, isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
@@ -46,9 +47,8 @@ describeMongodb("a replica set of real MongoDBs", () => {
   it("is asked at its primary, unless the URL says otherwise", async () => {
     assert.ok(primary && secondary);
     assert.equal(await role(secondary()), "primary of the replica set rs0");
-    const stopped = await new CutProxy(0).start();
-    await stopped.stop();
-    assert.equal(await role(`127.0.0.1:${stopped.port},${secondary()}`), "primary of the replica set rs0");
+    const closedPort = await freePort();
+    assert.equal(await role(`127.0.0.1:${closedPort},${secondary()}`), "primary of the replica set rs0");
     assert.match((await role(`${secondary()}/?directConnection=true`)) ?? "", /^secondary/);
     assert.match((await role(`${secondary()}/?readPreference=secondaryPreferred`)) ?? "", /^secondary/);
   });

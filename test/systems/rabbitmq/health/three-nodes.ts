@@ -202,9 +202,13 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
 
   it("does not count a node in maintenance mode", async () => {
     await runRabbitTool(third.dir, "rabbitmq-upgrade", "drain");
-    const health = await until("the drained node", ({ state }) => state === "degraded");
-    assert.deepEqual(health.critical, [first, second].map(idOf));
-    assert.ok(rulesOf(health).includes(major >= 4 ? "node-in-maintenance" : "member-behind"));
+    // The queues may show the stopped member before the list of nodes shows the reason.
+    await eventually(async () => {
+      const health = await healthOf(session);
+      assert.equal(health.state, "degraded");
+      assert.deepEqual(health.critical, [first, second].map(idOf));
+      assert.ok(rulesOf(health).includes(major >= 4 ? "node-in-maintenance" : "member-behind"));
+    });
     await runRabbitTool(third.dir, "rabbitmq-upgrade", "revive");
     await untilHealthy();
   });
@@ -215,7 +219,11 @@ export function predictsFailures(findBin: () => Promise<string | undefined>): vo
     await untilConfirmed("events");
     // The statistics may name the old leader for a moment longer.
     const hasNewLeader = (one: Verdict) => [first, third].map(idOf).includes(quorumOf(one, "orders")?.leader ?? "");
-    const health = await until("the failover", (one) => one.state === "degraded" && hasNewLeader(one));
+    // The list of nodes is another response, which may still call the node running.
+    const health = await until(
+      "the failover",
+      (one) => one.state === "degraded" && hasNewLeader(one) && rulesOf(one).includes("node-down"),
+    );
     assert.match(health.summary, /^Degraded: node rabbit-2@localhost is down; the next failure stops writes to /);
     assert.deepEqual([health.tolerates, health.critical], [0, [first, third].map(idOf)]);
     const orders = quorumOf(health, "orders");

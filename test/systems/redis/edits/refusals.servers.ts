@@ -5,6 +5,7 @@ import { connect, type Socket } from "node:net";
 import { Cluster, type Redis } from "ioredis";
 import { redisCli } from "../../../../dev/servers/redis";
 import { NEVER } from "../../../support/session";
+import { joinCluster } from "../join-cluster";
 import { database, keyAt } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { almostRedis, met } from "../stranger";
@@ -207,10 +208,7 @@ describe("a cluster whose slots move during an edit", () => {
 
   before(async () => {
     nodes = await Promise.all([1, 2, 3].map((n) => ownServer(["--cluster-enabled", "yes"], `moving${n}`)));
-    const [first] = nodes;
-    assert.ok(first);
-    const places = nodes.map(({ port }) => `127.0.0.1:${port}`);
-    await redisCli(first, ["--cluster", "create", ...places, "--cluster-yes", "--cluster-replicas", "0"]);
+    await joinCluster(nodes);
     client = new Cluster(nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
   });
 

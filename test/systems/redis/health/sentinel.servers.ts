@@ -220,8 +220,12 @@ describe("the health of a master with Sentinels", () => {
     await eventually("a failed failover", logs, (all) =>
       all.includes(`no-good-slave master main 127.0.0.1 ${second.port}`),
     );
-    const { findings } = await observer.until("the outage", ({ state }) => state === "unavailable");
-    assert.equal(findings[0]?.fix, "Start the master: it has no replica that can take over.");
+    // Each Sentinel lists the old master as a new replica, which counts as promotable until it is flagged again.
+    await eventually(async () => {
+      const { state, findings } = await observer.now();
+      assert.equal(state, "unavailable");
+      assert.equal(findings[0]?.fix, "Start the master: it has no replica that can take over.");
+    });
     assert.match(await write(), /Connection refused/);
     assert.match(await askRedis(reserve, "SET", "probe", "1"), /^READONLY/);
   });

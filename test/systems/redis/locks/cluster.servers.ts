@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { Cluster } from "ioredis";
-import { redisCli } from "../../../../dev/servers/redis";
 import type { ScanFilter } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
 import { eventually } from "../../../support/eventually";
 import { NEVER } from "../../../support/session";
+import { joinCluster } from "../join-cluster";
 import { opened } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { brief, locksOf, sampled, stopAll } from "./masters";
@@ -19,10 +19,7 @@ describe("locks in a real Redis cluster", () => {
 
   before(async () => {
     nodes = await Promise.all([1, 2, 3].map((n) => ownServer(["--cluster-enabled", "yes"], `locks-cluster${n}`)));
-    const [first] = nodes;
-    assert.ok(first);
-    const places = nodes.map(({ port }) => `127.0.0.1:${port}`);
-    await redisCli(first, ["--cluster", "create", ...places, "--cluster-yes", "--cluster-replicas", "0"]);
+    const first = await joinCluster(nodes);
     client = new Cluster(nodes.map(({ port }) => ({ host: "127.0.0.1", port })));
     session = await opened({ url: first.url }, { access: "edit" });
   });

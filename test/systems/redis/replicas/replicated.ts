@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { running, signalGroup } from "../../../../dev/servers/process";
+import { connect, createServer, type Socket } from "node:net";
+import { freePort, running, signalGroup } from "../../../../dev/servers/process";
 import { redisCli } from "../../../../dev/servers/redis";
 import type { Session } from "../../../../src/core/contract/system";
 import { eventually } from "../../../support/eventually";
@@ -102,8 +102,9 @@ export class ReplicationLink {
   constructor(private readonly target: number) {}
 
   async start(): Promise<this> {
+    // An ephemeral port could go to another socket between `stop` and the next `start`.
+    this.port ||= await freePort();
     await once(this.server.listen(this.port, "127.0.0.1"), "listening");
-    this.port = (this.server.address() as AddressInfo).port;
     return this;
   }
 
