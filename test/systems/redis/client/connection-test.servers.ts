@@ -7,6 +7,7 @@ import { redisCli } from "../../../../dev/servers/redis";
 import { redis } from "../../../../src/systems/redis/system";
 import { fieldsOf, line, said, tested, told } from "../../../connections/connection-test/tested";
 import { eventually } from "../../../support/eventually";
+import { joinCluster } from "../join-cluster";
 import { type OwnServer, ownServer } from "../own-server";
 
 const PASSWORD = "never-shown-secret";
@@ -134,10 +135,7 @@ describe("the way to the nodes of a Redis cluster", () => {
   let nodes: OwnServer[] = [];
   before(async () => {
     nodes = await Promise.all([1, 2, 3].map((n) => ownServer(["--cluster-enabled", "yes"], `doors-cluster${n}`)));
-    const [first] = nodes;
-    assert.ok(first);
-    const places = nodes.map(({ port }) => `127.0.0.1:${port}`);
-    await redisCli(first, ["--cluster", "create", ...places, "--cluster-yes", "--cluster-replicas", "0"]);
+    await joinCluster(nodes);
   });
   after(() => Promise.all(nodes.map((node) => node.stop())));
 

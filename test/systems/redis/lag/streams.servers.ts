@@ -13,6 +13,7 @@ import { apiLag } from "../../../../src/observer/operations/lag";
 import { Scan } from "../../../../src/systems/redis/tree/scanner";
 import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
+import { joinCluster } from "../join-cluster";
 import { keyAt, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 
@@ -310,13 +311,7 @@ describe("stream groups", () => {
   it("are read from every master of a cluster, which may lack one", async () => {
     const args = ["--cluster-enabled", "yes", "--cluster-require-full-coverage", "no"];
     const [first, , last] = await Promise.all([start(args), start(args), start(args)]);
-    await redisCli(first, ["--cluster", "create", ...servers.map(({ port }) => `127.0.0.1:${port}`), "--cluster-yes"]);
-    for (const node of servers)
-      await eventually(
-        "the cluster",
-        () => redisCli(node, ["CLUSTER", "INFO"]),
-        (info) => info.includes("cluster_state:ok"),
-      );
+    await joinCluster(servers);
     // One key in each third of the slots.
     for (const key of ["a", "b", "c"]) {
       await redisCli(first, ["-c", "XADD", key, "*", "n", "1"]);
