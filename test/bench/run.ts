@@ -29,6 +29,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   health: () => import("./health"),
   changes: () => import("./changes/changes"),
   live: () => import("./live/live"),
+  matrix: () => import("./matrix/matrix"),
   cli: () => import("./cli"),
 };
 

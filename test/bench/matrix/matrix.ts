@@ -1,0 +1,66 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { median } from "../figures";
+import type { BenchOptions } from "../options";
+import { buildObserver } from "../processes";
+import type { Family, MatrixContext } from "./cell";
+import { type CellFigures, race } from "./race";
+
+const FAMILIES: readonly Family[] = [];
+
+const SMOKE_SCALE = 0.002;
+
+/** `hash.count` selects every cell whose name has both words. */
+const selects = (selector: string, name: string): boolean =>
+  selector.split(".").every((word) => name.split(".").includes(word));
+
+function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
+  const figures = Object.entries(sides).map(([side, { cpuMs, peakMB }]) => `${side} ${cpuMs} ms, ${peakMB} MB`);
+  return `${name}: ${cpuRatio} (${figures.join("; ")})`;
+}
+
+/**
+ * Crosses the operations with the kinds of data, each against a peer with the same result.
+ * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds.
+ */
+export async function run({ smoke, parts }: BenchOptions): Promise<object> {
+  const { values } = parseArgs({ options: { scale: { type: "string" }, rounds: { type: "string" } }, strict: false });
+  const scale = Number(values.scale ?? (smoke ? SMOKE_SCALE : 1));
+  const rounds = Number(values.rounds ?? (smoke ? 1 : 3));
+  const folder = await mkdtemp(join(tmpdir(), "matrix-"));
+  const closers: (() => Promise<unknown>)[] = [];
+  const context: MatrixContext = {
+    smoke,
+    folder,
+    scale: (items) => Math.ceil(items * scale),
+    onClose: (close) => closers.push(close),
+  };
+  const closeAll = async () => {
+    for (const close of closers.splice(0).reverse()) await close();
+  };
+  const cells: Record<string, CellFigures> = {};
+  try {
+    const families = FAMILIES.map((listCells) => listCells(context));
+    const names = families.flatMap((family) => Object.keys(family));
+    const unknown = parts?.find((part) => !names.some((name) => selects(part, name)));
+    if (unknown !== undefined) throw new Error(`There is no cell "${unknown}". Choose from: ${names.join(", ")}`);
+    await buildObserver(smoke);
+    for (const family of families) {
+      for (const [name, provide] of Object.entries(family)) {
+        if (parts && !parts.some((part) => selects(part, name))) continue;
+        cells[name] = await race(await provide(), rounds).catch((cause: Error) => {
+          throw new Error(`${name}: ${cause.message}`, { cause });
+        });
+        console.error(describeCell(name, cells[name]));
+      }
+      await closeAll();
+    }
+  } finally {
+    await closeAll();
+    await rm(folder, { recursive: true });
+  }
+  const ratios = Object.values(cells).map(({ cpuRatio }) => cpuRatio);
+  return { scale, rounds, medianRatio: median(ratios), worstRatio: Math.max(...ratios), cells };
+}
