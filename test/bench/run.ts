@@ -22,7 +22,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   start: () => import("./start"),
   "wide-parquet": () => import("./decode/wide-parquet"),
   "sort-parquet": () => import("./decode/sort-parquet"),
-  tables: () => import("./tables/tables"),
+  tables: () => import("./tables"),
   entries: () => import("./entries"),
   streams: () => import("./streams"),
   jobs: () => import("./jobs/jobs"),

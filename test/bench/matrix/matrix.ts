@@ -6,9 +6,10 @@ import { median } from "../figures";
 import type { BenchOptions } from "../options";
 import { buildObserver } from "../processes";
 import type { Family, MatrixContext } from "./cell";
+import { listFileCells } from "./files/cells";
 import { type CellFigures, race } from "./race";
 
-const FAMILIES: readonly Family[] = [];
+const FAMILIES: readonly Family[] = [listFileCells];
 
 const SMOKE_SCALE = 0.002;
 
@@ -25,9 +26,9 @@ function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
  * Crosses the operations with the kinds of data, each against a peer with the same result.
  * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds.
  */
-export async function run({ smoke, parts }: BenchOptions): Promise<object> {
+export async function run({ smoke, parts }: BenchOptions, defaultScale = smoke ? SMOKE_SCALE : 1): Promise<object> {
   const { values } = parseArgs({ options: { scale: { type: "string" }, rounds: { type: "string" } }, strict: false });
-  const scale = Number(values.scale ?? (smoke ? SMOKE_SCALE : 1));
+  const scale = Number(values.scale ?? defaultScale);
   const rounds = Number(values.rounds ?? (smoke ? 1 : 3));
   const folder = await mkdtemp(join(tmpdir(), "matrix-"));
   const closers: (() => Promise<unknown>)[] = [];
