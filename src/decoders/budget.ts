@@ -77,7 +77,8 @@ const MAX_DEPTH = 200;
 export class Budget {
   private values: number;
   private unpacked: number;
-  private readonly until: number;
+  /** The deadline counts from the first check: most decodings end before it, and never read the clock. */
+  private until: number | undefined;
   private readonly maxValues: number;
   private readonly maxUnpacked: number;
   private readonly maxTime: number;
@@ -91,7 +92,6 @@ export class Budget {
     this.maxValues = values;
     this.maxUnpacked = unpacked;
     this.maxTime = time;
-    this.until = performance.now() + time;
   }
 
   /** Call it before memory is taken for `amount` values. */
@@ -106,8 +106,9 @@ export class Budget {
 
   /** For long work that makes few values. */
   checkTime(): void {
-    if (performance.now() > this.until)
-      throw new LimitError(text("Decoding timed out after {0}.", duration(this.maxTime)));
+    const now = performance.now();
+    this.until ??= now + this.maxTime;
+    if (now > this.until) throw new LimitError(text("Decoding timed out after {0}.", duration(this.maxTime)));
   }
 
   /** Runs `read` one level deeper. What it needs can be handed over: a closure for each value costs more than the value. */

@@ -1,15 +1,28 @@
-import { toDataView, utf8 } from "../core/bytes";
+import { utf8 } from "../core/bytes";
 import { exactInteger } from "../core/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "./budget";
 import { shortFloat } from "./short-float";
 
 /** characters of a text that is read one by one */
-const SHORT = 24;
+const SHORT = 8;
+/** A longer text is validated before it is decoded, since it may exceed the length of a string. */
+const LONG = 65_536;
+
+/** Fixed-width numbers are copied here: a view of their own bytes would cost more than the rest of a small value. */
+const NUMBER = new DataView(new ArrayBuffer(8));
+
+function joinBits(high: number, low: number): DataView {
+  NUMBER.setInt32(0, high);
+  NUMBER.setInt32(4, low);
+  return NUMBER;
+}
 
 /** Reads from front to back, never beyond the end. A failure names the byte. */
 export class Reader {
   at = 0;
-  private ownView: DataView | undefined;
+  private buffer: Buffer | undefined;
+  /** The bits of the last varint from the 29th on. */
+  private high = 0;
 
   /** @param begin where `bytes` begin in the whole, which failures name */
   constructor(
@@ -17,12 +30,6 @@ export class Reader {
     readonly budget = new Budget(),
     private readonly begin = 0,
   ) {}
-
-  /** Many values have no number of a fixed length. */
-  private get view(): DataView {
-    this.ownView ??= toDataView(this.bytes);
-    return this.ownView;
-  }
 
   get left(): number {
     return this.bytes.length - this.at;
@@ -38,7 +45,7 @@ export class Reader {
   text(length: number): string | Uint8Array {
     const start = this.advance(length);
     if (length <= SHORT) {
-      // Of a short word, this takes a tenth of what a call of the decoder does.
+      // For a short word, this is faster than a call of the decoder.
       let ascii = "";
       let at = start;
       for (; at < this.at; at++) {
@@ -47,6 +54,12 @@ export class Reader {
         ascii += String.fromCharCode(byte);
       }
       if (at === this.at) return ascii;
+    }
+    if (length <= LONG) {
+      const { bytes } = this;
+      this.buffer ??= Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+      const decoded = this.buffer.toString(undefined, start, this.at);
+      if (!decoded.includes("\ufffd")) return decoded;
     }
     const bytes = this.bytes.subarray(start, this.at);
     return utf8(bytes) ?? bytes;
@@ -72,59 +85,54 @@ export class Reader {
   }
 
   uint16(little = false): number {
-    return this.view.getUint16(this.advance(2), little);
+    return this.copyNumber(2).getUint16(0, little);
   }
 
   int16(little = false): number {
-    return this.view.getInt16(this.advance(2), little);
+    return this.copyNumber(2).getInt16(0, little);
   }
 
   uint32(little = false): number {
-    return this.view.getUint32(this.advance(4), little);
+    return this.copyNumber(4).getUint32(0, little);
   }
 
   int32(little = false): number {
-    return this.view.getInt32(this.advance(4), little);
+    return this.copyNumber(4).getInt32(0, little);
   }
 
   uint64(little = false): number | bigint {
-    return exactInteger(this.view.getBigUint64(this.advance(8), little));
+    return exactInteger(this.copyNumber(8).getBigUint64(0, little));
   }
 
   int64(little = false): number | bigint {
-    return exactInteger(this.view.getBigInt64(this.advance(8), little));
+    return exactInteger(this.copyNumber(8).getBigInt64(0, little));
   }
 
   float32(little = false): number {
-    return shortFloat(this.view.getFloat32(this.advance(4), little));
+    return shortFloat(this.copyNumber(4).getFloat32(0, little));
   }
 
   float64(little = false): number {
-    return this.view.getFloat64(this.advance(8), little);
+    return this.copyNumber(8).getFloat64(0, little);
   }
 
   /** An unsigned number of up to 64 bits in groups of seven, the lowest first. */
   varint(): number | bigint {
-    let low = 0;
-    for (let scale = 1, index = 0; index < 7; index++, scale *= 128) {
-      const byte = this.uint8();
-      low += (byte & 0x7f) * scale;
-      if (byte < 0x80) return low;
-    }
-    let value = BigInt(low);
-    for (let shift = 49n; shift < 70n; shift += 7n) {
-      const byte = this.uint8();
-      value |= BigInt(byte & 0x7f) << shift;
-      if (byte < 0x80) return exactInteger(BigInt.asUintN(64, value));
-    }
-    throw this.error();
+    const low = this.splitVarint();
+    const { high } = this;
+    if (high === 0) return low;
+    return high < 2 ** 25 ? high * 2 ** 28 + low : joinBits(high / 16, (high << 28) | low).getBigUint64(0);
   }
 
   /** A signed number of up to 64 bits: 0, -1, 1, -2, … are written 0, 1, 2, 3, … */
   zigzag(): number | bigint {
-    const value = this.varint();
-    if (typeof value === "number") return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
-    return exactInteger((value >> 1n) ^ -(value & 1n));
+    const low = this.splitVarint();
+    const { high } = this;
+    const sign = -(low & 1);
+    if (high === 0) return (low >> 1) ^ sign;
+    const size = high * 2 ** 27 + ((low >> 1) - sign);
+    if (size <= Number.MAX_SAFE_INTEGER) return sign ? -size : size;
+    return joinBits((high / 32) ^ sign, ((high << 27) | (low >> 1)) ^ sign).getBigInt64(0);
   }
 
   /** A length or a count as a number; fails where no memory could hold so much. */
@@ -135,6 +143,29 @@ export class Reader {
 
   error(at = this.at): DecodeError {
     return doesNotFit(this.begin + at);
+  }
+
+  /** Reads a varint without `bigint`: returns its lowest 28 bits, and puts the other 36 into `high`. */
+  private splitVarint(): number {
+    let low = 0;
+    this.high = 0;
+    for (let shift = 0; shift < 28; shift += 7) {
+      const byte = this.uint8();
+      low |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return low;
+    }
+    for (let index = 0, scale = 1; index < 6; index++, scale *= 128) {
+      const byte = this.uint8();
+      this.high += (byte & (index < 5 ? 0x7f : 1)) * scale;
+      if (byte < 0x80) return low;
+    }
+    throw this.error();
+  }
+
+  private copyNumber(length: number): DataView {
+    const start = this.advance(length);
+    for (let at = 0; at < length; at++) NUMBER.setUint8(at, this.bytes[start + at] as number);
+    return NUMBER;
   }
 
   private advance(length: number): number {
