@@ -67,8 +67,14 @@ export interface LeafVector extends Vector {
 export interface SearchedVector extends Vector {
   /** absent in a vector of whole records */
   readonly column?: number;
-  /** Of a struct: it has the requested text only in rows where one of these leaves has `text`. See `findLeafText`. */
-  readonly screen?: { readonly text: string; readonly leaves: readonly Vector[] };
+  /** A nested column has the requested text only in rows where one of these leaves has `text`. See `findLeafText`. */
+  readonly screen?: { readonly text: string; readonly leaves: readonly ItemVector[] };
+}
+
+/** A leaf that may have any number of items for a row, as in a list. */
+export interface ItemVector extends Vector {
+  /** The items of a row are at the positions from its offset to before the next. Absent: one item for each row. */
+  readonly offsets?: Int32Array;
 }
 
 export const NULL_SLOT = -1;

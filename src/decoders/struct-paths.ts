@@ -29,13 +29,16 @@ export const buildAbsentLeaf = (count: number): LeafVector => ({
   isAbsent: () => true,
 });
 
+/** The names that the JSON of a map has if its keys are not distinct strings. */
+export const ENTRY_NAMES: readonly string[] = ["key", "value"];
+
 /** The punctuation of JSON, and the letter whose lower case depends on its neighbors. */
-const BOUNDARY = /[{}":,\\σς]/;
+const BOUNDARY = /[[\]{}":,\\σς]/;
 /** What may be the end of an escape, such as `\n` or `\u001f`. */
 const ESCAPE_END = /^(?:[nrt]|u?0{0,2}[01]?[\da-f]?)/;
 
 /**
- * Text that some leaf contains whenever the JSON of its struct contains `text`, both in lower case.
+ * Text that some leaf contains whenever the JSON of its struct or list contains `text`, both in lower case.
  * @param names of the members at all depths
  */
 export function findLeafText(text: string, names: readonly string[]): string | undefined {

@@ -1,3 +1,4 @@
+import { DAY_MS, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
 import type { Numbers } from "../../column-scan";
 import { fixedWidth } from "./encodings";
 import type { Field } from "./schema";
@@ -8,15 +9,8 @@ import type { Field } from "./schema";
  */
 type ReadNumbers = (view: DataView, doubles: Float64Array, ends: Int32Array | undefined) => Numbers;
 
-const DAY_MS = 86_400_000;
-/** Times from 1900 to 9999. Earlier ones may be in a legacy calendar, and later ones are written in another way. */
-const [MIN_TIME, MAX_TIME] = [-2_208_988_800_000 + DAY_MS, 253_402_300_800_000 - DAY_MS];
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, us: 1e-3, ns: 1e-6 };
-/** 10^22 is the largest power of ten that a double holds exactly. */
-const MAX_SCALE = 22;
 const MAX_DECIMAL_BYTES = 32;
-/** Smaller floats have fewer bits. */
-const MIN_NORMAL_FLOAT = 2 ** -126;
 
 /**
  * How PLAIN values become doubles; undefined if they are neither numbers nor times.
@@ -28,7 +22,7 @@ export function compileNumbers({ element }: Field, name: string): ReadNumbers | 
   const readWhole = (view: DataView, doubles: Float64Array, isUnsigned = false) =>
     (type === "INT32" ? readInt32 : readInt64)(view, doubles, isUnsigned);
   if (name === "double") return (view, doubles) => ({ kind: "nearest", doubles: readDoubles(view, doubles) });
-  if (name === "float") return (view, doubles) => ({ kind: "approximate", doubles: readFloats(view, doubles) });
+  if (name === "float") return (view, doubles) => toFloats(readFloats(view, doubles));
   if (/^u?int/.test(name) && isWhole)
     return (view, doubles) => ({ kind: "nearest", doubles: readWhole(view, doubles, name[0] === "u"), scale: 0 });
   if (type === "INT96") return (view, doubles) => toTimes(readInt96(view, doubles), 1);
@@ -47,10 +41,7 @@ function readDoubles(view: DataView, doubles: Float64Array): Float64Array {
 }
 
 function readFloats(view: DataView, doubles: Float64Array): Float64Array {
-  for (let slot = 0; slot < doubles.length; slot++) {
-    const float = view.getFloat32(slot * 4, true);
-    doubles[slot] = float !== 0 && Math.abs(float) < MIN_NORMAL_FLOAT ? Number.NaN : float;
-  }
+  for (let slot = 0; slot < doubles.length; slot++) doubles[slot] = view.getFloat32(slot * 4, true);
   return doubles;
 }
 
@@ -98,24 +89,4 @@ function readBigEndian(
     doubles[slot] = units;
   }
   return doubles;
-}
-
-function toDecimals(doubles: Float64Array, scale: number): Numbers {
-  const power = Number(`1e${scale}`);
-  let isExact = true;
-  for (let slot = 0; slot < doubles.length; slot++) {
-    const units = doubles[slot] as number;
-    if (Math.abs(units) > Number.MAX_SAFE_INTEGER) isExact = false;
-    doubles[slot] = units / power;
-  }
-  return { kind: isExact ? "nearest" : "approximate", doubles, scale };
-}
-
-/** @param unit in milliseconds */
-function toTimes(doubles: Float64Array, unit: number): Numbers {
-  for (let slot = 0; slot < doubles.length; slot++) {
-    const time = (doubles[slot] as number) * unit;
-    doubles[slot] = time >= MIN_TIME && time <= MAX_TIME ? time : Number.NaN;
-  }
-  return { kind: "time", doubles };
 }

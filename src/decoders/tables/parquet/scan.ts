@@ -6,6 +6,7 @@ import type { Batch, ScanRequest, Vector } from "../../column-scan";
 import { listPositions, WHOLE_CELL } from "../../column-scan";
 import { findLeafText } from "../../struct-paths";
 import type { ByteSource } from "../../table";
+import { mayShow, type ScalarKind } from "../../value-letters";
 import type { Row } from "../blocks";
 import { zoneOffset } from "../calendar";
 import { ColumnPages, type OpenPage, type PageReading } from "./column-pages";
@@ -261,24 +262,20 @@ function isFlat(field: Field): boolean {
   }
 }
 
-/** The letters with which the values of a type can be shown, in their order. */
-const LETTERS: readonly (readonly [type: RegExp, words: readonly string[]])[] = [
-  [/^(?:u?int\d|duration)/, [""]],
-  [/^(?:double|float)/, ["e", "nan", "infinity"]],
-  [/^(?:date|time)/, ["tz", "dayssince", "ssincemidnight"]],
+const KINDS: readonly (readonly [type: RegExp, kind: ScalarKind])[] = [
+  [/^(?:u?int\d|duration)/, "integer"],
+  [/^(?:double|float)/, "float"],
+  [/^(?:date|time)/, "time"],
+  [/^boolean$/, "boolean"],
+  [/^uuid$/, "uuid"],
 ];
 
 /** False if no value of a column can contain a text in lower case. */
 function mayContain(field: Field, text: string): boolean {
   const { type } = interpretField(field);
-  if (type === "boolean") return "true".includes(text) || "false".includes(text);
-  if (type === "uuid") return /^[\da-f-]*$/.test(text);
   // A decimal of thousands of bytes is shown as bytes.
   const isShortDecimal = type.startsWith("decimal") && (fixedBytes(field) ?? Number.POSITIVE_INFINITY) <= 64;
-  const words = isShortDecimal ? ["e"] : LETTERS.find(([pattern]) => pattern.test(type))?.[1];
-  if (!words) return true;
-  const letters = text.replace(/[\d\-+.:" ×^]/g, "");
-  return words.some((word) => word.includes(letters));
+  return mayShow(isShortDecimal ? "decimal" : KINDS.find(([pattern]) => pattern.test(type))?.[1], text);
 }
 
 const fixedBytes = ({ element: { type, type_length: length } }: Field): number | undefined =>

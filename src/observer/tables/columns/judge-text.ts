@@ -37,12 +37,20 @@ export function judgeText(fixed: string, matches: (text: string) => boolean): Te
     { text, leaves }: NonNullable<SearchedVector["screen"]>,
     verdicts: Uint8Array,
   ) => {
-    const key = `${index} ${text}`;
-    const judge = leafJudges.get(key) ?? judgeText(text, (leaf) => leaf.toLowerCase().includes(text));
-    leafJudges.set(key, judge);
-    const hits = verdicts.slice();
-    judge({ searched: leaves }, hits);
-    for (let at = 0; at < hits.length; at++) if (hits[at] === NO) verdicts[at] = NO;
+    const hasHit = new Uint8Array(verdicts.length);
+    for (const [nth, leaf] of leaves.entries()) {
+      const key = `${index} ${nth} ${text}`;
+      const judge = leafJudges.get(key) ?? judgeText(text, (shown) => shown.toLowerCase().includes(text));
+      leafJudges.set(key, judge);
+      const { offsets } = leaf;
+      const hits = offsets ? new Uint8Array(offsets.at(-1) ?? 0) : verdicts.slice();
+      judge({ searched: [leaf] }, hits);
+      for (let item = hits.indexOf(YES, offsets?.[0]), at = 0; item >= 0; item = hits.indexOf(YES, item + 1)) {
+        while (offsets && (offsets[at + 1] as number) <= item) at++;
+        hasHit[offsets ? at : item] = 1;
+      }
+    }
+    for (let at = 0; at < hasHit.length; at++) if (!hasHit[at]) verdicts[at] ||= NO;
   };
   return ({ searched, row }, verdicts) => {
     for (const [index, vector] of searched?.entries() ?? []) {
