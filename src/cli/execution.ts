@@ -6,7 +6,6 @@ import { english, render, verbatim } from "../core/text";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
-import { exactJson } from "../observer/operations/exact-json";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { runOperation } from "../observer/operations/run";
 import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
@@ -14,7 +13,7 @@ import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
 import { printFindingNotes } from "./output/changes";
-import { escapeJson, printError, printJson, printNote, printWarning } from "./output/messages";
+import { printError, printJsonLines, printNote, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
@@ -111,8 +110,7 @@ export class Execution {
     this.progress.clear();
     if (format === "table") printResult(name, result, this.terminal, options);
     else {
-      if (format === "json") printJson(result, this.terminal);
-      else this.printLines(rows);
+      this.printLines(format === "json" ? [result] : rows);
       printCaveats(result, this.terminal);
     }
     // The summary of changes has this number already.
@@ -124,7 +122,7 @@ export class Execution {
 
   private printLines(rows: readonly unknown[]): void {
     this.progress.clear();
-    this.terminal.out.writeLines(rows.map((row) => escapeJson(exactJson(row))));
+    printJsonLines(rows, this.terminal);
   }
 
   private getLimit(name: OperationName): number {
@@ -278,5 +276,10 @@ function listDecodedRows({ columns, rows, value }: ApiDecoded): readonly unknown
     names.add(unique);
   }
   const keys = [...names];
-  return rows.map((row) => Object.fromEntries(keys.map((name, index) => [name, row[index]])));
+  const template: Record<string, unknown> = Object.fromEntries(keys.map((name) => [name, null]));
+  return rows.map((row) => {
+    const named = { ...template };
+    for (let index = 0; index < keys.length; index++) named[keys[index] as string] = row[index];
+    return named;
+  });
 }

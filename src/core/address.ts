@@ -111,7 +111,9 @@ export const connectionAddress = (connection: {
 
 /** The path of the address's Uri, before any percent-encoding: what `Uri.from({ path })` takes. */
 export function uriPath(address: Address): string {
-  return `/${[segment(address.connection), ...address.path].join("/")}`;
+  let path = `/${segment(address.connection)}`;
+  for (const name of address.path) path += `/${name}`;
+  return path;
 }
 
 /** The parts of a URI without percent-encoding, as vscode.Uri gives them. */
@@ -138,11 +140,15 @@ export function addressFromUriParts(uri: UriParts): Address | undefined {
   };
 }
 
+const RESERVED = /[%?#\s"<>^`{}|]/g;
+
+const percent = (text: string): string =>
+  text.search(RESERVED) < 0 ? text : text.replace(RESERVED, encodeURIComponent);
+
 /** The address as text that `parseAddress` and `Uri.parse` read back; also the stable id of a tree's row. */
 export function formatAddress(address: Address): string {
-  const percent = (text: string) => text.replace(/[%?#\s"<>^`{}|]/gu, encodeURIComponent);
   const query = address.part === undefined ? "" : `?${percent(address.part)}`;
-  return `${SCHEME}://${encodeURIComponent(address.profile)}${percent(uriPath(address))}${query}`;
+  return `${SCHEME}://${/^[\w-]*$/.test(address.profile) ? address.profile : encodeURIComponent(address.profile)}${percent(uriPath(address))}${query}`;
 }
 
 export function parseAddress(text: string): Address | undefined {

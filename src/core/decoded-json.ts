@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "./decoded";
+import { Decimal, type Decoded, hasOnlyNames, Tagged } from "./decoded";
 
 /** Max characters of a written value, and max levels of nesting. */
 const MAX_LENGTH = 8 * 1024 * 1024;
@@ -27,9 +27,7 @@ interface Collection {
 class Writer {
   private readonly out: string[] = [];
   /** the collections that enclose the current value: values can share parts and contain themselves */
-  private readonly above = new Set<object>();
-  /** names as JSON writes them: most occur in many records */
-  private readonly names = new Map<string, string>();
+  private readonly above: object[] = [];
 
   constructor(
     /** characters that may still be written */
@@ -46,17 +44,18 @@ class Writer {
     const plain = scalar(value, this.isCompact);
     if (plain !== undefined) this.push(plain);
     else if (this.left <= 0) this.omit("too long");
-    else if (this.above.has(value as object)) this.omit("contains itself");
-    else if (this.above.size >= MAX_DEPTH) this.omit("too deep");
+    else if (this.above.includes(value as object)) this.omit("contains itself");
+    else if (this.above.length >= MAX_DEPTH) this.omit("too deep");
     else {
-      this.above.add(value as object);
+      this.above.push(value as object);
       this.addCollection(toCollection(value), indent);
-      this.above.delete(value as object);
+      this.above.pop();
     }
   }
 
   private addCollection(collection: Collection, indent: string): void {
-    const [open = "", close = ""] = collection.brackets;
+    const open = collection.brackets.charAt(0);
+    const close = collection.brackets.charAt(1);
     // The outermost object always has one line for each field.
     const isDocument = indent === "" && open === "{";
     const line = this.isCompact || isDocument ? undefined : oneLine(collection);
@@ -64,7 +63,8 @@ class Writer {
       this.push(line);
       return;
     }
-    const inner = this.isCompact ? "" : `\n${indent}  `;
+    const deeper = `${indent}  `;
+    const inner = this.isCompact ? "" : `\n${deeper}`;
     let missing = 0;
     let before = open;
     for (const [name, value] of collection.entries) {
@@ -73,7 +73,7 @@ class Writer {
         continue;
       }
       this.push(before + inner + (name === undefined ? "" : this.name(name)));
-      this.add(value, `${indent}  `);
+      this.add(value, deeper);
       before = ",";
     }
     if (missing)
@@ -83,9 +83,7 @@ class Writer {
   }
 
   private name(name: string): string {
-    const quoted = this.names.get(name) ?? `${JSON.stringify(name)}:${this.isCompact ? "" : " "}`;
-    this.names.set(name, quoted);
-    return quoted;
+    return quote(name) + (this.isCompact ? ":" : ": ");
   }
 
   private omit(why: string): void {
@@ -102,8 +100,7 @@ function toCollection(value: Decoded): Collection {
   if (value instanceof Tagged) return { brackets: "{}", entries: [[`$${value.tag}`, value.value]] };
   if (value instanceof Map) {
     const entries: ReadonlyMap<Decoded, Decoded> = value;
-    const isNamed = [...entries.keys()].every((key) => typeof key === "string");
-    return isNamed ? { brackets: "{}", entries: entries as ReadonlyMap<string, Decoded> } : toPairs(entries);
+    return hasOnlyNames(entries) ? { brackets: "{}", entries } : toPairs(entries);
   }
   return { brackets: "[]", entries: Array.isArray(value) ? value.map((item: Decoded) => [undefined, item]) : [] };
 }
@@ -136,13 +133,16 @@ function oneLine({ brackets: [open = "", close = ""], entries }: Collection): st
   return open + space + parts.join(", ") + space + close;
 }
 
+/** The test costs less than `JSON.stringify`, which most text does not need. */
+const quote = (text: string): string => (/[^ !#-[\]-\ud7ff]/.test(text) ? JSON.stringify(text) : `"${text}"`);
+
 /** A value that is not a collection. */
 function scalar(value: Decoded, isCompact: boolean): string | undefined {
-  if (typeof value === "bigint") return value.toString();
+  if (typeof value === "string") return quote(value);
   if (Object.is(value, -0)) return "-0";
   // JSON has no such numbers.
   if (typeof value === "number" && !Number.isFinite(value)) return `"${value}"`;
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return `${value}`;
   if (value instanceof Decimal) return value.digits;
   if (!(value instanceof Uint8Array)) return undefined;
   const base64 = Buffer.from(value).toString("base64");

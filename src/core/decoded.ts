@@ -37,6 +37,12 @@ export class Tagged {
   ) {}
 }
 
+/** Whether all keys of a map are text, so that it can be a JSON object. */
+export function hasOnlyNames(map: ReadonlyMap<Decoded, Decoded>): map is ReadonlyMap<string, Decoded> {
+  for (const key of map.keys()) if (typeof key !== "string") return false;
+  return true;
+}
+
 /** A number where it is exact, else a bigint. */
 export const exactInteger = (value: bigint): number | bigint =>
   value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, NumberLiteral, Tagged } from "./decoded";
+import { Decimal, type Decoded, hasOnlyNames, NumberLiteral, Tagged } from "./decoded";
 
 /** Max lists and maps in a result, and max levels of nesting. Values may share parts and contain themselves. */
 const MAX_COLLECTIONS = 1_000_000;
@@ -10,13 +10,14 @@ const MAX_DEPTH = 200;
  * that is too large, too deep or contains itself is `{ $omitted: <why> }`.
  */
 export const plainValue = (value: Decoded, maxCollections = MAX_COLLECTIONS): unknown =>
-  new Plain(maxCollections, false).of(value);
+  typeof value === "object" ? new Plain(maxCollections, false).of(value) : value;
 
 /** Like `plainValue`, for a result that is written as JSON: a `NumberLiteral` stays, so that it gets no quotes. */
-export const jsonValue = (value: Decoded): unknown => new Plain(MAX_COLLECTIONS, true).of(value);
+export const jsonValue = (value: Decoded): unknown =>
+  typeof value === "object" ? new Plain(MAX_COLLECTIONS, true).of(value) : value;
 
 class Plain {
-  private readonly above = new Set<object>();
+  private readonly above: object[] = [];
 
   constructor(
     private left: number,
@@ -27,22 +28,26 @@ class Plain {
     if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
     if (value instanceof Decimal) return this.keepsNumbers && value instanceof NumberLiteral ? value : value.digits;
     if (--this.left < 0) return omitted("too long");
-    if (this.above.has(value)) return omitted("contains itself");
-    if (this.above.size >= MAX_DEPTH) return omitted("too deep");
-    this.above.add(value);
+    if (this.above.includes(value)) return omitted("contains itself");
+    if (this.above.length >= MAX_DEPTH) return omitted("too deep");
+    this.above.push(value);
     const parts = this.convertParts(value);
-    this.above.delete(value);
+    this.above.pop();
     return parts;
   }
 
   private convertParts(value: Tagged | readonly Decoded[] | ReadonlyMap<Decoded, Decoded>): unknown {
     if (value instanceof Tagged) return { [`$${value.tag}`]: this.of(value.value) };
     if (!(value instanceof Map)) return [...value].map((item) => this.of(item as Decoded));
-    const entries = [...(value as ReadonlyMap<Decoded, Decoded>)];
-    const isNamed = entries.every(([key]) => typeof key === "string");
-    const pairs = entries.map(([key, item]) => [isNamed ? key : this.of(key), this.of(item)] as const);
-    // Unlike an assignment, it creates an own property for every name, even `__proto__`.
-    return isNamed ? Object.fromEntries(pairs) : pairs;
+    const entries: ReadonlyMap<Decoded, Decoded> = value;
+    if (!hasOnlyNames(entries)) return [...entries].map(([key, item]) => [this.of(key), this.of(item)]);
+    // An assignment to this name would create no property.
+    if (entries.has("__proto__")) return Object.fromEntries([...entries].map(([name, item]) => [name, this.of(item)]));
+    const members: Record<string, unknown> = {};
+    entries.forEach((item, name) => {
+      members[name] = this.of(item);
+    });
+    return members;
   }
 }
 

@@ -3,19 +3,27 @@ import { Decimal } from "../core/decoded";
 /** Dates and times as text by ISO 8601, exact to the nanosecond. Beyond the years that JavaScript knows: the number itself. */
 
 const DAY = 86_400;
+/** By the digits of a fraction, the units in a second. */
+const UNITS = { 0: 1, 3: 1e3, 6: 1e6, 9: 1e9 };
+
+type Digits = keyof typeof UNITS;
 
 /** @param days since 1970-01-01 */
 export const isoDate = (days: number | bigint): string => formatDay(Number(days)) ?? `${days} days since 1970-01-01`;
 
-let last: { readonly day: number; readonly written: string } | undefined;
+/** Formatted days, by their low bits. A table seldom spans more than these eleven years. */
+const knownDays: ({ readonly day: number; readonly written: string } | undefined)[] = new Array(4096);
 
-/** Undefined where JavaScript knows no such day. Times of a table mostly are of the same one. */
+/** Undefined where JavaScript knows no such day. */
 function formatDay(day: number): string | undefined {
-  if (last?.day === day) return last.written;
+  const slot = day & (knownDays.length - 1);
+  const known = knownDays[slot];
+  if (known?.day === day) return known.written;
   const date = new Date(day * DAY * 1_000);
   if (Number.isNaN(date.getTime())) return undefined;
-  last = { day, written: date.toISOString().replace(/T.*/, "") };
-  return last.written;
+  const written = date.toISOString().replace(/T.*/, "");
+  knownDays[slot] = { day, written };
+  return written;
 }
 
 const TWO_DIGITS = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, "0"));
@@ -30,7 +38,7 @@ function formatClock(seconds: number): string {
  * A point in time, `2026-01-02T03:04:05.000006Z`; without the Z where it belongs to no time zone.
  * @param value since 1970, in units of 10^-digits seconds
  */
-export function isoTime(value: number | bigint, digits: 0 | 3 | 6 | 9, zone: "Z" | "" = "Z"): string {
+export function isoTime(value: number | bigint, digits: Digits, zone: "Z" | "" = "Z"): string {
   const { seconds, fraction } = split(value, digits);
   const day = Math.floor(seconds / DAY);
   const date = formatDay(day);
@@ -39,7 +47,7 @@ export function isoTime(value: number | bigint, digits: 0 | 3 | 6 | 9, zone: "Z"
 }
 
 /** A time of day, `03:04:05.000006`. @param value since midnight, in units of 10^-digits seconds */
-export function isoTimeOfDay(value: number | bigint, digits: 0 | 3 | 6 | 9): string {
+export function isoTimeOfDay(value: number | bigint, digits: Digits): string {
   const { seconds, fraction } = split(value, digits);
   if (seconds < 0 || seconds >= DAY) return `${value} × 10^-${digits} s since midnight`;
   return formatClock(seconds) + fraction;
@@ -57,22 +65,26 @@ export function timeText(value: number | bigint, type: TimeType): string {
 }
 
 /** The fraction is left out where it is zero, and has 3, 6 or 9 digits otherwise. */
-function split(value: number | bigint, digits: number): { readonly seconds: number; readonly fraction: string } {
-  if (typeof value === "bigint") {
-    const unit = 10n ** BigInt(digits);
-    const rest = ((value % unit) + unit) % unit;
-    return { seconds: Number((value - rest) / unit), fraction: formatFraction(Number(rest), digits) };
+function split(value: number | bigint, digits: Digits): { readonly seconds: number; readonly fraction: string } {
+  const unit = UNITS[digits];
+  const number = Number(value);
+  if (typeof value === "bigint" && !Number.isSafeInteger(number)) {
+    const big = BigInt(unit);
+    const rest = ((value % big) + big) % big;
+    return { seconds: Number((value - rest) / big), fraction: formatFraction(Number(rest), digits) };
   }
-  const unit = 10 ** digits;
   // A division first would round up what is just below a whole second.
-  const rest = ((value % unit) + unit) % unit;
-  return { seconds: (value - rest) / unit, fraction: formatFraction(rest, digits) };
+  const remainder = number % unit;
+  const borrowed = remainder < 0 ? 1 : 0;
+  return {
+    seconds: (number - remainder) / unit - borrowed,
+    fraction: formatFraction(remainder + borrowed * unit, digits),
+  };
 }
 
 function formatFraction(rest: number, digits: number): string {
   if (rest === 0) return "";
-  const fraction = rest.toString().padStart(digits, "0");
-  return `.${digits === 3 ? fraction : fraction.padEnd(9, "0").replace(/(000)+$/, "")}`;
+  return rest % 1_000 === 0 ? formatFraction(rest / 1_000, digits - 3) : `.${`${rest}`.padStart(digits, "0")}`;
 }
 
 /** zeros that are written out at most: crafted bytes may ask for a thousand million */
@@ -94,7 +106,16 @@ const MAX_NUMBER_BYTES = 4096;
 
 /** A decimal by its unscaled number in two's complement; the bytes themselves where they are beyond all reason. */
 export const decimalOfBytes = (unscaled: Uint8Array, scale: number): Decimal | Uint8Array =>
-  unscaled.length <= MAX_NUMBER_BYTES ? new Decimal(decimalDigits(signedInteger(unscaled), scale)) : unscaled;
+  unscaled.length <= MAX_NUMBER_BYTES
+    ? new Decimal(decimalDigits(readSafeInteger(unscaled) ?? signedInteger(unscaled), scale))
+    : unscaled;
+
+/** Like `signedInteger`, and much faster. Undefined if a `number` might not be exact. */
+function readSafeInteger(bytes: Uint8Array): number | undefined {
+  let value = ((bytes[0] ?? 0) << 24) >> 24;
+  for (let at = 1; at < bytes.length; at++) value = value * 256 + (bytes[at] as number);
+  return Number.isSafeInteger(value) ? value : undefined;
+}
 
 /** A whole number in two's complement, the highest byte first. */
 export function signedInteger(bytes: Uint8Array): bigint {

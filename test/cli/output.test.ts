@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { printError, printJson } from "../../src/cli/output/messages";
+import { printError, printJsonLines } from "../../src/cli/output/messages";
 import { printResult } from "../../src/cli/output/print-result";
 import { createTerminal, type Terminal } from "../../src/cli/output/terminal";
 import { measureWidth } from "../../src/cli/output/text-width";
@@ -78,7 +78,7 @@ function printAll(s: string, terminal: Terminal): void {
     terminal,
   );
   printError(s, terminal);
-  printJson({ [s]: s }, terminal);
+  printJsonLines([{ [s]: s }], terminal);
 }
 
 describe("the output of the command line", () => {
@@ -90,7 +90,7 @@ describe("the output of the command line", () => {
       const data = Array.from({ length: 1 + random(seed % 2 ? 3 : 40) }, draw).join("");
       const { out, err } = capture((terminal) => printAll(data, terminal), 20 + random(120));
       assert.doesNotMatch(out + err, /[^\P{Cc}\n\t]|\p{Bidi_Control}/u, `seed ${seed}`);
-      assert.equal(JSON.parse(capture((terminal) => printJson([data], terminal), 80).out)[0], data);
+      assert.equal(JSON.parse(capture((terminal) => printJsonLines([[data]], terminal), 80).out)[0], data);
     }
   });
 

@@ -6,11 +6,12 @@ import { diffValues } from "../../features/changes/fields";
 import { splitLines } from "../../features/changes/file-change";
 import { LISTED_KINDS } from "../../features/changes/groups";
 import { describeChecked } from "../../features/changes/judge";
+import { exactJson } from "../../observer/operations/exact-json";
 import { printNote, printWarning } from "./messages";
 import { formatLabeled, formatParagraph } from "./table";
 import { type Channel, SEVERITY_STYLES, type Terminal } from "./terminal";
 import { truncate } from "./text-width";
-import { formatAmount, formatJson } from "./values";
+import { formatAmount } from "./values";
 
 const MARKS = { added: ["+", "green"], changed: ["~", "yellow"], deleted: ["-", "red"] } as const;
 const STATUSES = { stillThere: "still there", gone: "gone", unknown: "not checked again" } as const;
@@ -114,7 +115,7 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
   const values =
     change.fields || (before !== undefined && after !== undefined)
       ? (change.fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
-      : [before, after].flatMap((value) => (value === undefined ? [] : formatJson(value)));
+      : [before, after].flatMap((value) => (value === undefined ? [] : exactJson(value)));
   return [
     `${out.paint(style, `${mark} ${shown(uri)}`)}${remarks && `  ${out.paint("dim", shown(remarks))}`}`,
     ...[values, formatLines(change)]
@@ -134,7 +135,7 @@ function formatLines({ kind, text }: ApiChange<string>): readonly string[] {
 
 /** `status: "open" → "paid"` */
 function formatDifference({ path, before, after }: FieldChange<unknown>): readonly string[] {
-  const [from, to] = [before, after].map((value) => (value === undefined ? "(absent)" : formatJson(value)));
+  const [from, to] = [before, after].map((value) => (value === undefined ? "(absent)" : exactJson(value)));
   return from === to ? [] : [`${path && `${path}: `}${from} → ${to}`];
 }
 

@@ -2,12 +2,12 @@ import type { ApiContent, ApiCount, ApiCountGroup, ApiDecoded, ApiHit, ApiPage, 
 import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
 import { decodedJson } from "../../core/decoded-json";
 import { timestamp } from "../../core/text";
-import { toDecoded } from "../../observer/operations/exact-json";
+import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
 import { escapeJson, printNote } from "./messages";
 import { type Column, formatTable } from "./table";
 import type { Terminal } from "./terminal";
-import { formatAmount, formatCell, formatCount, formatFigure, formatJson } from "./values";
+import { formatAmount, formatCell, formatCount, formatFigure } from "./values";
 
 /** The options of the call, as far as they label its result. */
 export interface PrintOptions {
@@ -100,7 +100,7 @@ function listValueColumns<Row>(
     );
     const cell = (row: Row) => {
       const value = getValues(row)[index];
-      return typeof value === "string" && others.has(value) ? formatJson(value) : formatCell(value);
+      return typeof value === "string" && others.has(value) ? exactJson(value) : formatCell(value);
     };
     const isNumeric = rows.every((row) => /^(-?\d{1,40}(\.\d{1,40})?(e[+-]\d+)?|null|)$/.test(cell(row)));
     const style = (row: Row) => (getValues(row)[index] === null ? "dim" : undefined);
@@ -121,8 +121,8 @@ export function printSearch({ hits, complete, coverage }: ApiSearch<string>, ter
 /** The whole item if the hit has it, and otherwise the matching text. */
 function formatMatch({ found, key, value, headers, transaction, entry }: Omit<ApiHit<string>, "uri">): string {
   if (value === undefined) return found;
-  if (entry?.score !== undefined) return formatJson({ value, ...entry });
-  return headers === undefined ? formatCell(value) : formatJson({ transaction, key, value, headers });
+  if (entry?.score !== undefined) return exactJson({ value, ...entry });
+  return headers === undefined ? formatCell(value) : exactJson({ transaction, key, value, headers });
 }
 
 function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {

@@ -1,5 +1,5 @@
 import { shown } from "../../core/bytes";
-import { exactJson } from "../../observer/operations/exact-json";
+import { JsonWriter } from "../../core/json-writer";
 import { formatLabeled, formatParagraph } from "./table";
 import type { Terminal } from "./terminal";
 
@@ -17,9 +17,12 @@ export function printNote(message: string, { err }: Terminal): void {
   err.writeLines(formatParagraph(message, 0, err, "dim"));
 }
 
-/** Prints a result or a row as one line of exact JSON. */
-export function printJson(value: object, { out }: Terminal): void {
-  out.write(`${escapeJson(exactJson(value))}\n`);
+const writer = new JsonWriter((text) => escapeJson(JSON.stringify(text)));
+
+/** Prints each result or row as one line of exact JSON. */
+export function printJsonLines(values: readonly unknown[], { out }: Terminal): void {
+  for (const value of values) writer.writeLine(value);
+  out.write(writer.take());
 }
 
 /** JSON escapes only C0 controls. This also escapes DEL, C1 and direction marks, which leaves the value the same. */

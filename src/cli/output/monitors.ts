@@ -14,10 +14,11 @@ import type {
 import { duration, size } from "../../core/text";
 import type { VerdictState } from "../../features/lag/snapshot";
 import { LOCK_RULES } from "../../features/rules/catalog";
+import { exactJson } from "../../observer/operations/exact-json";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
 import { SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
-import { formatAmount, formatCount, formatFigure, formatJson } from "./values";
+import { formatAmount, formatCount, formatFigure } from "./values";
 
 /** Verdicts that say neither that a group is well nor that it is not. Like problems, they are explained below their rows. */
 const OPEN_VERDICTS: readonly string[] = ["SILENT", "REBALANCING", "NO_COMMIT", "UNKNOWN"] satisfies VerdictState[];
@@ -128,7 +129,7 @@ export function printJobs({ jobs }: ApiJobs<string>, terminal: Terminal): void {
     { title: "STATE", cell: ({ state, abandoned }) => (abandoned ? `${state} (no worker)` : state), kind: "whole" },
     { title: "TASK", cell: ({ task }) => task ?? "", isOptional: true },
     { title: "ATTEMPTS", cell: ({ attempts }) => `${attempts ?? ""}`, kind: "number", isOptional: true },
-    { title: "ARGUMENTS", cell: (job) => ("arguments" in job ? formatJson(job.arguments) : "") },
+    { title: "ARGUMENTS", cell: (job) => ("arguments" in job ? exactJson(job.arguments) : "") },
   ];
   out.writeLines(formatTable(columns, jobs, out, ({ error }) => (error ? formatParagraph(error, 2, out, "dim") : [])));
   const more = jobs.some(({ traceback }) => traceback) ? " --json has the tracebacks." : "";

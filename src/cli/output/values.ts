@@ -1,6 +1,5 @@
-import { decodedLine } from "../../core/decoded-json";
 import { count, english, type Figure, render } from "../../core/text";
-import { toDecoded } from "../../observer/operations/exact-json";
+import { exactJson } from "../../observer/operations/exact-json";
 
 export const formatFigure = (figure: Figure): string => render(figure, english());
 
@@ -12,12 +11,9 @@ export const formatCount = (value: number | string): string =>
 export const formatAmount = (value: number, one: string, many = `${one}s`): string =>
   `${formatCount(value)} ${value === 1 ? one : many}`;
 
-/** A plain value as one line of exact JSON. */
-export const formatJson = (value: unknown): string => decodedLine(toDecoded(value), Number.POSITIVE_INFINITY);
-
 /** A plain value in a cell: a string without quotes, a missing value as nothing, and anything else as JSON. */
 export const formatCell = (value: unknown): string =>
-  value === undefined ? "" : typeof value === "string" ? value || '""' : formatJson(value);
+  value === undefined ? "" : typeof value === "string" ? value || '""' : exactJson(value);
 
 export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;

@@ -76,6 +76,7 @@ export function exportHeaders(
   headers: readonly (readonly [string | Uint8Array, Decoded])[],
   toPlain: ExportValue,
 ): unknown {
+  if (headers.length === 0) return {};
   const named = new Map<Decoded, Decoded>(headers);
   return named.size === headers.length ? toPlain(named) : headers.map((pair) => pair.map((part) => toPlain(part)));
 }

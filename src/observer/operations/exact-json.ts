@@ -1,11 +1,11 @@
 import { Decimal, type Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
+import { JsonWriter } from "../../core/json-writer";
 
 /**
  * A result as one line of JSON, in the form of the views' documents: a `bigint` keeps every digit, bytes are
  * `{"base64":…}`, and NaN and the infinities are strings. `JSON.stringify` would throw, or lose those.
  */
-export const exactJson = (result: unknown): string => decodedLine(toDecoded(result), Number.POSITIVE_INFINITY);
+export const exactJson = (result: unknown): string => new JsonWriter().write(result).take().toString();
 
 /** As in `JSON.stringify`, undefined is left out of an object, and is null in a list. */
 export function toDecoded(value: unknown): Decoded {

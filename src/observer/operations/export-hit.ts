@@ -3,6 +3,7 @@ import { utf8 } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { ENTRY_FACTS, type SearchHit, type SearchMask } from "../../core/contract/search";
 import { gap } from "../../core/coverage";
+import type { Decoded } from "../../core/decoded";
 import { text } from "../../core/text";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { chooseExport, type FrontEnd } from "./call";
@@ -15,21 +16,22 @@ export const exportedMatch = ({ found, outcome }: SearchHit): string =>
 /** The members of a hit that have its decoded item. */
 export type HitContent = Pick<ApiHit, "key" | "value" | "headers" | "row">;
 
+type Writable<T> = { -readonly [Name in keyof T]: T[Name] };
+
 export function exportHit<Link>(
   hit: SearchHit,
   content: HitContent | undefined,
   frontEnd: FrontEnd<Link>,
 ): ApiHit<Link> {
   const { address, time, outcome, item } = hit;
+  // Assignments, since spreads are slow, and a topic has millions of hits.
+  const result: Writable<Partial<ApiHit<Link>>> = { uri: frontEnd.toLink(address) };
+  if (time !== undefined) result.time = time;
+  result.found = exportedMatch(hit);
+  if (outcome) result.transaction = outcome === "aborted" ? "aborted" : "open";
   const facts = item.isEntry ? new Map([...item.facts].filter(([name]) => ENTRY_FACTS.includes(name))) : undefined;
-  return {
-    uri: frontEnd.toLink(address),
-    ...(time === undefined ? {} : { time }),
-    found: exportedMatch(hit),
-    ...(outcome && { transaction: outcome === "aborted" ? "aborted" : "open" }),
-    ...(facts?.size ? { entry: chooseExport(frontEnd)(facts) as ApiHit["entry"] } : {}),
-    ...content,
-  };
+  if (facts?.size) result.entry = chooseExport(frontEnd)(facts) as ApiHit["entry"];
+  return Object.assign(result, content) as ApiHit<Link>;
 }
 
 /** Decodes the item of a hit. `gap` is set if that is not the whole item. */
@@ -43,18 +45,15 @@ export async function readHitContent(
   // The text of a binary name has lost bytes.
   const isBinaryName =
     hit.item.address && item.key && item.text("key")?.includes("\ufffd") && utf8(item.key) === undefined;
-  const [key, value] = [isBinaryName ? item.key : await item.decoded("key"), await item.decoded("value")];
-  const headers = await Promise.all(
-    item.headers.map(async ({ key: name }, at) => [utf8(name) ?? name, await item.decodedHeader(at)] as const),
-  );
-  const plain = toPlain(value);
+  const key = isBinaryName ? item.key : await item.decoded("key");
+  const value = await item.decoded("value");
+  const headers: (readonly [string | Uint8Array, Decoded])[] = [];
+  for (const { key: name } of item.headers)
+    headers.push([utf8(name) ?? name, await item.decodedHeader(headers.length)]);
+  const content: Writable<HitContent> = { key: toPlain(key), value: toPlain(value) };
+  if (!hit.item.address) content.headers = exportHeaders(headers, toPlain);
   const index = hit.file?.row;
-  const content = {
-    key: toPlain(key),
-    value: plain,
-    ...(!hit.item.address && { headers: exportHeaders(headers, toPlain) }),
-    ...(index !== undefined && { row: { index, cells: plain as Readonly<Record<string, unknown>> } }),
-  };
+  if (index !== undefined) content.row = { index, cells: content.value as Readonly<Record<string, unknown>> };
   const isWithheld = mask && hasWithheldPart([value, headers]);
   const why = item.problem("value") ?? item.problem("key") ?? (isWithheld ? PARTLY_WITHHELD : undefined);
   return { content, gap: why && gap(text("A hit lacks its whole decoded value. {0}", why)) };

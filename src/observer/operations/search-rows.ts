@@ -74,7 +74,7 @@ export async function searchRows<Link>(
   for await (const step of findRows(table, { filter, limit, from: searched, formatCell }, signal)) {
     for (const { index, cells } of step.rows) {
       const named = toNamedRow(table, cells);
-      const plain = Object.fromEntries([...named].map(([name, cell]) => [name, toPlain(cell)]));
+      const plain = toPlain(named) as Readonly<Record<string, unknown>>;
       const found = clip(formatValue(named, MAX_FOUND * 2), MAX_FOUND);
       hits.push({ uri, found, row: { index, cells: plain }, ...(values && { value: plain }) });
       if (mask && hasWithheldPart(named)) gaps = mergeGaps([...gaps, gap(PARTLY_WITHHELD)]);

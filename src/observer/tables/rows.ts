@@ -2,7 +2,7 @@ import { gap } from "../../core/coverage";
 import { Decimal, type Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { DecodeError } from "../../decoders/budget";
-import { type Rows, rowPage, type Table } from "../../decoders/table";
+import { type Column, type Rows, rowPage, type Table } from "../../decoders/table";
 
 /** A value as it is copied, searched and exported: texts and numbers as they are, the others as JSON. */
 export function formatValue(value: Decoded | undefined, maxLength?: number): string {
@@ -18,7 +18,8 @@ export function formatValue(value: Decoded | undefined, maxLength?: number): str
  */
 export function toNamedRow({ columns }: Pick<Table, "columns">, row: readonly (Decoded | undefined)[]) {
   const named = new Map<string, Decoded>();
-  for (const [index, { name }] of columns.entries()) {
+  for (let index = 0; index < columns.length; index++) {
+    const { name } = columns[index] as Column;
     const value = row[index];
     if (value !== undefined) named.set(named.has(name) ? `${name} (${index + 1})` : name, value);
   }

@@ -1,0 +1,114 @@
+import { Decimal } from "./decoded";
+import { decodedLine } from "./decoded-json";
+
+const MAX_DEPTH = 200;
+/** Longer text is copied natively. For shorter text, that call costs more than a loop. */
+const MAX_LOOPED_LENGTH = 400;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const COLON = 0x3a;
+
+/**
+ * Writes plain values as UTF-8, in the JSON of `decodedLine`. It builds no strings, since printing a topic or a table
+ * would spend most of its time on them. As in `JSON.stringify`, undefined is left out of an object, and is null in a list.
+ */
+export class JsonWriter {
+  private bytes = Buffer.allocUnsafe(1024);
+  private length = 0;
+
+  /** @param quote converts text other than printable ASCII to a JSON string */
+  constructor(private readonly quote: (text: string) => string = JSON.stringify) {}
+
+  write(value: unknown, depth = 0): this {
+    if (typeof value === "string") this.writeString(value);
+    else if (typeof value === "number")
+      this.writeAscii(value && Number.isFinite(value) ? `${value}` : formatSpecial(value));
+    else if (value === undefined || value === null) this.writeAscii("null");
+    else if (typeof value !== "object") this.writeAscii(String(value));
+    else if (value instanceof Decimal) this.writeAscii(value.digits);
+    else if (value instanceof Uint8Array) this.writeText(decodedLine(value));
+    else if (depth >= MAX_DEPTH) this.writeAscii('{ "$omitted": "too deep" }');
+    else if (Array.isArray(value)) this.writeList(value, depth + 1);
+    else this.writeObject(value as Record<string, unknown>, depth + 1);
+    return this;
+  }
+
+  writeLine(value: unknown): void {
+    this.write(value).writeByte(0x0a);
+  }
+
+  /** What was written since the last call. */
+  take(): Buffer {
+    const written = Buffer.from(this.bytes.subarray(0, this.length));
+    this.length = 0;
+    return written;
+  }
+
+  private writeList(items: readonly unknown[], depth: number): void {
+    this.writeByte(0x5b);
+    for (let at = 0; at < items.length; at++) {
+      if (at > 0) this.writeByte(COMMA);
+      this.write(items[at], depth);
+    }
+    this.writeByte(0x5d);
+  }
+
+  private writeObject(members: Readonly<Record<string, unknown>>, depth: number): void {
+    this.writeByte(0x7b);
+    const start = this.length;
+    for (const name in members) {
+      const value = members[name];
+      if (value === undefined) continue;
+      if (this.length > start) this.writeByte(COMMA);
+      this.writeString(name);
+      this.writeByte(COLON);
+      this.write(value, depth);
+    }
+    this.writeByte(0x7d);
+  }
+
+  private writeString(text: string): void {
+    if (text.length > MAX_LOOPED_LENGTH || !this.tryAsciiString(text)) this.writeText(this.quote(text));
+  }
+
+  private tryAsciiString(text: string): boolean {
+    const count = text.length;
+    const bytes = this.reserve(2 * count + 2);
+    let end = this.length;
+    bytes[end++] = QUOTE;
+    for (let at = 0; at < count; at++) {
+      const code = text.charCodeAt(at);
+      if (code < 0x20 || code > 0x7e) return false;
+      if (code === QUOTE || code === BACKSLASH) bytes[end++] = BACKSLASH;
+      bytes[end++] = code;
+    }
+    bytes[end++] = QUOTE;
+    this.length = end;
+    return true;
+  }
+
+  private writeAscii(text: string): void {
+    const count = text.length;
+    const bytes = this.reserve(count);
+    const start = this.length;
+    for (let at = 0; at < count; at++) bytes[start + at] = text.charCodeAt(at);
+    this.length += count;
+  }
+
+  private writeText(text: string): void {
+    const maxBytes = text.length > MAX_LOOPED_LENGTH ? Buffer.byteLength(text) : 3 * text.length;
+    this.length += this.reserve(maxBytes).write(text, this.length);
+  }
+
+  private writeByte(byte: number): void {
+    this.reserve(1)[this.length++] = byte;
+  }
+
+  private reserve(count: number): Buffer {
+    if (this.length + count > this.bytes.length) this.bytes = Buffer.concat([this.bytes], 2 * this.length + count);
+    return this.bytes;
+  }
+}
+
+const formatSpecial = (value: number): string => (Object.is(value, 0) ? "0" : decodedLine(value));

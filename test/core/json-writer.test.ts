@@ -1,0 +1,36 @@
+import assert from "node:assert/strict";
+import { NumberLiteral } from "../../src/core/decoded";
+import { JsonWriter } from "../../src/core/json-writer";
+
+const write = (value: unknown) => new JsonWriter().write(value).take().toString();
+
+describe("JsonWriter", () => {
+  it("writes every code unit as JSON.stringify does", () => {
+    const texts = Array.from({ length: 0x10000 }, (_, code) => `a${String.fromCharCode(code)}b`);
+    assert.equal(write(texts), JSON.stringify(texts));
+  });
+
+  it("grows at every length of names and text", () => {
+    for (const piece of ['"', "x", "中", "😀", "\n"])
+      for (let length = 0; length < 1_100; length++) {
+        const text = piece.repeat(length);
+        const value = { none: undefined, [text]: [text, undefined, null, 0, 1e21, -0.5, true, {}, []], last: text };
+        assert.equal(write(value), JSON.stringify(value));
+      }
+  });
+
+  it("keeps what JSON.stringify would lose", () => {
+    assert.equal(
+      write([2n ** 64n, -0, Number.NaN, -Infinity, new NumberLiteral("20.0"), Uint8Array.of(255)]),
+      '[18446744073709551616,-0,"NaN","-Infinity",20.0,{"base64":"/w=="}]',
+    );
+  });
+
+  it("does not overwrite bytes that a stream may still be sending", () => {
+    const writer = new JsonWriter();
+    writer.writeLine("first");
+    const first = writer.take();
+    writer.writeLine("second");
+    assert.equal(`${first}${writer.take()}`, '"first"\n"second"\n');
+  });
+});
