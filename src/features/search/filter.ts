@@ -11,8 +11,10 @@ import {
 } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { mayBeKombuMessage } from "../../core/frameworks/kombu";
+import { splitAtUuid } from "../../core/stored-forms";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
+import { anyValue, type Condition } from "./condition";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
@@ -106,7 +108,7 @@ function nameFinder(
 }
 
 /** The finders for a text as it is, and in its other stored forms. */
-const compileFinders = (wanted: string, matchCase: boolean) => ({
+export const compileFinders = (wanted: string, matchCase: boolean) => ({
   find: wordsFinder(wanted, matchCase),
   forms: compileTextForms(wanted, matchCase, (text) => wordsFinder(text, matchCase)),
 });
@@ -198,7 +200,37 @@ async function findInPart(
   return typeof result === "string" || !undecided ? result : (find(looseText(bytes)) ?? undecided);
 }
 
-function fieldPart(condition: FieldCondition, matchCase: boolean, resolve: typeof parseField): Part {
+/** A field condition as a part of an expression, for items without keys, such as rows. */
+export function compileFieldCondition(
+  condition: FieldCondition,
+  matchCase: boolean,
+  resolve: typeof parseField,
+): Condition {
+  const { field, literal, findIn } = fieldPart(condition, matchCase, resolve);
+  const test = (value: Decoded) => {
+    const result = findIn(value);
+    return typeof result === "string" || (result ?? false);
+  };
+  const equal = "equals" in condition ? String(condition.equals) : undefined;
+  if (equal === undefined || splitAtUuid(equal)) return anyValue(field, test, literal?.next);
+  const number = /^-?\d{1,30}(\.\d+)?$/.test(equal) && {
+    from: Number(equal),
+    to: Number(equal),
+    below: false,
+    above: false,
+  };
+  return anyValue(field, test, undefined, {
+    number: number || undefined,
+    text: field.asNumber === undefined ? equal : undefined,
+  });
+}
+
+interface FieldPart extends Part {
+  readonly field: Field;
+  readonly findIn: (value: Decoded) => MatchResult;
+}
+
+function fieldPart(condition: FieldCondition, matchCase: boolean, resolve: typeof parseField): FieldPart {
   const isEqual = "equals" in condition;
   const wanted = isEqual ? String(condition.equals) : condition.contains.trim() || condition.contains;
   const field = toComparedField(resolve(condition.field), wanted, isEqual && equalsByValue(wanted));
@@ -216,14 +248,16 @@ function fieldPart(condition: FieldCondition, matchCase: boolean, resolve: typeo
     : condition.equals === null
       ? undefined
       : equalForms.compileLiteral(isWholeKey(field));
+  const findIn = isEqual ? findEqual : (value: Decoded) => findInValue(value, find, forms);
   return {
     field,
+    findIn,
     ...(next && field.part ? { literal: { next, parts: [field.part] } } : {}),
     async matches(item) {
       const { values, unread } = await field.read(item);
       let undecided = unread;
       for (const value of values) {
-        const result = isEqual ? findEqual(value) : findInValue(value, find, forms);
+        const result = findIn(value);
         if (typeof result === "string") return result;
         undecided ??= result;
       }

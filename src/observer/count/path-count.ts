@@ -20,7 +20,7 @@ export class PathCount {
 
   /**
    * @param paths the counted fields, the measure, and then those of the condition
-   * @param condition the counter's expression
+   * @param condition the counter's conditions on fields
    */
   constructor(
     private readonly table: Table,

@@ -1,11 +1,10 @@
 import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
-import { parseExpression } from "../../features/search/expression";
-import type { parseField } from "../../features/search/fields";
 import { type ColumnPath, listColumnNames, locateCounted } from "../tables/column-names";
 import { explainUnreadCell, type TableBatch } from "../tables/read-batches";
-import { bothFilters, conditionFilter, type RowFilter } from "../tables/row-filter";
+import { bothFilters, type RowFilter } from "../tables/row-filter";
+import { compileFieldFilter, compileTextFilter } from "../tables/row-query";
 import { PathCount } from "./path-count";
 import { RowCount } from "./row-count";
 import { Tally } from "./tally";
@@ -23,9 +22,9 @@ export interface CountPlan {
 }
 
 /** Counts by column if every field is a column or a leaf of a struct, and otherwise row by row. */
-export function planCount(table: Table, counter: Counter, filter: RowFilter): CountPlan {
+export function planCount(table: Table, counter: Counter, given: RowFilter): CountPlan {
   const { by, measure } = counter.query;
-  const { text, key, where = [], expression = "", timeZone } = counter.conditions;
+  const { conditions } = counter;
   const names = listColumnNames(table);
   const located: (ColumnPath | undefined)[] = [];
   const findColumn = (path: string) => {
@@ -33,21 +32,20 @@ export function planCount(table: Table, counter: Counter, filter: RowFilter): Co
     return located.at(-1);
   };
   const columns = [...by, ...(measure === undefined ? [] : [measure])].map((path) => findColumn(path)?.column ?? -1);
-  for (const { field } of where) findColumn(field);
-  const parse = (resolve: typeof parseField) => parseExpression(expression, timeZone, resolve);
-  const condition = expression.trim() ? conditionFilter(table, parse, findColumn) : undefined;
+  const condition = compileFieldFilter(table, conditions, findColumn);
+  // A scan searches for one text only.
+  const text = conditions.text && given.text !== undefined ? undefined : compileTextFilter(table, conditions);
   // A column that is unknown now may come with a later row or file.
-  const needsRows = Boolean(text) || key !== undefined || located.includes(undefined);
-  const paths = located.flatMap((path) => path ?? []);
-  if (needsRows || where.length > 0) {
-    const byRow = new RowCount(table, counter, needsRows ? undefined : paths);
+  if (!text || conditions.key !== undefined || located.includes(undefined)) {
+    const byRow = new RowCount(table, counter, undefined);
     return {
-      filter,
-      paths: needsRows ? undefined : paths.map(({ column }) => ({ column, rest: "" })),
+      filter: given,
       add: (batch, rows, signal) => byRow.add(batch, rows, signal),
       explainAbsentFields: () => byRow.explainAbsentFields(),
     };
   }
+  const filter = bothFilters(given, text);
+  const paths = located.flatMap((path) => path ?? []);
   if (paths.some(({ rest }) => rest)) return new PathCount(table, counter, filter, paths, condition);
   const column = columns[by.length];
   const measured =

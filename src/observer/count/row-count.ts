@@ -16,7 +16,7 @@ export class RowCount {
   private readonly conditions: SearchFilter;
   private readonly toItem: ReturnType<typeof compileRowItems>;
 
-  /** @param paths what the query reads; absent: whole rows */
+  /** @param paths what the query reads in rows that are known to have its text; absent: whole rows */
   constructor(
     table: Table,
     private readonly counter: Counter,
@@ -26,7 +26,11 @@ export class RowCount {
     const names = listColumnNames(table);
     const resolve = (path: string) => parseRowField(path, names);
     this.fields = (measure === undefined ? by : [...by, measure]).map(resolve);
-    this.conditions = compileQuery(counter.conditions, this.fields, resolve).filter;
+    this.conditions = compileQuery(
+      paths ? { ...counter.conditions, text: undefined } : counter.conditions,
+      this.fields,
+      resolve,
+    ).filter;
     this.toItem = compileRowItems(
       table,
       paths?.map(({ column }) => column),

@@ -1,30 +1,25 @@
+import { addAbortListener } from "node:events";
 import { inspect } from "node:util";
 import type { ApiHit, ApiSearch } from "../../api";
 import { formatAddress, shownPath } from "../../core/address";
 import { clip } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
-import type { SearchQuery } from "../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { Failure } from "../../core/failure";
-import { count, type Text, text } from "../../core/text";
+import { count, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
-import { findRowShape, type Table } from "../../decoders/table";
+import type { Table } from "../../decoders/table";
 import { MaskedSearch } from "../../features/masking/mask-search";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
-import { parseExpression } from "../../features/search/expression";
-import { compileQuery } from "../../features/search/filter";
 import { isLocalAddress, shortenPath, toLocalPath } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
 import { openQueriedTable } from "../search/queried-table";
 import type { Query } from "../search/query";
 import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
-import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "../tables/column-names";
-import { ASK } from "../tables/columns/judge";
-import { findRows } from "../tables/find-rows";
-import { preferLeaves } from "../tables/leaf-filter";
-import { explainUnreadCell } from "../tables/read-batches";
-import { ALL_ROWS, bothFilters, conditionFilter, type RowFilter, textFilter, toRowItem } from "../tables/row-filter";
+import { findRows, type RowSteps } from "../tables/find-rows";
+import { textFilter } from "../tables/row-filter";
+import { compileRowQuery, type RowQuery } from "../tables/row-query";
 import { formatValue, toNamedRow } from "../tables/rows";
 import { isDataName } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
@@ -37,8 +32,35 @@ const MAX_FOUND = 200;
 
 const MAX_CHECKED_NAMES = 100;
 
-/** The table and the gaps so far of each observer's unfinished search, since the next page usually continues it. */
-const paused = new WeakMap<object, { readonly key: string; readonly table: Table; readonly gaps: readonly Gap[] }>();
+/** A search that can continue without reading anything again. */
+interface OpenSearch extends RowQuery {
+  readonly steps: RowSteps<Decoded | undefined>;
+  /** for the signal of `steps`, which outlive that of a call */
+  readonly stop: AbortController;
+}
+
+/** Each observer's unfinished search with its gaps so far, since the next page usually continues it. */
+const paused = new WeakMap<
+  object,
+  { readonly key: string; readonly table: Table; readonly gaps: readonly Gap[]; open?: OpenSearch }
+>();
+
+function openSearch(table: Table, { cellPattern, conditions }: Query, from: number, limit: number): OpenSearch {
+  const compiled = cellPattern ? { filter: textFilter(cellPattern) } : compileRowQuery(table, conditions);
+  const stop = new AbortController();
+  const steps = findRows(table, { filter: compiled.filter, limit, from, formatCell: (cell) => cell }, stop.signal);
+  return { ...compiled, steps, stop };
+}
+
+/** The steps of one call. Leaving them does not end the search. */
+async function* continueSearch({ steps, stop }: OpenSearch, limit: number, signal: AbortSignal): OpenSearch["steps"] {
+  const listener = addAbortListener(signal, () => stop.abort(signal.reason));
+  try {
+    for (let step = await steps.next(limit); !step.done; step = await steps.next()) yield step.value;
+  } finally {
+    listener[Symbol.dispose]();
+  }
+}
 
 /** Finds every matching row of a data file or directory. Undefined if the address is no table. */
 export async function searchRows<Link>(
@@ -60,9 +82,9 @@ export async function searchRows<Link>(
   const table = earlier?.table ?? (await openRows(call, query, cursor !== undefined));
   // Files have no cells, and without its pattern the query would match all of them.
   if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0), render) } : undefined;
-  const { filter, explainAbsentFields } = cellPattern
-    ? { filter: textFilter(cellPattern) }
-    : compileRowQuery(table, conditions);
+  const open = earlier?.open ?? openSearch(table, query, searched, limit);
+  // A call that repeats this cursor, even after a failure, needs steps of its own.
+  if (earlier) earlier.open = undefined;
   const uri = frontEnd.toLink(address);
   const toPlain = chooseExport(frontEnd);
   const end = performance.now() + (frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
@@ -70,8 +92,7 @@ export async function searchRows<Link>(
   let gaps = earlier?.gaps ?? [];
   let unfinished: readonly Gap[] = [];
   let total: number | undefined;
-  const formatCell = (cell: Decoded | undefined) => cell;
-  for await (const step of findRows(table, { filter, limit, from: searched, formatCell }, signal)) {
+  for await (const step of continueSearch(open, limit, signal)) {
     for (const { index, cells } of step.rows) {
       const named = toNamedRow(table, cells);
       const plain = toPlain(named) as Readonly<Record<string, unknown>>;
@@ -88,7 +109,7 @@ export async function searchRows<Link>(
     unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
     break;
   }
-  if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps });
+  if (unfinished.length) paused.set(owner, { key: toKey(searched), table, gaps, open });
   else paused.delete(owner);
   const of = total === undefined ? {} : { of: total };
   const coverage = { ...coverageOf(searched, ...listNumberGaps(table, conditions), ...gaps, ...unfinished), ...of };
@@ -102,7 +123,7 @@ export async function searchRows<Link>(
   return addHints(
     render,
     result,
-    cursor === undefined && explainAbsentFields?.(hits.length > 0),
+    cursor === undefined && open.explainAbsentFields?.(hits.length > 0),
     explainAssumptions(table, conditions),
   );
 }
@@ -130,54 +151,4 @@ async function openRows(call: Call, query: Query, isContinued: boolean): Promise
     ...nodes.map(({ label }) => label).filter((name) => source.paths?.([name], true) ?? true),
   ];
   return names.some(isDataName) ? table : undefined;
-}
-
-interface RowQuery {
-  readonly filter: RowFilter;
-  readonly explainAbsentFields?: (hasHits: boolean) => Text | undefined;
-}
-
-/** Decides by column where it can, and otherwise row by row, as a count does. */
-export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
-  const { expression = "", where = [], timeZone } = query;
-  const names = listColumnNames(table);
-  const located: (ColumnPath | undefined)[] = [];
-  const findColumn = (path: string) => {
-    located.push(locateCounted(path, names));
-    return located.at(-1);
-  };
-  const condition = expression.trim()
-    ? conditionFilter(table, (resolve) => parseExpression(expression, timeZone, resolve), findColumn)
-    : undefined;
-  const byColumn = located.every((path) => path?.rest === "") ? condition : undefined;
-  if (!condition && !query.text && !where.length) return { filter: ALL_ROWS };
-  if (byColumn && !query.text && !where.length) return { filter: byColumn };
-  // The filter of the table editor searches whole pages as bytes. It ignores case, and takes * and ? as wildcards.
-  const wanted = query.text?.trim();
-  if (wanted && !query.matchCase && !/[*?]/.test(wanted) && !where.length && byColumn === condition) {
-    const inCells = textFilter(wanted);
-    return { filter: byColumn ? bothFilters(inCells, byColumn) : inCells };
-  }
-  for (const { field } of where) findColumn(field);
-  // A column that is unknown now may come with a later row or file.
-  const needsRows = Boolean(query.text) || located.includes(undefined);
-  const columns = needsRows ? [] : [...new Set(located.flatMap((path) => path?.column ?? []))];
-  const { matches, explainAbsentFields } = compileQuery(query, [], (path) => parseRowField(path, names)).filter;
-  const shape = findRowShape(table);
-  const byRow: RowFilter = {
-    kind: "condition",
-    paths: columns.map((column) => ({ column, rest: "" })),
-    needsRows,
-    judge: (_batch, verdicts) => verdicts.fill(ASK),
-    async test(row, hasGaps) {
-      const isUnread = hasGaps && (needsRows ? row : columns.map((column) => row[column])).includes(undefined);
-      const match = await matches(
-        toRowItem(toNamedRow(table, row), shape, isUnread ? explainUnreadCell(table) : undefined),
-      );
-      return typeof match === "string" || (match ?? false);
-    },
-  };
-  if (condition && !needsRows && !where.length)
-    return { filter: preferLeaves(table, condition, byRow.test), explainAbsentFields };
-  return { filter: byColumn ? bothFilters(byColumn, byRow) : byRow, explainAbsentFields };
 }

@@ -48,15 +48,14 @@ export interface RowsStep<Cell> {
   readonly undecided?: { readonly rows: number; readonly why: Text };
 }
 
+/** Without `sort`, `next(limit)` sets a new limit, and continues a paused search in its open batch. */
+export type RowSteps<Cell> = AsyncGenerator<RowsStep<Cell>, void, number | undefined>;
+
 /** Max characters of the cells and keys of a sorted result. */
 const MAX_CHARACTERS = 16_000_000;
 
 /** Finds the rows that match a filter, in the order of the table or sorted. It reads other columns only for the result. */
-export const findRows = <Cell>(
-  table: Table,
-  query: RowQuery<Cell>,
-  signal: AbortSignal,
-): AsyncGenerator<RowsStep<Cell>> =>
+export const findRows = <Cell>(table: Table, query: RowQuery<Cell>, signal: AbortSignal): RowSteps<Cell> =>
   query.sort ? findSorted(table, query, query.sort, signal) : findInOrder(table, query, signal);
 
 const buildRequest = ({ paths, text, needsRows }: RowFilter): BatchRequest => ({
@@ -71,21 +70,39 @@ async function* findInOrder<Cell>(
   table: Table,
   { filter, limit, from = 0, formatCell }: RowQuery<Cell>,
   signal: AbortSignal,
-): AsyncGenerator<RowsStep<Cell>> {
+): RowSteps<Cell> {
   let left = limit;
   for await (const batch of readBatches(table, { ...buildRequest(filter), first: from, isTransient: true }, signal)) {
-    const selection = await selectRows(filter, batch, signal, left);
-    const indexes = Array.from(selection.rows, (at) => batch.first + at);
-    const rows: FoundRow<Cell>[] = [];
-    const gaps = [...batch.gaps];
-    const add = (row: Row) => rows.push({ index: indexes[rows.length] as number, cells: row.map(formatCell) });
-    if (batch.row) for (const at of selection.rows) add(batch.row(at));
-    else for await (const row of pickRows(table, indexes, (more) => gaps.push(...more), signal)) add(row);
-    left -= rows.length;
-    const step = describeStep(table, batch, selection);
-    yield { ...step, rows, gaps, state: left === 0 && step.state !== "done" ? "paused" : step.state };
-    if (left === 0) return;
+    let looked = 0;
+    do {
+      const selection = await selectRows(filter, batch, signal, left, looked);
+      ({ looked } = selection);
+      left -= selection.rows.length;
+      const step = {
+        ...describeStep(table, batch, selection),
+        ...(await readMatches(table, batch, selection, formatCell, signal)),
+      };
+      const more = yield left === 0 && step.state !== "done" ? { ...step, state: "paused" } : step;
+      left = more ?? left;
+      if (left === 0) return;
+    } while (looked < batch.count);
   }
+}
+
+async function readMatches<Cell>(
+  table: Table,
+  batch: TableBatch,
+  selection: Selection,
+  formatCell: RowQuery<Cell>["formatCell"],
+  signal: AbortSignal,
+): Promise<Pick<RowsStep<Cell>, "rows" | "gaps">> {
+  const indexes = Array.from(selection.rows, (at) => batch.first + at);
+  const rows: FoundRow<Cell>[] = [];
+  const gaps = [...batch.gaps];
+  const add = (row: Row) => rows.push({ index: indexes[rows.length] as number, cells: row.map(formatCell) });
+  if (batch.row) for (const at of selection.rows) add(batch.row(at));
+  else for await (const row of pickRows(table, indexes, (more) => gaps.push(...more), signal)) add(row);
+  return { rows, gaps };
 }
 
 async function* findSorted<Cell>(
@@ -93,7 +110,7 @@ async function* findSorted<Cell>(
   { filter, limit, after, formatCell }: RowQuery<Cell>,
   { column, descending }: RowOrder,
   signal: AbortSignal,
-): AsyncGenerator<RowsStep<Cell>> {
+): RowSteps<Cell> {
   const formatRow = (row: Row) => JSON.stringify(row.map(formatCell));
   const top = new TopRows(descending, { rows: limit, characters: MAX_CHARACTERS }, after);
   const sorter = new BatchSorter(table, column, top, formatRow);

@@ -116,8 +116,12 @@ export function conditionFilter(
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
-      return condition.holds(
-        toRowItem(cells, shape, hasGaps && cells.size < used.size ? explainUnreadCell(table) : undefined),
+      const known = shape || hasGaps ? undefined : condition.holdsFor(cells);
+      return (
+        known ??
+        condition.holds(
+          toRowItem(cells, shape, hasGaps && cells.size < used.size ? explainUnreadCell(table) : undefined),
+        )
       );
     },
   };
@@ -168,8 +172,12 @@ export const toRowItem = (cells: Decoded, shape: SearchedItem["shape"], problem:
 
 /** The rows that match a filter and a condition. */
 export function bothFilters(filter: RowFilter, condition: RowFilter): RowFilter {
+  if (condition === ALL_ROWS) return filter;
+  if (filter === ALL_ROWS) return condition;
   return {
     ...filter,
+    text: filter.text ?? condition.text,
+    inspect: condition.inspect,
     needsRows: filter.needsRows || condition.needsRows,
     paths: [...filter.paths, ...condition.paths],
     judge: combineJudges([filter.judge ?? [], condition.judge ?? []].flat(), NO),

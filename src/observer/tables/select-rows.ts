@@ -8,25 +8,26 @@ import type { RowFilter } from "./row-filter";
 export interface Selection {
   /** the positions of the matches in the batch */
   readonly rows: Int32Array;
-  /** the number of rows that were looked at */
+  /** the position after the last row that was looked at */
   readonly looked: number;
   /** a reason for each row that cannot be decided */
   readonly undecided: readonly Text[];
 }
 
-/** Applies a filter to a batch, until there are `limit` matches. */
+/** Applies a filter to a batch from the position `from` on, until there are `limit` matches. */
 export async function selectRows(
   filter: RowFilter,
   batch: TableBatch,
   signal: AbortSignal,
   limit = Number.POSITIVE_INFINITY,
+  from = 0,
 ): Promise<Selection> {
   const { count, row } = batch;
   if (!filter.judge) {
-    const looked = Math.min(count, limit);
-    return { rows: listPositions(0, looked), looked, undecided: [] };
+    const looked = Math.min(count, from + limit);
+    return { rows: listPositions(from, looked), looked, undecided: [] };
   }
-  const verdicts = new Uint8Array(count);
+  const verdicts = new Uint8Array(count).fill(NO, 0, from);
   filter.judge(batch, verdicts);
   const undecided: Text[] = [];
   const undecidedRows: number[] = [];
@@ -46,7 +47,7 @@ export async function selectRows(
   }
   const rows = listMatches(verdicts, limit);
   const looked = rows.length === limit ? (rows.at(-1) as number) + 1 : count;
-  await filter.inspect?.(batch, listPositions(0, looked), signal);
+  await filter.inspect?.(batch, listPositions(from, looked), signal);
   return { rows, looked, undecided: undecided.filter((_, index) => (undecidedRows[index] as number) < looked) };
 }
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Gap } from "../../../src/core/contract/coverage";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { isFailure } from "../../../src/core/failure";
+import { readCell } from "../../../src/decoders/column-scan";
 import { openTable } from "../../../src/decoders/open-table";
 import { type ByteSource, bytesSource, type Table } from "../../../src/decoders/table";
 import type { Row } from "../../../src/decoders/tables/blocks";
@@ -12,12 +13,14 @@ import { Amount, parseAmount } from "../../../src/features/count/amount";
 import { Counter, type CountQuery } from "../../../src/features/count/counter";
 import { identifyGroup } from "../../../src/features/count/group-key";
 import { Groups } from "../../../src/features/count/groups";
+import { compileQuery } from "../../../src/features/search/filter";
 import { countRows } from "../../../src/observer/count/count-rows";
-import { listColumnNames } from "../../../src/observer/tables/column-names";
+import { listColumnNames, parseRowField } from "../../../src/observer/tables/column-names";
 import { Digits, LIMB } from "../../../src/observer/tables/columns/digits";
 import { findRows, type RowQuery } from "../../../src/observer/tables/find-rows";
 import { narrowToRowGroup } from "../../../src/observer/tables/group-filter";
-import { ALL_ROWS, type RowFilter, rowFilter } from "../../../src/observer/tables/row-filter";
+import { ALL_ROWS, compileRowItems, type RowFilter, rowFilter } from "../../../src/observer/tables/row-filter";
+import { compileRowQuery } from "../../../src/observer/tables/row-query";
 import { formatValue } from "../../../src/observer/tables/rows";
 import { compareKeys, sortKeys } from "../../../src/observer/tables/sort-key";
 import { LAKE_TABLES, lakeTable } from "../../decoders/tables/lake-tables";
@@ -106,6 +109,29 @@ function drawFilter(random: Random, table: Table, rows: readonly Row[]): [string
   }
 }
 
+/** Compares a field condition and a text with the filter of a search, which gets each whole row. */
+async function compareQuery(random: Random, table: Table, rows: readonly Row[]): Promise<void> {
+  const names = listColumnNames(table);
+  const [row, column] = [choose(random, rows), random(names.length)];
+  const [field, cell] = [names[column] ?? "", formatValue(row[column]) || "null"];
+  const where = choose(random, [[], [{ field, equals: cell }], [{ field, contains: cell.slice(0, 4) }]]);
+  const text = choose(random, ["", "", "abc", "a b", formatValue(choose(random, row)).slice(random(3), 9)]);
+  const query = { where, text, matchCase: where.length === 0 || random(2) === 0 };
+  const { matches } = compileQuery(query, [], (path) => parseRowField(path, names)).filter;
+  const toItem = compileRowItems(table, undefined);
+  const results = await Promise.all(rows.map((one) => matches(toItem(one, false))));
+  const expected = results.flatMap((result, index) => (typeof result === "string" ? index : []));
+  const found = await find(table, { filter: compileRowQuery(table, query).filter, limit: 9_999 });
+  assert.deepEqual(
+    found.rows.map(({ index }) => index),
+    expected,
+    JSON.stringify(query),
+  );
+  const counter = new Counter({ by: [] }, query);
+  await countRows(table, counter, NEVER);
+  assert.equal((await counter.groups.list(1, 1, NEVER)).total, expected.length, JSON.stringify(query));
+}
+
 /** Compares filters, sorts and counts with the same work done on each row of `Table.rows`. */
 async function compareWithRows(random: Random, openAgain: () => Promise<Table>, rounds: number): Promise<void> {
   let table = await openAgain();
@@ -122,6 +148,12 @@ async function compareWithRows(random: Random, openAgain: () => Promise<Table>, 
     const undecided = truths.filter((truth) => typeof truth === "object").length;
     const format = (found: typeof matches) => found.map(({ index, row }) => ({ index, cells: row.map(formatCell) }));
     assert.deepEqual(await findAll(table, { filter, limit: 40 }), { rows: format(matches), undecided }, title);
+
+    const steps = findRows(table, { filter, limit: 1, formatCell }, NEVER);
+    const continued: unknown[] = [];
+    for (let step = await steps.next(); !step.done; step = await steps.next(7)) continued.push(...step.value.rows);
+    assert.deepEqual(continued, format(matches), title);
+    await compareQuery(random, table, rows);
 
     const key = sortKeys(table, sort.column);
     const keyed = matches.map((match) => ({ ...match, key: key(match.row[sort.column]) }));
@@ -237,7 +269,7 @@ describe("work on the columns of a table", () => {
     }
   });
 
-  it("scans the flat columns and structs of the public corpus as their rows are read", async () => {
+  it("scans the columns of the public corpus as their rows are read", async () => {
     const corpus = readFileSync(join(__dirname, "../../decoders/vectors/corpora/parquet.json"), "utf8");
     let scanned = 0;
     for (const { name, file, total } of JSON.parse(corpus) as { name: string; file: string; total?: number }[]) {
@@ -250,13 +282,13 @@ describe("work on the columns of a table", () => {
           for (const { values, slots } of vectors)
             for (let at = 0; at < count && cells.length < rows.length; at++)
               cells.push(slots?.[at] === -1 ? null : values.value(slots?.[at] ?? at));
-        const isFlat = !/list<|map<|variant/.test(type);
+        const isScanned = !type.includes("variant");
         assert.deepEqual(
           cells.map(formatCell),
-          isFlat ? rows.map((row) => formatCell(row[column])) : [],
+          isScanned ? rows.map((row) => formatCell(row[column])) : [],
           `${name}, column ${column}`,
         );
-        scanned += Number(isFlat);
+        scanned += Number(isScanned);
       }
       const picked = await collect(table.pick?.([...rows.keys()], NEVER) ?? []);
       assert.deepEqual(picked.flat().map(formatCell), rows.flat().map(formatCell), name);
@@ -285,6 +317,31 @@ describe("work on the columns of a table", () => {
     const counter = new Counter({ by: ["day"] }, {});
     assert.equal(coverage.gaps.length, 2);
     assert.deepEqual(await countRows(await openDirectory(files, "/data", NEVER), counter, NEVER), coverage);
+  });
+
+  it("decides field conditions and texts without whole rows, also in Base64", async () => {
+    const table = await open(
+      `id,note\n1,${btoa("order C-228100")}\n1,order C-228100\n1,none\n2,order C-228100\n`,
+      "a.csv",
+    );
+    const { filter } = compileRowQuery(table, { text: "C-228100", where: [{ field: "id", equals: 1 }] });
+    assert.ok(!filter.needsRows);
+    assert.equal((await find(table, { filter, limit: 9 })).rows.map(({ index }) => index).join(), "0,1");
+  });
+
+  it("scans lists that continue in the next page", async () => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const table = await open(writeRandomParquet(createRandom(seed)), "a.parquet");
+      const columns = [listColumnNames(table).indexOf("tags")];
+      const batches = await collect(table.scan?.({ first: 0, columns }, NEVER) ?? []);
+      const cells = batches.flatMap(({ count, vectors }) =>
+        Array.from({ length: count }, (_, at) => vectors.map((vector) => readCell(vector, at))),
+      );
+      assert.deepEqual(
+        cells.flat().map(formatCell),
+        (await table.rows(0, 999, NEVER, columns)).rows.flat().map(formatCell),
+      );
+    }
   });
 
   it("counts more values than it holds back at once", async () => {

@@ -24,6 +24,8 @@ interface Kind {
   /** the fields of the schema element between the type and the repetition, and after the name */
   readonly length?: number;
   readonly annotation?: readonly ThriftField[];
+  /** true: each row has a list of these values, which may continue in the next page */
+  readonly isRepeated?: true;
   /** one value in the PLAIN encoding */
   write(random: Random): Buffer;
 }
@@ -119,6 +121,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
   },
   key: { type: 6, annotation: [[6, I32, 0]], write: (random) => withLength(writeText(random)) },
   value: { type: 6, annotation: [[6, I32, 0]], write: (random) => withLength(writeText(random)) },
+  tags: { type: 6, annotation: [[6, I32, 0]], isRepeated: true, write: (random) => withLength(writeText(random)) },
   binary: { type: 6, write: (random) => withLength(writeText(random)) },
 };
 
@@ -141,10 +144,24 @@ function writeChunk(random: Random, kind: Kind, rows: number, isOptional: boolea
   const entries = Array.from({ length: 1 + random(20) }, () => kind.write(random));
   const dictionary = struct([1, I32, entries.length], [2, I32, 0]);
   const pages = [writePage(2, [7, STRUCT, dictionary], Buffer.concat(entries), isGzip)];
-  for (let left = rows; left > 0; ) {
+  const lengths = kind.isRepeated && Array.from({ length: rows }, () => choose(random, [0, 1, 2, 9]));
+  const items = lengths?.flatMap((length) => (length ? [...Array(length).keys()] : -1));
+  for (let left = items?.length ?? rows; left > 0; ) {
     const count = 1 + random(left);
     const nulls = isOptional ? choose(random, [0, 0, 3, 10]) : 0;
-    const levels = Array.from({ length: count }, () => Number(random(10) >= nulls));
+    const own = items?.splice(0, count);
+    const repetitions = own
+      ? [
+          withLength(
+            packRuns(
+              own.map((nth) => Number(nth > 0)),
+              1,
+            ),
+          ),
+        ]
+      : [];
+    const levels =
+      own?.map((nth) => Number(nth >= 0)) ?? Array.from({ length: count }, () => Number(random(10) >= nulls));
     const present = levels.filter(Boolean);
     const isIndexed = random(2) === 0;
     const values = isIndexed
@@ -156,7 +173,11 @@ function writeChunk(random: Random, kind: Kind, rows: number, isOptional: boolea
           ),
         ]
       : present.map(() => kind.write(random));
-    const plain = Buffer.concat([...(isOptional ? [withLength(packRuns(levels, 1))] : []), ...values]);
+    const plain = Buffer.concat([
+      ...repetitions,
+      ...(isOptional || own ? [withLength(packRuns(levels, 1))] : []),
+      ...values,
+    ]);
     const head = struct([1, I32, count], [2, I32, isIndexed ? 8 : 0], [3, I32, 3], [4, I32, 3]);
     pages.push(writePage(0, [5, STRUCT, head], plain, isGzip));
     left -= count;
@@ -198,9 +219,15 @@ export function writeRandomParquet(random: Random, isDamaged = false): Buffer {
     });
     return struct([1, LIST, list(STRUCT, chunks)], [2, I64, offset], [3, I64, rows]);
   });
-  const schema = columns.map(({ name, kind: { type, length, annotation = [] }, isOptional }) => {
+  const schema = columns.map(({ name, kind: { type, length, isRepeated, annotation = [] }, isOptional }) => {
     const width: ThriftField[] = length ? [[2, I32, length]] : [];
-    return struct([1, I32, type], ...width, [3, I32, Number(isOptional)], [4, BINARY, toBinary(name)], ...annotation);
+    return struct(
+      [1, I32, type],
+      ...width,
+      [3, I32, isRepeated ? 2 : Number(isOptional)],
+      [4, BINARY, toBinary(name)],
+      ...annotation,
+    );
   });
   // Spark 2 wrote dates and times in the legacy calendar.
   const spark = {

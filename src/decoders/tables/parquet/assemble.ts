@@ -9,7 +9,9 @@ export function assemble(field: Field, leaves: readonly Leaf[], count: number, b
   const values = leaves[0]?.values;
   if (field.shape === "value" && !field.repeated && values?.length === count) return values;
   const assembler = new Assembler(leaves, field.first, budget);
-  return Array.from({ length: count }, () => assembler.next(field));
+  const rows: Decoded[] = [];
+  while (rows.length < count) rows.push(assembler.next(field));
+  return rows;
 }
 
 /** Goes through what the columns below a field hold, and puts its rows together. */
@@ -40,7 +42,7 @@ class Assembler {
 
   private one(field: Field): Decoded {
     this.budget.spend();
-    const [inner] = field.fields;
+    const inner = field.fields[0];
     if (field.shape === "value") return this.value(field);
     if (field.bare && inner) return this.next(inner);
     if (field.shape === "list" && inner) return this.next(inner);

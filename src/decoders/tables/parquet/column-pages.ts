@@ -55,8 +55,17 @@ export interface PageReading<Content> {
   scratch?: Scratch;
 }
 
-/** The pages of a flat column or leaf in one row group, from front to back. Pages before a requested row stay compressed. */
-export class ColumnPages<Content> {
+/** The pages of a column or leaf in one row group, from front to back. */
+export interface Pages<Content> {
+  readonly page: OpenPage<Content> | undefined;
+  /** bytes in memory */
+  readonly kept: number;
+  /** Decodes the page that has a row, which must not be before the current page. */
+  advance(row: number, signal: AbortSignal): Promise<void>;
+}
+
+/** Takes each entry for a row. Pages before a requested row stay compressed. */
+export class ColumnPages<Content> implements Pages<Content> {
   private readonly meta: ColumnMetaData;
   private readonly end: number;
   /** the offset and the first row of the next page */
@@ -80,7 +89,10 @@ export class ColumnPages<Content> {
     this.end = end;
   }
 
-  /** bytes in memory */
+  get isAtEnd(): boolean {
+    return this.offset >= this.end;
+  }
+
   get kept(): number {
     return (
       Math.max(this.held.bytes.length, this.reading.stored?.length ?? 0) +
@@ -89,13 +101,13 @@ export class ColumnPages<Content> {
     );
   }
 
-  /** Decodes the page that has a row, which must not be before the current page. */
   async advance(row: number, signal: AbortSignal): Promise<void> {
     while (!this.page || row >= this.page.end) {
       const head = await this.readHead(signal);
       const { type, compressed_page_size: size, data_page_header: one, data_page_header_v2: two } = head.header;
       const count = (two ?? one)?.num_values ?? 0;
-      if (count > MAX_PAGE_ROWS || (two && two.num_rows !== count)) throw new DecodeError(text("The data is corrupt."));
+      if (count > MAX_PAGE_ROWS || (two && two.num_rows !== count && this.reading.field.repetition === 0))
+        throw new DecodeError(text("The data is corrupt."));
       if (type === "DICTIONARY_PAGE") this.dictionaryHead ??= head;
       else if (row < this.row + count) this.page = await this.decode(head, signal);
       this.row += count;

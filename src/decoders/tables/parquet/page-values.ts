@@ -27,6 +27,7 @@ export class PageValues implements Values {
   private readonly next: NextValue;
   private readonly meaning: (stored: Stored) => Decoded;
   private readonly isText: boolean;
+  private longest: number | undefined;
   private ranges: TextRanges | undefined;
 
   constructor(
@@ -57,6 +58,12 @@ export class PageValues implements Values {
   /** bytes in memory, with what is computed later */
   get kept(): number {
     return this.bytes.length + 8 * this.count;
+  }
+
+  /** the bytes of the longest value */
+  get maxLength(): number {
+    this.longest ??= this.ends?.reduce((max, end, slot, ends) => Math.max(max, end - (ends[slot - 1] ?? 0)), 0);
+    return this.longest ?? this.width;
   }
 
   get text(): TextRanges | undefined {

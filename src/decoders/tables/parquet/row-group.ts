@@ -7,7 +7,7 @@ import { estimateMemory, MAX_ROW_BYTES } from "../row-budget";
 import { assemble } from "./assemble";
 import { ColumnChunk, chunkRange, type Leaf } from "./chunk";
 import { SMALL_CHUNK_BYTES } from "./page-source";
-import type { Field } from "./schema";
+import { collectLeaves, type Field } from "./schema";
 
 /** What a column gives at once, with the values in lists and structures. The time includes reading. */
 const COLUMN_LIMITS = { values: 4_000_000, unpacked: MAX_ROW_BYTES, time: 600_000 };
@@ -126,10 +126,6 @@ export class RowGroupReader {
 }
 
 const keptBy = ({ chunks }: OpenColumn): number => chunks.reduce((sum, chunk) => sum + chunk.kept, 0);
-
-/** The fields that have values of their own: each is a column of the row group. */
-const collectLeaves = (field: Field): readonly Field[] =>
-  field.shape === "value" ? [field] : field.fields.flatMap(collectLeaves);
 
 async function readCells(
   field: Field,

@@ -1,69 +1,30 @@
 import type { RowGroup } from "hyparquet";
-import { throwIfAborted } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
-import { DecodeError, decompressedTooLarge } from "../../budget";
-import type { Batch, ScanRequest, Vector } from "../../column-scan";
-import { listPositions, WHOLE_CELL } from "../../column-scan";
-import { findLeafText } from "../../struct-paths";
+import { DecodeError } from "../../budget";
+import type { Batch, ItemVector, ScanRequest, Vector } from "../../column-scan";
+import { WHOLE_CELL } from "../../column-scan";
+import { ENTRY_NAMES, findLeafText } from "../../struct-paths";
 import type { ByteSource } from "../../table";
 import { mayShow, type ScalarKind } from "../../value-letters";
 import type { Row } from "../blocks";
 import { zoneOffset } from "../calendar";
-import { ColumnPages, type OpenPage, type PageReading } from "./column-pages";
+import type { OpenPage, Pages } from "./column-pages";
 import { decodeVector, type LevelVector, openCells, type PageCells } from "./decode-page";
+import { GroupPages, slicePages } from "./group-pages";
 import { interpretField } from "./meaning";
 import { RowGroupReader } from "./row-group";
 import type { Field } from "./schema";
-import { buildVector, type ColumnPlan, isStruct, listMembers, planColumn } from "./struct-vector";
+import { buildVector, type ColumnPlan, isScalar, type LeafSlices, listMembers, planColumn } from "./struct-vector";
 
 const MAX_BATCH_ROWS = 32_768;
 /** Each column keeps a page and takes requests of its own. The row reader copes better with more. */
 const MAX_COLUMNS = 256;
-const MAX_KEPT_BYTES = 128 * 1024 * 1024;
 /** What stays open between two picks. */
 const MAX_IDLE_BYTES = 32 * 1024 * 1024;
-/** Columns that are read at the same time. */
-const TOGETHER = 8;
 
-/** The open pages of some columns in one row group. */
-class GroupPages<Content> {
-  readonly columns: readonly ColumnPages<Content>[];
-  /** the row that was requested last */
-  row = -1;
-
-  constructor(
-    source: ByteSource,
-    readonly group: RowGroup,
-    readonly readings: readonly PageReading<Content>[],
-  ) {
-    this.columns = readings.map((reading) => new ColumnPages(source, reading, group.columns[reading.field.first]));
-  }
-
-  /** bytes in memory */
-  get kept(): number {
-    return this.columns.reduce((sum, { kept }) => sum + kept, 0);
-  }
-
-  /** Whether all columns have the page of a row. */
-  has(row: number): boolean {
-    return this.columns.every(({ page }) => page && row < page.end);
-  }
-
-  async advance(row: number, signal: AbortSignal): Promise<void> {
-    const behind = this.columns.filter(({ page }) => !page || row >= page.end);
-    const isLarge = Number(this.group.total_byte_size) > MAX_KEPT_BYTES;
-    for (let from = 0, step = isLarge ? 2 : TOGETHER; from < behind.length; from += step) {
-      throwIfAborted(signal);
-      await Promise.all(behind.slice(from, from + step).map((column) => column.advance(row, signal)));
-      if (this.kept > MAX_KEPT_BYTES) throw decompressedTooLarge(MAX_KEPT_BYTES);
-    }
-  }
-}
-
-/** Reads whole structs in ascending rows of one row group. */
+/** Reads whole nested values in ascending rows of one row group. */
 class StructPicker {
   readonly pages: GroupPages<LevelVector>;
-  private readonly leaves: readonly Field[];
   private vectors: readonly (Vector | undefined)[] = [];
   private first = 0;
 
@@ -73,21 +34,18 @@ class StructPicker {
     group: RowGroup,
     private readonly plans: readonly (ColumnPlan | undefined)[],
   ) {
-    this.leaves = plans.flatMap((plan) => plan?.stored ?? []);
+    const leaves = plans.flatMap((plan) => plan?.stored ?? []);
     this.pages = new GroupPages(
       source,
       group,
-      this.leaves.map((field) => ({ field, decode: decodeVector, isTransient: true })),
+      leaves.map((field) => ({ field, decode: decodeVector, isTransient: true })),
     );
   }
 
   async advance(row: number, signal: AbortSignal): Promise<void> {
-    const { pages, leaves } = this;
-    await pages.advance(row, signal);
-    const end = Math.min(...pages.columns.map(({ page }) => page?.end ?? row));
-    const sliced = pages.columns.map((column) => sliceVector(column, row, end));
-    const find = (leaf: Field) => sliced[leaves.indexOf(leaf)] as LevelVector;
-    this.vectors = this.plans.map((plan) => plan && buildVector(plan, end - row, find));
+    await this.pages.advance(row, signal);
+    const slices = slicePages(this.pages, row, Number.POSITIVE_INFINITY);
+    this.vectors = this.plans.map((plan) => plan && buildVector(plan, slices));
     this.first = row;
   }
 
@@ -97,7 +55,7 @@ class StructPicker {
   }
 }
 
-/** Reads flat columns and structs a page at a time. It stops at whatever only the row reader can explain. */
+/** Reads columns a page at a time. It stops at whatever only the row reader can explain. */
 export class ParquetScanner {
   /** what the last pick left open, since a search picks the matches of one batch after the other */
   private picked: {
@@ -106,7 +64,7 @@ export class ParquetScanner {
     readonly nested?: RowGroupReader;
   } = {};
   private readonly flat: readonly boolean[];
-  /** by column: the structs that a pick reads by their pages */
+  /** by column: the nested ones that a pick reads by their pages */
   private readonly structPlans: readonly (ColumnPlan | undefined)[];
 
   constructor(
@@ -114,12 +72,11 @@ export class ParquetScanner {
     private readonly fields: readonly Field[],
     private readonly groups: readonly RowGroup[],
   ) {
-    this.flat = fields.map(isFlat);
+    this.flat = fields.map((field) => isScalar(field) && isScannable(field));
     const isNarrow = (fields.at(-1)?.end ?? 0) <= MAX_COLUMNS;
-    this.structPlans = fields.map((field) => {
-      const plan = isNarrow && isStruct(field) ? planColumn(field, WHOLE_CELL) : undefined;
-      return plan?.stored.every(isFlat) ? plan : undefined;
-    });
+    this.structPlans = fields.map((field) =>
+      isNarrow && !isScalar(field) && isScannable(field) ? planColumn(field, WHOLE_CELL) : undefined,
+    );
   }
 
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
@@ -129,29 +86,28 @@ export class ParquetScanner {
     const plans = columns.map((column) => planColumn(fields[column] as Field, paths?.get(column) ?? WHOLE_CELL));
     const searched =
       text === undefined ? undefined : fields.flatMap((field, column) => planSearch(field, column, text) ?? []);
-    const needed = [...new Set([...plans, ...(searched ?? [])].flatMap(({ stored }) => stored))];
-    if (needed.length > MAX_COLUMNS || !needed.every(isFlat)) return;
+    const all = [...plans, ...(searched ?? [])];
+    const needed = [...new Set(all.flatMap(({ stored }) => stored))];
+    if (needed.length > MAX_COLUMNS || !all.every(({ field }) => isScannable(field))) return;
     const wanted = needed.map((field) => ({ field, decode: decodeVector, isTransient }));
     try {
       for (const { group, before, rows } of this.listGroups(first)) {
         const pages = new GroupPages(this.source, group, wanted);
         for (let row = Math.max(0, first - before); row < rows; ) {
           await pages.advance(row, signal);
-          const end = Math.min(rows, row + MAX_BATCH_ROWS, ...pages.columns.map(({ page }) => page?.end ?? rows));
-          const vectors = pages.columns.map((column) => sliceVector(column, row, end));
-          const find = (leaf: Field) => vectors[needed.indexOf(leaf)] as LevelVector;
-          const count = end - row;
+          const slices = slicePages(pages, row, Math.min(rows, row + MAX_BATCH_ROWS));
+          const { count } = slices;
           yield {
             count,
-            vectors: plans.map((plan) => buildVector(plan, count, find)),
+            vectors: plans.map((plan) => buildVector(plan, slices)),
             searched: searched?.map(({ column, screen, ...plan }) => ({
-              ...buildVector(plan, count, find),
+              ...buildVector(plan, slices),
               column,
-              screen: screen && { text: screen.text, leaves: screen.leaves.map(find) },
+              screen: screen && { text: screen.text, leaves: screen.leaves.flatMap((leaf) => listItems(leaf, slices)) },
             })),
             gaps: [],
           };
-          row = end;
+          row += count;
         }
       }
     } catch (error) {
@@ -209,21 +165,15 @@ export class ParquetScanner {
   }
 }
 
-function readCell(column: ColumnPages<PageCells> | undefined, row: number): Decoded | undefined {
-  const page = column?.page;
+function readCell(column: Pages<unknown> | undefined, row: number): Decoded | undefined {
+  const page = column?.page as OpenPage<PageCells> | undefined;
   return page?.content(row - page.first);
 }
 
-function sliceVector({ page }: ColumnPages<LevelVector>, from: number, to: number): LevelVector {
-  const { content, first } = page as OpenPage<LevelVector>;
-  const { values, slots, levels } = content;
-  if (!slots && from === first) return { values };
-  const [start, end] = [from - first, to - first];
-  return {
-    values,
-    slots: slots?.subarray(start, end) ?? listPositions(start, end),
-    levels: levels?.subarray(start, end),
-  };
+function listItems(leaf: Field, { count, findFlat, findList }: LeafSlices): readonly ItemVector[] {
+  if (leaf.repetition === 0) return [findFlat(leaf)];
+  const { rows, from } = findList(leaf);
+  return rows.listItems(from, from + count);
 }
 
 interface SearchPlan extends ColumnPlan {
@@ -234,23 +184,17 @@ interface SearchPlan extends ColumnPlan {
 /** Undefined if the column cannot contain the text. */
 function planSearch(field: Field, column: number, wanted: string): SearchPlan | undefined {
   const plan = { ...planColumn(field, WHOLE_CELL), column };
-  const text = isStruct(field)
-    ? findLeafText(
-        wanted,
-        listMembers(field).map(({ name }) => name),
-      )
-    : wanted;
+  if (isScalar(field)) return !isScannable(field) || mayContain(field, wanted) ? plan : undefined;
+  const text = findLeafText(wanted, [...ENTRY_NAMES, ...listMembers(field).map(({ name }) => name)]);
   if (text === undefined) return plan;
-  const leaves = plan.stored.filter((leaf) => !isFlat(leaf) || mayContain(leaf, text));
   // A struct always stays, since a lake table may give its members other names.
-  if (isStruct(field)) return { ...plan, screen: { text, leaves } };
-  return leaves.length > 0 ? plan : undefined;
+  return { ...plan, screen: { text, leaves: plan.stored.filter((leaf) => mayContain(leaf, text)) } };
 }
 
-/** Whether a column has one value for each row, whose conversion cannot fail. */
-function isFlat(field: Field): boolean {
-  const { shape, repeated, element, dialect } = field;
-  if (shape !== "value" || repeated) return false;
+/** Whether the values of a field can be converted and put together without failing. */
+function isScannable(field: Field): boolean {
+  const { shape, fields, element, dialect } = field;
+  if (shape !== "value") return shape !== "variant" && field.end > field.first && fields.every(isScannable);
   const { type } = interpretField(field);
   if (type.startsWith("decimal")) return /INT32|INT64|BYTE_ARRAY/.test(element.type ?? "");
   if (!type.startsWith("timestamp")) return true;

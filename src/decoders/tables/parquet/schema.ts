@@ -21,6 +21,10 @@ export interface Field {
   readonly end: number;
 }
 
+/** The fields that have values of their own: each is a column of the row group. */
+export const collectLeaves = (field: Field): readonly Field[] =>
+  field.shape === "value" ? [field] : field.fields.flatMap(collectLeaves);
+
 /** The columns of a table, from the list in which a footer has its schema: each group is followed by its fields. */
 export function readFields(elements: readonly SchemaElement[], dialect: Dialect, budget: Budget): readonly Field[] {
   let at = 0;

@@ -1,39 +1,52 @@
 import type { Decoded } from "../../../core/decoded";
+import { Budget } from "../../budget";
 import { type LeafVector, readCell, type Vector } from "../../column-scan";
 import { buildAbsentLeaf, findMember } from "../../struct-paths";
+import { assemble } from "./assemble";
+import type { Leaf } from "./chunk";
 import type { LevelVector } from "./decode-page";
-import type { Field } from "./schema";
+import type { ListRows } from "./list-pages";
+import { collectLeaves, type Field } from "./schema";
 
 /** What a scan reads of one column. */
 export interface ColumnPlan {
   /** the column, without the members that are not needed */
   readonly field: Field;
-  /** the fields to read: the column itself unless it is a struct */
+  /** the leaves to read */
   readonly stored: readonly Field[];
   /** by requested path */
   readonly leaves: ReadonlyMap<string, Field | "absent">;
 }
 
-export const isStruct = ({ shape, repeated, fields }: Field): boolean =>
-  shape === "struct" && !repeated && fields.length > 0;
+/** The rows of a batch in the open pages of its leaves. */
+export interface LeafSlices {
+  readonly count: number;
+  findFlat(leaf: Field): LevelVector;
+  /** of a leaf in a list or a map; `from` is the batch's first row in `rows` */
+  findList(leaf: Field): { readonly rows: ListRows; readonly from: number };
+}
 
-/** The members of a struct, and of the structs in it. */
+export const isScalar = ({ shape, repeated }: Field): boolean => shape === "value" && !repeated;
+
+const isStruct = ({ shape, repeated, fields }: Field): boolean => shape === "struct" && !repeated && fields.length > 0;
+
+/** The fields inside a field, at all depths. */
 export const listMembers = (field: Field): readonly Field[] =>
-  isStruct(field) ? field.fields.flatMap((member) => [member, ...listMembers(member)]) : [];
+  field.fields.flatMap((member) => [member, ...listMembers(member)]);
 
 export function planColumn(whole: Field, paths: readonly string[]): ColumnPlan {
-  if (!isStruct(whole)) return { field: whole, stored: [whole], leaves: new Map() };
+  if (!isStruct(whole)) return { field: whole, stored: collectLeaves(whole), leaves: new Map() };
   const leaves = new Map<string, Field | "absent">();
   for (const path of paths) {
     const leaf = findLeaf(whole, path);
     if (leaf) leaves.set(path, leaf);
   }
   const field = paths.every((path) => leaves.has(path)) ? prune(whole, new Set(leaves.values())) : whole;
-  return { field, stored: listMembers(field).filter((member) => !isStruct(member)), leaves };
+  return { field, stored: collectLeaves(field), leaves };
 }
 
 function findLeaf(field: Field, path: string): Field | "absent" | undefined {
-  if (!isStruct(field)) return path === "" ? field : undefined;
+  if (!isStruct(field)) return path === "" && isScalar(field) ? field : undefined;
   const found = findMember(field.fields, path);
   return typeof found === "object" ? findLeaf(found.member, found.rest) : found;
 }
@@ -43,20 +56,46 @@ const prune = (field: Field, kept: ReadonlySet<unknown>): Field => ({
   fields: field.fields.flatMap((member) => (kept.has(member) ? member : [prune(member, kept)].filter(isStruct))),
 });
 
-/** The vector of a column. A struct is put together only for the rows whose cell is asked for. */
-export function buildVector({ field, leaves }: ColumnPlan, count: number, find: (leaf: Field) => LevelVector): Vector {
-  if (field.shape === "value") return find(field);
+/** The vector of a column. A nested value is put together only for the rows whose cell is asked for. */
+export function buildVector({ field, leaves }: ColumnPlan, slices: LeafSlices): Vector {
+  const { count, findFlat: find } = slices;
+  if (isScalar(field)) return find(field);
+  const hasLists = collectLeaves(field).some(({ repetition }) => repetition > 0);
   const toLeaf = (leaf: Field): LeafVector => {
     const { values, slots, levels } = find(leaf);
     const parent = leaf.definition - (leaf.element.repetition_type === "REQUIRED" ? 0 : 1);
     return { values, slots, isAbsent: levels && ((at) => (levels[at] as number) < parent) };
   };
   return {
-    values: { count, value: compileReader(field, find).read },
+    values: { count, value: hasLists ? compileAssembler(field, slices) : compileReader(field, find).read },
     leaves: new Map(
       [...leaves].map(([path, leaf]) => [path, leaf === "absent" ? buildAbsentLeaf(count) : toLeaf(leaf)]),
     ),
   };
+}
+
+function compileAssembler(field: Field, { findFlat, findList }: LeafSlices): (at: number) => Decoded {
+  const readers = collectLeaves(field).map((leaf): ((at: number) => Leaf) => {
+    if (leaf.repetition > 0) {
+      const { rows, from } = findList(leaf);
+      return (at) => rows.read(from + at);
+    }
+    const vector = findFlat(leaf);
+    return (at) => ({
+      definition: [vector.levels?.[at] ?? leaf.definition],
+      repetition: [],
+      values: [readCell(vector, at) ?? null],
+    });
+  });
+  // `ListPages` has limited the size of each row.
+  const budget = new Budget({ values: Number.POSITIVE_INFINITY, time: Number.POSITIVE_INFINITY });
+  return (at) =>
+    assemble(
+      field,
+      readers.map((read) => read(at)),
+      1,
+      budget,
+    )[0] ?? null;
 }
 
 interface CellReader extends Pick<LevelVector, "levels"> {

@@ -20,9 +20,10 @@ export const findFixedText = (pattern: string): string => findLongest(pattern.tr
 /**
  * Compiles a text search to a judge of batches. It searches the bytes of a whole page, and decodes only values with a hit.
  * @param fixed from `findFixedText`
+ * @param forms find the bytes of values that may match without `fixed`
  */
-export function judgeText(fixed: string, matches: (text: string) => boolean): TextJudge {
-  const finders = compileFinders(fixed);
+export function judgeText(fixed: string, matches: (text: string) => boolean, forms: readonly Finder[] = []): TextJudge {
+  const finders = compileFinders(fixed)?.concat(forms);
   const screen = (values: Values, known: Uint8Array) => {
     const { text } = values;
     if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
@@ -38,9 +39,10 @@ export function judgeText(fixed: string, matches: (text: string) => boolean): Te
     verdicts: Uint8Array,
   ) => {
     const hasHit = new Uint8Array(verdicts.length);
+    const mayMatch = (shown: string) => shown.toLowerCase().includes(text) || (forms.length > 0 && matches(shown));
     for (const [nth, leaf] of leaves.entries()) {
       const key = `${index} ${nth} ${text}`;
-      const judge = leafJudges.get(key) ?? judgeText(text, (shown) => shown.toLowerCase().includes(text));
+      const judge = leafJudges.get(key) ?? judgeText(text, mayMatch, forms);
       leafJudges.set(key, judge);
       const { offsets } = leaf;
       const hits = offsets ? new Uint8Array(offsets.at(-1) ?? 0) : verdicts.slice();

@@ -1,0 +1,107 @@
+import type { SearchFilter, SearchQuery } from "../../core/contract/search";
+import type { Text } from "../../core/text";
+import type { Table } from "../../decoders/table";
+import { allOf } from "../../features/search/condition";
+import { parseExpression } from "../../features/search/expression";
+import { compileFieldCondition, compileFinders, compileQuery } from "../../features/search/filter";
+import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
+import { ASK, replaceOpen, YES } from "./columns/judge";
+import { judgeText } from "./columns/judge-text";
+import { findBytes } from "./columns/text-bytes";
+import { preferLeaves } from "./leaf-filter";
+import { ALL_ROWS, bothFilters, compileRowItems, conditionFilter, type RowFilter, textFilter } from "./row-filter";
+
+export interface RowQuery {
+  readonly filter: RowFilter;
+  readonly explainAbsentFields?: (hasHits: boolean) => Text | undefined;
+}
+
+/** The conditions of a search as a filter of rows. It decides by column where it can, and otherwise row by row. */
+export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
+  const names = listColumnNames(table);
+  const located: (ColumnPath | undefined)[] = [];
+  const condition = compileFieldFilter(table, query, (path) => {
+    located.push(locateCounted(path, names));
+    return located.at(-1);
+  });
+  const isFlat = located.every((path) => path?.rest === "");
+  // The filter of the table editor ignores case, and takes * and ? as wildcards.
+  const wanted = query.text?.trim();
+  const isPlain = wanted && !query.matchCase && !/[*?]/.test(wanted) && !query.where?.length && isFlat;
+  const text = isPlain ? textFilter(wanted) : compileTextFilter(table, query);
+  // A column that is unknown now may come with a later row or file.
+  const needsRows = !text || located.includes(undefined);
+  if (!needsRows && (isFlat || !condition)) return { filter: bothFilters(text, condition ?? ALL_ROWS) };
+  const own = needsRows ? query : { ...query, text: undefined };
+  const { matches, explainAbsentFields } = compileQuery(own, [], (path) => parseRowField(path, names)).filter;
+  if (!needsRows && condition) {
+    const test = toRowTest(
+      table,
+      matches,
+      condition.paths.map(({ column }) => column),
+    );
+    return { filter: bothFilters(text, preferLeaves(table, condition, test)), explainAbsentFields };
+  }
+  const byRow: RowFilter = {
+    kind: "condition",
+    paths: [],
+    needsRows,
+    judge: (_batch, verdicts) => replaceOpen(verdicts, ASK),
+    test: toRowTest(table, matches),
+  };
+  return { filter: bothFilters((isFlat && condition) || ALL_ROWS, byRow), explainAbsentFields };
+}
+
+/** The expression and the field conditions of a query. Undefined if it has none. */
+export function compileFieldFilter(
+  table: Table,
+  { expression = "", where = [], matchCase = false, timeZone }: SearchQuery,
+  findColumn: (path: string) => ColumnPath | undefined,
+): RowFilter | undefined {
+  const expressions = expression.trim() ? [expression] : [];
+  if (!expressions.length && !where.length) return undefined;
+  return conditionFilter(
+    table,
+    (resolve) =>
+      allOf([
+        ...expressions.map((written) => parseExpression(written, timeZone, resolve)),
+        ...where.map((condition) => compileFieldCondition(condition, matchCase, resolve)),
+      ]),
+    findColumn,
+  );
+}
+
+/**
+ * The text of a query, in all its stored forms. It tests only the rows with a cell that may have it.
+ * Undefined if the text may be in the JSON of a row without being in a cell.
+ */
+export function compileTextFilter(table: Table, { text, matchCase = false }: SearchQuery): RowFilter | undefined {
+  if (!text) return ALL_ROWS;
+  const wanted = text.trim() || text;
+  const fixed = wanted.toLowerCase();
+  const { find, forms } = compileFinders(wanted, matchCase);
+  const isInLayout = /[{}[\]":,\\]/.test(wanted) || find(JSON.stringify([null, ...listColumnNames(table)]));
+  if (isInLayout || !forms.next) return undefined;
+  const mayMatch = (cell: string) => /\\|"base64"/.test(cell) || (find(cell) ?? forms.inText(cell)) !== undefined;
+  const judge = judgeText(fixed, mayMatch, [forms.next, findBytes("\\"), findBytes("%")]);
+  return {
+    kind: "text",
+    paths: [],
+    text: fixed,
+    judge(batch, verdicts) {
+      const found = verdicts.slice();
+      judge(batch, found);
+      for (let at = 0; at < found.length; at++) verdicts[at] ||= found[at] === YES ? ASK : (found[at] as number);
+    },
+    test: toRowTest(table, compileQuery({ text, matchCase }, []).filter.matches),
+  };
+}
+
+/** @param columns those that were read; absent: all */
+function toRowTest(table: Table, matches: SearchFilter["matches"], columns?: readonly number[]): RowFilter["test"] {
+  const toItem = compileRowItems(table, columns);
+  return async (row, hasGaps) => {
+    const match = await matches(toItem(row, hasGaps));
+    return typeof match === "string" || (match ?? false);
+  };
+}
