@@ -1,4 +1,4 @@
-import type { ApiCompleteness, ApiDecoded, ApiIgnored } from "../api";
+import type { ApiCompleteness, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { Failure } from "../core/failure";
@@ -8,12 +8,14 @@ import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { runOperation } from "../observer/operations/run";
+import type { TakeBatch } from "../observer/tables/stream-rows";
 import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
 import { printFindingNotes } from "./output/changes";
-import { printError, printJsonLines, printNote, printWarning } from "./output/messages";
+import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
+import { printError, printNote, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
@@ -86,7 +88,12 @@ export class Execution {
     const { signal } = this.io;
     throwIfAborted(signal);
     const own = { audience: "commandLine", ...frontEnd, writesJson: true, onProgress: this.progress.update } as const;
-    const result = await runOperation(observer, own, name, link, { ...this.invocation.options, ...more, signal });
+    const takeBatch = name === "decode" && this.printsAllLines(name) ? this.printBatch : undefined;
+    const result = await runOperation(observer, { ...own, takeBatch }, name, link, {
+      ...this.invocation.options,
+      ...more,
+      signal,
+    });
     throwIfAborted(signal);
     return result;
   }
@@ -123,6 +130,19 @@ export class Execution {
   private printLines(rows: readonly unknown[]): void {
     this.progress.clear();
     printJsonLines(rows, this.terminal);
+  }
+
+  private readonly printBatch: TakeBatch = async (columns, batch) => {
+    this.progress.clear();
+    for (const piece of formatBatch(columns, batch)) {
+      this.terminal.out.write(piece);
+      await flush(this.io.stdout, this.io.signal);
+      throwIfAborted(this.io.signal);
+    }
+  };
+
+  private printsAllLines(name: OperationName): boolean {
+    return this.invocation.format === "jsonl" && this.getLimit(name) === Number.POSITIVE_INFINITY;
   }
 
   private getLimit(name: OperationName): number {
@@ -264,22 +284,4 @@ export class Execution {
       if (failure && !io.signal.aborted) printError(failure, terminal);
     }
   }
-}
-
-/** The rows of a table as objects by column name, or a value as the only row. */
-function listDecodedRows({ columns, rows, value }: ApiDecoded): readonly unknown[] {
-  if (!columns || !rows) return [value];
-  const names = new Set<string>();
-  for (const { name } of columns) {
-    let unique = name;
-    for (let number = 2; names.has(unique); number++) unique = `${name}_${number}`;
-    names.add(unique);
-  }
-  const keys = [...names];
-  const template: Record<string, unknown> = Object.fromEntries(keys.map((name) => [name, null]));
-  return rows.map((row) => {
-    const named = { ...template };
-    for (let index = 0; index < keys.length; index++) named[keys[index] as string] = row[index];
-    return named;
-  });
 }

@@ -45,7 +45,7 @@ export function hasOnlyNames(map: ReadonlyMap<Decoded, Decoded>): map is Readonl
 
 /** A number where it is exact, else a bigint. */
 export const exactInteger = (value: bigint): number | bigint =>
-  value >= Number.MIN_SAFE_INTEGER && value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+  value > -0x20000000000000n && value < 0x20000000000000n ? Number(value) : value;
 
 /** Whether a text certainly decodes to itself: it begins neither like JSON nor like a value of PHP. */
 export const decodesToItself = (text: string): boolean => /^[\w-](?![:;])/.test(text);

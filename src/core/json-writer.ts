@@ -22,8 +22,7 @@ export class JsonWriter {
 
   write(value: unknown, depth = 0): this {
     if (typeof value === "string") this.writeString(value);
-    else if (typeof value === "number")
-      this.writeAscii(value && Number.isFinite(value) ? `${value}` : formatSpecial(value));
+    else if (typeof value === "number") this.writeNumber(value);
     else if (value === undefined || value === null) this.writeAscii("null");
     else if (typeof value !== "object") this.writeAscii(String(value));
     else if (value instanceof Decimal) this.writeAscii(value.digits);
@@ -38,9 +37,41 @@ export class JsonWriter {
     this.write(value).writeByte(0x0a);
   }
 
+  /** Writes a range of valid UTF-8 as a string. */
+  writeUtf8(text: Buffer, from: number, to: number): void {
+    const bytes = this.reserve(to - from + 2);
+    let end = this.length;
+    bytes[end++] = QUOTE;
+    for (let at = from; at < to; at++) {
+      const code = text[at] as number;
+      if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) {
+        this.writeString(text.toString("utf8", from, to));
+        return;
+      }
+      bytes[end++] = code;
+    }
+    bytes[end++] = QUOTE;
+    this.length = end;
+  }
+
+  /** Writes a short piece of finished JSON. */
+  writeRaw(json: Uint8Array): void {
+    const count = json.length;
+    const bytes = this.reserve(count);
+    const start = this.length;
+    for (let at = 0; at < count; at++) bytes[start + at] = json[at] as number;
+    this.length += count;
+  }
+
+  /** the bytes that `take` would return */
+  get size(): number {
+    return this.length;
+  }
+
   /** What was written since the last call. */
   take(): Buffer {
-    const written = Buffer.from(this.bytes.subarray(0, this.length));
+    const written = this.bytes.subarray(0, this.length);
+    this.bytes = Buffer.allocUnsafe(Math.min(this.bytes.length, 2 * this.length));
     this.length = 0;
     return written;
   }
@@ -66,6 +97,18 @@ export class JsonWriter {
       this.write(value, depth);
     }
     this.writeByte(0x7d);
+  }
+
+  private writeNumber(value: number): void {
+    if (!Object.is(value & 0x7fffffff, value)) {
+      this.writeAscii(value && Number.isFinite(value) ? `${value}` : decodedLine(value));
+      return;
+    }
+    const bytes = this.reserve(10);
+    const start = this.length++;
+    for (let power = 10; power <= value; power *= 10) this.length++;
+    for (let at = this.length - 1, rest = value | 0; at >= start; at--, rest = (rest / 10) | 0)
+      bytes[at] = 0x30 + (rest % 10);
   }
 
   private writeString(text: string): void {
@@ -110,5 +153,3 @@ export class JsonWriter {
     return this.bytes;
   }
 }
-
-const formatSpecial = (value: number): string => (Object.is(value, 0) ? "0" : decodedLine(value));

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { printError, printJsonLines } from "../../src/cli/output/messages";
+import { printJsonLines } from "../../src/cli/output/json-lines";
+import { printError } from "../../src/cli/output/messages";
 import { printResult } from "../../src/cli/output/print-result";
 import { createTerminal, type Terminal } from "../../src/cli/output/terminal";
 import { measureWidth } from "../../src/cli/output/text-width";

@@ -19,6 +19,16 @@ describe("JsonWriter", () => {
       }
   });
 
+  it("writes integers of every length", () => {
+    const numbers = [...Array(17).keys()].flatMap((power) => [
+      10 ** power - 1,
+      10 ** power,
+      -(10 ** power),
+      2 ** (power + 20) - 1,
+    ]);
+    assert.equal(write(numbers), JSON.stringify(numbers));
+  });
+
   it("keeps what JSON.stringify would lose", () => {
     assert.equal(
       write([2n ** 64n, -0, Number.NaN, -Infinity, new NumberLiteral("20.0"), Uint8Array.of(255)]),

@@ -1,5 +1,4 @@
 import { shown } from "../../core/bytes";
-import { JsonWriter } from "../../core/json-writer";
 import { formatLabeled, formatParagraph } from "./table";
 import type { Terminal } from "./terminal";
 
@@ -15,14 +14,6 @@ export function printWarning(label: "partial" | "warning" | "hint" | "note", mes
 /** Prints a summary, or why a result is empty, on stderr. */
 export function printNote(message: string, { err }: Terminal): void {
   err.writeLines(formatParagraph(message, 0, err, "dim"));
-}
-
-const writer = new JsonWriter((text) => escapeJson(JSON.stringify(text)));
-
-/** Prints each result or row as one line of exact JSON. */
-export function printJsonLines(values: readonly unknown[], { out }: Terminal): void {
-  for (const value of values) writer.writeLine(value);
-  out.write(writer.take());
 }
 
 /** JSON escapes only C0 controls. This also escapes DEL, C1 and direction marks, which leaves the value the same. */

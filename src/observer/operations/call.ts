@@ -6,6 +6,7 @@ import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
 import type { Scope } from "../search/scope";
+import type { TakeBatch } from "../tables/stream-rows";
 import type { Audience } from "./advice-phrases";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */
@@ -35,6 +36,8 @@ export interface FrontEnd<Link> {
   readonly maxSearchMs?: number;
   /** true: results are written by `exactJson`, so they may contain a `NumberLiteral` */
   readonly writesJson?: boolean;
+  /** If set, `decode` passes all rows after its first page to it, instead of returning them in pages. */
+  readonly takeBatch?: TakeBatch;
   /** true: only profiles with the field `agents` can be reached, and results are masked */
   readonly isAgent?: boolean;
   /** Who reads the failures and gaps, so that `advice.ts` replaces advice that needs a window. Default: "agent" with `isAgent`; otherwise the advice stays. */

@@ -16,6 +16,7 @@ import type { Observer } from "../observer";
 import { explainAssumptions } from "../tables/assumptions";
 import { fileName, openClusterTable } from "../tables/open-table";
 import { damaged } from "../tables/rows";
+import { streamRows } from "../tables/stream-rows";
 import { isTableChain, ruleAt, rulePath, tableFormats, textRuleAt } from "../tables/table-rule";
 import { type Call, chooseExport } from "./call";
 import { apiDecodeCoverage, apiOrigin } from "./completeness";
@@ -100,7 +101,10 @@ async function decodeRows(
   const stored = await openOrContinue(call, input, chain);
   const table = call.mask ? maskTable(stored, call.mask) : stored;
   const wanted = names?.map((name) => findColumn(table, name));
-  const reading = table.rows(first, limit, call.signal, wanted);
+  const take = first > 0 && !call.mask && call.frontEnd.takeBatch;
+  const reading = take
+    ? streamRows(table, first, wanted, take, call.signal)
+    : table.rows(first, limit, call.signal, wanted);
   const { rows, end, coverage } = await (first > 0 ? reading.catch(damaged) : reading);
   const columns = wanted ? wanted.flatMap((index) => table.columns[index] ?? []) : table.columns;
   const { schema, format } = table;

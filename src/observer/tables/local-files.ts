@@ -1,4 +1,4 @@
-import { open, readdir, realpath, stat } from "node:fs/promises";
+import { type FileHandle, open, readdir, realpath, stat } from "node:fs/promises";
 import { resolve, sep } from "node:path";
 import { errorMessage } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
@@ -27,21 +27,43 @@ async function openFile(path: string): Promise<ByteSource> {
   const status = await stat(path);
   if (!status.isFile() || folded(await realpath(path)) !== folded(path))
     throw new DecodeError(text("Symbolic links and special files are not read."));
-  const { size } = status;
-  return {
-    size,
-    // No handle stays open, since a directory may have more files than the process may open.
-    async read(offset, length, _signal, spare) {
-      const file = await open(path, "r").catch(unreadable);
-      try {
-        const wanted = Math.max(0, Math.min(length, size - offset));
-        const buffer = spare ?? new Uint8Array(wanted);
-        return buffer.subarray(0, (await file.read(buffer, 0, wanted, offset)).bytesRead);
-      } finally {
-        await file.close();
-      }
-    },
+  return new LocalSource(path, status.size);
+}
+
+/** How long a file stays open for the next read. */
+const IDLE_MS = 20;
+
+/** Closes its handle when idle, since a directory may have more files than the process may open. */
+class LocalSource implements ByteSource {
+  private handle: Promise<FileHandle> | undefined;
+  private reads = 0;
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly path: string,
+    readonly size: number,
+  ) {}
+
+  readonly read: ByteSource["read"] = async (offset, length, _signal, spare) => {
+    clearTimeout(this.timer);
+    this.reads++;
+    try {
+      this.handle ??= open(this.path, "r").catch(unreadable);
+      const file = await this.handle;
+      const wanted = Math.max(0, Math.min(length, this.size - offset));
+      const buffer = spare ?? new Uint8Array(wanted);
+      return buffer.subarray(0, (await file.read(buffer, 0, wanted, offset)).bytesRead);
+    } finally {
+      if (--this.reads === 0 && offset + length >= this.size) await this.close();
+      else if (this.reads === 0) this.timer = setTimeout(() => this.close(), IDLE_MS);
+    }
   };
+
+  private async close(): Promise<void> {
+    const { handle } = this;
+    this.handle = undefined;
+    await handle?.then((file) => file.close()).catch(() => {});
+  }
 }
 
 const ABOUT_ONE_PATH: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP", "ENAMETOOLONG"]);

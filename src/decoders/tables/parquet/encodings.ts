@@ -75,11 +75,23 @@ export function plainReader(reader: Reader, element: SchemaElement): NextValue {
   const { type } = element;
   if (type === "BOOLEAN") return bitReader(reader);
   if (type === "INT32") return () => reader.int32(true);
-  if (type === "INT64") return () => reader.int64(true);
-  if (type === "FLOAT") return () => toDataView(reader.take(4)).getFloat32(0, true);
-  if (type === "DOUBLE") return () => reader.float64(true);
+  const view = toDataView(reader.bytes);
+  const pass = (length: number): number => {
+    // `take` reports the end, but its view would cost more than the number.
+    if (reader.left < length) reader.take(length);
+    reader.at += length;
+    return reader.at - length;
+  };
+  if (type === "INT64") return () => readInt64(view, pass(8));
+  if (type === "FLOAT") return () => view.getFloat32(pass(4), true);
+  if (type === "DOUBLE") return () => view.getFloat64(pass(8), true);
   const width = fixedWidth(element);
   return () => reader.take(width ?? reader.uint32(true));
+}
+
+function readInt64(view: DataView, at: number): number | bigint {
+  const nearest = view.getInt32(at + 4, true) * 2 ** 32 + view.getUint32(at, true);
+  return Number.isSafeInteger(nearest) ? nearest : view.getBigInt64(at, true);
 }
 
 /** bytes of each value, where all have the same */

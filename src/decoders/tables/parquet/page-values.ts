@@ -14,6 +14,7 @@ import type { Field } from "./schema";
 
 export const BOOLEANS: Values = { count: 2, value: (slot) => slot === 1 };
 
+const MAX_CACHED_BYTES = 128 * 1024;
 const TEXT_TYPES: ReadonlySet<string> = new Set(["string", "enum", "json"]);
 
 /** The values of a page or a dictionary in the PLAIN encoding. Nothing is converted until it is requested. */
@@ -27,6 +28,8 @@ export class PageValues implements Values {
   private readonly next: NextValue;
   private readonly meaning: (stored: Stored) => Decoded;
   private readonly isText: boolean;
+  /** the decoded values of a small page, which usually is a dictionary */
+  private readonly strings: (string | undefined)[] | undefined;
   private longest: number | undefined;
   private ranges: TextRanges | undefined;
 
@@ -46,6 +49,7 @@ export class PageValues implements Values {
     this.next = plainReader(this.reader, element);
     this.meaning = of;
     this.isText = this.width === 0 && TEXT_TYPES.has(type);
+    this.strings = this.isText && bytes.length <= MAX_CACHED_BYTES ? new Array(count) : undefined;
     const compute = compileNumbers(field, type);
     let numbers: Numbers | undefined;
     if (compute)
@@ -72,8 +76,16 @@ export class PageValues implements Values {
   }
 
   value(slot: number): Decoded {
-    const { ranges, ends, bytes } = this;
-    if (ranges && !ranges.irregular?.[slot]) return bytes.toString(undefined, ranges.starts[slot], ranges.ends[slot]);
+    const { ends, bytes, strings } = this;
+    if (this.isText && ends) {
+      const known = strings?.[slot];
+      if (known !== undefined) return known;
+      const string = bytes.toString(undefined, slot === 0 ? 4 : (ends[slot - 1] as number) + 4, ends[slot]);
+      // Invalid bytes become this character.
+      const isValid = !string.includes("\ufffd");
+      if (isValid && strings) strings[slot] = string;
+      if (isValid) return string;
+    }
     if (this.field.element.type === "BOOLEAN") return (((bytes[slot >> 3] as number) >> (slot & 7)) & 1) === 1;
     this.reader.at = ends ? (slot === 0 ? 0 : (ends[slot - 1] as number)) : slot * this.width;
     return this.meaning(this.next());
