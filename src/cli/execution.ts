@@ -87,7 +87,8 @@ export class Execution {
     const { observer, frontEnd, link } = this.target;
     const { signal } = this.io;
     throwIfAborted(signal);
-    const own = { audience: "commandLine", ...frontEnd, writesJson: true, onProgress: this.progress.update } as const;
+    const onProgress = this.terminal.err.isInteractive ? this.progress.update : undefined;
+    const own = { audience: "commandLine", ...frontEnd, writesJson: true, onProgress } as const;
     const takeBatch = name === "decode" && this.printsAllLines(name) ? this.printBatch : undefined;
     const result = await runOperation(observer, { ...own, takeBatch }, name, link, {
       ...this.invocation.options,

@@ -4,7 +4,7 @@ import type { Arrays } from "./scratch";
 
 /**
  * What a column scan reads. A scan is a faster way to the same cells as `Table.rows`: it gives them as they are stored,
- * without an object for each. It may stop before any row, for example at damage or a list. The caller then
+ * without an object for each. It may stop before any row, for example at damage. The caller then
  * continues with `Table.rows`, which reports what is wrong and where the table ends, and may start another scan later.
  * So a scan never rejects with a `DecodeError`, and `Table.rows` must find the row at which it stopped quickly.
  */

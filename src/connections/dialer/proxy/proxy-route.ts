@@ -10,7 +10,6 @@ import { requestFailure, serverWords, systemWords, withLocalNetworkAdvice } from
 import type { EditorProxy, Route } from "../route";
 import { farSideFailure, withRouteDeadline } from "../route-failures";
 import { withHandshake } from "../socket";
-import { httpConnect, socksConnect } from "./handshakes";
 
 export interface ProxyOptions {
   readonly address: ProxyAddress;
@@ -93,6 +92,7 @@ export class ProxyRoute implements Route {
 
   private async openSocks(destination: Destination, password: string | undefined, signal: AbortSignal) {
     const { address, timeout, editor } = this.options;
+    const { socksConnect } = await import("./handshakes");
     const socket = await this.dialProxy(signal);
     try {
       await withHandshake(socket, signal, () => socksConnect(socket, destination, { ...address, password }, timeout()));
@@ -111,6 +111,7 @@ export class ProxyRoute implements Route {
       : remembered(editor?.authorization);
     if (editor && !destination.tls)
       return withForwardProxy(await this.dialProxy(signal), { name: this.name, fix: this.fix, authorization });
+    const { httpConnect } = await import("./handshakes");
     const state = {};
     for (let challenges = 0; ; challenges++) {
       const socket = await this.dialProxy(signal);
