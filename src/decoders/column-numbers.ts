@@ -1,6 +1,6 @@
 // Turns stored numbers into the `Numbers` of a column scan, in place.
 
-import type { Numbers } from "./column-scan";
+import type { Numbers, Values } from "./column-scan";
 
 export const DAY_MS = 86_400_000;
 /** Times from 1900 to 9999. Earlier ones may be in a legacy calendar, and later ones are written in another way. */
@@ -34,4 +34,10 @@ export function toTimes(doubles: Float64Array, unit: number): Numbers {
     doubles[slot] = time >= MIN_TIME && time <= MAX_TIME ? time : Number.NaN;
   }
   return { kind: "time", doubles };
+}
+
+/** @param compute is called at most once; undefined if the values have no doubles */
+export function buildNumeric(count: number, value: Values["value"], compute: (() => Numbers) | undefined): Values {
+  let known: Numbers | undefined;
+  return { count, value, numbers: compute && (() => (known ??= compute())) };
 }

@@ -79,6 +79,8 @@ export interface ItemVector extends Vector {
 
 export const NULL_SLOT = -1;
 
+export const BOOLEANS: Values = { count: 2, value: (slot) => slot === 1 };
+
 /** The paths of a column that is read whole. */
 export const WHOLE_CELL: readonly string[] = [""];
 

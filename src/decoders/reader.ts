@@ -168,7 +168,8 @@ export class Reader {
     return NUMBER;
   }
 
-  private advance(length: number): number {
+  /** Skips bytes, and returns where they start. */
+  advance(length: number): number {
     if (!(length >= 0)) throw this.error();
     if (length > this.left) throw endsEarly(this.begin + this.bytes.length);
     const start = this.at;

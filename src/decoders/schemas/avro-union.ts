@@ -1,9 +1,7 @@
-import { type Decoded, Tagged } from "../../core/decoded";
+import { Tagged } from "../../core/decoded";
 import { groupBy } from "../../core/group-by";
 import { isRecord } from "../../core/is-record";
-import type { Reader } from "../reader";
-
-type Read = (reader: Reader) => Decoded;
+import { convertAvro, type ReadAvro, withLayout } from "./avro-layout";
 
 export interface Branch {
   /** `long`, or the full name of a record, enum or fixed */
@@ -11,11 +9,11 @@ export interface Branch {
   /** the Avro type whose values this branch's look like, which is `string` for a date */
   readonly shownAs: string;
   readonly fields?: unknown;
-  readonly read: Read;
+  readonly read: ReadAvro;
 }
 
 /** Values are shown without their branch, unless another branch could produce the same text. */
-export function readUnion(branches: readonly Branch[]): Read {
+export function readUnion(branches: readonly Branch[]): ReadAvro {
   const groups = groupBy(branches, appearance);
   const fractional = branches.filter(({ shownAs }) => FRACTIONAL.has(shownAs));
   const readers = branches.map((branch) => {
@@ -23,12 +21,12 @@ export function readUnion(branches: readonly Branch[]): Read {
     if (branch.fields) return alike.length > 1 || groups.has("map") ? withTypeField(branch) : branch.read;
     return alike[0] === branch ? branch.read : withTag(branch, fractional[0] === branch);
   });
-  return (reader) => {
+  return withLayout({ kind: "union", branches: readers }, (reader) => {
     const at = reader.at;
     const read = readers[Number(reader.zigzag())];
     if (!read) throw reader.error(at);
     return read(reader);
-  };
+  });
 }
 
 const FRACTIONAL: ReadonlySet<string> = new Set(["float", "double"]);
@@ -40,17 +38,11 @@ function appearance({ shownAs, fields }: Branch): string {
 }
 
 /** A field instead of a wrapper, so that paths to the record's fields stay the same. No Avro name contains `$`. */
-const withTypeField =
-  ({ name, read }: Branch): Read =>
-  (reader) => {
-    const value = read(reader);
-    return value instanceof Map ? new Map([["$type", name], ...value]) : new Tagged(name, value);
-  };
+const withTypeField = ({ name, read }: Branch): ReadAvro =>
+  convertAvro(read, (value) => (value instanceof Map ? new Map([["$type", name], ...value]) : new Tagged(name, value)));
 
 /** @param ownsFractions no earlier branch can hold a fraction, so only whole numbers are ambiguous */
-const withTag =
-  ({ name, read }: Branch, ownsFractions: boolean): Read =>
-  (reader) => {
-    const value = read(reader);
-    return ownsFractions && typeof value === "number" && !Number.isInteger(value) ? value : new Tagged(name, value);
-  };
+const withTag = ({ name, read }: Branch, ownsFractions: boolean): ReadAvro =>
+  convertAvro(read, (value) =>
+    ownsFractions && typeof value === "number" && !Number.isInteger(value) ? value : new Tagged(name, value),
+  );

@@ -6,16 +6,17 @@ import { text } from "../../core/text";
 import { formatUuid } from "../../core/uuid";
 import { DecodeError, nestedTooDeeply } from "../budget";
 import type { Reader } from "../reader";
-import { decimalOfBytes, isoDate, isoTime, isoTimeOfDay } from "../times";
-import { isMeaningful, namedMeaning } from "../values/connect";
+import { decimalOfBytes, type TimeType, timeText } from "../times";
+import { CONNECT_TIMES, isMeaningful, namedMeaning } from "../values/connect";
+import { type AvroLayout, convertAvro, getPlainLayout, type ReadAvro, withLayout } from "./avro-layout";
 import { definedName, MAX_SCHEMA_DEPTH, parseNamespace, qualified } from "./avro-names";
 import { type Branch, readUnion } from "./avro-union";
 
-/** Reads one value of a schema. */
-export type ReadAvro = (reader: Reader) => Decoded;
-
 /** Types by their full names. */
 export type AvroNames = Map<string, ReadAvro>;
+
+/** Corrects a stored date or time before it is shown. */
+export type AdjustTime = (value: number | bigint, type: TimeType) => number | bigint;
 
 /**
  * How values of this schema are read. The schema is the writer's, and it is interpreted: it comes from strangers.
@@ -23,8 +24,8 @@ export type AvroNames = Map<string, ReadAvro>;
  * @param names types that the schema refers to; those that it defines are added
  * @throws {DecodeError} where this is no schema
  */
-export const compileAvro = (schema: unknown, names: AvroNames = new Map()): ReadAvro =>
-  new Compiler(names).compile(schema, "");
+export const compileAvro = (schema: unknown, names: AvroNames = new Map(), adjust?: AdjustTime): ReadAvro =>
+  new Compiler(names, adjust).compile(schema, "");
 
 type Properties = Readonly<Record<string, unknown>>;
 
@@ -35,7 +36,10 @@ class Compiler {
   private depth = 0;
   private readonly definitions: Map<string, Properties>;
 
-  constructor(private readonly names: AvroNames) {
+  constructor(
+    private readonly names: AvroNames,
+    private readonly adjust: AdjustTime | undefined,
+  ) {
     this.definitions = getOrCreate(definitions, names, () => new Map());
   }
 
@@ -69,7 +73,7 @@ class Compiler {
   }
 
   private read(type: string, schema: Properties, namespace: string): ReadAvro {
-    const meant = logical(type, schema);
+    const meant = logical(type, schema, this.adjust);
     switch (type) {
       case "record":
       case "error":
@@ -78,7 +82,11 @@ class Compiler {
         return this.define(schema, namespace, () => enumeration(schema.symbols));
       case "fixed": {
         const size = Number(schema.size);
-        return this.define(schema, namespace, () => meant ?? ((reader) => reader.take(size)));
+        return this.define(
+          schema,
+          namespace,
+          () => meant ?? withLayout({ kind: "fixed", size }, (reader) => reader.take(size)),
+        );
       }
       case "array":
         return array(this.compile(schema.items, namespace));
@@ -104,7 +112,8 @@ class Compiler {
   private reference(type: string, namespace: string): ReadAvro {
     const find = () => this.names.get(qualified(type, namespace)) ?? this.names.get(type);
     // Some schemas define a type only behind its first use.
-    let found = find();
+    let found: ReadAvro | undefined = find();
+    if (found) return found;
     return (reader) => {
       found ??= find() ?? unknownType(type);
       return found(reader);
@@ -122,28 +131,40 @@ class Compiler {
       for (const { name, read } of readings) record.set(name, read(reader));
       return record;
     };
-    return (reader) => {
+    return withLayout({ kind: "record", fields: readings }, (reader) => {
       reader.budget.spend(readings.length + 1);
       return reader.budget.nest(read, reader);
-    };
+    });
   }
 }
 
 /** Debezium's times have no logical type, but a name of Kafka Connect. Applied twice, it changes nothing. */
 function withMeaning({ "connect.name": name }: Properties, read: ReadAvro): ReadAvro {
-  return isMeaningful(name) ? (reader) => namedMeaning(name, read(reader)) : read;
+  if (!isMeaningful(name)) return read;
+  const time = CONNECT_TIMES.get(name);
+  const stored = getPlainLayout(read);
+  if (time && stored?.kind === "varint") return stored.meaning?.kind === "integer" ? readTime(time) : read;
+  return convertAvro(read, (value) => namedMeaning(name, value));
 }
 
+const INTEGER = withLayout({ kind: "varint", meaning: { kind: "integer" } }, (reader) => reader.zigzag());
+
+const fixedLayout = (size: number, meaning?: AvroLayout["meaning"]): AvroLayout => ({ kind: "fixed", size, meaning });
+
 const PRIMITIVES: ReadonlyMap<string, ReadAvro> = new Map<string, ReadAvro>([
-  ["null", () => null],
-  ["boolean", boolean],
-  ["int", (reader) => reader.zigzag()],
-  ["long", (reader) => reader.zigzag()],
-  ["float", (reader) => reader.float32(true)],
-  ["double", (reader) => reader.float64(true)],
-  ["bytes", bytes],
-  ["string", (reader) => reader.text(reader.size(reader.zigzag()))],
+  ["null", withLayout(fixedLayout(0, { kind: "null" }), () => null)],
+  ["boolean", withLayout({ kind: "boolean" }, boolean)],
+  ["int", INTEGER],
+  ["long", INTEGER],
+  ["float", withLayout(fixedLayout(4, { kind: "float" }), (reader) => reader.float32(true))],
+  ["double", withLayout(fixedLayout(8, { kind: "double" }), (reader) => reader.float64(true))],
+  ["bytes", withLayout({ kind: "sized" }, bytes)],
+  ["string", withLayout({ kind: "sized", meaning: { kind: "string" } }, string)],
 ]);
+
+function string(reader: Reader): Decoded {
+  return reader.text(reader.size(reader.zigzag()));
+}
 
 function bytes(reader: Reader): Uint8Array {
   return reader.take(reader.size(reader.zigzag()));
@@ -164,12 +185,12 @@ function shownAs(schema: Properties): string {
 function enumeration(symbols: unknown): ReadAvro {
   if (!Array.isArray(symbols)) throw invalid(symbols);
   const names = symbols.map(String);
-  return (reader) => {
+  return withLayout({ kind: "enum", symbols: names }, (reader) => {
     const at = reader.at;
     const name = names[Number(reader.zigzag())];
     if (name === undefined) throw reader.error(at);
     return name;
-  };
+  });
 }
 
 function array(read: ReadAvro): ReadAvro {
@@ -179,17 +200,17 @@ function array(read: ReadAvro): ReadAvro {
       for (; count > 0; count--) items.push(read(reader));
     return items;
   };
-  return (reader) => reader.budget.nest(readAll, reader);
+  return withLayout({ kind: "array", item: read }, (reader) => reader.budget.nest(readAll, reader));
 }
 
 function map(read: ReadAvro): ReadAvro {
   const readAll = (reader: Reader) => {
     const entries = new Map<Decoded, Decoded>();
     for (let count = readBlockCount(reader); count > 0; count = readBlockCount(reader))
-      for (; count > 0; count--) entries.set(reader.text(reader.size(reader.zigzag())), read(reader));
+      for (; count > 0; count--) entries.set(string(reader), read(reader));
     return entries;
   };
-  return (reader) => reader.budget.nest(readAll, reader);
+  return withLayout({ kind: "map", item: read }, (reader) => reader.budget.nest(readAll, reader));
 }
 
 /** How many items follow: a negative count is followed by their size in bytes. */
@@ -204,32 +225,39 @@ function readBlockCount(reader: Reader): number {
   return size;
 }
 
+/** By the logical type and the type that it annotates. */
+const TIMES: ReadonlyMap<string, TimeType> = new Map<string, TimeType>([
+  ["date int", { kind: "date" }],
+  ["time-millis int", { kind: "time", digits: 3 }],
+  ["time-micros long", { kind: "time", digits: 6 }],
+  ["timestamp-millis long", { kind: "timestamp", digits: 3 }],
+  ["timestamp-micros long", { kind: "timestamp", digits: 6 }],
+  ["timestamp-nanos long", { kind: "timestamp", digits: 9 }],
+  ["local-timestamp-millis long", { kind: "local-timestamp", digits: 3 }],
+  ["local-timestamp-micros long", { kind: "local-timestamp", digits: 6 }],
+  ["local-timestamp-nanos long", { kind: "local-timestamp", digits: 9 }],
+]);
+
+const readTime = (time: TimeType, adjust?: AdjustTime): ReadAvro =>
+  withLayout({ kind: "varint", meaning: time }, (reader) =>
+    timeText(adjust ? adjust(reader.zigzag(), time) : reader.zigzag(), time),
+  );
+
 /** How a logical type is read; undefined where the type is none, or no such type can have it: then it is read as it is. */
-function logical(type: string, schema: Properties): ReadAvro | undefined {
+function logical(type: string, schema: Properties, adjust?: AdjustTime): ReadAvro | undefined {
   const { scale = 0, size } = schema;
-  switch (`${schema.logicalType} ${type}`) {
-    case "date int":
-      return (reader) => isoDate(reader.zigzag());
-    case "time-millis int":
-      return (reader) => isoTimeOfDay(reader.zigzag(), 3);
-    case "time-micros long":
-      return (reader) => isoTimeOfDay(reader.zigzag(), 6);
-    case "timestamp-millis long":
-      return (reader) => isoTime(reader.zigzag(), 3);
-    case "timestamp-micros long":
-      return (reader) => isoTime(reader.zigzag(), 6);
-    case "timestamp-nanos long":
-      return (reader) => isoTime(reader.zigzag(), 9);
-    case "local-timestamp-millis long":
-      return (reader) => isoTime(reader.zigzag(), 3, "");
-    case "local-timestamp-micros long":
-      return (reader) => isoTime(reader.zigzag(), 6, "");
-    case "local-timestamp-nanos long":
-      return (reader) => isoTime(reader.zigzag(), 9, "");
+  const name = `${schema.logicalType} ${type}`;
+  const time = TIMES.get(name);
+  if (time) return readTime(time, adjust);
+  switch (name) {
     case "decimal bytes":
-      return isScale(scale) ? (reader) => decimalOfBytes(bytes(reader), scale) : undefined;
-    case "decimal fixed":
-      return isScale(scale) ? (reader) => decimalOfBytes(reader.take(Number(size)), scale) : undefined;
+    case "decimal fixed": {
+      if (!isScale(scale)) return undefined;
+      const meaning = { kind: "decimal", scale } as const;
+      return type === "bytes"
+        ? withLayout({ kind: "sized", meaning }, (reader) => decimalOfBytes(bytes(reader), scale))
+        : withLayout(fixedLayout(Number(size), meaning), (reader) => decimalOfBytes(reader.take(Number(size)), scale));
+    }
     case "big-decimal bytes":
       return (reader) => {
         const own = reader.inner(reader.size(reader.zigzag()));
@@ -237,9 +265,11 @@ function logical(type: string, schema: Properties): ReadAvro | undefined {
         return decimalOfBytes(digits, Number(own.zigzag()));
       };
     case "uuid fixed":
-      return size === 16 ? (reader) => formatUuid(reader.take(16)) : undefined;
+      return size === 16
+        ? withLayout(fixedLayout(16, { kind: "uuid" }), (reader) => formatUuid(reader.take(16)))
+        : undefined;
     case "duration fixed":
-      return size === 12 ? duration : undefined;
+      return size === 12 ? withLayout(fixedLayout(12), duration) : undefined;
     default:
       return undefined;
   }

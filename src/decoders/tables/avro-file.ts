@@ -1,29 +1,26 @@
 import { crc32 } from "node:zlib";
-import type { Decoded } from "../../core/decoded";
 import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
-import { Budget, blockTooLarge, checksumMismatch, DecodeError, metadataTooLarge, TruncatedError } from "../budget";
+import { type Budget, checksumMismatch, DecodeError, metadataTooLarge, TruncatedError } from "../budget";
 import { bunzip2 } from "../compression/bzip2";
 import { snappyBlock } from "../compression/snappy";
 import { inflateAvroBlock } from "../compression/zlib";
 import { unzstd } from "../compression/zstd";
 import { Reader } from "../reader";
-import { compileAvro, type ReadAvro } from "../schemas/avro";
+import { type AdjustTime, compileAvro } from "../schemas/avro";
+import { listPlainFields, type ReadAvro } from "../schemas/avro-layout";
 import type { ByteSource, Column, Table } from "../table";
-import { rebaseAvro } from "./avro-calendar";
-import { type Block, BlockRows, MAX_BLOCK_BYTES, type Row, Window } from "./blocks";
-import { sparkLegacyZone } from "./calendar";
+import { AvroBlocks, type Decompress, type ReadRow, SYNC_BYTES } from "./avro/blocks";
+import { scanAvro } from "./avro/scan";
+import { Window } from "./blocks";
+import { rebaseDay, rebaseInstant, sparkLegacyZone, zoneOffset } from "./calendar";
 import { avroFields } from "./lake/stored-fields";
 
 /** "Obj" and the version */
 const MAGIC = [0x4f, 0x62, 0x6a, 0x01];
-const SYNC = 16;
 /** bytes of the header at most */
 const MAX_HEADER_BYTES = 16 * 1024 * 1024;
-/** bytes of the two numbers before a block */
-const BLOCK_HEAD = 20;
-
-type Decompress = (bytes: Uint8Array, budget: Budget) => Uint8Array;
+const MAX_REQUEST_BYTES = 4 * 1024 * 1024;
 
 const CODECS: ReadonlyMap<string, Decompress> = new Map<string, Decompress>([
   ["null", (bytes) => bytes],
@@ -50,18 +47,16 @@ interface Header {
 
 /** Opens a container file of Avro: rows are read block by block, and blocks before the wanted ones are not unpacked. */
 export async function openAvroFile(source: ByteSource, signal: AbortSignal): Promise<Table> {
-  const window = new Window(source);
+  const window = new Window(source, MAX_REQUEST_BYTES);
   const header = await readHeader(window, signal);
   const schema: unknown = parseSchema(header.schema);
-  const readStored = compileAvro(schema);
   const zone = sparkLegacyZone(header.metadata, "DateTime");
-  const read: ReadAvro = zone === undefined ? readStored : (reader) => rebaseAvro(readStored(reader), schema, zone);
+  const read = compileAvro(schema, new Map(), zone === undefined ? undefined : rebaseTimes(zone));
   const decompress = CODECS.get(header.codec);
   if (!decompress) throw new DecodeError(text("It is compressed with {0}, which is not supported.", header.codec));
   const columns = buildColumns(schema);
-  const blocks = new BlockRows(header.length, (offset, stop) =>
-    readBlock(window, offset, header.sync, stop, (bytes, from) => records(bytes, from, decompress, read, columns)),
-  );
+  const blocks = new AvroBlocks(window, header, decompress, compileRow(read, columns));
+  const fields = columns ? listPlainFields(read) : [{ name: "value", read }];
   return {
     format: ["avro"],
     storedFields: () => avroFields(schema),
@@ -69,10 +64,29 @@ export async function openAvroFile(source: ByteSource, signal: AbortSignal): Pro
     schema: { text: JSON.stringify(schema, undefined, 2), language: "json" },
     facts: [{ label: text("Compression"), value: verbatim(header.codec === "null" ? "none" : header.codec) }],
     get total() {
-      return blocks.total;
+      return blocks.index.total;
     },
-    rows: (...asked) => blocks.rows(...asked),
+    rows: (...asked) => blocks.index.rows(...asked),
+    scan: fields && isKnownZone(zone) ? (request, stop) => scanAvro(blocks, fields, request, stop) : undefined,
   };
+}
+
+/** Corrects the dates that Spark wrote in the old calendar. */
+const rebaseTimes =
+  (zone: string): AdjustTime =>
+  (value, type) => {
+    if (type.kind === "timestamp") return rebaseInstant(value, type.digits, zone);
+    return type.kind === "date" && typeof value === "number" ? rebaseDay(value) : value;
+  };
+
+/** An unknown zone fails the rows that need it, which a scan cannot report. */
+function isKnownZone(zone = ""): boolean {
+  try {
+    zoneOffset(zone, 0);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 async function readHeader(window: Window, signal: AbortSignal): Promise<Header> {
@@ -84,7 +98,7 @@ async function readHeader(window: Window, signal: AbortSignal): Promise<Header> 
       reader.take(MAGIC.length);
       const metadata = readMetadata(reader);
       const [schema = "null", codec = "null"] = ["avro.schema", "avro.codec"].map((name) => metadata.get(name));
-      return { metadata, schema, codec, sync: reader.take(SYNC), length: reader.at };
+      return { metadata, schema, codec, sync: reader.take(SYNC_BYTES), length: reader.at };
     } catch (error) {
       if (bytes.length < length) throw error;
       if (length >= MAX_HEADER_BYTES)
@@ -109,61 +123,14 @@ function parseSchema(json: string): unknown {
   }
 }
 
-type Records = (bytes: Uint8Array, from: number) => Iterable<Row>;
-
-/** How many records, how many bytes, the bytes, and the sync marker. */
-async function readBlock(
-  window: Window,
-  offset: number,
-  sync: Uint8Array,
-  signal: AbortSignal,
-  records: Records,
-): Promise<Block | undefined> {
-  if (await window.endsAt(offset, signal)) return undefined;
-  const head = new Reader(await window.read(offset, BLOCK_HEAD, signal));
-  const [count, size] = [head.size(head.zigzag()), head.size(head.zigzag())];
-  if (size > MAX_BLOCK_BYTES) throw blockTooLarge(MAX_BLOCK_BYTES);
-  const begin = offset + head.at;
-  const next = begin + size + SYNC;
-  const block = await window.readExactly(begin, size + SYNC, signal);
-  const [bytes, marker] = [block.subarray(0, size), block.subarray(size)];
-  if (!sync.every((byte, at) => marker[at] === byte))
-    throw new DecodeError(text("Invalid byte at offset {0}.", begin + size), begin + size);
-  return { count, next, rows: (from, limit) => limited(records(bytes, from), Math.min(limit, count - from)) };
-}
-
-function* limited<T>(all: Iterable<T>, limit: number): Generator<T> {
-  if (limit <= 0) return;
-  let left = limit;
-  for (const item of all) {
-    yield item;
-    if (--left === 0) return;
-  }
-}
-
-/** All records from one on, without an end: the block knows how many there are. */
-function* records(
-  bytes: Uint8Array,
-  from: number,
-  decompress: Decompress,
-  read: ReadAvro,
-  columns: readonly Column[] | undefined,
-): Generator<Row> {
-  const plain = decompress(bytes, new Budget({ unpacked: MAX_BLOCK_BYTES }));
-  for (let index = 0, at = 0; ; index++) {
-    // Each has a budget of its own: blocks of some writers hold millions of values.
-    const reader = new Reader(plain);
-    reader.at = at;
+function compileRow(read: ReadAvro, columns: readonly Column[] | undefined): ReadRow {
+  const fields = columns && listPlainFields(read);
+  if (fields) return (reader) => fields.map((field) => field.read(reader));
+  return (reader) => {
     const record = read(reader);
-    at = reader.at;
-    if (index >= from) yield columns ? toRow(record, columns) : [record];
-    // Records without bytes are all the same, and a block may claim any number of them.
-    else if (at === 0) index = from - 1;
-  }
+    return columns && record instanceof Map ? columns.map(({ name }) => record.get(name)) : [record];
+  };
 }
-
-const toRow = (record: Decoded, columns: readonly Column[]): Row =>
-  record instanceof Map ? columns.map(({ name }) => record.get(name)) : [record];
 
 /** One for each field, where the schema is a record. */
 function buildColumns(schema: unknown): readonly Column[] | undefined {

@@ -17,7 +17,11 @@ export class Window {
   private begin = 0;
   private bytes: Uint8Array = new Uint8Array();
 
-  constructor(private readonly source: ByteSource) {}
+  /** @param maxAhead what the requests grow to while the file is read from front to back */
+  constructor(
+    private readonly source: ByteSource,
+    private readonly maxAhead = AHEAD,
+  ) {}
 
   get size(): number {
     return this.source.size;
@@ -27,7 +31,9 @@ export class Window {
   async read(offset: number, length: number, signal: AbortSignal): Promise<Uint8Array> {
     const end = Math.min(this.size, offset + length);
     if (offset < this.begin || end > this.begin + this.bytes.length) {
-      const wanted = Math.min(this.size - offset, Math.max(length, AHEAD));
+      const isNext = offset > this.begin && offset <= this.begin + this.bytes.length;
+      const ahead = isNext ? Math.min(this.maxAhead, 2 * this.bytes.length) : 0;
+      const wanted = Math.min(this.size - offset, Math.max(length, AHEAD, ahead));
       this.bytes = wanted > 0 ? await this.source.read(offset, wanted, signal) : new Uint8Array();
       this.begin = offset;
     }

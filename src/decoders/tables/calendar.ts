@@ -10,7 +10,7 @@ const DAY_SECONDS = 86_400;
 const FIRST_GREGORIAN_DAY = -141_427;
 const JULIAN_EPOCH_DAY = -719_470;
 /** 1900-01-01, in seconds since 1970 */
-const FIRST_ZONED_SECOND = -2_208_988_800;
+export const FIRST_ZONED_SECOND = -2_208_988_800;
 
 /** The day that has the same date in ISO 8601. A Julian leap day that it lacks becomes 1 March, as in Spark. */
 export function rebaseDay(day: number): number {

@@ -6,7 +6,6 @@ import { english, render } from "../../../src/core/text";
 import { DecodeError } from "../../../src/decoders/budget";
 import { openTable } from "../../../src/decoders/open-table";
 import { bytesSource } from "../../../src/decoders/table";
-import { rebaseAvro } from "../../../src/decoders/tables/avro-calendar";
 import { openDirectory } from "../../../src/decoders/tables/directory";
 import { spoiled } from "../spoiled";
 import { written } from "./files";
@@ -43,20 +42,6 @@ describe("files that Spark writes", () => {
       const { rows } = await scan(await openDirectory(filesOf({ a, b }), "/data", signal));
       assert.deepEqual([rows[5]?.[2], rows[11]?.[2]], Array(2).fill(`2026-03-04T20:30:00${zone}`));
     }
-  });
-
-  it("have their old dates corrected in Avro, but not their strings", () => {
-    const types = [
-      ["null", { type: "array", items: { logicalType: "date" } }],
-      { logicalType: "timestamp-micros" },
-      "string",
-    ];
-    const record = (day: string) =>
-      new Map(Object.entries({ a: [day], b: `${day}T01:02:03.000004Z`, c: "0000-12-30" }));
-    assert.deepEqual(
-      rebaseAvro(record("0000-12-30"), { fields: types.map((type) => ({ type })) }, "UTC"),
-      record("0001-01-01"),
-    );
   });
 
   for (const name of ["variant.parquet", "variant-shredded.parquet"]) {

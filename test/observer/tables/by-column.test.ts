@@ -23,6 +23,7 @@ import { ALL_ROWS, compileRowItems, type RowFilter, rowFilter } from "../../../s
 import { compileRowQuery } from "../../../src/observer/tables/row-query";
 import { formatValue } from "../../../src/observer/tables/rows";
 import { compareKeys, sortKeys } from "../../../src/observer/tables/sort-key";
+import { loadBatchFile, MIXED_FILES } from "../../decoders/tables/batch-files";
 import { LAKE_TABLES, lakeTable } from "../../decoders/tables/lake-tables";
 import { filesOf, scan } from "../../decoders/tables/memory-files";
 import { NEVER, say } from "../../support/session";
@@ -210,6 +211,10 @@ describe("work on the columns of a table", () => {
       const source = { size: file.length, read: readIntoSpare(file) };
       await compareWithRows(random, () => openTable(source, "a.parquet", NEVER), 24);
     });
+
+    for (const [nth, name] of MIXED_FILES.entries())
+      it(`equals that on the rows of ${name}, seed ${seed}`, () =>
+        compareWithRows(createRandom(3 * seed + nth), () => open(loadBatchFile(name).bytes, name), 10));
 
     it(`equals that on the rows of CSV, seed ${seed}`, async () => {
       const random = createRandom(seed);

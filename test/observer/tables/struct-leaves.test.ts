@@ -16,6 +16,7 @@ import { flattenBatch, readBatches, requestPaths } from "../../../src/observer/t
 import { type RowFilter, textFilter } from "../../../src/observer/tables/row-filter";
 import { compileRowQuery } from "../../../src/observer/tables/row-query";
 import { formatValue } from "../../../src/observer/tables/rows";
+import { loadBatchFile } from "../../decoders/tables/batch-files";
 import { filesOf } from "../../decoders/tables/memory-files";
 import { NEVER, say } from "../../support/session";
 import { choose, createRandom } from "./random-parquet";
@@ -77,6 +78,11 @@ const openMixed = () =>
     NEVER,
   );
 
+const openTwice = (name: string) => {
+  const { bytes } = loadBatchFile(name);
+  return openDirectory(filesOf({ [`a-${name}`]: bytes, [`b-${name}`]: bytes }), "/data", NEVER);
+};
+
 const withoutScan = (table: Table): Table => Object.assign(table, { scan: undefined, pick: undefined });
 
 async function count(table: Table, query: CountQuery, expression = "", text = "") {
@@ -103,6 +109,8 @@ describe("the leaves of structs", () => {
   for (const [name, openAgain, paths] of [
     ["a file", () => open(load("dictionary")), [...LEAVES, ...LEAVES, ...OTHERS]],
     ["a directory with other schemas", openMixed, [...LEAVES, ...LEAVES, ...OTHERS]],
+    ["ORC files", () => openTwice("mixed.orc"), [...LEAVES, ...OTHERS]],
+    ["Avro files", () => openTwice("mixed.avro"), [...LEAVES, ...OTHERS]],
     ["a lake table", openLake, [...LAKE_LEAVES, ...LAKE_LEAVES, "place.city", "place.spot"]],
   ] as const)
     it(`give the results of the rows in ${name}`, async () => {
@@ -141,6 +149,8 @@ describe("the leaves of structs", () => {
   it("are vectors in every batch", async () => {
     for (const [table, names] of [
       [await open(load("plain")), LEAVES],
+      [await openTwice("mixed.orc"), LEAVES],
+      [await open(loadBatchFile("mixed.avro").bytes), LEAVES],
       [await openLake(), LAKE_LEAVES],
     ] as const) {
       const paths = names.flatMap((name) => locateCounted(name, listColumnNames(table)) ?? []);

@@ -1,274 +1,264 @@
-import { toDataView, utf8 } from "../../../core/bytes";
-import { Decimal, type Decoded, Tagged } from "../../../core/decoded";
-import { text } from "../../../core/text";
-import { type Budget, DecodeError, nestedTooDeeply } from "../../budget";
-import { shortFloat } from "../../short-float";
-import { decimalDigits, isoDate, isoTime } from "../../times";
+// Reads the streams of a column in batches. Rows, picks and scans all take their cells from here.
+
+import { type Decoded, Tagged } from "../../../core/decoded";
+import { endsEarly, nestedTooDeeply } from "../../budget";
+import { BOOLEANS, NULL_SLOT, readCell, type Vector } from "../../column-scan";
+import { type Arrays, NEW_ARRAYS } from "../../scratch";
 import { type Entries, withEntry } from "../../values/entries";
-import { legacyLocalTime, rebaseDay, zoneOffset } from "../calendar";
-import type { Fields } from "./fields";
-import {
-  type ByteStream,
-  booleanRuns,
-  byteRuns,
-  type Integer,
-  integerRunsV1,
-  integerRunsV2,
-  type Runs,
-} from "./streams";
+import { decodeBits, decodeBytes, decodeIntegersV1, decodeIntegersV2, Runs } from "./runs";
+import { type ByteStream, damagedColumn, damagedFooter } from "./streams";
+import type { Room, StreamKind, Stripe } from "./stripe";
+import { buildDates, WriterClock } from "./times";
+import { listMembers, MAX_DEPTH, type OrcType } from "./types";
+import { buildDecimals, buildFloats, buildIntegers, buildShortDecimals, type Ranges, Words } from "./values";
 
-/** The kinds of a type by their numbers in the footer, in Hive's words. */
-const KINDS = [
-  ...["boolean", "tinyint", "smallint", "int", "bigint", "float", "double", "string", "binary", "timestamp"],
-  ...["array", "map", "struct", "uniontype", "decimal", "date", "varchar", "char", "timestamp with local time zone"],
-] as const;
+/** About the memory of a stored value, and of a word in a dictionary, without their text. */
+const [VALUE_BYTES, WORD_BYTES] = [8, 32];
+/** The varint of a decimal has 19 bytes, unless its writer is wrong. */
+const MAX_VARINT_BYTES = 26;
 
-export interface OrcType {
-  readonly kind: (typeof KINDS)[number];
-  /** numbers of the columns inside it */
-  readonly inner: readonly number[];
-  /** of a struct: the names of those */
-  readonly names: readonly string[];
-  /** of text: characters at most; of a decimal: digits, and those behind the point */
-  readonly size: readonly number[];
+export interface OrcVector extends Vector {
+  /** The columns in a struct, list or map, by their ids. A struct's have a position for each of its slots. */
+  readonly inner?: ReadonlyMap<number, OrcVector>;
+  /** By the slot of a list or map, the position of its first item in `inner`, and then the number of items. */
+  readonly items?: Int32Array;
 }
 
-export function readType(fields: Fields): OrcType {
-  const kind = KINDS[fields.number(1)];
-  if (!kind) throw new DecodeError(text("Unknown ORC type: {0}.", fields.number(1)));
-  return { kind, inner: fields.numbers(2), names: fields.texts(3), size: readTypeSize(kind, fields) };
-}
+/** Reads the next `count` values of a column. */
+type ColumnReader = (count: number, room: Room) => Promise<OrcVector>;
 
-/** Some writers give a length to all types, which means nothing but for two. */
-function readTypeSize(kind: OrcType["kind"], fields: Fields): OrcType["size"] {
-  if (kind === "decimal") return [fields.number(5), fields.number(6)];
-  return kind === "varchar" || kind === "char" ? [fields.number(4)] : [];
-}
-
-/** A type as Hive writes it: `struct<id:bigint,tags:array<string>>`. */
-export function typeText(types: readonly OrcType[], id: number, depth = 0): string {
-  const type = types[id];
-  if (!type || depth > MAX_DEPTH) return "…";
-  const inner = type.inner.map((one) => typeText(types, one, depth + 1));
-  if (type.kind === "struct") return `struct<${inner.map((one, index) => `${type.names[index]}:${one}`).join(",")}>`;
-  if (inner.length) return `${type.kind}<${inner.join(",")}>`;
-  return type.size.length ? `${type.kind}(${type.size.join(",")})` : type.kind;
-}
-
-const MAX_DEPTH = 100;
-
-/** What the readers of a stripe's columns need to know of it. */
-export interface Stripe {
-  readonly types: readonly OrcType[];
-  /** of each column: 0 direct, 1 dictionary, 2 and 3 the same with the second version of whole numbers */
-  readonly encodings: readonly number[];
-  /** of each column: the words of its dictionary */
-  readonly dictionaries: readonly number[];
-  /** where the writer was: times without a zone are counted from there */
-  readonly zone: string;
-  /** true: dates before 1582 are Julian */
-  readonly isLegacyCalendar: boolean;
-  readonly budget: Budget;
-  stream(column: number, kind: StreamKind): ByteStream | undefined;
-}
-
-type StreamKind = (typeof STREAMS)[keyof typeof STREAMS];
-
-const STREAMS = { present: 0, data: 1, length: 2, dictionary: 3, secondary: 5 } as const;
-
-/** Reads the next value of a column, row after row. */
-export type ColumnReader = () => Decoded;
-
-type Counts = () => number;
-
-/** digits of a decimal */
-const MAX_DIGITS = 38;
-
-export function columnReader(stripe: Stripe, id: number, depth = 0): ColumnReader {
+function openColumn(stripe: Stripe, id: number, depth = 0): ColumnReader {
   const type = stripe.types[id];
   if (!type) throw damagedFooter();
   if (depth > MAX_DEPTH) throw nestedTooDeeply(MAX_DEPTH);
-  const present = stripe.stream(id, STREAMS.present);
-  // The streams of a column without values are left out.
-  let read: ColumnReader | undefined;
-  const value = () => {
-    read ??= valueReader(stripe, id, type, depth);
-    return read();
+  const read = openValues(stripe, id, type, depth);
+  const present = stripe.hasStream(id, "present") && new Runs(stripe.openStream(id, "present"), decodeBits);
+  return async (count, room) => {
+    room.budget.decompress(VALUE_BYTES * count);
+    if (!present) return read(count, room);
+    const slots = room.arrays.int32(count);
+    const stored = numberPresent((await present.read(count, room.arrays)).doubles, slots);
+    const vector = await read(stored, room);
+    return stored === count ? vector : { ...vector, slots: followSlots(slots, vector.slots, slots) };
   };
-  if (!present) return value;
-  const isPresent = booleanRuns(present);
-  return () => (isPresent.next() ? value() : null);
 }
 
-function valueReader(stripe: Stripe, id: number, type: OrcType, depth: number): ColumnReader {
-  const need = (kind: StreamKind): ByteStream => {
-    const stream = stripe.stream(id, kind);
-    if (!stream) throw damagedFooter();
-    return stream;
-  };
-  const encoding = stripe.encodings[id] ?? 0;
-  const integers = (kind: StreamKind, isSigned: boolean): Runs<Integer> =>
-    (encoding >= 2 ? integerRunsV2 : integerRunsV1)(need(kind), isSigned);
-  const inner = () => type.inner.map((one) => columnReader(stripe, one, depth + 1));
-  /** Lengths and places. Runs of damaged ones can count down below zero. */
-  const counts = (kind: StreamKind): Counts => {
-    const values = integers(kind, false);
-    return () => {
-      const count = Number(values.next());
-      if (count < 0) throw new DecodeError(text("A column in the file is corrupt."));
-      return count;
-    };
-  };
-  const itemCounts = (): Counts => {
-    const lengths = counts(STREAMS.length);
-    return () => {
-      const length = lengths();
-      stripe.budget.spend(length);
-      return length;
-    };
-  };
-  switch (type.kind) {
+/** Gives each value that is not null the next slot, and returns their number. */
+function numberPresent(bits: Float64Array, slots: Int32Array): number {
+  let count = 0;
+  for (let at = 0; at < bits.length; at++) slots[at] = bits[at] ? count++ : NULL_SLOT;
+  return count;
+}
+
+/** The slots of `inner` at the positions in `outer`. */
+export function followSlots(outer: Int32Array, inner: Int32Array | undefined, target?: Int32Array): Int32Array {
+  if (!inner) return outer;
+  const slots = target ?? new Int32Array(outer.length);
+  for (let at = 0; at < outer.length; at++) {
+    const position = outer[at] as number;
+    slots[at] = position === NULL_SLOT ? NULL_SLOT : (inner[position] as number);
+  }
+  return slots;
+}
+
+const openIntegers = (stripe: Stripe, id: number, kind: StreamKind, isSigned = false): Runs =>
+  new Runs(
+    stripe.openStream(id, kind),
+    (stripe.encodings[id] ?? 0) >= 2 ? decodeIntegersV2 : decodeIntegersV1,
+    isSigned,
+  );
+
+/** Reads the values that are not null. */
+function openValues(stripe: Stripe, id: number, type: OrcType, depth: number): ColumnReader {
+  const { kind } = type;
+  switch (kind) {
     case "boolean": {
-      const values = booleanRuns(need(STREAMS.data));
-      return () => values.next();
+      const bits = new Runs(stripe.openStream(id, "data"), decodeBits);
+      return async (count, { arrays }) => ({ values: BOOLEANS, slots: await readSlots(bits, count, 2, arrays) });
     }
     case "tinyint": {
-      const values = byteRuns(need(STREAMS.data));
-      return () => (values.next() << 24) >> 24;
+      const bytes = new Runs(stripe.openStream(id, "data"), decodeBytes, true);
+      return async (count, { arrays }) => ({ values: buildIntegers(await bytes.read(count, arrays)) });
     }
     case "smallint":
     case "int":
-    case "bigint": {
-      const values = integers(STREAMS.data, true);
-      return () => values.next();
-    }
+    case "bigint":
     case "date": {
-      const days = integers(STREAMS.data, true);
-      return () => isoDate(stripe.isLegacyCalendar ? rebaseDay(Number(days.next())) : days.next());
+      const data = openIntegers(stripe, id, "data", true);
+      const build = kind === "date" ? buildDates : buildIntegers;
+      return async (count, { arrays }) => ({ values: build(await data.read(count, arrays), stripe.isLegacyCalendar) });
     }
-    case "float": {
-      const data = need(STREAMS.data);
-      return () => shortFloat(toDataView(data.take(4)).getFloat32(0, true));
-    }
+    case "float":
     case "double": {
-      const data = need(STREAMS.data);
-      return () => toDataView(data.take(8)).getFloat64(0, true);
+      const data = stripe.openStream(id, "data");
+      const width = kind === "float" ? 4 : 8;
+      return async (count, { arrays }) => ({ values: buildFloats(await data.take(width * count), width, arrays) });
     }
     case "string":
     case "varchar":
     case "char":
     case "binary":
-      return wordReader(
-        stripe,
-        type.kind,
-        encoding % 2 === 1 ? (stripe.dictionaries[id] ?? 0) : undefined,
-        need,
-        counts,
-      );
+      return openWords(stripe, id, kind !== "binary");
     case "timestamp":
-      return timeReader(integers(STREAMS.data, true), integers(STREAMS.secondary, false), stripe, "");
+      return openTimes(stripe, id, new WriterClock(stripe.zone, stripe.isLegacyCalendar, ""));
     case "timestamp with local time zone":
-      return timeReader(integers(STREAMS.data, true), integers(STREAMS.secondary, false), stripe, "Z");
-    case "decimal": {
-      // The second version of the format writes short ones as whole numbers, with the scale of the type.
-      const [, scale = 0] = type.size;
-      if (!stripe.stream(id, STREAMS.secondary)) {
-        const values = integerRunsV2(need(STREAMS.data), true);
-        return () => new Decimal(decimalDigits(BigInt(values.next()), scale));
-      }
-      const data = need(STREAMS.data);
-      const scales = integers(STREAMS.secondary, true);
-      return () => {
-        const encoded = data.varint();
-        const unscaled = (encoded >> 1n) ^ -(encoded & 1n);
-        const stored = Number(scales.next());
-        // Writers in Java leave out zeros at the end, which belong to the type.
-        const zeros = Math.min(Math.max(scale - stored, 0), MAX_DIGITS);
-        return new Decimal(decimalDigits(zeros ? unscaled * 10n ** BigInt(zeros) : unscaled, stored + zeros));
-      };
-    }
-    case "struct": {
-      const fields = inner();
-      return () => new Map(fields.map((field, index) => [type.names[index] ?? `${index}`, field()]));
-    }
-    case "array": {
-      const lengths = itemCounts();
-      const [item = damagedReader] = inner();
-      return () => Array.from({ length: lengths() }, item);
-    }
-    case "map": {
-      const lengths = itemCounts();
-      const [key = damagedReader, value = damagedReader] = inner();
-      return () => {
-        let entries: Entries = new Map();
-        for (let left = lengths(); left > 0; left--) entries = withEntry(entries, key(), value());
-        return entries;
-      };
-    }
-    case "uniontype": {
-      const tags = byteRuns(need(STREAMS.data));
-      const branches = inner();
-      return () => {
-        const tag = tags.next();
-        return new Tagged(`${tag}`, (branches[tag] ?? damagedReader)());
-      };
-    }
+      return openTimes(stripe, id, new WriterClock("UTC", stripe.isLegacyCalendar, "Z"));
+    case "decimal":
+      return openDecimals(stripe, id, type.size[1] ?? 0);
+    case "struct":
+      return openStruct(stripe, type, depth);
+    case "array":
+    case "map":
+      return openCollection(stripe, id, type, depth);
+    case "uniontype":
+      return openUnion(stripe, id, type, depth);
   }
 }
 
+/** Reads numbers below `bound`. */
+const readSlots = async (runs: Runs, count: number, bound: number, arrays: Arrays): Promise<Int32Array> =>
+  toSlots((await runs.read(count, arrays)).doubles, bound, arrays.int32(count));
+
+function toSlots(doubles: Float64Array, bound: number, slots: Int32Array): Int32Array {
+  for (let at = 0; at < slots.length; at++) {
+    const slot = doubles[at] as number;
+    if (slot < 0 || slot >= bound) throw damagedColumn();
+    slots[at] = slot;
+  }
+  return slots;
+}
+
+/** Fills in where each value starts, and returns the sum. The offsets are only valid if a budget admits it. */
+function addLengths(lengths: Float64Array, offsets: Int32Array): number {
+  let sum = 0;
+  for (let at = 0; at < lengths.length; at++) {
+    const length = lengths[at] as number;
+    if (length < 0) throw damagedColumn();
+    sum += length;
+    offsets[at + 1] = sum;
+  }
+  return sum;
+}
+
 /** Text and bytes, one by one or by their number in a dictionary. */
-function wordReader(
-  stripe: Stripe,
-  kind: string,
-  words: number | undefined,
-  need: (kind: StreamKind) => ByteStream,
-  counts: (kind: StreamKind) => Counts,
-): ColumnReader {
-  const shown = (bytes: Uint8Array): Decoded => (kind === "binary" ? bytes : (utf8(bytes) ?? bytes));
-  let data: ByteStream | undefined;
-  const read = (from: StreamKind, length: number): Decoded => {
-    if (length === 0) return shown(new Uint8Array());
-    stripe.budget.decompress(length);
-    data ??= need(from);
-    return shown(data.take(length));
+function openWords(stripe: Stripe, id: number, isText: boolean): ColumnReader {
+  const hasDictionary = (stripe.encodings[id] ?? 0) % 2 === 1;
+  const lengths = openIntegers(stripe, id, "length");
+  const data = stripe.openStream(id, hasDictionary ? "dictionary" : "data");
+  const read = async (count: number, { budget, arrays }: Room) => {
+    if (hasDictionary) budget.decompress(WORD_BYTES * count);
+    const offsets = arrays.int32(count + 1);
+    const size = addLengths((await lengths.read(count, arrays)).doubles, offsets);
+    budget.decompress(size);
+    return new Words({ bytes: await data.take(size), offsets }, isText, hasDictionary);
   };
-  const lengths = words === 0 ? () => 0 : counts(STREAMS.length);
-  if (words === undefined) return () => read(STREAMS.data, lengths());
-  const dictionary: Decoded[] = [];
-  const indexes = counts(STREAMS.data);
-  return () => {
-    const index = indexes();
-    // Words are read up to the one that is asked for.
-    while (dictionary.length <= index) {
-      if (dictionary.length >= words) throw damagedFooter();
-      dictionary.push(read(STREAMS.dictionary, lengths()));
-    }
-    return dictionary[index] ?? null;
+  if (!hasDictionary) return async (count, room) => ({ values: await read(count, room) });
+  const indexes = openIntegers(stripe, id, "data");
+  let values: Words | undefined;
+  return async (count, { arrays }) => {
+    values ??= await read(stripe.dictionaries[id] ?? 0, { budget: stripe.dictionaryBudget, arrays: NEW_ARRAYS });
+    return { values, slots: await readSlots(indexes, count, values.count, arrays) };
   };
 }
 
-/** 2015-01-01 in seconds since 1970: times are counted from there */
-const EPOCH = 1_420_070_400;
+function openTimes(stripe: Stripe, id: number, clock: WriterClock): ColumnReader {
+  const [seconds, nanos] = [openIntegers(stripe, id, "data", true), openIntegers(stripe, id, "secondary")];
+  return async (count, { arrays }) => ({
+    values: clock.buildTimes((await seconds.read(count, arrays)).doubles, (await nanos.read(count, arrays)).doubles),
+  });
+}
 
-function timeReader(seconds: Runs<Integer>, nanos: Runs<Integer>, stripe: Stripe, suffix: "Z" | ""): ColumnReader {
-  const zone = suffix === "Z" ? "UTC" : stripe.zone;
-  const epoch = EPOCH - zoneOffset(zone, EPOCH);
-  return () => {
-    let second = Number(seconds.next()) + epoch;
-    const stored = nanos.next();
-    // The library in C++, which pyarrow uses, writes times before 1970 as negative nanoseconds, in 64 bits without a sign.
-    const encoded = typeof stored === "bigint" ? Number(BigInt.asIntN(64, stored)) : stored;
-    // The last three bits say how many zeros were cut off.
-    const zeros = encoded & 7;
-    const nano = Math.floor(encoded / 8) * (zeros ? 10 ** (zeros + 1) : 1);
-    // Writers round towards zero, also before 1970.
-    if (second < 0 && nano > 999_999) second--;
-    const local = stripe.isLegacyCalendar ? legacyLocalTime(zone, second) : second + zoneOffset(zone, second);
-    return Number.isSafeInteger(local) ? isoTime(BigInt(local) * 1_000_000_000n + BigInt(nano), 9, suffix) : null;
+function openDecimals(stripe: Stripe, id: number, scale: number): ColumnReader {
+  const data = stripe.openStream(id, "data");
+  if (!stripe.hasStream(id, "secondary")) {
+    const units = new Runs(data, decodeIntegersV2, true);
+    return async (count, { arrays }) => ({ values: buildShortDecimals(await units.read(count, arrays), scale) });
+  }
+  const scales = openIntegers(stripe, id, "secondary", true);
+  return async (count, { arrays, budget }) => {
+    if (!data.has(count * MAX_VARINT_BYTES)) await data.load(2 * count * MAX_VARINT_BYTES);
+    const varints = splitVarints(data, arrays.int32(count + 1));
+    budget.decompress(varints.bytes.length);
+    return { values: buildDecimals(varints, (await scales.read(count, arrays)).doubles, scale, arrays) };
   };
 }
 
-const damagedFooter = () => new DecodeError(text("The file footer is corrupt."));
-const damagedReader = (): never => {
-  throw damagedFooter();
-};
+function splitVarints(stream: ByteStream, offsets: Int32Array): Ranges {
+  const { bytes, at: start } = stream.reader;
+  let at = start;
+  for (let slot = 1; slot < offsets.length; slot++) {
+    const limit = at + MAX_VARINT_BYTES;
+    while (at < bytes.length && (bytes[at] as number) >= 0x80) at++;
+    if (at >= limit) throw damagedColumn();
+    if (at === bytes.length) throw stream.explain(endsEarly());
+    offsets[slot] = ++at - start;
+  }
+  return { bytes: stream.reader.take(at - start), offsets };
+}
+
+/** Reads the same number of values of several columns. */
+export function openColumns(stripe: Stripe, ids: readonly number[], depth = 0) {
+  const readers = ids.map((id) => ({ id, read: openColumn(stripe, id, depth) }));
+  return async (count: number, room: Room): Promise<ReadonlyMap<number, OrcVector>> => {
+    const vectors = new Map<number, OrcVector>();
+    for (const { id, read } of readers) vectors.set(id, await read(count, room));
+    return vectors;
+  };
+}
+
+const readItem = (vector: Vector | undefined, at: number): Decoded => readCell(vector as Vector, at) ?? null;
+
+function openStruct(stripe: Stripe, type: OrcType, depth: number): ColumnReader {
+  const members = listMembers(type).filter(({ id }) => stripe.wanted.has(id));
+  const ids = members.map(({ id }) => id);
+  const read = openColumns(stripe, ids, depth + 1);
+  return async (count, room) => {
+    const inner = await read(count, room);
+    const value = (slot: number) => {
+      const struct = new Map<Decoded, Decoded>();
+      for (const { id, name } of members) struct.set(name, readItem(inner.get(id), slot));
+      return struct;
+    };
+    return { values: { count, value }, inner };
+  };
+}
+
+function openCollection(stripe: Stripe, id: number, type: OrcType, depth: number): ColumnReader {
+  if (type.inner.length !== (type.kind === "map" ? 2 : 1)) throw damagedFooter();
+  const lengths = openIntegers(stripe, id, "length");
+  const read = openColumns(stripe, type.inner, depth + 1);
+  return async (count, room) => {
+    const items = room.arrays.int32(count + 1);
+    const total = addLengths((await lengths.read(count, room.arrays)).doubles, items);
+    room.budget.spend(total);
+    const inner = await read(total, room);
+    const [first, second] = inner.values();
+    const readList = (slot: number) => {
+      const list: Decoded[] = [];
+      for (let at = items[slot] as number; at < (items[slot + 1] as number); at++) list.push(readItem(first, at));
+      return list;
+    };
+    const readMap = (slot: number) => {
+      let entries: Entries = new Map();
+      for (let at = items[slot] as number; at < (items[slot + 1] as number); at++)
+        entries = withEntry(entries, readItem(first, at), readItem(second, at));
+      return entries;
+    };
+    return { values: { count, value: second ? readMap : readList }, inner, items };
+  };
+}
+
+function openUnion(stripe: Stripe, id: number, type: OrcType, depth: number): ColumnReader {
+  const data = new Runs(stripe.openStream(id, "data"), decodeBytes);
+  const readers = type.inner.map((inner) => openColumn(stripe, inner, depth + 1));
+  return async (count, room) => {
+    const tags = await readSlots(data, count, readers.length, room.arrays);
+    const counts = readers.map(() => 0);
+    const positions = tags.map((tag) => (counts[tag] as number)++);
+    const branches: Vector[] = [];
+    for (const [tag, read] of readers.entries()) branches.push(await read(counts[tag] as number, room));
+    const value = (slot: number) =>
+      new Tagged(`${tags[slot]}`, readItem(branches[tags[slot] as number], positions[slot] as number));
+    return { values: { count, value } };
+  };
+}

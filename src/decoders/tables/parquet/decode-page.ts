@@ -1,11 +1,11 @@
 import type { Decoded } from "../../../core/decoded";
-import { NULL_SLOT, type Vector } from "../../column-scan";
+import { BOOLEANS, NULL_SLOT, type Vector } from "../../column-scan";
 import { Reader } from "../../reader";
 import { type Arrays, NEW_ARRAYS } from "../../scratch";
 import { missingDictionary } from "./dictionary";
 import { RunReader, readRuns } from "./packed";
 import { pageBudget, type Sections } from "./page";
-import { BOOLEANS, PageValues, toPlain } from "./page-values";
+import { PageValues, toPlain } from "./page-values";
 import type { Field } from "./schema";
 
 /** Gives the cell of a row of a page. The rows must ascend. */

@@ -12,8 +12,6 @@ import { interpretField } from "./meaning";
 import { compileNumbers } from "./numbers";
 import type { Field } from "./schema";
 
-export const BOOLEANS: Values = { count: 2, value: (slot) => slot === 1 };
-
 const MAX_CACHED_BYTES = 128 * 1024;
 const TEXT_TYPES: ReadonlySet<string> = new Set(["string", "enum", "json"]);
 

@@ -1,0 +1,159 @@
+// Chooses the columns that a scan needs, and presents their vectors as its batches.
+
+import {
+  type Batch,
+  type ItemVector,
+  type LeafVector,
+  listPositions,
+  NULL_SLOT,
+  type ScanRequest,
+  type Vector,
+  WHOLE_CELL,
+} from "../../column-scan";
+import { buildAbsentLeaf, ENTRY_NAMES, findLeafText, findMember } from "../../struct-paths";
+import { mayShow, type ScalarKind } from "../../value-letters";
+import { followSlots, type OrcVector } from "./columns";
+import type { Selection, StripeBatch } from "./cursor";
+import { listMembers, type OrcType, withInner } from "./types";
+
+const NESTED: ReadonlySet<unknown> = new Set(["struct", "array", "map", "uniontype"]);
+
+const SCALARS: Readonly<Partial<Record<OrcType["kind"], ScalarKind>>> = {
+  boolean: "boolean",
+  tinyint: "integer",
+  smallint: "integer",
+  int: "integer",
+  bigint: "integer",
+  float: "float",
+  double: "float",
+  decimal: "decimal",
+  date: "time",
+  timestamp: "time",
+  "timestamp with local time zone": "time",
+};
+
+export interface ScanPlan {
+  readonly selection: Selection;
+  /** @param from the first position that is wanted */
+  buildBatch(batch: StripeBatch, from: number): Batch;
+}
+
+/** @param roots the ids of the table's columns */
+export function planScan(
+  types: readonly OrcType[],
+  roots: readonly number[],
+  request: ScanRequest,
+): ScanPlan | undefined {
+  const { columns, paths, text, isTransient = false } = request;
+  if (!columns.every((column) => column in roots)) return undefined;
+  const plans = columns.map((column) => planColumn(types, roots[column] as number, paths?.get(column) ?? WHOLE_CELL));
+  const searched =
+    text === undefined ? undefined : roots.flatMap((id, column) => planSearch(types, id, column, text) ?? []);
+  const ids = new Set([...plans, ...(searched ?? [])].flatMap((plan) => plan.ids));
+  return {
+    selection: { roots: roots.filter((id) => ids.has(id)), ids: [...ids], isTransient, stopsEarly: true },
+    buildBatch({ first, end, vectors }, from) {
+      const count = end - first - from;
+      const find = (id: number): OrcVector => {
+        const vector = vectors.get(id) as OrcVector;
+        return from === 0
+          ? vector
+          : { ...vector, slots: vector.slots?.subarray(from) ?? listPositions(from, from + count) };
+      };
+      const buildLeaves = (id: number, leaves: Routes) =>
+        new Map(
+          leaves.map(([path, route]) => [
+            path,
+            route === "absent" ? buildAbsentLeaf(count) : followRoute(find(id), route),
+          ]),
+        );
+      return {
+        count,
+        vectors: plans.map(({ id, leaves }) => ({ ...toVector(find(id)), leaves: leaves && buildLeaves(id, leaves) })),
+        searched: searched?.map(({ id, column, screen }) => ({
+          ...toVector(find(id)),
+          column,
+          screen: screen && {
+            text: screen.text,
+            leaves: listItems(vectors.get(id) as OrcVector, listPositions(from, from + count + 1), screen.ids),
+          },
+        })),
+        gaps: [],
+      };
+    },
+  };
+}
+
+const toVector = ({ values, slots }: OrcVector): Vector => ({ values, slots });
+
+/** The ids of the members that lead from a struct to a scalar. */
+type Route = readonly number[] | "absent";
+type Routes = readonly (readonly [path: string, route: Route])[];
+
+function planColumn(types: readonly OrcType[], id: number, paths: readonly string[]) {
+  if (types[id]?.kind !== "struct") return { id, ids: withInner(types, [id]) };
+  const leaves: Routes = paths.flatMap((path) => {
+    const route = findRoute(types, id, path);
+    return route ? [[path, route] as const] : [];
+  });
+  const members = leaves.flatMap(([, route]) => (route === "absent" ? [] : route));
+  return { id, leaves, ids: leaves.length === paths.length ? [id, ...members] : withInner(types, [id]) };
+}
+
+function findRoute(types: readonly OrcType[], id: number, path: string): Route | undefined {
+  const type = types[id];
+  if (type?.kind !== "struct") return path === "" && !NESTED.has(type?.kind) ? [] : undefined;
+  const found = findMember(listMembers(type), path);
+  if (typeof found !== "object") return found;
+  const rest = findRoute(types, found.member.id, found.rest);
+  return typeof rest === "object" ? [found.member.id, ...rest] : rest;
+}
+
+function followRoute({ inner, slots: outer }: OrcVector, [id = 0, ...rest]: readonly number[]): LeafVector {
+  const member = inner?.get(id) as OrcVector;
+  const slots = outer ? followSlots(outer, member.slots) : member.slots;
+  if (rest.length > 0) return followRoute({ ...member, slots }, rest);
+  return { values: member.values, slots, isAbsent: outer && ((at) => outer[at] === NULL_SLOT) };
+}
+
+interface SearchPlan {
+  readonly id: number;
+  readonly column: number;
+  readonly ids: readonly number[];
+  /** `ids`: the leaves that can contain the text */
+  readonly screen?: { readonly text: string; readonly ids: ReadonlySet<number> };
+}
+
+/** Undefined if the column cannot contain the text. */
+function planSearch(types: readonly OrcType[], id: number, column: number, wanted: string): SearchPlan | undefined {
+  const mayContain = (leaf: number, text: string) => mayShow(SCALARS[types[leaf]?.kind ?? "string"], text);
+  const plan = { id, column, ids: withInner(types, [id]) };
+  if (!NESTED.has(types[id]?.kind)) return mayContain(id, wanted) ? plan : undefined;
+  const inner = plan.ids.flatMap((one) => types[one] ?? []);
+  const names = inner.flatMap((type) =>
+    type.kind === "struct" ? listMembers(type).map(({ name }) => name) : type.kind === "map" ? ENTRY_NAMES : [],
+  );
+  const text = findLeafText(wanted, names);
+  if (text === undefined || inner.some(({ kind }) => kind === "uniontype")) return plan;
+  return { ...plan, screen: { text, ids: new Set(plan.ids.filter((leaf) => mayContain(leaf, text))) } };
+}
+
+/** The wanted leaves of a nested vector. @param positions where each row starts in it, and where the last ends */
+function listItems(
+  { slots, items, inner }: OrcVector,
+  positions: Int32Array,
+  wanted: ReadonlySet<number>,
+): ItemVector[] {
+  const offsets = followSlots(followSlots(positions, slots && countPresent(slots)), items);
+  return [...(inner ?? [])].flatMap(([id, vector]) => {
+    if (vector.inner) return listItems(vector, offsets, wanted);
+    return wanted.has(id) ? { ...toVector(vector), offsets } : [];
+  });
+}
+
+/** By position, the number of values before it that are not null. */
+function countPresent(slots: Int32Array): Int32Array {
+  const counts = new Int32Array(slots.length + 1);
+  for (let at = 0; at < slots.length; at++) counts[at + 1] = (counts[at] as number) + +(slots[at] !== NULL_SLOT);
+  return counts;
+}

@@ -1,0 +1,69 @@
+import { getOrCreate } from "../../../core/group-by";
+import { buildNumeric, DAY_MS, toTimes } from "../../column-numbers";
+import type { Values } from "../../column-scan";
+import { isoDate, isoTime } from "../../times";
+import { FIRST_ZONED_SECOND, legacyLocalTime, rebaseDay, zoneOffset } from "../calendar";
+import { getInteger, type Integers } from "./runs";
+
+/** 2015-01-01 in seconds since 1970: times are counted from there */
+const EPOCH = 1_420_070_400;
+const DAY_SECONDS = DAY_MS / 1_000;
+const MAX_KNOWN_DAYS = 50_000;
+/** By the last three bits of the nanoseconds, the zeros that were cut off. */
+const ZEROS = [1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8];
+
+export const buildDates = (days: Integers, isLegacyCalendar: boolean): Values =>
+  buildNumeric(
+    days.doubles.length,
+    (slot) => isoDate(isLegacyCalendar ? rebaseDay(days.doubles[slot] as number) : getInteger(days, slot)),
+    () => toTimes(days.doubles.slice(), DAY_MS),
+  );
+
+/** Converts stored timestamps to the wall-clock time of their writer. */
+export class WriterClock {
+  private epoch: number | undefined;
+  /** By day, the zone's offset at its start. Asking `Intl` for each value would cost more than the rest of a row. */
+  private readonly offsets = new Map<number, number>();
+
+  constructor(
+    private readonly zone: string,
+    private readonly isLegacyCalendar: boolean,
+    private readonly suffix: "Z" | "",
+  ) {}
+
+  /** @throws {DecodeError} if there are values, and the zone is unknown */
+  buildTimes(seconds: Float64Array, nanos: Float64Array): Values {
+    if (seconds.length > 0) this.epoch ??= EPOCH - zoneOffset(this.zone, EPOCH);
+    const value = (slot: number) => {
+      const nano = decodeNanos(nanos[slot] as number);
+      const local = this.toLocal(seconds[slot] as number, nano);
+      if (nano % 1_000 === 0 && Math.abs(local) < 9e9 && Math.abs(nano) < 1e9)
+        return isoTime(local * 1e6 + nano / 1_000, 6, this.suffix);
+      if (!Number.isSafeInteger(local)) return null;
+      return isoTime(BigInt(local) * 1_000_000_000n + BigInt(nano), 9, this.suffix);
+    };
+    const toMillis = (second: number, slot: number) => {
+      const nano = decodeNanos(nanos[slot] as number);
+      return Math.abs(nano) < 1e9 ? this.toLocal(second, nano) * 1_000 + nano / 1e6 : Number.NaN;
+    };
+    return buildNumeric(seconds.length, value, () => toTimes(seconds.map(toMillis), 1));
+  }
+
+  private toLocal(stored: number, nano: number): number {
+    let second = stored + (this.epoch ?? EPOCH);
+    // Writers round towards zero, also before 1970.
+    if (second < 0 && nano > 999_999) second--;
+    if (this.isLegacyCalendar && second < FIRST_ZONED_SECOND) return legacyLocalTime(this.zone, second);
+    const day = Math.floor(second / DAY_SECONDS);
+    const offset = this.findOffset(day);
+    return second + (offset === this.findOffset(day + 1) ? offset : zoneOffset(this.zone, second));
+  }
+
+  private findOffset(day: number): number {
+    if (this.offsets.size > MAX_KNOWN_DAYS) this.offsets.clear();
+    return this.offsets.get(day) ?? getOrCreate(this.offsets, day, () => zoneOffset(this.zone, day * DAY_SECONDS));
+  }
+}
+
+/** The library in C++, which pyarrow uses, writes negative nanoseconds before 1970. */
+const decodeNanos = (stored: number): number => Math.floor(stored / 8) * (ZEROS[stored & 7] as number);

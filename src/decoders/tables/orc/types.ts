@@ -1,0 +1,54 @@
+import { text } from "../../../core/text";
+import { DecodeError } from "../../budget";
+import type { Fields } from "./fields";
+
+/** The kinds of a type by their numbers in the footer, in Hive's words. */
+const KINDS = [
+  ...["boolean", "tinyint", "smallint", "int", "bigint", "float", "double", "string", "binary", "timestamp"],
+  ...["array", "map", "struct", "uniontype", "decimal", "date", "varchar", "char", "timestamp with local time zone"],
+] as const;
+
+export interface OrcType {
+  readonly kind: (typeof KINDS)[number];
+  /** numbers of the columns inside it */
+  readonly inner: readonly number[];
+  /** of a struct: the names of those */
+  readonly names: readonly string[];
+  /** of text: characters at most; of a decimal: digits, and those behind the point */
+  readonly size: readonly number[];
+}
+
+export function readType(fields: Fields): OrcType {
+  const kind = KINDS[fields.number(1)];
+  if (!kind) throw new DecodeError(text("Unknown ORC type: {0}.", fields.number(1)));
+  return { kind, inner: fields.numbers(2), names: fields.texts(3), size: readTypeSize(kind, fields) };
+}
+
+/** Some writers give a length to all types, which means nothing but for two. */
+function readTypeSize(kind: OrcType["kind"], fields: Fields): OrcType["size"] {
+  if (kind === "decimal") return [fields.number(5), fields.number(6)];
+  return kind === "varchar" || kind === "char" ? [fields.number(4)] : [];
+}
+
+/** A type as Hive writes it: `struct<id:bigint,tags:array<string>>`. */
+export function typeText(types: readonly OrcType[], id: number, depth = 0): string {
+  const type = types[id];
+  if (!type || depth > MAX_DEPTH) return "…";
+  const inner = type.inner.map((one) => typeText(types, one, depth + 1));
+  if (type.kind === "struct") return `struct<${inner.map((one, index) => `${type.names[index]}:${one}`).join(",")}>`;
+  if (inner.length) return `${type.kind}<${inner.join(",")}>`;
+  return type.size.length ? `${type.kind}(${type.size.join(",")})` : type.kind;
+}
+
+export const MAX_DEPTH = 100;
+
+/** Columns with those inside them. */
+export function withInner(types: readonly OrcType[], columns: readonly number[]): readonly number[] {
+  const all = new Set(columns);
+  for (const id of all) for (const inner of types[id]?.inner ?? []) all.add(inner);
+  return [...all];
+}
+
+/** The members of a struct. */
+export const listMembers = ({ inner, names }: OrcType): readonly { readonly id: number; readonly name: string }[] =>
+  inner.map((id, index) => ({ id, name: names[index] ?? `${index}` }));
