@@ -8,8 +8,9 @@ import { buildObserver } from "../processes";
 import type { Family, MatrixContext } from "./cell";
 import { listFileCells } from "./files/cells";
 import { type CellFigures, race } from "./race";
+import { redisCells } from "./redis/cells";
 
-const FAMILIES: readonly Family[] = [listFileCells];
+const FAMILIES: readonly Family[] = [redisCells, listFileCells];
 
 const SMOKE_SCALE = 0.002;
 
