@@ -183,6 +183,8 @@ export interface SearchedItem {
   readonly isMasked?: boolean;
   /** null: a tombstone */
   readonly value: Uint8Array | null;
+  /** Set if `value` takes time to make. It is then not null. */
+  readonly lazyValue?: LazyValue;
   /** true: it is one of the entries or rows of `key`, so a text in that name is no match */
   readonly isEntry?: boolean;
   /** true: `value` may be only a part of a larger one */
@@ -209,6 +211,14 @@ export interface SearchedItem {
   readonly format?: string;
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
+}
+
+/** What is known of a value that has not been written yet. */
+export interface LazyValue {
+  /** approximate bytes */
+  readonly size: number;
+  /** A text whose first `length` characters are those of the value. */
+  writeBeginning(length: number): string;
 }
 
 /** The facts that identify an entry: of a stream, a list, a hash and a sorted set. */

@@ -224,7 +224,7 @@ function innerField(role: "key" | "value", path: readonly string[]): Field {
     inValue: role === "value" ? { path, id, read } : undefined,
     async read(item) {
       if (role === "value" && item.projected?.paths.has(id)) return read(item.projected.value);
-      if (item[role] === null) return { values: [] };
+      if (!item.lazyValue && item[role] === null) return { values: [] };
       const value = await item.decoded(role);
       const isCollection = item.shape === "collection";
       let { values, unread, isRepeated } = read(value, isCollection);

@@ -25,7 +25,7 @@ import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-cond
 import { isInLayout, withoutLayout } from "./members";
 import { trackRemarks } from "./remarks";
 import { unwrap } from "./unwrap";
-import { excerpt, type FindWords, looseText, wordsFinder, writtenValue } from "./words";
+import { AROUND, excerpt, type FindWords, looseText, wordsFinder, writtenValue } from "./words";
 
 /** One of several conditions that all have to hold. */
 interface Part {
@@ -113,10 +113,12 @@ export const compileFinders = (wanted: string, matchCase: boolean) => ({
   forms: compileTextForms(wanted, matchCase, (text) => wordsFinder(text, matchCase)),
 });
 
-const excerptBeginning = ({ value, key }: SearchedItem): string => {
-  const bytes = value ?? key ?? new Uint8Array();
-  return excerpt(shown(bytes.subarray(0, 400)));
-};
+function excerptBeginning(item: SearchedItem): string {
+  // One more character shows that there are more, and may be a surrogate pair.
+  const length = AROUND + 2;
+  const written = item.lazyValue?.writeBeginning(length).slice(0, length);
+  return excerpt(shown(written ?? (item.value ?? item.key ?? new Uint8Array()).subarray(0, 400)));
+}
 
 const ROLES = ["value", "key"] as const;
 

@@ -3,7 +3,7 @@ import { Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 
 /** Characters of context before and after a match. */
-const AROUND = 40;
+export const AROUND = 40;
 const PUNCTUATION = /([{}[\]:,])/;
 const ESCAPE = /\\(?:u([0-9a-fA-F]{4})|(["\\/bfnrt]))/g;
 const ESCAPED: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };

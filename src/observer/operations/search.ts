@@ -69,7 +69,9 @@ async function searchItems<Link>(
         contents.set(hit, values ? content : { row: content.row });
         if (gap) gaps.push(gap);
       }
-      const valueBytes = values ? step.hits.reduce((sum, { item }) => sum + (item.value?.length ?? 0), 0) : 0;
+      const valueBytes = values
+        ? step.hits.reduce((sum, { item }) => sum + (item.lazyValue?.size ?? item.value?.length ?? 0), 0)
+        : 0;
       return { ...step, valueGaps: mergeGaps(gaps), valueBytes };
     };
   });

@@ -2,7 +2,7 @@
 
 import type { KeptState } from "../../core/contract/changes";
 import type { Member } from "../../core/contract/members";
-import { ReplyReader } from "./changes/encoding";
+import { ReplyReader } from "./bulk/encoding";
 import { arrayIn, bytesIn, bytesListIn, pairsIn } from "./client/replies";
 
 export function listMembers({ type, value }: KeptState): readonly Member[] | undefined {

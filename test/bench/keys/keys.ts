@@ -2,33 +2,18 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { startMemcached, tellMemcached } from "../../../dev/servers/neighbours/memcached";
 import { type Place, startOwn } from "../../../dev/servers/neighbours/neighbour";
-import { redisCli } from "../../../dev/servers/redis";
-import { ownServer } from "../../systems/redis/own-server";
 import { bundle } from "../bundle";
+import { run as runMatrix } from "../matrix/matrix";
 import { type BenchOptions, runParts } from "../options";
 
-const FILL = `for i = 1, ARGV[1] do
-  redis.call("SET", "order:" .. i, '{"id":"O-' .. (1000000 + i) .. '","customer":"C-' .. i % 997 .. '","status":"paid","items":[{"sku":"tea","quantity":2}]}')
-end`;
-
-/** A text search in Redis strings, and the sorted list of Memcached's keys, each in turn with a bare socket. */
+/** The matrix's text search in Redis strings, and the sorted list of Memcached's keys in turn with a bare socket. */
 export function run(options: BenchOptions): Promise<object> {
   const { smoke } = options;
   const rounds = smoke ? 1 : 7;
   return runParts(options, {
-    redisSearch: () => redisSearch(smoke ? 2_000 : 200_000, rounds),
+    redisSearch: () => runMatrix({ smoke, parts: ["redis.string.small.text"] }),
     memcachedListing: () => memcachedListing(smoke ? 2_000 : 1_000_000, rounds),
   });
-}
-
-async function redisSearch(keys: number, rounds: number): Promise<object> {
-  const server = await ownServer(["--appendonly", "no"]);
-  try {
-    await redisCli(server, ["EVAL", FILL, "0", `${keys}`]);
-    return { keys, ...(await compare("redis", server, rounds)) };
-  } finally {
-    await server.stop();
-  }
 }
 
 async function memcachedListing(keys: number, rounds: number): Promise<object> {
@@ -41,14 +26,14 @@ async function memcachedListing(keys: number, rounds: number): Promise<object> {
       server.port,
       Array.from({ length: keys }, (_, at) => `set key-${(at * 7_919) % keys} 0 0 1 noreply\r\nx`),
     );
-    return { keys, ...(await compare("memcached", server, rounds)) };
+    return { keys, ...(await compare(server, rounds)) };
   } finally {
     await server.stop();
   }
 }
 
-async function compare(system: string, { dir, port }: Pick<Place, "dir" | "port">, rounds: number): Promise<object> {
+async function compare({ dir, port }: Pick<Place, "dir" | "port">, rounds: number): Promise<object> {
   const program = await bundle("test/bench/keys/pairs.ts", dir);
-  const { stdout } = await promisify(execFile)(process.execPath, [program, system, `${port}`, `${rounds}`]);
+  const { stdout } = await promisify(execFile)(process.execPath, [program, `${port}`, `${rounds}`]);
   return JSON.parse(stdout) as object;
 }

@@ -1,3 +1,4 @@
+import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchedItem, SearchFilter, SearchHit, SearchRequest } from "../../../core/contract/search";
@@ -6,7 +7,7 @@ import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
 import { type Content, NamedItem, textPartContent } from "./items";
 import { readFile, readRows } from "./read-file";
-import { readValue } from "./read-value";
+import { readPieces, readValue } from "./read-value";
 import {
   PART_BYTES,
   type Part,
@@ -34,7 +35,14 @@ export class ContentSearch {
   entries: number | undefined;
   /** see `KEY_FACTS` */
   keyFacts: SearchedItem["facts"] | undefined;
-  collection: PrefetchedCollection | undefined;
+  /** of a key that was listed with its type */
+  type: string | undefined;
+  /** true until its value was requested together with others */
+  awaitsPrefetch = false;
+  /** the literal that its name is known to lack */
+  nameRuledOutBy: SearchFilter["literal"];
+  private collection: PrefetchedCollection | undefined;
+  private request: SearchRequest | undefined;
   private readNext: ReadPart | undefined;
   /** the part that was read, but not yet matched against the filter */
   private part: Part | undefined;
@@ -47,14 +55,20 @@ export class ContentSearch {
     private readonly session: SearchedSession,
     readonly node: Reading["node"],
     readonly name: Uint8Array,
-    private readonly prefetched?: DocumentPart,
+    private prefetched?: DocumentPart,
   ) {
     this.size = node.size ?? 0;
   }
 
-  /** Whether nothing of the content has been fetched yet. */
-  get isUnread(): boolean {
-    return !(this.prefetched || this.collection || this.part || this.readNext || this.isDone);
+  /** Whether it is a key whose whole value is in memory. */
+  get isFetched(): boolean {
+    return this.type !== undefined && (this.prefetched ?? this.collection) !== undefined;
+  }
+
+  takePrefetched(value: PrefetchedCollection | DocumentPart | undefined): void {
+    this.awaitsPrefetch = false;
+    if (value && "bytes" in value) this.prefetched = value;
+    else this.collection = value;
   }
 
   /** 1 once the content was read */
@@ -68,10 +82,13 @@ export class ContentSearch {
   }
 
   /** Reads the next part, and adds its matches to `hits`. It can be called again after a rejection. */
-  async next(request: SearchRequest, signal: AbortSignal, hits: SearchHit[]): Promise<void> {
+  async next(request: SearchRequest, signal: AbortSignal, hits: SearchHit[], shared?: TimeSlice): Promise<void> {
     const { filter, sink, entries, values } = request;
+    this.request = request;
     if (!this.part) {
-      this.part = await (this.readNext?.(signal) ?? this.readFirst(request, signal));
+      this.part = this.readNext
+        ? await this.readNext(signal)
+        : (this.readFetched(request) ?? (await this.readFirst(request, signal)));
       this.bytes += this.part.bytes;
     }
     const { part } = this;
@@ -84,10 +101,10 @@ export class ContentSearch {
     }
     const isEntry = hasEntries || (hasRows && (entries || values));
     const amount = isEntry || (sink && hasRows) ? ({ count: 1, unit: hasRows ? "rows" : "items" } as const) : undefined;
-    const named = { name: this.name, address: this.node.address, isEntry, facts: this.keyFacts };
-    const slice = new TimeSlice();
+    const named = new ItemName(this.name, this.node, isEntry, this.keyFacts);
+    const slice = shared ?? new TimeSlice();
     for (; this.index < contents.length; this.index++) {
-      if (slice.isOver) await slice.next(signal);
+      if (this.index > 0 && slice.isOver) await slice.next(signal);
       const content = contents[this.index] as Content;
       // The part's gaps report a row with unread cells.
       if (sink && content.isPart) continue;
@@ -97,15 +114,17 @@ export class ContentSearch {
       if (typeof result === "function") result();
       else if (typeof result === "string") {
         const kept = values ? item : new NamedItem(named, keptPart(content, filter), signal);
-        hits.push({ ...hitAt(this.node, result, kept), ...locateMatch(part, this.index) });
+        hits.push(Object.assign(hitAt(this.node, result, kept), locateMatch(part, this.index)));
         if (isEntry) continue;
         this.isDone = true;
+        this.part = undefined;
         this.gaps = values ? gaps : [];
         return;
       } else if (result) this.undecidedInPart.push(gap(result.why, amount));
     }
-    if (isEntry) this.entries = (this.entries ?? 0) + contents.length;
-    this.gaps = mergeGaps([...this.gaps, ...gaps, ...this.undecidedInPart.splice(0)]);
+    if (isEntry) this.entries = (this.entries ?? 0) + contents.length + (part.ruledOut ?? 0);
+    if (gaps.length || this.undecidedInPart.length)
+      this.gaps = mergeGaps([...this.gaps, ...gaps, ...this.undecidedInPart.splice(0)]);
     this.part = undefined;
     this.index = 0;
     this.readNext = next;
@@ -119,24 +138,58 @@ export class ContentSearch {
     this.isDone = true;
   }
 
+  /** The only part of a fetched value, in the common cases that need no waiting. */
+  private readFetched(request: SearchRequest): Part | undefined {
+    const { filter } = request;
+    if (!this.isFetched) return undefined;
+    if (this.prefetched) return readValue(this.toReading(filter), this.prefetched);
+    return this.collection?.readPlain(
+      request,
+      filter.matchesName !== undefined || this.nameRuledOutBy === filter.literal,
+    );
+  }
+
+  private toReading({ mask, matchesName }: SearchFilter): Reading {
+    return { session: this.session, node: this.node, mask, isTextSearch: !mask && matchesName !== undefined };
+  }
+
   private async readFirst(request: SearchRequest, signal: AbortSignal): Promise<Part> {
     const { session, node, collection } = this;
     const { filter, from, to } = request;
-    // `prefetched` is a string. It has no entries, and in a range it is a gap.
+    const getRequest = () => this.request ?? request;
+    // `prefetched` is a string or JSON. It has no entries, and in a range it is a gap.
     const mayHaveEntries = request.entries && (!this.prefetched || from || to);
     const entries =
       mayHaveEntries &&
-      (await (collection?.readEntries(request, signal) ?? session.readEntries?.(node.address, request, signal)));
+      (await (collection?.readEntries(request, signal) ?? session.readEntries?.(node.address, getRequest, signal)));
     if (entries) return entries;
     const table = await session.openTable?.(node.address, signal);
     if (table) return readRows(table, [], 0, signal, filter.mask);
+    const reading = this.toReading(filter);
+    if (reading.isTextSearch && this.type && !this.isFetched) {
+      const readFrom = (piece: string, inner: AbortSignal) => readPieces(reading, piece, inner);
+      const skipped = await session.skipPieces?.(node.address, this.type, () => getRequest().filter, readFrom, signal);
+      if (skipped) return skipped;
+    }
     const first =
       this.prefetched ??
       (await collection?.read(signal)) ??
       (await session.read(node.address, { offset: 0, length: PART_BYTES, decoded: true }, signal));
-    const { mask } = filter;
-    const reading = { session, node, mask, isTextSearch: !mask && filter.matchesName !== undefined };
     return node.tabular ? readFile(reading, first, signal) : readValue(reading, first);
+  }
+}
+
+/** What the items of one content share. Few of them are asked for the address, which a listed key builds on demand. */
+class ItemName {
+  constructor(
+    readonly name: Uint8Array,
+    private readonly node: Reading["node"],
+    readonly isEntry: boolean | undefined,
+    readonly facts: SearchedItem["facts"] | undefined,
+  ) {}
+
+  get address(): Address {
+    return this.node.address;
   }
 }
 

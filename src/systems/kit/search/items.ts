@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import { encodeUtf8 } from "../../../core/bytes";
-import type { SearchedItem, SearchFilter, SearchHit } from "../../../core/contract/search";
+import type { LazyValue, SearchedItem, SearchFilter, SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
 import { javaString } from "../../../decoders/values/java-string";
@@ -14,6 +14,9 @@ export interface DecodedContent {
 /** A value, or a part or row of one. */
 export interface Content {
   readonly bytes: Uint8Array | null;
+  /** These two are set if `bytes` and `text` are made on demand: see `LazyValue`. */
+  readonly size?: number;
+  writeBeginning?(length: number): string;
   /** the content as text; absent if it has to be decoded first */
   readonly text?: string;
   /** see `SearchedItem.isPart` */
@@ -40,6 +43,7 @@ export const textContent = (text: string): Content => ({
 
 export const textPartContent = (text: string): Content => ({ ...textContent(text), isPart: true });
 
+const NO_HEADERS: SearchedItem["headers"] = [];
 const NO_FACTS: SearchedItem["facts"] = new Map();
 
 /** A key or a file as a filter sees it. */
@@ -48,12 +52,11 @@ export const namedItem = (key: Uint8Array, content: Content, signal: AbortSignal
 
 /** A class, since there may be a million of these objects. */
 export class NamedItem implements SearchedItem {
-  readonly value: Uint8Array | null;
   readonly isPart: boolean | undefined;
   readonly shape: SearchedItem["shape"];
   readonly projected: SearchedItem["projected"];
-  readonly headers = [];
-  readonly facts: SearchedItem["facts"];
+  readonly headers = NO_HEADERS;
+  private knownFacts: SearchedItem["facts"] | undefined;
   private decoding: Promise<DecodedContent> | undefined;
   private result: DecodedContent | undefined;
 
@@ -65,12 +68,25 @@ export class NamedItem implements SearchedItem {
     private readonly content: Content,
     private readonly signal: AbortSignal,
   ) {
-    this.value = content.bytes;
     this.isPart = content.isPart;
     this.shape = content.shape;
     this.projected = content.projected;
-    const ofEntry = content.entry?.facts;
-    this.facts = named.facts && ofEntry ? new Map([...named.facts, ...ofEntry]) : (named.facts ?? ofEntry ?? NO_FACTS);
+  }
+
+  get value(): Uint8Array | null {
+    return this.content.bytes;
+  }
+
+  get lazyValue(): LazyValue | undefined {
+    return this.content.writeBeginning && (this.content as LazyValue);
+  }
+
+  get facts(): SearchedItem["facts"] {
+    if (this.knownFacts) return this.knownFacts;
+    const ofKey = this.named.facts;
+    const ofEntry = this.content.entry?.facts;
+    this.knownFacts = ofKey && ofEntry ? new Map([...ofKey, ...ofEntry]) : (ofKey ?? ofEntry ?? NO_FACTS);
+    return this.knownFacts;
   }
 
   get key(): Uint8Array {
@@ -113,7 +129,8 @@ export class NamedItem implements SearchedItem {
   }
 }
 
-const nameText = (key: Uint8Array): string => javaString(key) ?? Buffer.from(key).toString();
+const nameText = (key: Uint8Array): string =>
+  javaString(key) ?? (Buffer.isBuffer(key) ? key : Buffer.from(key)).toString();
 
 /** Matches a name by the text that its row shows, or by its bytes. */
 export function matchName(filter: SearchFilter, name: Uint8Array, rowText = javaString(name)): string | undefined {

@@ -49,6 +49,11 @@ function readAt({ session, node }: Reading, part: string | undefined, length: nu
   return session.read(part ? { ...node.address, part } : node.address, { offset: 0, length, decoded: true }, signal);
 }
 
+/** Reads the pieces of a collection for a text search, from this one on. */
+export async function readPieces(reading: Reading, piece: string, signal: AbortSignal): Promise<Part> {
+  return { ...readSeparately(reading, await readAt(reading, piece, MAX_VALUE_BYTES, signal)), at: piece || undefined };
+}
+
 /** Collects all parts, and joins them. */
 const gather =
   (reading: Reading, part: string | undefined, before: readonly DocumentPart[]): ReadPart =>

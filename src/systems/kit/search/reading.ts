@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
 import type { Gap } from "../../../core/contract/coverage";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchMask, SearchRequest } from "../../../core/contract/search";
+import type { SearchFilter, SearchMask, SearchRequest } from "../../../core/contract/search";
 import type { Node, Session } from "../../../core/contract/system";
 import type { DetectedText, Table } from "../../../decoders/table";
 import type { Content } from "./items";
@@ -11,12 +11,28 @@ export interface SearchedSession extends Pick<Session, "children" | "find" | "re
   openTable?(file: Address, signal: AbortSignal): Promise<Table | undefined>;
   /** How the table of a file's directory reads delimited text. */
   findSharedText?(file: Address, as: readonly string[], signal: AbortSignal): Promise<DetectedText | undefined>;
-  /** Reads the first entries of a collection. Undefined for any other key. */
-  readEntries?(key: Address, request: SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
+  /**
+   * Reads the first entries of a collection. Undefined for any other key.
+   * @param getRequest returns that of the current step, whose filter may differ from the first
+   */
+  readEntries?(key: Address, getRequest: () => SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
+  /** Begins a text search that skips the pieces of a collection without the text. Undefined if it cannot. */
+  skipPieces?(
+    key: Address,
+    type: string,
+    getFilter: () => SearchFilter,
+    readFrom: ReadFromPiece,
+    signal: AbortSignal,
+  ): Promise<Part | undefined>;
 }
+
+/** Searches a document from this `part` of its address on. */
+export type ReadFromPiece = (piece: string, signal: AbortSignal) => Promise<Part>;
 
 /** A collection that was read together with others. It is decoded only when it is searched. */
 export interface PrefetchedCollection {
+  /** What `read` or `readEntries` would lead to, without their cost. Undefined if it needs a decoder or a mask. */
+  readPlain(request: SearchRequest, isNameRuledOut: boolean): Part | undefined;
   /** The whole decoded document. Undefined if it has to be read from the server, in pieces. */
   read(signal: AbortSignal): Promise<DocumentPart | undefined>;
   readEntries(request: SearchRequest, signal: AbortSignal): Promise<Part | undefined>;
@@ -47,6 +63,8 @@ export interface Part {
   readonly firstRow?: number;
   /** true: the contents are the entries of a collection */
   readonly hasEntries?: boolean;
+  /** the number of further entries, which cannot match */
+  readonly ruledOut?: number;
   readonly gaps?: readonly Gap[];
   /** absent at the end */
   readonly next?: ReadPart;

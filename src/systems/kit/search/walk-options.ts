@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchedItem } from "../../../core/contract/search";
 import type { Node } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
@@ -15,8 +16,13 @@ export interface KeySource {
   readonly tree: NameTree;
   /** Why the value of a listed key cannot be read. */
   unreadable?(key: Uint8Array): Text | undefined;
-  /** The first `SHORT_VALUE_BYTES` + 1 bytes of each value. Empty and longer ones are read as documents. */
-  values?(keys: ByteList, signal: AbortSignal): Promise<ByteList>;
+  values?(keys: ByteList, signal: AbortSignal): Promise<ListedValues>;
+}
+
+export interface ListedValues {
+  /** The first `SHORT_VALUE_BYTES` + 1 bytes of each string. Empty and longer ones are left to `prefetch`. */
+  readonly values: ByteList;
+  readonly types: readonly string[];
 }
 
 export interface WalkOptions {
@@ -40,13 +46,17 @@ export interface WalkOptions {
   readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
   /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
-  /** Reads the small collections among keys of one folder. The other keys are read as documents, which report failures. */
-  readonly collections?: (
+  /**
+   * Reads the whole values of keys of one folder, after `KeySource.values`. "deferred": ask again · undefined: the key
+   * is read as a document, which reports failures
+   */
+  readonly prefetch?: (
     keys: readonly Uint8Array[],
+    types: readonly string[],
     first: Address,
     decoder: ValueDecoder,
     signal: AbortSignal,
-  ) => Promise<readonly (PrefetchedCollection | undefined)[]>;
+  ) => Promise<readonly (PrefetchedCollection | DocumentPart | "deferred" | undefined)[]>;
   /** Reads the `KEY_FACTS` of keys in one folder. A key that is gone, or may not be read, has a failure. */
   readonly keyFacts?: (
     keys: readonly Uint8Array[],

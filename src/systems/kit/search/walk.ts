@@ -18,12 +18,13 @@ import { buildPage } from "../paging";
 import { BulkCount } from "./bulk-count";
 import { ContentSearch, hitAt } from "./content-search";
 import { matchName, NO_CONTENT, namedItem } from "./items";
+import { copyItem, ListedKey } from "./listed-key";
 import { namesWithout, valuesWithout } from "./prefilter";
 import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
 import { withTraceField } from "./trace";
-import { type KeySource, toItemFacts, type WalkOptions } from "./walk-options";
+import { type KeySource, type ListedValues, toItemFacts, type WalkOptions } from "./walk-options";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
 const STEP = 1_000;
@@ -47,9 +48,7 @@ const LONG_NAMES = gap(
 const UNREAD = { bytes: new Uint8Array() };
 const GONE = text("Data was deleted, moved or replaced during the search.");
 
-interface ListedKeys extends KeyPage, Pick<KeySource, "unreadable"> {
-  readonly values?: ByteList;
-}
+interface ListedKeys extends KeyPage, Pick<KeySource, "unreadable">, Partial<ListedValues> {}
 
 type MaskName = (name: Uint8Array) => Uint8Array;
 
@@ -224,7 +223,7 @@ export class Walk {
       return {
         ...page,
         unreadable: keys.unreadable,
-        values: this.isNamesOnly ? undefined : await keys.values?.(page.names, signal),
+        ...(!this.isNamesOnly && (await keys.values?.(page.names, signal))),
       };
     }
     const maskName = await this.screen?.maskNames(address, signal);
@@ -320,13 +319,16 @@ export class Walk {
     }
   }
 
-  private takeKeyValues({ top, names, values, unreadable }: ListedKeys, { filter }: SearchRequest): void {
+  private takeKeyValues(
+    { top, names, values, types, unreadable }: ListedKeys,
+    { filter, from, to }: SearchRequest,
+  ): void {
     const nameLacks = namesWithout(names, filter.literal);
     const valueLacks = values && valuesWithout(names, values, filter.literal, this.session.decoder);
     for (let at = 0; at < names.length; at++) {
       if (names.size(at) >= LONG_NAME) continue;
       const mayMatchName = !nameLacks(at);
-      if (mayMatchName && matchName(filter, names.at(at)) !== undefined) continue;
+      if (mayMatchName && filter.matchesName && matchName(filter, names.at(at)) !== undefined) continue;
       const length = values?.size(at) ?? 0;
       const isWhole = values !== undefined && length > 0 && length <= SHORT_VALUE_BYTES;
       if (isWhole && (!mayMatchName || filter.matchesName) && valueLacks?.(at)) {
@@ -334,12 +336,20 @@ export class Walk {
         this.readable.readBytes += length;
         continue;
       }
-      const name = new Uint8Array(names.at(at));
-      const node = { address: child(top, name), size: length > SHORT_VALUE_BYTES ? LONG_VALUE_BYTES : length };
-      const value = isWhole ? { bytes: new Uint8Array(values.at(at)), source: keyValue(name) } : undefined;
+      const name = copyItem(names, at);
+      const node = new ListedKey(top, name, length > SHORT_VALUE_BYTES ? LONG_VALUE_BYTES : length);
       const why = this.isNamesOnly ? undefined : unreadable?.(name);
-      if (why) this.skip(node, [gap(why)]);
-      else this.contents.push(new ContentSearch(this.session, node, name, this.isNamesOnly ? UNREAD : value));
+      if (why) {
+        this.skip(node, [gap(why)]);
+        continue;
+      }
+      const value = isWhole ? { bytes: copyItem(values, at), source: keyValue(name) } : undefined;
+      const content = new ContentSearch(this.session, node, name, this.isNamesOnly ? UNREAD : value);
+      // A range applies only to streams, so other collections stay untouched.
+      content.type = from || to ? undefined : types?.[at];
+      content.awaitsPrefetch = content.type !== undefined && !isWhole;
+      if (!mayMatchName) content.nameRuledOutBy = filter.literal;
+      this.contents.push(content);
     }
   }
 
@@ -388,46 +398,45 @@ export class Walk {
       return at === 0 || bytes < TOGETHER_BYTES;
     });
     if (request.filter.readsKeyFacts) await this.readKeyFacts(reading, signal);
-    // A range applies only to streams, so other collections stay untouched.
-    if (!request.from && !request.to) await this.readCollections(reading, signal);
+    await this.prefetch(reading.filter(awaitsPrefetch), signal);
     // After a failure, the other reads must end before the next step retries the same contents.
     const results = await Promise.allSettled([
       this.searchFetched(reading.filter(isFetched), request, signal),
-      ...reading.filter((content) => !isFetched(content)).map((content) => this.readContent(content, request, signal)),
+      ...reading
+        .filter((content) => !isFetched(content) && !awaitsPrefetch(content))
+        .map((content) => this.readContent(content, request, signal)),
     ]);
     this.contents = this.contents.filter(({ isDone }) => !isDone);
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }
 
-  /** Takes a few at a time, since a thousand decoded documents would outlive the cheap garbage collections. */
+  /** Takes one at a time, since a thousand decoded documents would outlive the cheap garbage collections. */
   private async searchFetched(
     contents: readonly (ContentSearch | BulkCount)[],
     request: SearchRequest,
     signal: AbortSignal,
   ): Promise<void> {
     const slice = new TimeSlice();
-    for (let at = 0; at < contents.length; at += TOGETHER) {
+    for (const content of contents) {
       if (slice.isOver) await slice.next(signal);
-      const reads = contents.slice(at, at + TOGETHER).map((content) => this.readContent(content, request, signal));
-      for (const result of await Promise.allSettled(reads)) if (result.status === "rejected") throw result.reason;
+      await this.readContent(content, request, signal, slice);
     }
   }
 
   /** Collections are not prefetched with their page, which would touch those that the search never needs. */
-  private async readCollections(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {
-    const { collections } = this.options;
-    if (!collections) return;
-    const keys = contents
-      .filter((content) => content instanceof ContentSearch)
-      .filter(({ isUnread, size }) => isUnread && !size);
-    if (!keys[0] || keys.length === 1) return;
+  private async prefetch(keys: readonly ContentSearch[], signal: AbortSignal): Promise<void> {
+    if (!keys[0]) return;
     // A pipeline is fast only while it has the connection for itself.
     await this.folders.at(-1)?.ahead?.page;
     const names = keys.map(({ name }) => name);
-    const all = await collections(names, keys[0].node.address, this.session.decoder ?? UNDECODED, signal).catch(
-      (error: unknown) => void explainError(error, signal),
-    );
-    for (const [at, key] of keys.entries()) key.collection = all?.[at];
+    const types = keys.map(({ type = "" }) => type);
+    const all = await this.options
+      .prefetch?.(names, types, keys[0].node.address, this.session.decoder ?? UNDECODED, signal)
+      .catch((error: unknown) => void explainError(error, signal));
+    for (let at = 0; at < keys.length; at++) {
+      const value = all?.[at];
+      if (value !== "deferred") keys[at]?.takePrefetched(value);
+    }
   }
 
   private async readKeyFacts(contents: readonly (ContentSearch | BulkCount)[], signal: AbortSignal): Promise<void> {
@@ -446,18 +455,24 @@ export class Walk {
     }
   }
 
-  private async readContent(content: ContentSearch | BulkCount, request: SearchRequest, signal: AbortSignal) {
+  private async readContent(
+    content: ContentSearch | BulkCount,
+    request: SearchRequest,
+    signal: AbortSignal,
+    slice?: TimeSlice,
+  ) {
     const { bytes, items, undecided, entries } = content;
-    if (!content.isDone)
-      await content
-        .next(request, signal, this.hits)
-        .catch((error: unknown) => content.abandon(explainError(error, signal)));
+    try {
+      if (!content.isDone) await content.next(request, signal, this.hits, slice);
+    } catch (error) {
+      content.abandon(explainError(error, signal));
+    }
     if (entries === undefined && content.entries !== undefined) this.entries.holders++;
     this.entries.count += (content.entries ?? 0) - (entries ?? 0);
     this.readable.readBytes += content.bytes - bytes;
     this.readable.read += content.items - items;
     this.readWithGaps += content.undecided - undecided;
-    if (content.isDone) this.skip(content.node, content.gaps);
+    if (content.isDone && content.gaps.length) this.skip(content.node, content.gaps);
   }
 
   private skip({ address, tabular }: Reading["node"], gaps: readonly Gap[]): void {
@@ -496,7 +511,10 @@ export class Walk {
 }
 
 const isFetched = (content: ContentSearch | BulkCount): boolean =>
-  content instanceof ContentSearch && content.collection !== undefined;
+  content instanceof ContentSearch && content.isFetched;
+
+const awaitsPrefetch = (content: ContentSearch | BulkCount): content is ContentSearch =>
+  content instanceof ContentSearch && content.awaitsPrefetch && !content.isDone;
 
 /** The request without the shortcuts of its filter that would skip what it asks for. */
 function withoutShortcuts(request: SearchRequest): SearchRequest {

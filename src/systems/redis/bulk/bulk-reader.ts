@@ -4,12 +4,12 @@ import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command, fullName } from "../allowed";
-import { encodeReply } from "../changes/encoding";
 import type { Outcome } from "../client/client";
 import type { KeyAccess, ReadNode } from "../client/deployment";
 import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused } from "../client/refusals";
 import { bytesIn, redirection, replyFailure } from "../client/replies";
+import { encodeReply } from "./encoding";
 
 /** One reply for each key, in the form of `KeyPipeline`. */
 export interface BulkReplies {
@@ -50,10 +50,18 @@ export class BulkReader {
     return result;
   }
 
-  async send(command: Command, keys: ByteList): Promise<TimedReplies> {
+  /** The encoded reply for one key. Rejects with an error of the server, too. */
+  async ask(key: Buffer, command: Command): Promise<Buffer> {
+    const { list, failures } = await this.send(command, ByteList.of([key]));
+    if (failures.size) throw failures.get(0);
+    return list.at(0);
+  }
+
+  /** @param fields see `KeyPipeline` */
+  async send(command: Command, keys: ByteList, fields?: ByteList): Promise<TimedReplies> {
     const exchange = async () => ({
       sentAt: Date.now(),
-      ...(await this.exchange(command, keys)),
+      ...(await this.exchange(command, keys, fields)),
       receivedAt: Date.now(),
     });
     if (keys.length === 0) return exchange();
@@ -63,24 +71,28 @@ export class BulkReader {
     return replies;
   }
 
-  private async exchange(command: Command, keys: ByteList): Promise<BulkReplies> {
+  private async exchange(command: Command, keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
     if (keys.length === 0) return toReplies([]);
     const name = fullName(command);
     if (!this.accepted.has(name)) {
-      const [outcome = null] = await this.batch(command, [keys.at(0)]);
+      const [outcome = null] = await this.batch(command, [keys.at(0)], fields);
       const isRefused = isFailure(outcome) && isCommandRefused(outcome);
+      if (!isRefused) this.accepted.add(name);
       if (isRefused || keys.length === 1) return toReplies(new Array(keys.length).fill(outcome));
-      this.accepted.add(name);
     }
-    const pipeline = new KeyPipeline(command, keys);
+    const pipeline = new KeyPipeline(command, keys, fields);
     const list = await this.node?.sendForKeys(this.db, pipeline, this.signal);
     const failures = this.toFailures(pipeline.errors);
     if (list && ![...new Set(failures.values())].some(redirection)) return { list, failures };
-    return toReplies(await this.batch(command, keys.toArray()));
+    return toReplies(await this.batch(command, keys.toArray(), fields));
   }
 
-  private batch(command: Command, keys: readonly Buffer[]): Promise<readonly Outcome[]> {
-    const commands = keys.map((key) => ({ key, command: aboutKey(key, command) }));
+  private batch(command: Command, keys: readonly Buffer[], fields?: ByteList): Promise<readonly Outcome[]> {
+    const [name, ...args] = command;
+    const commands = keys.map((key, at) => ({
+      key,
+      command: aboutKey(key, fields ? [name, fields.at(at), ...args] : command),
+    }));
     return this.deployment.batch(this.db, commands, this.signal);
   }
 

@@ -1,28 +1,24 @@
 import { isAscii } from "node:buffer";
 import { type Address, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import { MAX_ITEM_BYTES, type ScannedItem } from "../../../core/contract/changes";
+import type { ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
-import { type Failure, formatReason, hasCode, isFailure, orFailure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
+import { type Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { type Command, fullName } from "../allowed";
 import { type BulkReader, numberAt, textAt } from "../bulk/bulk-reader";
-import { findElements, READS, SMALL_BYTES } from "../bulk/small-values";
+import { ReplyReader, sortEntries } from "../bulk/encoding";
+import { READS, readShortStrings, readTypes, readValues, type StoredValue } from "../bulk/values";
 import { isKeyDenied, isLost, isRefusal, refusalText } from "../client/refusals";
 import { bytesListIn, numberIn } from "../client/replies";
 import { KeyReader } from "../documents/key-reader";
-import { ReplyReader, sortEntries } from "./encoding";
-import { LargeValue, MAX_STREAM_BYTES, withExpiring } from "./large-value";
+import { LargeValue, withExpiring } from "./large-value";
 
 /** Strings are read up to this length without asking for their lengths first. */
 const SHORT_BYTES = 8 * 1024;
-/** The size that is assumed if MEMORY USAGE is refused. */
-const ASSUMED_BYTES = 16 * 1024;
-/** Bytes of values in one batch, apart from short strings. */
-const BATCH_BYTES = 4 * 1024 * 1024;
 /** Milliseconds after which a batch begins no further large value. */
 const BATCH_MS = 300;
 /** Share of the timeout after which the reading of a large value is given up. */
@@ -81,7 +77,6 @@ export class KeyBatch {
   private readonly unlisted: Address[] = [];
   private readonly deferred: Buffer[] = [];
   private readonly large: Row[] = [];
-  private bytesLeft = BATCH_BYTES;
 
   constructor(
     private readonly bulk: BulkReader,
@@ -102,15 +97,14 @@ export class KeyBatch {
   private async readTypes(): Promise<readonly Row[]> {
     const { keys } = this;
     const { profile, connection, path } = this.database;
-    const { list, failures } = await this.bulk.send(["TYPE"], keys);
+    const { types, failures } = await readTypes(this.bulk, keys);
     const rows: Row[] = [];
-    // Slicing one string is several times faster than decoding each name and type.
+    // Slicing one string is several times faster than decoding each name.
     const names = isAscii(keys.bytes) ? keys.bytes.toString("latin1") : undefined;
-    const types = list.bytes.toString("latin1");
     for (let index = 0; index < keys.length; index++) {
       const own = segment(names?.slice(keys.start(index), keys.end(index)) ?? keys.at(index));
       const address = { profile, connection, path: [path[0] as string, own] };
-      const type = intern(types.slice(list.start(index), list.end(index)));
+      const type = types[index] as string;
       const failure = failures.get(index);
       if (failure) {
         this.skip(this.explain("TYPE", failure));
@@ -123,7 +117,7 @@ export class KeyBatch {
 
   private async readSizes(rows: readonly Row[]): Promise<void> {
     const exact = rows.filter(({ type }) => type === "string");
-    const collections = rows.filter(({ type }) => READS.has(type));
+    const collections = rows.filter(({ type }) => type !== "string" && READS.has(type));
     await this.send(["OBJECT", "ENCODING"], collections, (row, list, at) => {
       if (ESTIMATED.has(textAt(list, at))) this.skip(NO_SIZE);
       else exact.push(row);
@@ -134,16 +128,15 @@ export class KeyBatch {
   }
 
   private async readValues(rows: readonly Row[]): Promise<void> {
-    await this.readStrings(rows.filter(({ type }) => type === "string"));
-    const others = rows.filter(({ type }) => type !== "string" && type !== "none");
-    for (const { type } of others.filter(({ type }) => !READS.has(type)))
-      this.skip(this.reason(type, () => text("Values of the module type {0} cannot be read.", shown(type))));
-    const readable = others.filter(({ type }) => READS.has(type));
-    const small = await this.admit(["MEMORY", "USAGE"], readable, SMALL_BYTES);
-    for (const [type, own] of groupBy(small, ({ type }) => type)) {
-      await this.sendForValues(READS.get(type) as Command, own, (row, list, at) => this.take(row, list.at(at)));
-      if (type === "hash" && this.options.hasFieldTtls) await this.readFieldTtls(own.filter(({ value }) => value));
-    }
+    const strings = await readShortStrings(this.bulk, this.select(rows), rows.map(getType), SHORT_BYTES);
+    const others = rows.filter((row, at) => {
+      if (strings.size(at) > 0 && strings.size(at) <= SHORT_BYTES) row.value = strings.at(at);
+      return !row.value;
+    });
+    const values = await readValues(this.bulk, this.select(others), others.map(getType));
+    for (let at = 0; at < others.length; at++) this.take(others[at] as Row, values[at]);
+    if (this.options.hasFieldTtls)
+      await this.readFieldTtls(others.filter(({ type, value }) => type === "hash" && value));
     for (const [at, row] of this.large.entries()) {
       const isDue = at === 0 && this.options.isDeferred;
       if (isDue || performance.now() - this.startedAt < BATCH_MS) await this.readLarge(row);
@@ -151,54 +144,15 @@ export class KeyBatch {
     }
   }
 
-  private async readStrings(rows: readonly Row[]): Promise<void> {
-    const [long, empty]: [Row[], Row[]] = [[], []];
-    await this.send(["GETRANGE", "0", `${SHORT_BYTES}`], rows, (row, list, at) => {
-      if (list.size(at) > SHORT_BYTES) long.push(row);
-      else row.value = list.at(at);
-      if (list.size(at) === 0) empty.push(row);
-    });
-    // GETRANGE returns an empty string for a missing key, too.
-    const { list } = await this.bulk.send(["MGET"], this.select(empty));
-    for (const [at, row] of empty.entries())
-      if (list.size(at) > 0 && textAt(list, at) !== "*1\r\n$0\r\n\r\n") this.retry(row);
-    const admitted = await this.admit(["STRLEN"], long, MAX_ITEM_BYTES);
-    await this.sendForValues(["GETRANGE", "0", `${MAX_ITEM_BYTES}`], admitted, (row, list, at) => {
-      if (list.size(at) > MAX_ITEM_BYTES) this.large.push(row);
-      else if (list.size(at) === 0) this.retry(row);
-      else row.value = list.at(at);
-    });
-  }
-
-  /** Asks for the sizes of values, and returns the rows that this batch reads with one command each. */
-  private async admit(command: Command, rows: readonly Row[], maxBytes: number): Promise<readonly Row[]> {
-    const { list } = await this.bulk.send(command, this.select(rows));
-    return rows.filter((row, at) => {
-      const bytes = numberAt(list, at) ?? ASSUMED_BYTES;
-      if (bytes > maxBytes) this.large.push(row);
-      else if (bytes > this.bytesLeft) this.defer(row);
-      else {
-        this.bytesLeft -= bytes;
-        return true;
-      }
-      return false;
-    });
-  }
-
-  /** Takes the reply to one of `READS`. */
-  private take(row: Row, reply: Buffer): void {
+  private take(row: Row, value: StoredValue): void {
     const { type } = row;
-    const isScanned = type === "hash" || type === "set";
-    if (reply.length === 0) this.retry(row);
-    else if (reply.length > MAX_STREAM_BYTES) this.large.push(row);
-    else if (type === "ReJSON-RL") row.value = reply;
-    else {
-      const start = findElements(type, reply);
-      if (start === undefined) this.large.push(row);
-      else if (type !== "stream" && new ReplyReader(reply, start).readLength() === 0) this.retry(row);
-      else if (isScanned) row.value = sortEntries(reply, start, type === "hash" ? 2 : 1);
-      else row.value = reply;
-    }
+    if (Buffer.isBuffer(value))
+      row.value = type === "hash" || type === "set" ? sortEntries(value, 0, type === "hash" ? 2 : 1) : value;
+    else if (value === "large") this.large.push(row);
+    else if (value === "deferred") this.defer(row);
+    else if (value === "changed") this.retry(row);
+    else if (value) this.fail(row, READS.get(type)?.[0] ?? "", value);
+    else this.skip(this.reason(type, () => text("Values of the module type {0} cannot be read.", shown(type))));
   }
 
   /** Adds which fields expire. A plain listpack cannot hold such fields, so most hashes need no HPTTL. */
@@ -231,10 +185,10 @@ export class KeyBatch {
     const { deployment, db, signal } = this.bulk;
     const { hasFieldTtls, timeout } = this.options;
     const reader = new KeyReader(deployment, db, this.keys.at(row.index), signal);
-    const large = new LargeValue(reader, hasFieldTtls, this.startedAt + timeout * LARGE_SHARE);
+    const large = new LargeValue(this.bulk, reader, hasFieldTtls, this.startedAt + timeout * LARGE_SHARE);
     const content = await large.read(row.type).catch(orFailure(signal));
     if (large.lacksFieldTtls) this.skip(NO_FIELD_TTLS);
-    if (isFailure(content)) this.fail(row, READS.get(row.type)?.[0] ?? "GETRANGE", content);
+    if (isFailure(content)) this.fail(row, READS.get(row.type)?.[0] ?? "", content);
     else if (content) Object.assign(row, content);
     else this.retry(row);
   }
@@ -265,16 +219,6 @@ export class KeyBatch {
       const failure = failures.get(at);
       if (failure) this.fail(rows[at] as Row, fullName(command), failure);
       else take(rows[at] as Row, list, at);
-    }
-  }
-
-  /** The sizes are estimates or unknown, so the response may turn out to be too large. */
-  private async sendForValues(command: Command, rows: readonly Row[], take: Take): Promise<void> {
-    try {
-      await this.send(command, rows, take);
-    } catch (error) {
-      if (!hasCode(error, "tooLarge")) throw error;
-      this.large.push(...rows);
     }
   }
 
@@ -325,8 +269,6 @@ export class KeyBatch {
 
 type Take = (row: Row, list: ByteList, at: number) => void;
 
-/** Equal constants are compared without looking at their characters. */
-const TYPE_NAMES = new Map(["string", ...READS.keys()].map((type) => [type, type]));
-const intern = (type: string): string => TYPE_NAMES.get(type) ?? type;
+const getType = ({ type }: Row): string => type;
 const exists = ({ type }: Row): boolean => type !== "none";
 const byIndex = (one: Row, other: Row): number => one.index - other.index;

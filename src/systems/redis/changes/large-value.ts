@@ -2,19 +2,21 @@ import { createHash, hash } from "node:crypto";
 import { type ItemState, MAX_ITEM_BYTES } from "../../../core/contract/changes";
 import { Failure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
-import { arrayIn, bytesIn, bytesListIn, numberIn, type Reply, scanIn, textIn } from "../client/replies";
+import type { ByteList } from "../../kit/names/byte-list";
+import type { BulkReader } from "../bulk/bulk-reader";
+import { readElements } from "../bulk/elements";
+import { encodeReply, ReplyReader, sortEntries } from "../bulk/encoding";
+import { arrayIn, bytesIn, numberIn } from "../client/replies";
 import { GET_JSON, MAX_JSON_BYTES } from "../documents/document";
 import { readTtls } from "../documents/field-ttls";
 import { elementsAtOnce, type KeyReader, MAX_ELEMENTS } from "../documents/key-reader";
-import { boundAfter } from "../documents/stream";
 import { TYPES } from "../tree/keys";
-import { encodeReply, sortEntries } from "./encoding";
 
 /** Limits of a value that is compared. */
 const MAX_BYTES = 64 * 1024 * 1024;
 const MAX_LENGTH = 500_000;
 /** The newest entries of a stream are kept up to this size, and up to the number that a document shows. */
-export const MAX_STREAM_BYTES = MAX_ITEM_BYTES / 2;
+const MAX_STREAM_BYTES = MAX_ITEM_BYTES / 2;
 
 export type Content = Pick<ItemState, "value" | "digest">;
 
@@ -32,6 +34,7 @@ export class LargeValue {
 
   /** @param endsAt the `performance.now()` after which no further part is requested */
   constructor(
+    private readonly bulk: BulkReader,
     private readonly reader: KeyReader,
     private readonly hasFieldTtls: boolean,
     private readonly endsAt: number,
@@ -46,8 +49,7 @@ export class LargeValue {
     if (type !== "stream" && (length ?? 0) > MAX_LENGTH) throw tooLarge();
     const step = await elementsAtOnce(this.reader, length);
     if (type === "stream") return this.readStream(length, step);
-    if (type === "list") return this.readOrdered(step, "LRANGE");
-    if (type === "zset") return this.readOrdered(step, "ZRANGE", "WITHSCORES");
+    if (type === "list" || type === "zset") return this.readOrdered(step, type);
     return this.readUnordered(step, type === "hash");
   }
 
@@ -74,18 +76,18 @@ export class LargeValue {
     }
   }
 
-  private async readOrdered(step: number, command: string, ...options: string[]): Promise<Content | undefined> {
+  private async readOrdered(step: number, type: "list" | "zset"): Promise<Content | undefined> {
     const digest = createHash("sha256");
     const kept: Buffer[] = [];
     let strings = 0;
     for (let at = 0; ; at += step) {
-      const part = bytesListIn(await this.reader.ask(command, `${at}`, `${at + step - 1}`, ...options));
-      const encoded = withoutHead(encodeReply(part));
-      strings += part.length;
+      const part = await readElements(this.bulk, this.reader.key, { type, count: step, cursor: `${at}` });
+      const encoded = withoutHead(part.value);
+      strings += part.length * (type === "zset" ? 2 : 1);
       this.account(encoded.length, at);
       digest.update(encoded);
       if (this.bytes <= MAX_ITEM_BYTES) kept.push(encoded);
-      if (part.length < step * (1 + options.length)) break;
+      if (part.cursor === undefined) break;
     }
     if (strings === 0) return undefined;
     if (this.bytes > MAX_ITEM_BYTES) return { digest: digest.digest() };
@@ -99,27 +101,34 @@ export class LargeValue {
     /** A scan may return an entry twice. */
     const seen = new Set<string>();
     const [kept, expiring]: [Buffer[], Buffer[]] = [[], []];
-    let cursor = "0";
+    let cursor: string | undefined;
     do {
-      const scanned = scanIn(await this.reader.ask(isHash ? "HSCAN" : "SSCAN", cursor, "COUNT", `${step}`));
-      const names = scanned.items.filter((_, at) => at % width === 0);
-      const ttls = isHash && this.hasFieldTtls ? await readTtls(this.reader, names) : [];
+      const part = await readElements(this.bulk, this.reader.key, {
+        type: isHash ? "hash" : "set",
+        count: step,
+        cursor,
+      });
+      const strings = new ReplyReader(part.value).listStrings();
+      const listNames = () => Array.from({ length: part.length }, (_, index) => strings.at(2 * index));
+      const ttls = isHash && this.hasFieldTtls ? await readTtls(this.reader, listNames()) : [];
       this.lacksFieldTtls ||= ttls === undefined;
-      for (const [index, name] of names.entries()) {
-        const id = hash("sha256", name, "buffer");
-        if (seen.size === seen.add(id.toString("latin1", 0, 12)).size) continue;
-        const entry = scanned.items.slice(index * width, (index + 1) * width);
+      for (let index = 0; index < part.length; index++) {
+        const first = index * width;
+        const last = first + width - 1;
         const expires = (ttls?.[index] ?? -1) >= 0;
-        const own = isHash ? hash("sha256", Buffer.concat([id, Buffer.of(+expires), ...entry]), "buffer") : id;
-        for (let at = 0; at < digest.length; at++) digest[at] = (digest[at] as number) ^ (own[at] as number);
-        for (const part of entry) this.bytes += part.length + MIN_FRAMING;
+        // It includes the length of the value, which separates that from the name.
+        const entry = part.value.subarray(strings.start(first), strings.end(last));
+        const own = hash("sha256", expires ? Buffer.concat([entry, EXPIRES]) : entry, "binary");
+        if (seen.size === seen.add(isHash ? identifyField(strings, first) : own).size) continue;
+        for (let at = 0; at < digest.length; at++) digest[at] = (digest[at] as number) ^ own.charCodeAt(at);
+        for (let at = first; at <= last; at++) this.bytes += strings.size(at) + MIN_FRAMING;
         if (this.bytes > MAX_ITEM_BYTES) continue;
-        kept.push(...entry);
-        if (expires) expiring.push(name);
+        for (let at = first; at <= last; at++) kept.push(strings.at(at));
+        if (expires) expiring.push(strings.at(first));
       }
       this.account(0, seen.size);
-      cursor = scanned.cursor;
-    } while (cursor !== "0");
+      cursor = part.cursor;
+    } while (cursor !== undefined);
     if (seen.size === 0) return undefined;
     if (this.bytes > MAX_ITEM_BYTES) return { digest };
     return toContent(withExpiring(sortEntries(encodeReply(kept), 0, width), expiring));
@@ -127,19 +136,26 @@ export class LargeValue {
 
   /** Entries never change, so the length and the first ID stand for those that are not among the newest. */
   private async readStream(length: number | undefined, step: number): Promise<Content> {
-    const entries: Reply[] = [];
+    const entries: Buffer[] = [];
     let isCut = false;
     for (let end: string | undefined = "+"; end !== undefined && !isCut; ) {
-      const part = arrayIn(await this.reader.ask("XREVRANGE", end, "-", "COUNT", `${step}`));
-      for (const entry of part) {
-        this.account(encodeReply(entry).length, 0);
+      const part = await readElements(this.bulk, this.reader.key, {
+        type: "stream",
+        count: step,
+        cursor: end,
+        isNewestFirst: true,
+      });
+      const replies = new ReplyReader(part.value);
+      for (let left = replies.readArrayLength(); left > 0; left--) {
+        const entry = part.value.subarray(replies.at, replies.skip(1));
+        this.account(entry.length, 0);
         isCut = entries.length === MAX_ELEMENTS || (entries.length > 0 && this.bytes > MAX_STREAM_BYTES);
         if (isCut) break;
         entries.push(entry);
       }
-      end = part.length < step ? undefined : boundAfter(textIn(arrayIn(part.at(-1))[0]), true);
+      end = part.cursor;
     }
-    const newest = encodeReply(entries.reverse());
+    const newest = Buffer.concat([Buffer.from(`*${entries.length}\r\n`), ...entries.reverse()]);
     if (!isCut) return toContent(newest);
     const [first = []] = arrayIn(await this.reader.ask("XRANGE", "-", "+", "COUNT", "1"));
     const total = length ?? numberIn(await this.reader.ask("XLEN"));
@@ -156,6 +172,14 @@ export class LargeValue {
 
 /** Bytes that the encoding adds to a string, at least. */
 const MIN_FRAMING = 6;
+
+const EXPIRES = Buffer.from("expires");
+const DIGEST_BYTES = 32;
+
+const identifyField = (strings: ByteList, at: number): string =>
+  strings.size(at) < DIGEST_BYTES
+    ? strings.bytes.toString("latin1", strings.start(at), strings.end(at))
+    : hash("sha256", strings.at(at), "binary");
 
 const withoutHead = (array: Buffer): Buffer => array.subarray(array.indexOf("\n") + 1);
 

@@ -26,30 +26,37 @@ export class KeyPipeline {
   private arrayStart = 0;
   private missing = 0;
 
-  /** @param command without the key, which follows its name */
+  /**
+   * @param command without the key, which follows its name
+   * @param fields one for each key, which it follows
+   */
   constructor(
     readonly command: Command,
     readonly keys: ByteList,
+    private readonly fields?: ByteList,
   ) {}
 
   request(): Buffer {
-    const { keys } = this;
+    const { keys, fields } = this;
     const parts = aboutKey(KEY, this.command);
     const [before, after] = [parts.slice(0, parts.indexOf(KEY)), parts.slice(parts.indexOf(KEY) + 1)];
-    const head = Buffer.from(`*${parts.length}\r\n${before.map(bulk).join("")}$`, "latin1");
+    const head = Buffer.from(`*${parts.length + (fields ? 1 : 0)}\r\n${before.map(bulk).join("")}$`, "latin1");
     const tail = Buffer.from(`\r\n${after.map(bulk).join("")}`, "latin1");
     // One copy between two keys instead of two. The last head is cut off.
     const between = Buffer.concat([tail, head]);
-    const request = Buffer.allocUnsafe(
-      head.length + keys.bytes.length + keys.length * (MAX_DIGITS + 2 + between.length),
-    );
+    let size = head.length + keys.length * (MAX_DIGITS + 2 + between.length);
+    for (let index = 0; index < keys.length; index++)
+      size += keys.size(index) + (fields ? fields.size(index) + MAX_DIGITS + 5 : 0);
+    const request = Buffer.allocUnsafe(size);
     let at = head.copy(request);
     for (let index = 0; index < keys.length; index++) {
-      const digits = `${keys.size(index)}`;
-      for (let digit = 0; digit < digits.length; digit++) request[at++] = digits.charCodeAt(digit);
-      request[at++] = RETURN;
-      request[at++] = LINE_END;
-      at = copyBytes(keys.bytes, keys.start(index), keys.end(index), request, at);
+      at = writeItem(keys, index, request, at);
+      if (fields) {
+        request[at++] = RETURN;
+        request[at++] = LINE_END;
+        request[at++] = DOLLAR;
+        at = writeItem(fields, index, request, at);
+      }
       request.set(between, at);
       at += between.length;
     }
@@ -106,6 +113,16 @@ export class KeyPipeline {
     replies.push(isBulk ? lineEnd + 2 : type === PLUS || type === COLON ? at + 1 : lineEnd, end);
     return true;
   }
+}
+
+/** Writes the length and the bytes of an item, and returns where they end. */
+function writeItem(list: ByteList, index: number, request: Buffer, start: number): number {
+  const digits = `${list.size(index)}`;
+  let at = start;
+  for (let digit = 0; digit < digits.length; digit++) request[at++] = digits.charCodeAt(digit);
+  request[at++] = RETURN;
+  request[at++] = LINE_END;
+  return copyBytes(list.bytes, list.start(index), list.end(index), request, at);
 }
 
 function lengthIn(bytes: Buffer, start: number, end: number): number {

@@ -132,7 +132,7 @@ export async function readSet(reader: KeyReader, part: string): Promise<Piece> {
 }
 
 /** Up to this number of fields, all names are read, so that they can be sorted and paged in both directions. */
-const MAX_NAMES = 20_000;
+export const MAX_NAMES = 20_000;
 /** Largest hash in bytes whose names are all read. */
 const MAX_NAMED_HASH_BYTES = 64 * 1024 * 1024;
 /** Number of fields up to which a hash of unknown size counts as small. */

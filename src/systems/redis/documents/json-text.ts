@@ -77,6 +77,9 @@ export function pairsJson(pairs: readonly Pair[], indent = "", decoded?: Readonl
 export const scoredJson = (member: string, score: string): string =>
   `{ "member": ${member}, "score": ${numberJson(score)} }`;
 
+export const streamEntryJson = (id: string, fields: string): string =>
+  `{ "id": ${JSON.stringify(id)}, "fields": ${fields} }`;
+
 export const objectJson = (items: readonly string[], indent = ""): string => block("{", "}", items, indent);
 
 export const listJson = (items: readonly string[], indent = ""): string => block("[", "]", items, indent);

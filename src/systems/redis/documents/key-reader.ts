@@ -1,8 +1,9 @@
 import { isReadable, utf8 } from "../../../core/bytes";
-import type { ValueDecoder } from "../../../core/contract/decoding";
-import { DECODED_MEMBER } from "../../../core/decoded";
+import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
+import { DECODED_MEMBER, decodesToItself } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { isJsonText } from "../../../core/json-layout";
+import { toBuffer } from "../../../core/stored-forms";
 import { isBase64Gzip, mayBeKryoNumber } from "../../../decoders/frameworks/location";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
@@ -13,11 +14,17 @@ import { ifRefused } from "../client/refusals";
 import { bigIn, bytesListIn, numberIn, type Reply } from "../client/replies";
 import { decodedMemberJson, MAX_MEMBER_BYTES, memberJson, type Pair, pairsJson } from "./json-text";
 
+/** Printable ASCII that JSON does not escape, except gzip in Base64 and the bar of a PHP session. */
+const UNESCAPED = /^(?!H4sI)[ !#-[\]-{}~]*$/;
+
 /** Runs the commands for one key. */
 export class KeyReader {
   /** whether the document contains binary or JSON members, undecoded */
   hasEncodedMembers = false;
   private readonly decoder?: DocumentDecoder;
+  private readonly rules?: Pick<ValueDecoder, "hasRule">;
+  private source?: ValueSource;
+  private hasRule?: boolean;
   private isPacked?: boolean;
 
   /** @param decoder decodes binary members; absent: the document shows their exact bytes */
@@ -28,6 +35,7 @@ export class KeyReader {
     private readonly signal: AbortSignal,
     decoder?: ValueDecoder,
   ) {
+    this.rules = decoder;
     this.decoder = decoder && new DocumentDecoder(decoder, signal);
   }
 
@@ -38,7 +46,11 @@ export class KeyReader {
         !isReadable(bytes) || mayBeKryoNumber(bytes, { isCached: true }) || isBase64Gzip(bytes) || isJson(bytes);
       return memberJson(bytes);
     }
-    return decodedMemberJson(bytes, await this.decoder.decode(bytes, keyValue(this.key)));
+    this.source ??= keyValue(this.key);
+    this.hasRule ??= this.rules?.hasRule(this.source);
+    const text = this.hasRule || bytes.length > MAX_MEMBER_BYTES ? "" : toBuffer(bytes).toString("latin1");
+    if (decodesToItself(text) && UNESCAPED.test(text)) return `"${text}"`;
+    return decodedMemberJson(bytes, await this.decoder.decode(bytes, this.source));
   }
 
   members(all: readonly Uint8Array[]): Promise<readonly string[]> {

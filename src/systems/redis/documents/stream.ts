@@ -2,7 +2,7 @@ import { count, text } from "../../../core/text";
 import type { Piece } from "../../kit/document-part";
 import { arrayIn, bytesIn, pairsIn, type Reply, textIn } from "../client/replies";
 import { invalidPart, totalText } from "./collections";
-import { listJson, type Pair } from "./json-text";
+import { listJson, type Pair, streamEntryJson } from "./json-text";
 import { elementsAtOnce, type KeyReader, PieceBuilder } from "./key-reader";
 
 interface Entry {
@@ -75,11 +75,16 @@ async function entryIn(reader: KeyReader, reply: Reply): Promise<Entry> {
   const name = textIn(id);
   // A trimmed entry that is still pending has no fields.
   const items = fields === null || fields === undefined ? [] : arrayIn(fields);
+  return { id: name, json: await writeStreamEntry(reader, name, items) };
+}
+
+/** An entry as JSON. @param items names and values in turn */
+export async function writeStreamEntry(reader: KeyReader, id: string, items: readonly Reply[]): Promise<string> {
   const pairs = await Promise.all(
     pairsIn(items).map(async ([name, value]): Promise<Pair> => [bytesIn(name), await reader.member(bytesIn(value))]),
   );
   pairs.push(...(await reader.unpacked(items)));
-  return { id: name, json: `{ "id": ${JSON.stringify(name)}, "fields": ${await reader.pairs(pairs, "  ")} }` };
+  return streamEntryJson(id, await reader.pairs(pairs, "  "));
 }
 
 function whereIn(part: string): Where {

@@ -14,8 +14,6 @@ export interface BatchRequest extends Pick<EntryRequest, "reversed" | "start" | 
   readonly count: number;
   /** true: in the order of the hash table, also for a sorted set */
   readonly scans: boolean;
-  /** the last ID of a stream to read */
-  readonly end?: string;
   /** for MATCH */
   readonly pattern?: string;
   /** whether the server supports HSCAN … NOVALUES */
@@ -127,12 +125,10 @@ async function readStreamEntries(reader: KeyReader, request: BatchRequest): Prom
   const { reversed, start, cursor, count } = request;
   const [command, first, last] = reversed ? ["XRANGE", "-", "+"] : ["XREVRANGE", "+", "-"];
   const from = cursor ?? (start && "id" in start ? start.id : first);
-  const entries = arrayIn(await reader.ask(command, from, request.end ?? last, "COUNT", `${count}`)).map(
-    (reply): StoredEntry => {
-      const [id, fields] = arrayIn(reply);
-      return { name: bytesIn(id), content: NO_BYTES, fields: bytesListIn(fields ?? []) };
-    },
-  );
+  const entries = arrayIn(await reader.ask(command, from, last, "COUNT", `${count}`)).map((reply): StoredEntry => {
+    const [id, fields] = arrayIn(reply);
+    return { name: bytesIn(id), content: NO_BYTES, fields: bytesListIn(fields ?? []) };
+  });
   const end = entries.length < count ? undefined : entries.at(-1);
   return { entries, cursor: end && boundAfter(textIn(end.name), !reversed) };
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { type Address, child, segmentBytes } from "../../../core/address";
 import type { CollectionType } from "../../../core/contract/entries";
 import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
@@ -18,7 +18,7 @@ export function parseEntry(address: Address): EntryTarget | undefined {
 
 export const entryAddress = ({ database, key }: KeyTarget, name: Buffer): Address => child(database, key, name);
 
-export const digest = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("base64url");
+export const digest = (content: Uint8Array | string): string => hash("sha256", content, "base64url");
 
 /** Identifies the content of an entry. A value that is too long to be read with others is compared by its length. */
 export function computeVersion(value: FieldValue, type?: CollectionType): string {

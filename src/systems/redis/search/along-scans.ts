@@ -1,16 +1,21 @@
 import type { Address } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchSource } from "../../../core/contract/search";
 import { UNDECODED } from "../../kit/decoded-value";
 import type { SearchedSession } from "../../kit/search/reading";
 import type { WalkOptions } from "../../kit/search/walk-options";
 import { WalkSearch } from "../../kit/search/walk-search";
+import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import type { KeyDocuments } from "../documents/key-documents";
 import { parseEntry } from "../entries/target";
 import { withOrigin } from "../replicas/origin";
+import { ReplicaRoute } from "../replicas/replica-route";
+import { isCollection } from "../tree/keys";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
-import { readEntries } from "./read-entries";
+import { readEntries, type SearchedCollection } from "./read-entries";
+import { skipPieces } from "./skip-pieces";
 
 /**
  * A search that reads the values from the nodes that have listed the names, and says which these are.
@@ -24,6 +29,22 @@ export function searchAlongScans(
   beforeOpening: (address: Address, signal: AbortSignal) => Promise<void> | undefined,
   options: WalkOptions,
 ): SearchSource {
+  const accepted = new Set<string>();
+  async function openCollection(
+    address: Address,
+    decoder: ValueDecoder,
+    opening: AbortSignal,
+  ): Promise<SearchedCollection | undefined> {
+    const key = parseTarget(address);
+    if (key?.kind !== "key") return undefined;
+    await beforeOpening(address, opening);
+    const route = tree.scanRoute(key.db).fork(undefined);
+    // Only `batch` keeps a cursor on its replica, and gives a node of a cluster its share of the timeout.
+    const isRouted = route instanceof ReplicaRoute || route.mode === "cluster";
+    const openBulk = async (signal: AbortSignal) =>
+      new BulkReader(route, isRouted ? undefined : (await route.nodes(signal))[0], key.db, accepted, signal);
+    return { key, route, openBulk, decoder, namesOnly: opened.namesOnly };
+  }
   const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({
     ...session,
     decoder,
@@ -33,12 +54,14 @@ export function searchAlongScans(
       await beforeOpening(address, signal);
       return documents.withDecoder(decoder).readAlong(tree.scanRoute(db), address, range, signal);
     },
-    async readEntries(address, request, signal) {
-      const key = parseTarget(address);
-      if (key?.kind !== "key") return undefined;
-      await beforeOpening(address, signal);
-      const route = tree.scanRoute(key.db).fork(undefined);
-      return readEntries({ key, route, decoder, namesOnly: opened.namesOnly }, request, signal);
+    async readEntries(address, getRequest, signal) {
+      const collection = await openCollection(address, decoder, signal);
+      return collection && readEntries(collection, getRequest, signal);
+    },
+    async skipPieces(address, type, getFilter, readFrom, signal) {
+      if (!isCollection(type)) return undefined;
+      const collection = await openCollection(address, decoder, signal);
+      return collection && skipPieces(collection, type, getFilter, readFrom, signal);
     },
   }));
   return {

@@ -1,6 +1,7 @@
+import { type Address, child } from "../../../core/address";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { CollectionType } from "../../../core/contract/entries";
-import type { SearchMask } from "../../../core/contract/search";
+import type { SearchHit, SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import { DECODED_MEMBER, type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
@@ -8,16 +9,11 @@ import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/pack
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import type { Content, DecodedContent } from "../../kit/search/items";
-import { MAX_VALUE_BYTES, rawContent } from "../../kit/search/read-value";
-import type { KeyReader } from "../documents/key-reader";
-import { readLongField } from "../entries/document";
-import { NO_BYTES, type StoredEntry } from "../entries/stored-entry";
-import { entryAddress } from "../entries/target";
-import type { KeyTarget } from "../tree/target";
+import { rawContent } from "../../kit/search/read-value";
+import { fromLatin1, type TextEntry } from "../bulk/elements";
+import { NO_BYTES } from "../entries/stored-entry";
 import { maskEntries } from "./mask-entries";
-
-/** Max bytes of the long fields of one batch, each of which takes a request of its own. */
-const MAX_LONG_BYTES = 4 * MAX_VALUE_BYTES;
+import { decodePlain, toText } from "./plain-elements";
 
 const TOO_LARGE: Content = {
   bytes: NO_BYTES,
@@ -29,44 +25,59 @@ const TOO_LARGE: Content = {
 
 /** Turns the entries of a collection into the items of a search. The value of a stream entry is its fields. */
 export class EntryContents {
-  private readonly valueSource: ValueSource;
-  private readonly nameSource: ValueSource;
+  private source: ValueSource | undefined;
+  private address: Address | undefined;
   /** the field names of the last stream entry, which most entries share */
   private readonly names: { readonly bytes: Buffer; readonly decoded: Decoded }[] = [];
 
   constructor(
-    private readonly key: KeyTarget,
-    private readonly type: CollectionType,
+    private readonly key: { readonly database: Address; readonly key: Uint8Array },
+    readonly type: CollectionType,
     private readonly decoder: ValueDecoder,
     private readonly mask: SearchMask | undefined,
-  ) {
-    this.valueSource = keyValue(key.key);
-    this.nameSource = { ...this.valueSource, role: "header" };
+  ) {}
+
+  private get valueSource(): ValueSource {
+    this.source ??= keyValue(this.key.key);
+    return this.source;
   }
 
-  async build(reader: KeyReader, entries: readonly StoredEntry[], signal: AbortSignal): Promise<readonly Content[]> {
+  private get nameSource(): ValueSource {
+    return { ...this.valueSource, role: "header" };
+  }
+
+  /** @param first the position of the first entry in a list */
+  async build(entries: readonly TextEntry[], first: number, signal: AbortSignal): Promise<readonly Content[]> {
     const { key, type, mask } = this;
     const contents: Content[] = [];
     const slice = new TimeSlice();
-    let room = MAX_LONG_BYTES;
     for (const stored of entries) {
       if (slice.isOver) await slice.next(signal);
-      let value = type === "set" || type === "zset" ? stored.name : stored.content;
-      if (typeof value === "number" && value <= Math.min(room, MAX_VALUE_BYTES)) {
-        room -= value;
-        value = (await readLongField(reader, stored.name, value)) ?? value;
-      }
-      const content = stored.fields
-        ? this.joinFields(stored.fields)
-        : typeof value === "number"
-          ? TOO_LARGE
-          : this.toContent(value);
-      const facts =
-        type === "hash" ? new Map([["field", await this.decodeName(stored.name, signal)]]) : listFacts(type, stored);
-      const locate = () => ({ address: entryAddress(key, stored.name), ...(type === "stream" && parseId(stored)) });
-      contents.push({ bytes: content.bytes, text: content.text, decode: content.decode, entry: { facts, locate } });
+      const position = first + contents.length;
+      const { bytes, text: plain, decode } = this.readValue(stored);
+      const facts = listFacts(type, stored, position);
+      if (type === "hash") facts.set("field", await this.decodeName(fromLatin1(stored[0]), signal));
+      contents.push({ bytes, text: plain, decode, entry: { facts, locate: () => this.locate(stored, position) } });
     }
     return mask ? maskEntries(contents, key, mask, signal) : contents;
+  }
+
+  /** Like `build`, for entries that pass `isPlain`. It applies no mask. */
+  buildPlain(entries: readonly TextEntry[], first: number): readonly Content[] {
+    return entries.map((stored, at) => new PlainEntry(this, stored, first + at));
+  }
+
+  locate([name]: TextEntry, position: number): Pick<SearchHit, "address" | "time" | "sequence"> {
+    const { type, key } = this;
+    this.address ??= child(key.database, key.key);
+    const address = child(this.address, type === "list" ? `${position}` : fromLatin1(name));
+    return type === "stream" ? { address, ...parseId(name) } : { address };
+  }
+
+  readValue(stored: TextEntry): Content {
+    if (this.type === "stream") return this.joinFields(stored.slice(1).map(fromLatin1));
+    const value = stored[this.type === "hash" ? 1 : 0];
+    return value === undefined ? TOO_LARGE : this.toContent(fromLatin1(value));
   }
 
   private toContent(bytes: Buffer): Content {
@@ -114,6 +125,64 @@ export class EntryContents {
   }
 }
 
+/** An entry of text or JSON. Most queries need only its decoded value, so the rest is made on demand. */
+class PlainEntry implements Content {
+  constructor(
+    private readonly owner: EntryContents,
+    private readonly stored: TextEntry,
+    private readonly position: number,
+  ) {}
+
+  private get element(): string {
+    const { type } = this.owner;
+    return type === "stream" ? this.stored.slice(1).join(" ") : (this.stored[type === "hash" ? 1 : 0] ?? "");
+  }
+
+  get size(): number {
+    return this.stored.reduce((sum, { length }) => sum + length, 0);
+  }
+
+  get bytes(): Buffer {
+    return fromLatin1(this.element);
+  }
+
+  get text(): string | undefined {
+    return this.owner.type === "stream" ? undefined : toText(this.element);
+  }
+
+  get entry(): this {
+    return this;
+  }
+
+  get facts(): ReadonlyMap<string, Decoded> {
+    const facts = listFacts(this.owner.type, this.stored, this.position);
+    return this.owner.type === "hash" ? facts.set("field", toText(this.stored[0])) : facts;
+  }
+
+  locate() {
+    return this.owner.locate(this.stored, this.position);
+  }
+
+  writeBeginning(length: number): string {
+    return toText(this.element.slice(0, 4 * length));
+  }
+
+  async decode(signal: AbortSignal): Promise<DecodedContent> {
+    const value = this.owner.type === "stream" ? this.decodeFields() : decodePlain(this.element);
+    return value === undefined ? this.owner.readValue(this.stored).decode(signal) : { value };
+  }
+
+  private decodeFields(): Decoded | undefined {
+    const { stored } = this;
+    const fields = new Map<Decoded, Decoded>();
+    for (let at = 1; at + 1 < stored.length; at += 2) {
+      const value = decodePlain(stored[at + 1] as string);
+      if (value === undefined || fields.size === fields.set(toText(stored[at] as string), value).size) return undefined;
+    }
+    return fields;
+  }
+}
+
 /** Marks a value with its format, as a document does. A mask withholds the formats that have no field names. */
 function tagFormat({ value, format, problem }: DecodedContent): DecodedContent {
   return {
@@ -132,18 +201,18 @@ function joinWithSpaces(parts: readonly Buffer[]): Buffer {
   return joined.subarray(0, -1);
 }
 
-function listFacts(type: CollectionType, stored: StoredEntry): ReadonlyMap<string, Decoded> {
+function listFacts(type: CollectionType, [name, score = ""]: TextEntry, position: number): Map<string, Decoded> {
   const facts = new Map<string, Decoded>();
-  if (type === "list") facts.set("index", stored.position ?? null);
-  else if (type === "zset") facts.set("score", Number(stored.content.toString().replace("inf", "Infinity")));
+  if (type === "list") facts.set("index", position);
+  else if (type === "zset") facts.set("score", Number(score.replace("inf", "Infinity")));
   else if (type === "stream") {
-    const { time } = parseId(stored);
-    facts.set("id", stored.name.toString()).set("time", time === undefined ? null : new Date(time).toJSON());
+    const { time } = parseId(name);
+    facts.set("id", name).set("time", time === undefined ? null : new Date(time).toJSON());
   }
   return facts;
 }
 
-function parseId({ name }: StoredEntry): { readonly time?: number; readonly sequence: bigint } {
-  const [time = "", sequence = "0"] = name.toString().split("-");
+function parseId(id: string): { readonly time?: number; readonly sequence: bigint } {
+  const [time = "", sequence = "0"] = id.split("-");
   return { ...(Number(time) <= MAX_ISO_TIME_MS && { time: Number(time) }), sequence: BigInt(sequence) };
 }

@@ -1,23 +1,22 @@
 import { Failure } from "../../../core/failure";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
-import type { PrefetchedCollection } from "../../kit/search/reading";
+import { keyValue } from "../../kit/names/name-address";
 import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { NO_KEY_FACTS, type WalkOptions } from "../../kit/search/walk-options";
 import { BulkReader } from "../bulk/bulk-reader";
-import { readShortStrings, readSmallCollections } from "../bulk/small-values";
-import { KeptKey } from "../changes/kept-key";
+import { readShortStrings, readTypes, readValues } from "../bulk/values";
 import type { RedisLocks } from "../locks/source";
+import { isCollection } from "../tree/keys";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
-import { readEntries } from "./read-entries";
-import { buildSmallDocument } from "./small-document";
+import { SmallCollection } from "./small-collection";
 
 /** The keys of a database or a prefix, and their facts, for a search. @param locks absent if it reads from replicas */
 export function keySource(
   tree: RedisTree,
   locks?: Pick<RedisLocks, "beforeReading">,
-): Pick<WalkOptions, "keys" | "keyFacts" | "collections"> {
+): Pick<WalkOptions, "keys" | "keyFacts" | "prefetch"> {
   const accepted = new Set<string>();
   const openReader = async (db: number, signal: AbortSignal) => {
     const route = tree.scanRoute(db);
@@ -33,27 +32,25 @@ export function keySource(
         tree: tree.names(target.db),
         async values(keys, signal) {
           await locks?.beforeReading(tree.opened, target.db, keys, signal);
-          return readShortStrings(await openReader(target.db, signal), keys, SHORT_VALUE_BYTES);
+          const bulk = await openReader(target.db, signal);
+          const { types } = await readTypes(bulk, keys);
+          return { types, values: await readShortStrings(bulk, keys, types, SHORT_VALUE_BYTES) };
         },
       };
     },
-    async collections(keys, first, decoder, signal) {
+    async prefetch(keys, types, first, decoder, signal) {
       const target = parseTarget(first);
       if (target?.kind !== "key") return [];
-      const names = ByteList.of(keys);
-      await locks?.beforeReading(tree.opened, target.db, names, signal);
-      const found = await readSmallCollections(await openReader(target.db, signal), names);
-      return keys.map((name, at): PrefetchedCollection | undefined => {
-        const small = found.get(at);
-        return (
-          small && {
-            read: (inner) => buildSmallDocument(name, small, decoder, inner),
-            readEntries(request, inner) {
-              const key = { ...target, key: Buffer.from(name) };
-              return readEntries({ key, route: new KeptKey(small), decoder, namesOnly: false }, request, inner);
-            },
-          }
-        );
+      const values = await readValues(await openReader(target.db, signal), ByteList.of(keys), types);
+      return keys.map((name, at) => {
+        const value = values[at];
+        const type = types[at];
+        if (!Buffer.isBuffer(value)) return value === "deferred" ? value : undefined;
+        if (isCollection(type)) return new SmallCollection(target.database, name, type, value, decoder);
+        const source = keyValue(name);
+        return type === "string"
+          ? { bytes: Buffer.from(value), source }
+          : { bytes: Buffer.from(`${value}\n`), source, language: "json" };
       });
     },
     async keyFacts(keys, first, signal) {

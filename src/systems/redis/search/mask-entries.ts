@@ -1,4 +1,4 @@
-import { child } from "../../../core/address";
+import { type Address, child } from "../../../core/address";
 import { encodeUtf8 } from "../../../core/bytes";
 import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
@@ -7,7 +7,6 @@ import { decodedLine } from "../../../core/decoded-json";
 import { text } from "../../../core/text";
 import { type Content, type DecodedContent, NamedItem } from "../../kit/search/items";
 import { NO_BYTES } from "../entries/stored-entry";
-import type { KeyTarget } from "../tree/target";
 
 /** Max characters that the entries of one batch are decoded to: a thousand compressed ones could fill the memory. */
 const MAX_DECODED_LENGTH = 32 * 1024 * 1024;
@@ -21,7 +20,7 @@ const UNREAD: DecodedContent = { value: null, problem: text("A part of the value
  */
 export async function maskEntries(
   contents: readonly Content[],
-  key: KeyTarget,
+  key: { readonly database: Address; readonly key: Uint8Array },
   mask: SearchMask,
   signal: AbortSignal,
 ): Promise<readonly Content[]> {

@@ -3,17 +3,30 @@ import type { SearchPosition, SearchRequest } from "../../../core/contract/searc
 import { gap } from "../../../core/coverage";
 import { text } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
+import type { Content } from "../../kit/search/items";
 import { MAX_VALUE_BYTES } from "../../kit/search/read-value";
 import type { Part } from "../../kit/search/reading";
+import type { BulkReader } from "../bulk/bulk-reader";
+import {
+  type ElementRequest,
+  type Elements,
+  findLastId,
+  hasLongFields,
+  listEntries,
+  readElements,
+  type TextEntry,
+} from "../bulk/elements";
+import { encodeReply } from "../bulk/encoding";
 import { readType } from "../documents/document";
 import { elementsAtOnce, KeyReader } from "../documents/key-reader";
-import { type BatchRequest, readBatch } from "../entries/batches";
-import type { StoredEntry } from "../entries/stored-entry";
-import { computeVersion, digest } from "../entries/target";
+import { readBatch } from "../entries/batches";
+import { readLongField } from "../entries/document";
+import { digest } from "../entries/target";
 import type { Route } from "../replicas/reads";
 import { isCollection, TYPES } from "../tree/keys";
 import type { KeyTarget } from "../tree/target";
 import { EntryContents } from "./entry-contents";
+import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
 
 /** Max names that are remembered of a scan, which returns entries again if the server shrinks its hash table. */
 const MAX_SEEN = 1_000_000;
@@ -21,6 +34,8 @@ const MAX_SEEN = 1_000_000;
 const MAX_SEEN_BYTES = 40;
 /** A mask gets a hash with up to this many fields at once, since one of them may name what another one holds. */
 const MAX_RECORD_FIELDS = 100;
+/** Max bytes of the long fields of one batch, each of which takes a request of its own. */
+const MAX_LONG_BYTES = 4 * MAX_VALUE_BYTES;
 
 const NO_TIMES = gap(text("Only the entries of streams have times, so other keys cannot be limited to a range."));
 const CHANGED = gap(text("A collection changed while it was read, so entries may be missing or repeated."));
@@ -28,7 +43,8 @@ const NO_ENTRIES: Part = { contents: [], bytes: 0, hasEntries: true };
 
 export interface SearchedCollection {
   readonly key: KeyTarget;
-  readonly route: Pick<Route, "batch">;
+  readonly route: Pick<Route, "batch" | "pin">;
+  readonly openBulk: (signal: AbortSignal) => Promise<BulkReader>;
   readonly decoder: ValueDecoder;
   /** see `BatchRequest` */
   readonly namesOnly: boolean;
@@ -37,10 +53,11 @@ export interface SearchedCollection {
 /** Begins to read all entries of a collection for a search. Undefined if the key has another type. */
 export async function readEntries(
   collection: SearchedCollection,
-  request: SearchRequest,
+  getRequest: () => SearchRequest,
   signal: AbortSignal,
 ): Promise<Part | undefined> {
-  const { key, route, decoder, namesOnly } = collection;
+  const { key, route, decoder, openBulk } = collection;
+  const request = getRequest();
   const reader = new KeyReader(route, key.db, key.key, signal);
   const type = await readType(reader);
   if (type === "none") throw keyNotFound(key.key);
@@ -50,27 +67,31 @@ export async function readEntries(
   const total = await reader.length(TYPES[type]?.length ?? "");
   const isRecord = mask && type === "hash" && (total ?? 0) <= MAX_RECORD_FIELDS;
   const count = isRecord ? 2 * MAX_RECORD_FIELDS : await elementsAtOnce(reader, total);
-  const all: BatchRequest = { type, count, namesOnly, scans: false, reversed: type === "zset" };
-  const batch = type === "stream" ? await limitStream(reader, all, request) : all;
+  const batch =
+    type === "stream" ? await limitStream(await openBulk(signal), key.key, count, request) : { type, count };
   if (!batch) return NO_ENTRIES;
   const contents = new EntryContents(key, type, decoder, mask);
-  return new EntryScan(collection, batch, contents, request.from || request.to ? undefined : total).next(signal);
+  return new EntryScan(collection, batch, contents, getRequest, request.from || request.to ? undefined : total).next(
+    signal,
+  );
 }
 
 /** Limits a stream to the range, and to its current end, which a producer could keep moving. Undefined if that is empty. */
 async function limitStream(
-  reader: KeyReader,
-  batch: BatchRequest,
+  bulk: BulkReader,
+  key: Buffer,
+  count: number,
   { from, to, order }: SearchRequest,
-): Promise<BatchRequest | undefined> {
+): Promise<ElementRequest | undefined> {
   const toTime = (position?: SearchPosition) => (position && "time" in position ? position.time : undefined);
   const [first = 0, end] = [toTime(from), toTime(to)];
   if (end !== undefined && end <= 0) return undefined;
   const low = `${Math.max(0, first)}`;
-  const newestFirst = { ...batch, start: { id: end === undefined ? "+" : `${end - 1}` }, end: low };
+  const cursor = end === undefined ? "+" : `${end - 1}`;
+  const newestFirst = { type: "stream", count, cursor, end: low, isNewestFirst: true } as const;
   if (order !== "oldest") return newestFirst;
-  const [last] = (await readBatch(reader, { ...newestFirst, count: 1 })).entries;
-  return last && { ...batch, reversed: true, start: { id: low }, end: last.name.toString() };
+  const last = await readElements(bulk, key, { ...newestFirst, count: 1 });
+  return last.length ? { type: "stream", count, cursor: low, end: findLastId(last.value) } : undefined;
 }
 
 /** Reads a collection batch by batch, and notices if other clients have moved or removed entries in between. */
@@ -78,46 +99,81 @@ class EntryScan {
   private cursor: string | undefined;
   private read = 0;
   /** the last entry so far of a list or sorted set. The next batch begins with it, unless the positions have shifted. */
-  private last: StoredEntry | undefined;
+  private last: TextEntry | undefined;
   private readonly seen = new Set<string>();
 
   /** @param total the number of entries at the beginning, if it is known */
   constructor(
     private readonly collection: SearchedCollection,
-    private readonly batch: BatchRequest,
+    private readonly batch: ElementRequest,
     private readonly contents: EntryContents,
+    private readonly getRequest: () => SearchRequest,
     private readonly total: number | undefined,
   ) {}
 
   /** It can be called again after a rejection. */
   async next(signal: AbortSignal): Promise<Part> {
     const { collection, batch, last, seen, total } = this;
-    const reader = new KeyReader(collection.route, collection.key.db, collection.key.key, signal);
-    const position = last ? { cursor: `${last.position}`, count: batch.count + 1 } : { cursor: this.cursor };
-    const { entries: stored, cursor } = await readBatch(reader, { ...batch, ...position });
-    const isScanned = batch.type === "hash" || batch.type === "set";
-    const entries = isScanned ? stored.filter((entry) => !seen.has(identify(entry))) : stored;
+    const { type, count } = batch;
+    const repeated = last ? 1 : 0;
+    const first = this.read - repeated;
+    const request = { ...batch, cursor: last ? `${first}` : (this.cursor ?? batch.cursor), count: count + repeated };
+    const { key } = collection.key;
+    const bulk = await collection.openBulk(signal);
+    const isLong = type === "hash" && collection.namesOnly && (await hasLongFields(bulk, key, request));
+    const { value, cursor } = await (isLong
+      ? readLongFields(collection, request, signal)
+      : readElements(bulk, key, request));
+    const stored = listEntries(type, value);
+    const ids = type === "hash" || type === "set" ? stored.map(identify) : undefined;
+    const entries = ids ? stored.filter((_, at) => !seen.has(ids[at] as string)) : stored;
+    const { filter } = this.getRequest();
+    let built: readonly Content[] = [];
     // A mask needs the repeated entry, too: it may name the next one.
-    const contents = (await this.contents.build(reader, entries, signal)).slice(last ? 1 : 0);
-    if (isScanned && seen.size < MAX_SEEN) for (const entry of entries) seen.add(identify(entry));
+    if (filter.mask || isLong || !isPlain(key, value, collection.decoder))
+      built = await this.contents.build(entries, first, signal);
+    else if (!lacksLiteral(value, findTextLiteral(filter))) built = this.contents.buildPlain(entries, first);
+    const contents = built.slice(repeated);
+    const length = Math.max(0, entries.length - repeated);
+    if (ids && seen.size < MAX_SEEN) for (const id of ids) seen.add(id);
     this.cursor = cursor;
-    this.read += contents.length;
-    this.last = stored[0]?.position === undefined ? undefined : stored.at(-1);
+    this.read += length;
+    this.last = type === "list" || type === "zset" ? stored.at(-1) : undefined;
     // What is appended to a list meanwhile could keep the search from ever ending.
     const isEnd = cursor === undefined || (batch.type === "list" && total !== undefined && this.read >= total);
     const isOff = isEnd && total !== undefined && (this.read < total || (this.read > total && seen.size >= MAX_SEEN));
     return {
       contents,
       hasEntries: true,
-      bytes: contents.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0),
+      ruledOut: length - contents.length,
+      bytes: value.length,
       gaps: isOff || (last && !isSame(last, stored[0])) ? [CHANGED] : [],
       ...(!isEnd && { next: (inner) => this.next(inner), nextSize: MAX_VALUE_BYTES }),
     };
   }
 }
 
-const identify = ({ name }: StoredEntry): string =>
-  name.length > MAX_SEEN_BYTES ? digest(name) : name.toString("latin1");
+/** The next fields of a hash, with a request for each long value. One that is too long is a null. */
+async function readLongFields(
+  { route, key }: SearchedCollection,
+  request: ElementRequest,
+  signal: AbortSignal,
+): Promise<Omit<Elements, "length">> {
+  const reader = new KeyReader(route, key.db, key.key, signal);
+  const { entries, cursor } = await readBatch(reader, { ...request, namesOnly: true, scans: true });
+  const strings: (Buffer | null)[] = [];
+  let room = MAX_LONG_BYTES;
+  for (const { name, content } of entries) {
+    if (typeof content !== "number") strings.push(name, content);
+    else if (content > Math.min(room, MAX_VALUE_BYTES)) strings.push(name, null);
+    else {
+      room -= content;
+      strings.push(name, (await readLongField(reader, name, content)) ?? null);
+    }
+  }
+  return { value: encodeReply(strings), cursor };
+}
 
-const isSame = (one: StoredEntry, other: StoredEntry | undefined): boolean =>
-  other !== undefined && one.name.equals(other.name) && computeVersion(one.content) === computeVersion(other.content);
+const identify = ([name]: TextEntry): string => (name.length > MAX_SEEN_BYTES ? digest(name) : name);
+
+const isSame = (one: TextEntry, other: TextEntry | undefined): boolean => one[0] === other?.[0] && one[1] === other[1];

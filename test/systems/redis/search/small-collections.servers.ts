@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import type { Redis } from "ioredis";
-import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
+import type { SearchHit, SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
+import type { Session } from "../../../../src/core/contract/system";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER, say, using } from "../../../support/session";
 import { database, opened } from "../opened";
@@ -48,17 +49,23 @@ describe("small Redis collections in a search", () => {
     await server?.stop();
   });
 
-  /** @param rule for the user. Without MEMORY, each key is read as a document. */
-  async function search(query: SearchQuery, options: Partial<SearchRequest> = {}, rule = "+@all") {
+  /** @param rule for the user. Without TYPE, each key is read as a document. */
+  async function search(
+    query: SearchQuery,
+    options: Partial<SearchRequest> = {},
+    rule = "+@all",
+    check?: (session: Session, hit: SearchHit) => Promise<void>,
+  ) {
     await client.call("ACL", "SETUSER", "default", "+@all", rule);
     await client.config("RESETSTAT");
     return using(opened({ url: server.url }), async (session) => {
-      const request = { ...options, filter: compileFilter(query), limit: 10_000, allowTrace: true };
+      const request = { limit: 10_000, ...options, filter: compileFilter(query), allowTrace: true };
       const hits: string[] = [];
       for (let cursor: string | undefined; ; ) {
         const step = (await session.search?.search(database(0), { ...request, cursor }, NEVER)) ?? assert.fail();
         for (const { address, found, item } of step.hits)
           hits.push([address.path, found, item.shape, Buffer.from(item.value ?? []).toString("latin1")].join());
+        for (const hit of step.hits) await check?.(session, hit);
         cursor = step.cursor;
         if (cursor) continue;
         return {
@@ -81,6 +88,7 @@ describe("small Redis collections in a search", () => {
     for (const [at, pairs] of samples.entries())
       for (const [index, [name, value]] of pairs.entries()) {
         pipeline.hset(`h${at}`, at % 2 ? name : "caB9".charAt(index), value).rpush(`l${at}`, value);
+        pipeline.xadd(`x${at}`, `1-${index}`, name, value, "a", value);
         pipeline.sadd(`s${at}`, name).zadd(`z${at}`, index === 2 ? "-inf" : index / 10, name);
       }
     await pipeline.exec();
@@ -92,21 +100,52 @@ describe("small Redis collections in a search", () => {
       [{ expression: "value = 12 or value.a = x" }, {}],
     ];
     for (const [query, options] of cases) {
-      const expected = await search(query, options, "-memory");
+      const expected = await search(query, options, "-type");
       assert.ok(expected.hits.length > 0);
       assert.ok(options.entries || (await countCalls("hkeys")) === samples.length);
-      assert.deepEqual(await search(query, options), expected);
-      // A key that falls back is asked for its length again.
-      for (const command of ["hlen", "llen", "scard", "zcard"])
-        assert.ok((await countCalls(command)) <= samples.length + 1);
+      for (const rule of ["+@all", "-memory"]) {
+        assert.deepEqual(await search(query, options, rule), expected);
+        // A key that falls back is asked for its type again. Each command is tried on one key first.
+        assert.equal(await countCalls("type"), 5 * samples.length + 1);
+      }
     }
   });
 
   it("do not include a hash with one huge field among many", async () => {
     const fields = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [`f${at}`, "x"]));
     for (const key of ["a", "b"]) await client.hset(key, { ...fields, huge: Buffer.alloc(2_000_000) });
-    assert.match((await search({ text: "needle" })).gaps.join(), /truncated/);
-    assert.equal(await countCalls("hscan"), 0);
+    await client.hset("c", { f: "x", huge: Buffer.alloc(2_000_000) });
+    for (const rule of ["+@all", "-memory"]) {
+      assert.match((await search({ text: "needle" }, {}, rule)).gaps.join(), /truncated.* 3$/);
+      assert.equal(await countCalls("hscan"), 0);
+    }
+  });
+
+  it("are each read once, with short pages and more bytes than one batch holds", async () => {
+    const keys = Array.from({ length: 200 }, (_, at) => `k${at}`);
+    await Promise.all(keys.map((key) => client.rpush(key, "needle", "x".repeat(80_000))));
+    await client.mset("empty", "", "long", `${"x".repeat(100_000)}needle`);
+    const { hits, gaps } = await search({ text: "needle" }, { limit: 7 });
+    assert.deepEqual([hits.length, gaps, await countCalls("lrange"), await countCalls("type")], [201, [], 201, 203]);
+  });
+
+  it("leave large ones to a search that finds a text in the piece that has it", async () => {
+    const members = Array.from({ length: 2_500 }, (_, n) => `{"n":"<${n}>"}`);
+    await client.rpush("list", ...members, gzipSync("packed"));
+    await client.sadd("set", members);
+    await client.zadd("zset", ...members.flatMap((member, n) => [n, member]));
+    await client.hset("hash", { ...members });
+    await client.hset("wide", { ...new Array(21_000).fill("x"), ...members });
+    await Promise.all(members.map((member) => client.xadd("stream", "*", "f", member)));
+    for (const text of ["<0>", "<1000>", "<2499>", "packed", "absent"]) {
+      const { hits, gaps } = await search({ text }, {}, "+@all", async (session, { address, part }) => {
+        const { bytes } = await session.read({ ...address, part }, { offset: 0, length: 1e7, decoded: true }, NEVER);
+        assert.ok(Buffer.from(bytes).includes(text), `${address.path} ${part}`);
+      });
+      assert.deepEqual([hits.length, gaps], [{ packed: 1, absent: 0 }[text] ?? 6, []]);
+    }
+    // Only the document of a hash needs this command.
+    assert.equal(await countCalls("hkeys"), 0);
   });
 
   it("are read as documents if their command is refused", async () => {

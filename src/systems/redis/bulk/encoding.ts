@@ -1,29 +1,25 @@
 // A collection is kept as the server sends it: an array in RESP. Most responses can then be kept without parsing them.
 // A second array may follow: the fields of a hash that expire, or the length and the first ID of a long stream.
-import { copyBytes } from "../../kit/names/byte-list";
+import { ByteList, copyBytes } from "../../kit/names/byte-list";
 import { type Reply, unexpected } from "../client/replies";
 
-const [RETURN, STAR, MINUS, ZERO] = [0x0d, 0x2a, 0x2d, 0x30];
-const LINE_END = Buffer.from("\r\n");
+const [RETURN, DOLLAR, STAR, MINUS, ZERO] = [0x0d, 0x24, 0x2a, 0x2d, 0x30];
 
-export function encodeReply(reply: Reply): Buffer {
-  const parts: Buffer[] = [];
-  const add = (one: Reply): void => {
-    if (one === null) parts.push(Buffer.from("$-1\r\n"));
-    else if (typeof one === "string") add(Buffer.from(one));
-    else if (Buffer.isBuffer(one)) parts.push(Buffer.from(`$${one.length}\r\n`), one, LINE_END);
-    else {
-      parts.push(Buffer.from(`*${one.length}\r\n`));
-      for (const element of one) add(element);
-    }
-  };
-  add(reply);
-  return Buffer.concat(parts);
+export const encodeReply = (reply: Reply): Buffer => Buffer.from(encodeAsLatin1(reply), "latin1");
+
+function encodeAsLatin1(reply: Reply): string {
+  if (reply === null) return "$-1\r\n";
+  if (typeof reply === "string") return encodeAsLatin1(Buffer.from(reply));
+  if (Buffer.isBuffer(reply)) return `$${reply.length}\r\n${reply.toString("latin1")}\r\n`;
+  return `*${reply.length}\r\n${reply.map(encodeAsLatin1).join("")}`;
 }
 
 /** Reads encoded replies, one after another. */
 export class ReplyReader {
   private readonly bytes: Buffer;
+  /** see `convertUpTo` */
+  private text = "";
+  private textStart = 0;
 
   constructor(
     bytes: Uint8Array,
@@ -41,6 +37,55 @@ export class ReplyReader {
     if (isArray) return Array.from({ length }, () => this.read());
     this.at += length + 2;
     return this.bytes.subarray(this.at - length - 2, this.at - 2);
+  }
+
+  /** The length of the array that begins here; 0 for a null. */
+  readArrayLength(): number {
+    if (this.bytes[this.at] !== STAR && this.bytes[this.at + 1] !== MINUS) throw unexpected("an array");
+    return Math.max(0, this.readLength());
+  }
+
+  /** Converts the next bytes at once, so that `readLatin1` only has to slice them. */
+  convertUpTo(end: number): void {
+    this.text = this.bytes.toString("latin1", this.at, end);
+    this.textStart = this.at;
+  }
+
+  /** The next string with one character for each byte; undefined for a null. */
+  readLatin1(): string | undefined {
+    const start = this.passString();
+    if (start < 0) return undefined;
+    const { text, textStart, at } = this;
+    if (at - textStart > text.length) return this.bytes.toString("latin1", start, at - 2);
+    return text.slice(start - textStart, at - 2 - textStart);
+  }
+
+  /** Adds the strings of the next array to a list over the same bytes. */
+  listStrings(list = new ByteList(this.bytes)): ByteList {
+    for (let left = this.readArrayLength(); left > 0; left--) {
+      const start = this.passString();
+      if (start < 0) throw unexpected("a string");
+      list.push(start, this.at - 2);
+    }
+    return list;
+  }
+
+  /** Passes this many replies, and returns where the next one begins. */
+  skip(replies: number): number {
+    for (let left = replies; left > 0; left--) {
+      if (this.bytes[this.at] === STAR) left += this.readArrayLength();
+      else this.passString();
+    }
+    return this.at;
+  }
+
+  /** Returns where the content of the string begins; -1 for a null. */
+  private passString(): number {
+    if (this.bytes[this.at] !== DOLLAR) throw unexpected("a string");
+    const length = this.readLength();
+    if (length < 0) return -1;
+    this.at += length + 2;
+    return this.at - length - 2;
   }
 
   /** Reads the line that begins an array or a string; -1 for a null. */

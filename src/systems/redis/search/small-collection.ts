@@ -1,0 +1,84 @@
+import type { Address } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { DocumentPart } from "../../../core/contract/document";
+import type { CollectionType } from "../../../core/contract/entries";
+import type { SearchRequest } from "../../../core/contract/search";
+import { keyValue } from "../../kit/names/name-address";
+import type { Part, PrefetchedCollection } from "../../kit/search/reading";
+import { countEntries, fromLatin1, listEntries, type TextEntry } from "../bulk/elements";
+import { listJson, scoredJson } from "../documents/json-text";
+import { KeyReader, MAX_PIECE_LENGTH } from "../documents/key-reader";
+import { writeStreamEntry } from "../documents/stream";
+import { EntryContents } from "./entry-contents";
+import { PlainDocument } from "./plain-document";
+import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
+
+const NO_SERVER = { batch: async () => [] };
+
+/** A collection that was read whole, as a search sees it. */
+export class SmallCollection implements PrefetchedCollection {
+  constructor(
+    private readonly database: Address,
+    private readonly key: Uint8Array,
+    private readonly type: CollectionType,
+    private readonly value: Buffer,
+    private readonly decoder: ValueDecoder,
+  ) {}
+
+  readPlain({ filter, entries, order }: SearchRequest, isNameRuledOut: boolean): Part | undefined {
+    const { type, value } = this;
+    const bytes = value.length;
+    if (filter.mask || !isPlain(this.key, value, this.decoder)) return undefined;
+    if ((entries || isNameRuledOut) && lacksLiteral(value, findTextLiteral(filter)))
+      return { contents: [], bytes, hasEntries: entries, ruledOut: entries ? countEntries(type, value) : 0 };
+    if (entries) return { contents: this.openEntries().buildPlain(this.listStored(order), 0), bytes, hasEntries: true };
+    const document = filter.text ? undefined : PlainDocument.of(type, this.listShown(), bytes);
+    return document && { contents: [document], bytes };
+  }
+
+  async readEntries({ filter, order }: SearchRequest, signal: AbortSignal): Promise<Part> {
+    const contents = await this.openEntries(filter.mask).build(this.listStored(order), 0, signal);
+    return { contents, bytes: this.value.length, hasEntries: true };
+  }
+
+  /** The same bytes as `readKey` gives. Undefined if that may have several pieces. */
+  async read(signal: AbortSignal): Promise<DocumentPart | undefined> {
+    const { type, key } = this;
+    const reader = new KeyReader(NO_SERVER, 0, Buffer.from(key), signal, this.decoder);
+    const entries = this.listShown();
+    const lines: string[] = [];
+    let room = MAX_PIECE_LENGTH / 2;
+    for (const entry of entries) {
+      const [first, second = ""] = entry;
+      const json = await (type === "stream"
+        ? writeStreamEntry(reader, first, entry.slice(1).map(fromLatin1))
+        : reader.member(fromLatin1(type === "hash" ? second : first)));
+      room -= json.length;
+      if (room < 0) return undefined;
+      lines.push(type === "zset" ? scoredJson(json, second) : json);
+    }
+    const json =
+      type === "hash"
+        ? await reader.pairs(entries.map(([name], at) => [fromLatin1(name), lines[at] as string]))
+        : listJson(lines);
+    const bytes = Buffer.from(`${json}\n`);
+    if (bytes.length >= MAX_PIECE_LENGTH) return undefined;
+    return { bytes, source: keyValue(key), language: "json", hasEntries: true };
+  }
+
+  private openEntries(mask?: SearchRequest["filter"]["mask"]): EntryContents {
+    return new EntryContents({ database: this.database, key: this.key }, this.type, this.decoder, mask);
+  }
+
+  private listStored(order: SearchRequest["order"]): readonly TextEntry[] {
+    const entries = listEntries(this.type, this.value);
+    return this.type === "stream" && order !== "oldest" ? entries.reverse() : entries;
+  }
+
+  /** The entries in the order of the document. */
+  private listShown(): readonly TextEntry[] {
+    const entries = listEntries(this.type, this.value);
+    const isSorted = this.type === "hash" || this.type === "set";
+    return isSorted ? entries.sort((one, other) => (one[0] < other[0] ? -1 : 1)) : entries;
+  }
+}
