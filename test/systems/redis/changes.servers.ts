@@ -299,6 +299,10 @@ describe("changes in Redis since a mark", () => {
           "changed small: The time to live of a field was set or removed.",
           "changed wide: The time to live of a field was set or removed.",
         ]);
+        // This server has HSCAN … NOVALUES, with which a search reads a long field by itself.
+        await own.hset("wide", "long", `${"x".repeat(2 * MIB)}needle`);
+        const { hits, coverage } = await api.search(`${BASE}wide`, { text: "needle", entries: true });
+        assert.deepEqual([hits.map(({ entry }) => entry?.field), coverage.read, coverage.gaps], [["long"], 1_501, []]);
       });
     } finally {
       own.disconnect();
