@@ -10,7 +10,10 @@ export function decodeJson(bytes: Uint8Array, budget = new Budget()): Decoded {
   return parseJson(text, budget);
 }
 
-export const parseJson = (text: string, budget = new Budget()): Decoded => new Tokens(text, budget).whole();
+export const parseJson = (text: string, budget = new Budget()): Decoded => new Tokens(text, budget, WORDS).whole();
+
+/** Also reads `NaN` and `Infinity`, which Python writes although JSON lacks them. */
+export const parseNonFiniteJson = (text: string): Decoded => new Tokens(text, new Budget(), NON_FINITE_WORDS).whole();
 
 /** Where the first byte stands that is not UTF-8. */
 function firstInvalid(bytes: Uint8Array): number {
@@ -31,12 +34,17 @@ const OBJECT = 0x7b;
 const OBJECT_END = 0x7d;
 const BYTE_ORDER_MARK = 0xfeff;
 
-const NUMBER = /-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?/y;
-const WORDS = [
-  ["true", true],
-  ["false", false],
-  ["null", null],
-] as const;
+const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+type Words = readonly { readonly word: string; readonly value: Decoded }[];
+const toWord = (value: Decoded) => ({ word: `${value}`, value });
+const WORDS: Words = [true, false, null].map(toWord);
+const NON_FINITE_WORDS: Words = [...WORDS, ...[NaN, Infinity, -Infinity].map(toWord)];
+const END = -1;
+
+/** Recent names of members, by a hash. Most records repeat them, and a map has already hashed a string that is reused. */
+const NAMES: string[] = Array(1_024).fill("");
+/** V8 stores a longer name as a view, which would keep its whole text in memory. */
+const MAX_CACHED_NAME = 12;
 
 /** digits that a double always keeps */
 const DIGITS_EXACT = 15;
@@ -44,46 +52,62 @@ const DIGITS_EXACT = 15;
 const MAX_DIGITS = 1_000;
 const POWERS = Array.from({ length: DIGITS_EXACT + 1 }, (_, power) => 10 ** power);
 
+function toDouble(digits: string): Decoded {
+  const value = Number(digits);
+  // A template would put each text into V8's cache of numbers, in the old generation.
+  return JSON.stringify(value) === digits ? value : new NumberLiteral(digits);
+}
+
+const readList = (tokens: Tokens): Decoded => tokens.list();
+const readObject = (tokens: Tokens): Decoded => tokens.object();
+
 class Tokens {
   private at = 0;
+  /** One bit for the hash of the last name; all bits if it has escapes. */
+  private nameBits = 0;
 
   constructor(
     private readonly text: string,
     private readonly budget: Budget,
+    private readonly words: Words,
   ) {}
 
   whole(): Decoded {
     if (this.text.charCodeAt(0) === BYTE_ORDER_MARK) this.at++;
     const value = this.value();
-    if (!Number.isNaN(this.next())) throw this.error();
+    if (this.next() !== END) throw this.error();
     return value;
   }
 
-  /** The code of the next character that is no space; not a number at the end. */
+  /** The code of the next character that is no space, or `END`. */
   private next(): number {
-    for (;;) {
-      const code = this.text.charCodeAt(this.at);
-      if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) return code;
-      this.at++;
+    for (const { text } = this; this.at < text.length; this.at++) {
+      const code = text.charCodeAt(this.at);
+      if (code > 0x20 || (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09)) return code;
     }
+    return END;
   }
 
   private value(): Decoded {
     this.budget.spend();
     const code = this.next();
     if (code === QUOTE) return this.string();
-    if (code === OBJECT) return this.budget.nest(this.object);
-    if (code === LIST) return this.budget.nest(this.list);
+    if (code === OBJECT) return this.budget.nest(readObject, this);
+    if (code === LIST) return this.budget.nest(readList, this);
     if (code === MINUS || (code >= ZERO && code < COLON)) return this.number();
-    for (const [word, value] of WORDS) {
+    return this.word(this.at);
+  }
+
+  private word(errorAt: number): Decoded {
+    for (const { word, value } of this.words) {
       if (!this.text.startsWith(word, this.at)) continue;
       this.at += word.length;
       return value;
     }
-    throw this.error();
+    throw this.error(errorAt);
   }
 
-  private readonly list = (): readonly Decoded[] => {
+  list(): readonly Decoded[] {
     const items: Decoded[] = [];
     this.at++;
     if (this.next() === LIST_END) {
@@ -97,9 +121,11 @@ class Tokens {
       this.at++;
       if (code === LIST_END) return items;
     }
-  };
+  }
 
-  private readonly object = (): Decoded => {
+  object(): Decoded {
+    // A bit for the hash of each name so far, which saves most lookups for a duplicate.
+    let seen = 0;
     let fields: Entries = new Map();
     this.at++;
     if (this.next() === OBJECT_END) {
@@ -108,16 +134,47 @@ class Tokens {
     }
     for (;;) {
       if (this.next() !== QUOTE) throw this.error();
-      const name = this.string();
+      const name = this.name();
+      const bit = this.nameBits;
       if (this.next() !== COLON) throw this.error();
       this.at++;
-      fields = withEntry(fields, name, this.value());
+      const value = this.value();
+      if ((seen & bit) === 0 && fields instanceof Map) fields.set(name, value);
+      else fields = withEntry(fields, name, value);
+      seen |= bit;
       const code = this.next();
       if (code !== COMMA && code !== OBJECT_END) throw this.error();
       this.at++;
       if (code === OBJECT_END) return fields;
     }
-  };
+  }
+
+  private name(): string {
+    const { text } = this;
+    const start = this.at + 1;
+    let end = start;
+    let hash = 0;
+    for (let code = text.charCodeAt(end); code !== QUOTE; code = text.charCodeAt(++end)) {
+      if (code === BACKSLASH || !(code >= 0x20)) {
+        this.nameBits = -1;
+        return this.string();
+      }
+      hash = (Math.imul(hash, 33) + code) | 0;
+    }
+    this.at = end + 1;
+    this.nameBits = 1 << ((hash >>> 1) % 29);
+    const length = end - start;
+    const slot = hash & (NAMES.length - 1);
+    const known = NAMES[slot] as string;
+    if (known.length === length) {
+      let same = 0;
+      while (same < length && known.charCodeAt(same) === text.charCodeAt(start + same)) same++;
+      if (same === length) return known;
+    }
+    const name = text.slice(start, end);
+    if (length <= MAX_CACHED_NAME) NAMES[slot] = name;
+    return name;
+  }
 
   private string(): string {
     const { text } = this;
@@ -163,28 +220,28 @@ class Tokens {
       for (; code >= ZERO && code < COLON; code = text.charCodeAt(++at)) value = value * 10 + code - ZERO;
     }
     const fraction = at - first - whole - 1;
-    // Most numbers are short. Of those, a double has all the digits, and one division gives the nearest.
-    const plain =
-      whole > 0 &&
-      at - first <= DIGITS_EXACT &&
-      (code | 0x20) !== 0x65 &&
-      (whole === 1 || text.charCodeAt(first) !== ZERO) &&
-      (fraction < 0 ? value > 0 || !negative : fraction > 0 && text.charCodeAt(at - 1) !== ZERO);
-    const exact = fraction > 0 ? value / (POWERS[fraction] ?? 1) : value;
-    if (!plain || (fraction > 0 && exact < 1e-6)) return this.longNumber();
+    if (whole === 0 || fraction === 0 || (code | 0x20) === 0x65 || (whole > 1 && text.charCodeAt(first) === ZERO))
+      return this.unusualNumber();
     this.at = at;
-    return negative ? -exact : exact;
+    if (fraction > 0 ? text.charCodeAt(at - 1) === ZERO : negative && value === 0)
+      return new NumberLiteral(text.slice(start, at));
+    if (at - first <= DIGITS_EXACT) {
+      // Most numbers are short. Of those, a double has all the digits, and one division gives the nearest.
+      const exact = fraction > 0 ? value / (POWERS[fraction] as number) : value;
+      if (fraction < 0 || exact >= 1e-6) return negative ? -exact : exact;
+    }
+    const digits = text.slice(start, at);
+    if (fraction > 0 || digits.length > MAX_DIGITS) return toDouble(digits);
+    return whole > DIGITS_EXACT + 1 ? BigInt(digits) : exactInteger(BigInt(digits));
   }
 
-  private longNumber(): Decoded {
+  /** Reads a number with an exponent, or the valid start of a malformed one. */
+  private unusualNumber(): Decoded {
     NUMBER.lastIndex = this.at;
-    const [number, fraction, exponent] = NUMBER.exec(this.text) ?? [];
-    if (number === undefined) throw this.error(this.at + 1);
-    this.at += number.length;
-    const whole = fraction === undefined && exponent === undefined && number !== "-0";
-    if (whole && number.length <= MAX_DIGITS) return exactInteger(BigInt(number));
-    const value = Number(number);
-    return `${value}` === number ? value : new NumberLiteral(number);
+    const [digits] = NUMBER.exec(this.text) ?? [];
+    if (digits === undefined) return this.word(this.at + 1);
+    this.at += digits.length;
+    return toDouble(digits);
   }
 
   private error(at = this.at): DecodeError {
