@@ -11,7 +11,7 @@ import { FRAME_MAGIC, fieldLengths, frameEnd } from "./zstd-frames";
 const FREE_WINDOW_BYTES = 8 * 1024 * 1024;
 
 /** Larger content of a single frame is returned as Node gives it, since a copy would double the peak memory. */
-const MAX_COPIED_BYTES = 1024 * 1024;
+const MAX_COPIED_BYTES = 16 * 1024;
 
 /** Decompresses one or more complete frames. */
 export function unzstd(bytes: Uint8Array, budget: Budget): Uint8Array {
