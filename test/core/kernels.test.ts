@@ -6,6 +6,7 @@ import { compileKernels } from "../../src/core/wasm/kernel";
 import "../../src/core/crc32";
 import "../../src/decoders/compression/lz4-kernel";
 import "../../src/decoders/compression/snappy-kernel";
+import "../../src/decoders/json/kernel";
 import "../../src/features/search/literal-kernel";
 import "../../src/systems/kafka/search/special-bytes";
 

@@ -6,14 +6,19 @@ type Expression = string | readonly Expression[];
 /** Instructions without an immediate argument. */
 const OPCODES: Readonly<Record<string, readonly number[]>> = {
   return: [0x0f],
+  select: [0x1b],
+  "i32.eqz": [0x45],
   "i32.eq": [0x46],
+  "i32.ne": [0x47],
   "i32.lt_u": [0x49],
   "i32.gt_u": [0x4b],
   "i32.ge_u": [0x4f],
   "i32.ctz": [0x68],
   "i32.add": [0x6a],
   "i32.sub": [0x6b],
+  "i32.mul": [0x6c],
   "i32.and": [0x71],
+  "i32.or": [0x72],
   "i32.xor": [0x73],
   "i32.shl": [0x74],
   "i32.shr_u": [0x76],
@@ -22,16 +27,19 @@ const OPCODES: Readonly<Record<string, readonly number[]>> = {
   "i8x16.eq": [0xfd, 0x23],
   "i8x16.ne": [0xfd, 0x24],
   "i8x16.lt_s": [0xfd, 0x25],
+  "i8x16.lt_u": [0xfd, 0x26],
   "v128.and": [0xfd, 0x4e],
   "v128.or": [0xfd, 0x50],
   "v128.any_true": [0xfd, 0x53],
   "i8x16.bitmask": [0xfd, 0x64],
+  "i8x16.sub": [0xfd, 0x71],
 };
 /** Instructions that access memory, optionally with `offset=N`. */
 const ACCESSES: Readonly<Record<string, readonly number[]>> = {
   "i32.load": [0x28],
   "i32.load8_u": [0x2d],
   "i32.load16_u": [0x2f],
+  "i32.store": [0x36],
   "i32.store8": [0x3a],
   "i32.store16": [0x3b],
   "v128.load": [0xfd, 0x00],
@@ -40,7 +48,7 @@ const ACCESSES: Readonly<Record<string, readonly number[]>> = {
 const OF_LOCALS: Readonly<Record<string, number>> = { "local.get": 0x20, "local.set": 0x21, "local.tee": 0x22 };
 const OF_LABELS: Readonly<Record<string, number>> = { br: 0x0c, br_if: 0x0d };
 const TYPES: Readonly<Record<string, number>> = { i32: 0x7f, v128: 0x7b };
-const [LOOP, IF, ELSE, END, CONST, NO_RESULT] = [0x03, 0x04, 0x05, 0x0b, 0x41, 0x40];
+const [BLOCK, LOOP, IF, ELSE, END, CONST, NO_RESULT] = [0x02, 0x03, 0x04, 0x05, 0x0b, 0x41, 0x40];
 const UNALIGNED = 0;
 const PAGE_BYTES = 65_536;
 
@@ -90,7 +98,8 @@ function encode(expression: Expression, locals: Names, labels: Names): number[] 
   const [head, ...operands] = expression;
   const [name, [first, ...rest]] = [String(head), operands];
   const all = (list: readonly Expression[], inner = labels) => list.flatMap((one) => encode(one, locals, inner));
-  if (name === "loop") return [LOOP, NO_RESULT, ...all(rest, [first, ...labels]), END];
+  if (name === "loop" || name === "block")
+    return [name === "loop" ? LOOP : BLOCK, NO_RESULT, ...all(rest, [first, ...labels]), END];
   if (name === "if") return [...all(operands.slice(0, 1)), IF, NO_RESULT, ...all(rest, [undefined, ...labels]), END];
   if (name === "then") return all(operands);
   if (name === "else") return [ELSE, ...all(operands)];
