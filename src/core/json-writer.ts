@@ -55,11 +55,11 @@ export class JsonWriter {
   }
 
   /** Writes a short piece of finished JSON. */
-  writeRaw(json: Uint8Array): void {
-    const count = json.length;
+  writeRaw(json: Uint8Array, from = 0, to = json.length): void {
+    const count = to - from;
     const bytes = this.reserve(count);
     const start = this.length;
-    for (let at = 0; at < count; at++) bytes[start + at] = json[at] as number;
+    for (let at = 0; at < count; at++) bytes[start + at] = json[from + at] as number;
     this.length += count;
   }
 

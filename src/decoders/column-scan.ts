@@ -39,6 +39,8 @@ export interface Batch {
   readonly searched?: readonly SearchedVector[];
   /** what `Table.rows` reports for these rows */
   readonly gaps: readonly Gap[];
+  /** Whether a row was read whole, in formats that can tell despite `gaps`. Absent in JSON: all rows were. */
+  readonly isIntact?: (at: number) => boolean;
   /** All cells of a row, by its position in the batch. Only formats that store rows together have it. */
   row?(at: number): readonly (Decoded | undefined)[];
 }
@@ -59,7 +61,7 @@ export interface Vector {
 export interface LeafVector extends Vector {
   /**
    * Whether a row lacks the leaf, as when a struct above it is null. Its slot is then `NULL_SLOT`, but a condition does
-   * not take it for null. Undefined if all rows have the leaf.
+   * not take it for null. Undefined if all rows have the leaf. A column may have it too, for its undefined cells.
    */
   readonly isAbsent?: (at: number) => boolean;
 }
@@ -97,12 +99,14 @@ export function listPositions(from: number, to: number): Int32Array {
   return positions.subarray(from, to);
 }
 
-/** Stored values, by slot. `text` and `numbers` are optional shortcuts past `value`. */
+/** Stored values, by slot. `text`, `digits` and `numbers` are optional shortcuts past `value`. */
 export interface Values {
   readonly count: number;
   /** The cell as `Table.rows` gives it. With `text`, it is a string unless its slot is `irregular`. */
   value(slot: number): Decoded | undefined;
   readonly text?: TextRanges;
+  /** Numbers that are stored as the JSON in which they are shown. */
+  readonly digits?: TextRanges;
   /** Computed on the first call. */
   numbers?(): Numbers;
   /** memory for what is computed from the values, valid as long as they are */

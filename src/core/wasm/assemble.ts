@@ -48,7 +48,8 @@ const ACCESSES: Readonly<Record<string, readonly number[]>> = {
 const OF_LOCALS: Readonly<Record<string, number>> = { "local.get": 0x20, "local.set": 0x21, "local.tee": 0x22 };
 const OF_LABELS: Readonly<Record<string, number>> = { br: 0x0c, br_if: 0x0d };
 const TYPES: Readonly<Record<string, number>> = { i32: 0x7f, v128: 0x7b };
-const [BLOCK, LOOP, IF, ELSE, END, CONST, NO_RESULT] = [0x02, 0x03, 0x04, 0x05, 0x0b, 0x41, 0x40];
+const BLOCKS: Readonly<Record<string, number>> = { block: 0x02, loop: 0x03, if: 0x04 };
+const [ELSE, END, LOCAL_GET, CONST, NO_RESULT] = [0x05, 0x0b, 0x20, 0x41, 0x40];
 const UNALIGNED = 0;
 const PAGE_BYTES = 65_536;
 
@@ -62,8 +63,9 @@ export function assemble(source: string, memoryBytes: number): Uint8Array {
   const select = (kind: string) => parts.filter((part) => part[0] === kind);
   const [params, locals, results] = [select("param"), select("local"), select("result")];
   const names = [...params, ...locals].map((part) => part[1]);
-  const body = parts.slice(names.length + results.length).flatMap((part) => encode(part, names, []));
-  const code = [...vector(locals.map((local) => [1, ...encodeType(local)])), ...body, END];
+  const encoder = new Encoder(names, vector(locals.map((local) => [1, ...encodeType(local)])));
+  encoder.addAll(parts, names.length + results.length);
+  const code = encoder.code.concat(END);
   const pages = unsigned(Math.ceil(memoryBytes / PAGE_BYTES));
   return Uint8Array.from([
     ...[0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
@@ -76,40 +78,65 @@ export function assemble(source: string, memoryBytes: number): Uint8Array {
 }
 
 function parse(source: string): readonly Expression[] {
-  const open: Expression[][] = [[]];
-  for (const [token] of source.replace(/;;.*/g, "").matchAll(/[()]|[^\s()]+/g)) {
-    if (token === "(") open.push([]);
-    else {
-      const done = token === ")" ? (open.pop() ?? []) : token;
-      open.at(-1)?.push(done);
-    }
-  }
-  return [...(open[0]?.[0] ?? [])];
+  const tokens = source.replace(/;;.*/g, "").match(/[()]|[^\s()]+/g) ?? [];
+  let at = 1;
+  const parseList = (): readonly Expression[] => {
+    const list: Expression[] = [];
+    for (let token = tokens[at++]; token && token !== ")"; token = tokens[at++])
+      list.push(token === "(" ? parseList() : token);
+    return list;
+  };
+  return parseList();
 }
 
 type Names = readonly (Expression | undefined)[];
 
-/** @param labels of the enclosing blocks, the innermost first */
-function encode(expression: Expression, locals: Names, labels: Names): number[] {
-  if (typeof expression === "string")
-    return expression.startsWith("$")
-      ? encode(["local.get", expression], locals, labels)
-      : [CONST, ...signed(Number(expression))];
-  const [head, ...operands] = expression;
-  const [name, [first, ...rest]] = [String(head), operands];
-  const all = (list: readonly Expression[], inner = labels) => list.flatMap((one) => encode(one, locals, inner));
-  if (name === "loop" || name === "block")
-    return [name === "loop" ? LOOP : BLOCK, NO_RESULT, ...all(rest, [first, ...labels]), END];
-  if (name === "if") return [...all(operands.slice(0, 1)), IF, NO_RESULT, ...all(rest, [undefined, ...labels]), END];
-  if (name === "then") return all(operands);
-  if (name === "else") return [ELSE, ...all(operands)];
-  const [ofLocal, ofLabel] = [OF_LOCALS[name], OF_LABELS[name]];
-  if (ofLocal) return [...all(rest), ofLocal, findIndex(locals, first)];
-  if (ofLabel) return [...all(rest), ofLabel, findIndex(labels, first)];
-  const access = ACCESSES[name];
-  const [, offset] = /^offset=(\d+)$/.exec(typeof first === "string" ? first : "") ?? [];
-  if (access) return [...all(offset ? rest : operands), ...access, UNALIGNED, ...unsigned(Number(offset ?? 0))];
-  return [...all(operands), ...(OPCODES[name] ?? unknown(name))];
+/** Appends instructions to one list. It runs once, unoptimized, while a command starts, so it allocates little. */
+class Encoder {
+  /** the labels of the enclosing blocks, the innermost first */
+  private readonly labels: (Expression | undefined)[] = [];
+
+  constructor(
+    private readonly locals: Names,
+    readonly code: number[],
+  ) {}
+
+  addAll(list: readonly Expression[], from: number, to = list.length): void {
+    for (let at = from; at < to; at++) {
+      const operand = list[at] as Expression;
+      if (typeof operand !== "string") this.add(operand);
+      else if (operand[0] === "$") this.code.push(LOCAL_GET, findIndex(this.locals, operand));
+      else this.code.push(CONST, ...signed(Number(operand)));
+    }
+  }
+
+  private add(instruction: readonly Expression[]): void {
+    const { code, labels } = this;
+    const name = String(instruction[0]);
+    const first = instruction[1];
+    const block = BLOCKS[name];
+    const indexed = OF_LOCALS[name] ?? OF_LABELS[name];
+    const access = ACCESSES[name];
+    if (block) {
+      if (name === "if") this.addAll(instruction, 1, 2);
+      code.push(block, NO_RESULT);
+      labels.unshift(name === "if" ? undefined : first);
+      this.addAll(instruction, 2);
+      labels.shift();
+      code.push(END);
+    } else if (indexed) {
+      this.addAll(instruction, 2);
+      code.push(indexed, findIndex(name in OF_LOCALS ? this.locals : labels, first));
+    } else if (access) {
+      const offset = typeof first === "string" ? /^offset=(\d+)$/.exec(first)?.[1] : undefined;
+      this.addAll(instruction, offset ? 2 : 1);
+      code.push(...access, UNALIGNED, ...unsigned(Number(offset ?? 0)));
+    } else {
+      if (name === "else") code.push(ELSE);
+      this.addAll(instruction, 1);
+      if (name !== "then" && name !== "else") code.push(...(OPCODES[name] ?? unknown(name)));
+    }
+  }
 }
 
 const findIndex = (names: Names, name: Expression | undefined): number =>
@@ -128,6 +155,6 @@ const unsigned = (value: number): number[] =>
 const signed = (value: number): number[] =>
   value >= -0x40 && value < 0x40 ? [value & 0x7f] : [0x80 | (value & 0x7f), ...signed(value >> 7)];
 
-const sized = (bytes: readonly number[]): number[] => [...unsigned(bytes.length), ...bytes];
-const vector = (items: readonly number[][]): number[] => [...unsigned(items.length), ...items.flat()];
-const section = (id: number, items: readonly number[][]): number[] => [id, ...sized(vector(items))];
+const sized = (bytes: readonly number[]): number[] => unsigned(bytes.length).concat(bytes);
+const vector = (items: readonly number[][]): number[] => unsigned(items.length).concat(...items);
+const section = (id: number, items: readonly number[][]): number[] => [id].concat(sized(vector(items)));

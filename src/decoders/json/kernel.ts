@@ -136,7 +136,7 @@ const mix = (word: string): string => `
 
 /** The same as `hashName` in plan.ts. */
 const HASH_NAME = `
-  (local.set $hash $parent)
+  (local.set $hash (i32.mul $parent ${HASH_FACTOR}))
   (local.set $n $from)
   (loop $words
     (if (i32.ge_u (i32.sub $to $n) 4) (then ${mix("(i32.load $n)")} ${add("$n", 4)} (br $words))))

@@ -88,7 +88,7 @@ export function compilePlan(root: JsonMember, wantedRecords: number): JsonPlan |
 }
 
 function hashName(name: Buffer, parent: number): number {
-  let hash = parent;
+  let hash = Math.imul(parent, HASH_FACTOR);
   for (let at = 0; at <= name.length; at += 4) {
     const word = at < name.length ? name.readUIntLE(at, Math.min(4, name.length - at)) : 0;
     hash = Math.imul(hash ^ word, HASH_FACTOR);

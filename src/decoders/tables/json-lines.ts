@@ -1,10 +1,11 @@
 import { gap } from "../../core/coverage";
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
 import { isNotJson } from "../../core/not-json";
 import { text } from "../../core/text";
-import { type ByteSource, type Column, rowPage, type Table, type TextOptions } from "../table";
+import { type ByteSource, rowPage, type Table, type TextOptions } from "../table";
 import type { Row } from "./blocks";
+import { JsonColumns } from "./text/json-columns";
 import { jsonRecords } from "./text/json-records";
+import { scanJsonLines } from "./text/json-scan";
 import { readJsonRecord } from "./text/json-value";
 import { OddRows } from "./text/odd-rows";
 import { openText } from "./text/text-file";
@@ -27,13 +28,14 @@ export async function openJsonLines(
   options: TextOptions = {},
 ): Promise<Table> {
   const file = await openText(source, options, signal);
-  const fields = new Fields();
+  const fields = new JsonColumns();
   const odd = new OddRows();
   const syntax = jsonRecords(file);
+  const inspect = (row: Row, index: number) => odd.add(row.some(isNotJson) ? "notJson" : undefined, index);
   const records = new TextRows(file, syntax.begin, {
     ...syntax,
     toRow: (record, warn) => fields.toRow(readJsonRecord(syntax.extractContent(record), warn)),
-    inspect: (row, index) => odd.add(row.some(isNotJson) ? "notJson" : undefined, index),
+    inspect,
   });
   const isSmall = syntax.format === "json" && source.size <= SMALL_DOCUMENT_BYTES;
   await records.rows(0, isSmall ? source.size : SAMPLE, signal);
@@ -53,45 +55,8 @@ export async function openJsonLines(
       const isCut = records.total !== undefined && syntax.isOpen();
       return isCut ? rowPage(page.rows, page.end, ...page.coverage.gaps, UNCLOSED) : page;
     },
+    scan: syntax.isScannable
+      ? (request, stop) => scanJsonLines({ file, records, fields, inspect }, request, stop)
+      : undefined,
   };
-}
-
-/** of values that are no objects */
-const VALUE = "value";
-
-class Fields {
-  private readonly indexes = new Map<Decoded, number>();
-  private readonly types: Set<string>[] = [];
-
-  get columns(): readonly Column[] {
-    return [...this.indexes.keys()].map((name, index) => {
-      const types = [...(this.types[index] ?? [])];
-      return {
-        name: `${name}`,
-        type: types.join(" | ") || "null",
-        numeric: types.length === 1 && types[0] === "number",
-      };
-    });
-  }
-
-  toRow(value: Decoded): Row {
-    const row: (Decoded | undefined)[] = [];
-    for (const [name, item] of value instanceof Map ? value : [[VALUE, value] as const]) {
-      const index = this.indexes.get(name) ?? this.indexes.size;
-      this.indexes.set(name, index);
-      this.types[index] ??= new Set();
-      if (item !== null) this.types[index].add(inferType(item));
-      row[index] = item;
-    }
-    // Without holes, whatever the order of the fields.
-    return Array.from(row);
-  }
-}
-
-function inferType(value: Decoded): string {
-  if (value instanceof Tagged) return "text";
-  if (value instanceof Map) return "object";
-  if (Array.isArray(value)) return "list";
-  if (typeof value === "string") return "text";
-  return typeof value === "bigint" || value instanceof Decimal ? "number" : typeof value;
 }

@@ -17,8 +17,6 @@ export interface TableBatch extends Batch {
   readonly columns: readonly number[];
   /** Set on the last batch, which may be empty: whether the table ends here, or cannot be read any further. */
   readonly last?: "end" | "stopped";
-  /** Whether a row was read whole, in formats that can tell despite the gaps of the batch. */
-  readonly isIntact?: (at: number) => boolean;
 }
 
 export interface BatchRequest extends ScanRequest {
@@ -52,7 +50,8 @@ export async function* readBatches(
     for await (const batch of (!needsRows && table.scan?.({ first, columns, paths, text, isTransient }, signal)) ||
       []) {
       const { count, vectors, searched, gaps } = batch;
-      yield { first, columns, count, vectors, searched, gaps, row: batch.row?.bind(batch) };
+      const isIntact = batch.isIntact ?? (gaps.length > 0 && isJson(table) ? () => true : undefined);
+      yield { first, columns, count, vectors, searched, gaps, row: batch.row?.bind(batch), isIntact };
       first += count;
       pages = 1;
       throwIfAborted(signal);
@@ -118,7 +117,7 @@ export function findVector(batch: TableBatch, { column, rest }: ColumnPath): Lea
  */
 export function flattenBatch(batch: TableBatch, paths: readonly ColumnPath[]): TableBatch | undefined {
   const vectors = paths.flatMap((path) => findVector(batch, path) ?? []);
-  if (vectors.length < paths.length || batch.gaps.length > 0) return undefined;
+  if (vectors.length < paths.length || batch.gaps.length > 0 || batch.isIntact) return undefined;
   return { first: batch.first, count: batch.count, columns: [...paths.keys()], vectors, gaps: [] };
 }
 

@@ -56,7 +56,7 @@ export async function* projectScan(
     }),
   ];
   for await (const batch of file.scan?.({ ...request, columns: indexes, paths }, signal) ?? []) {
-    const { count, searched, gaps } = batch;
+    const { count, searched, gaps, isIntact } = batch;
     const vectors = request.columns.map((column) => {
       const source = sources[column];
       return project(
@@ -66,7 +66,7 @@ export async function* projectScan(
       );
     });
     const row = batch.row && ((at: number) => projectRow(batch.row?.(at) ?? [], sources));
-    yield { count, vectors, searched: searched && projectSearched(count, searched), gaps, row };
+    yield { count, vectors, searched: searched && projectSearched(count, searched), gaps, row, isIntact };
   }
 }
 

@@ -1,30 +1,20 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap, mergeGaps } from "../../../core/coverage";
-import { throwIfAborted } from "../../../core/deadline";
-import { DecodeError } from "../../budget";
 import type { Batch, ScanRequest, Values, Vector } from "../../column-scan";
-import { type Arrays, NEW_ARRAYS, Scratch } from "../../scratch";
+import type { Arrays } from "../../scratch";
 import type { Row } from "../blocks";
 import type { CsvLayout } from "./csv-layout";
 import { BACKSLASH, endOfRecord, finder } from "./csv-records";
 import type { CsvRemarks } from "./csv-remarks";
 import { CellRanges, CsvSplitter } from "./csv-splitter";
 import { HIVE_DELIMITER, HIVE_SEPARATORS } from "./hive-cells";
-import { asBuffer, encodingProblem, type TextFile } from "./text-file";
-import type { TextRows } from "./text-rows";
+import { encodingProblem } from "./text-file";
+import { ignoreDamage, type ScannedText, type SplitRecords, scanText, type TextBlock } from "./text-scan";
 
-/** Reads grow, so that an early match costs little, and a remote file takes few requests. */
-const MIN_READ_BYTES = 256 * 1024;
-const MAX_READ_BYTES = 4 * 1024 * 1024;
-const MAX_BATCH_ROWS = 8_192;
 const MAX_BATCH_CELLS = 256 * 1024;
-/** Distance of the rows whose offsets are remembered, so that fetching one later reads only its surroundings. */
-const INDEX_STEP_BYTES = 128 * 1024;
 
-export interface CsvFile {
-  readonly file: TextFile;
+export interface CsvFile extends ScannedText {
   readonly layout: CsvLayout;
-  readonly records: TextRows;
   readonly remarks: CsvRemarks;
   /** what every page of the table reports */
   readonly gaps: readonly Gap[];
@@ -36,52 +26,11 @@ export interface CsvFile {
 export const isScannable = ({ marks: { delimiter, quote }, types }: CsvLayout): boolean =>
   Buffer.byteLength(delimiter) === 1 && delimiter !== quote && !types.includes("list") && !types.includes("map");
 
-/**
- * Scans the records from `request.first` on, where a header counts as one. It stops before a record that is longer than
- * a read, has too many cells, or lacks its line break.
- */
-export async function* scanCsv(csv: CsvFile, request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
-  const { blocks } = csv.records;
-  let { row, offset } = blocks.findBlock(request.first);
-  const spare = request.isTransient ? Buffer.allocUnsafeSlow(MAX_READ_BYTES) : undefined;
-  const scratch = request.isTransient ? new Scratch() : undefined;
-  for (let length = MIN_READ_BYTES; ; length = Math.min(2 * length, MAX_READ_BYTES)) {
-    const bytes = await csv.file.source.read(offset, length, signal, spare).catch(ignoreDamage);
-    if (!bytes) return;
-    const block = new CsvBlock(csv, asBuffer(bytes), request, scratch ?? NEW_ARRAYS);
-    for (;;) {
-      throwIfAborted(signal);
-      scratch?.reset();
-      const skipped = request.first - row;
-      const records = block.split(skipped > 0 ? skipped : MAX_BATCH_ROWS);
-      if (records.count === 0) break;
-      for (let at = 0, next = 0; at <= records.count; at++) {
-        const start = records.starts[at] as number;
-        if (start < next && at < records.count) continue;
-        blocks.remember(row + at, offset + start);
-        next = start + INDEX_STEP_BYTES;
-      }
-      row += records.count;
-      if (skipped > 0) continue;
-      const batch = block.toBatch(records, row - records.count);
-      if (batch.count > 0) yield batch;
-      if (batch.count < records.count) return;
-    }
-    if (bytes.length < length || (block.position === 0 && length === MAX_READ_BYTES)) return;
-    offset += block.position;
-  }
-}
+/** Scans the records, of which a header is one. It also stops before a record with too many cells. */
+export const scanCsv = (csv: CsvFile, request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> =>
+  scanText(csv, request, (bytes, arrays) => new CsvBlock(csv, bytes, request, arrays), signal);
 
-/** A scan ends at damage, and `Table.rows` reports it. */
-function ignoreDamage(error: unknown): undefined {
-  if (error instanceof DecodeError) return undefined;
-  throw error;
-}
-
-interface Records {
-  readonly count: number;
-  /** the offset of each record, and then the end of the last one */
-  readonly starts: Int32Array;
+interface Records extends SplitRecords {
   readonly cells: CellRanges;
   /** the positions of the records that the splitter does not understand, or that may be odd */
   readonly unusual: readonly number[];
@@ -93,9 +42,7 @@ function listSpecialBytes({ marks: { delimiter, quote, escaping } }: CsvLayout):
   return delimiter === HIVE_DELIMITER ? [...escapes, ...HIVE_SEPARATORS] : escapes;
 }
 
-/** The bytes of one read, from the start of a record on. */
-class CsvBlock {
-  /** the offset of the next record */
+class CsvBlock implements TextBlock<Records> {
   position = 0;
   private readonly columns: readonly number[];
   private readonly splitter: CsvSplitter;
@@ -124,11 +71,10 @@ class CsvBlock {
     this.hasInvalidText = this.isInvalid(0, bytes.lastIndexOf(marks.lineBreak) + 1);
   }
 
-  /** Finds the next records. There are none at the end of the block. */
   split(maxRows: number): Records {
     const { splitter, columns } = this;
     const { remarks } = this.csv;
-    const capacity = Math.min(maxRows, MAX_BATCH_ROWS, Math.ceil(MAX_BATCH_CELLS / columns.length));
+    const capacity = Math.min(maxRows, Math.ceil(MAX_BATCH_CELLS / columns.length));
     const cells = new CellRanges(columns.length, capacity, this.arrays);
     const starts = this.arrays.int32(capacity + 1);
     const unusual: number[] = [];
@@ -168,7 +114,7 @@ class CsvBlock {
   }
 
   /** Parses the unusual records as rows. The batch ends before one that cannot be parsed. */
-  toBatch({ count: found, starts, cells, unusual }: Records, firstRecord: number): Batch {
+  *toBatches({ count: found, starts, cells, unusual }: Records, firstRecord: number): Iterable<Batch> {
     const { csv, request } = this;
     // A search in the batch's bytes must not go on through the rest of the block.
     const bytes = this.bytes.subarray(0, starts[found]);
@@ -211,7 +157,7 @@ class CsvBlock {
       const text = { bytes, starts: starts.subarray(0, count), ends: starts.subarray(1, count + 1), irregular };
       return { values: { count, value: () => undefined, text } };
     };
-    return {
+    yield {
       count,
       vectors: request.columns.map((column) => vectors.get(column) as Vector),
       searched: request.text === undefined ? undefined : [toRecordVector(request.text)],

@@ -8,12 +8,14 @@ import {
   OPEN_OBJECT,
 } from "../../json-splitter";
 import type { TextFile } from "./text-file";
-import { detectLineBreak, type RecordSyntax } from "./text-rows";
+import { detectLineBreak, LINE_FEED, type RecordSyntax } from "./text-rows";
 
 /** How the values of a JSON file are arranged: one per line, indented one after another, or in one list. */
 export interface JsonRecords extends Omit<RecordSyntax, "toRow"> {
   readonly format: "json" | "jsonl";
   readonly begin: number;
+  /** true: each record is a line that ends with a line feed */
+  readonly isScannable?: boolean;
   /** The value in a record, without what separates it from the others. */
   extractContent(record: Buffer): Buffer;
   /** Whether the end of the list has not been seen. */
@@ -43,6 +45,7 @@ export function jsonRecords({ sample, begin }: TextFile): JsonRecords {
   return {
     format: "jsonl",
     begin,
+    isScannable: lineBreak === LINE_FEED,
     findEnd: (bytes, from) => bytes.indexOf(lineBreak, from) + 1 || -1,
     isFiller: isJsonSpace,
     extractContent: (record) => record.subarray(0, record.findLastIndex((byte) => !isJsonSpace(byte)) + 1),

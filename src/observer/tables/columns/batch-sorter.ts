@@ -50,7 +50,10 @@ export class BatchSorter {
     private readonly formatRow: (row: Row) => string,
   ) {
     this.traits = describeSortColumn(table, column);
-    this.kind = this.traits.hasTimes && /date|time/i.test(table.columns[column]?.type ?? "") ? "time" : "number";
+    const type = table.columns[column]?.type ?? "";
+    // JSON has no type for times.
+    const mayBeTime = /date|time/i.test(type) || (type === "text" && !this.traits.hasNumbers);
+    this.kind = this.traits.hasTimes && mayBeTime ? "time" : "number";
     this.sortKey = sortKeys(table, column);
     this.sign = top.descending ? -1 : 1;
     this.best = new Float64Array(2 * top.limits.rows);

@@ -40,8 +40,8 @@ export function judgeCondition(
     if (!vector) return replaceOpen(verdicts, ASK);
     const { isAbsent } = vector;
     // An absent leaf has no value that could pass.
-    const onAbsent = batch.gaps.length > 0 ? ASK : NO;
-    if (isAbsent && onAbsent !== test(null))
+    const onAbsent = batch.gaps.length > 0 || batch.isIntact ? ASK : NO;
+    if (isAbsent && (path.rest === "" || onAbsent !== test(null)))
       for (let at = 0; at < verdicts.length; at++) if (isAbsent(at)) verdicts[at] ||= onAbsent;
     cells.judge(vector, verdicts);
   };
