@@ -47,11 +47,11 @@ export async function openTable(
   // One rule for text covers a directory in which only some files are compressed.
   const compression = !step || isTextFormat(step.format) ? detectFileCompression(head, name) : named;
   if (compression) {
-    const [{ decompressedSource }, { cachedSource }] = await Promise.all([
+    const [{ decompressedSource }, { pagedSource }] = await Promise.all([
       import("./compression/stream"),
-      import("./cached-source"),
+      import("./compression/paged-source"),
     ]);
-    const unpacked = cachedSource(decompressedSource(file, compression));
+    const unpacked = pagedSource(decompressedSource(file, compression));
     const rest = named ? inner : as;
     return packedTable(compression, await openTable(unpacked, name.replace(/\.[^.]*$/, ""), signal, rest, options));
   }

@@ -23,7 +23,7 @@ interface Now {
 
 /**
  * What is in a packed file, as if it lay there unpacked. Its size is not known before its end. Reading on is cheap; going
- * back begins anew at the front, so put a `cachedSource` around it.
+ * back begins anew at the front, so put a `pagedSource` around it. A read always fills its spare memory.
  */
 export function decompressedSource(file: ByteSource, compression: Compression): ByteSource {
   let stream: AsyncIterator<Uint8Array> | undefined;
@@ -34,7 +34,7 @@ export function decompressedSource(file: ByteSource, compression: Compression): 
   let damaged: { readonly offset: number; readonly error: DecodeError } | undefined;
   let last: Promise<unknown> = Promise.resolve();
   const now: Now = { signal: new AbortController().signal };
-  const read = async (offset: number, length: number, signal: AbortSignal): Promise<Uint8Array> => {
+  const read: ByteSource["read"] = async (offset, length, signal, spare) => {
     if (damaged && offset >= damaged.offset) throw damaged.error;
     now.signal = signal;
     const slice = new TimeSlice();
@@ -64,15 +64,16 @@ export function decompressedSource(file: ByteSource, compression: Compression): 
       begin += bytes.length;
       bytes = next.value;
     }
+    if (spare) return joinInto(spare, parts);
     const [only] = parts;
     return parts.length === 1 && only ? only : Buffer.concat(parts);
   };
   return {
     size: Number.POSITIVE_INFINITY,
     // One after the other: there is one place where the stream is.
-    read: (offset, length, signal) => {
+    read: (...asked) => {
       const next = last
-        .then(() => read(offset, length, signal))
+        .then(() => read(...asked))
         .catch((error) => {
           stream = undefined;
           throw error;
@@ -81,6 +82,15 @@ export function decompressedSource(file: ByteSource, compression: Compression): 
       return next;
     },
   };
+}
+
+function joinInto(target: Uint8Array, parts: readonly Uint8Array[]): Uint8Array {
+  let length = 0;
+  for (const part of parts) {
+    target.set(part, length);
+    length += part.length;
+  }
+  return target.subarray(0, length);
 }
 
 async function* readChunks(file: ByteSource, now: Now): AsyncGenerator<Uint8Array> {
