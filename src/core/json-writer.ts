@@ -8,6 +8,11 @@ const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
 const COLON = 0x3a;
+const [SPACE, ZERO, LETTER_N, LETTER_U] = [0x20, 0x30, 0x4e, 0x75];
+
+/** 1 for the bytes of UTF-8 that are copied into a string: all but those that may start a control or an invisible mark. */
+const IS_COPIED = new Uint8Array(256).fill(1, SPACE);
+for (const code of [QUOTE, BACKSLASH, 0x7f, 0xc2, 0xd8, 0xe2, 0xef]) IS_COPIED[code] = 0;
 
 /**
  * Writes plain values as UTF-8, in the JSON of `decodedLine`. It builds no strings, since printing a topic or a table
@@ -17,7 +22,7 @@ export class JsonWriter {
   private bytes = Buffer.allocUnsafe(1024);
   private length = 0;
 
-  /** @param quote converts text other than printable ASCII to a JSON string */
+  /** @param quote converts text to a JSON string; it may also escape controls and invisible marks */
   constructor(private readonly quote: (text: string) => string = JSON.stringify) {}
 
   write(value: unknown, depth = 0): this {
@@ -44,7 +49,7 @@ export class JsonWriter {
     bytes[end++] = QUOTE;
     for (let at = from; at < to; at++) {
       const code = text[at] as number;
-      if (code < 0x20 || code > 0x7e || code === QUOTE || code === BACKSLASH) {
+      if (IS_COPIED[code] === 0) {
         this.writeString(text.toString("utf8", from, to));
         return;
       }
@@ -54,12 +59,38 @@ export class JsonWriter {
     this.length = end;
   }
 
+  /** Copies a range of `Values.json` without its spaces. Returns false, without a change, if `write` might differ. */
+  tryJson(json: Uint8Array, from: number, to: number): boolean {
+    const bytes = this.reserve(to - from);
+    let end = this.length;
+    let initial = 0;
+    for (let at = from; at < to; ) {
+      let code = json[at++] as number;
+      if (code <= SPACE) continue;
+      // NaN gets quotes, and an object lists the names that are numbers first.
+      if (code === LETTER_N || (code === COLON && initial >= ZERO && initial < COLON)) return false;
+      bytes[end++] = code;
+      if (code !== QUOTE) continue;
+      initial = json[at] as number;
+      while (at < to) {
+        code = json[at++] as number;
+        bytes[end++] = code;
+        if (IS_COPIED[code] === 1) continue;
+        if (code === QUOTE) break;
+        if (code !== BACKSLASH || json[at] === LETTER_U) return false;
+        bytes[end++] = json[at++] as number;
+      }
+    }
+    this.length = end;
+    return true;
+  }
+
   /** Writes a short piece of finished JSON. */
-  writeRaw(json: Uint8Array, from = 0, to = json.length): void {
-    const count = to - from;
+  writeRaw(json: Uint8Array): void {
+    const count = json.length;
     const bytes = this.reserve(count);
     const start = this.length;
-    for (let at = 0; at < count; at++) bytes[start + at] = json[from + at] as number;
+    for (let at = 0; at < count; at++) bytes[start + at] = json[at] as number;
     this.length += count;
   }
 

@@ -99,14 +99,14 @@ export function listPositions(from: number, to: number): Int32Array {
   return positions.subarray(from, to);
 }
 
-/** Stored values, by slot. `text`, `digits` and `numbers` are optional shortcuts past `value`. */
+/** Stored values, by slot. `text`, `json` and `numbers` are optional shortcuts past `value`. */
 export interface Values {
   readonly count: number;
   /** The cell as `Table.rows` gives it. With `text`, it is a string unless its slot is `irregular`. */
   value(slot: number): Decoded | undefined;
   readonly text?: TextRanges;
-  /** Numbers that are stored as the JSON in which they are shown. */
-  readonly digits?: TextRanges;
+  /** Values other than strings that are stored as JSON. It may have spaces and NaN, but no `\/` and no duplicate names. */
+  readonly json?: TextRanges;
   /** Computed on the first call. */
   numbers?(): Numbers;
   /** memory for what is computed from the values, valid as long as they are */

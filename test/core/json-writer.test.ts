@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { escapeJson } from "../../src/cli/output/messages";
 import { NumberLiteral } from "../../src/core/decoded";
 import { JsonWriter } from "../../src/core/json-writer";
 
@@ -8,6 +9,21 @@ describe("JsonWriter", () => {
   it("writes every code unit as JSON.stringify does", () => {
     const texts = Array.from({ length: 0x10000 }, (_, code) => `a${String.fromCharCode(code)}b`);
     assert.equal(write(texts), JSON.stringify(texts));
+  });
+
+  it("copies no character of stored text or JSON that a terminal gets escaped", () => {
+    const writer = new JsonWriter((text) => escapeJson(JSON.stringify(text)));
+    let [expected, copied] = ["", 0];
+    for (let code = 0; code < 0x10000; code++) {
+      const text = String.fromCharCode(code).toWellFormed();
+      const json = Buffer.from(` ${JSON.stringify(text)}`);
+      writer.writeUtf8(Buffer.from(text), 0, Buffer.byteLength(text));
+      const copies = Number(writer.tryJson(json, 0, json.length));
+      expected += escapeJson(JSON.stringify(text)).repeat(1 + copies);
+      copied += copies;
+    }
+    assert.equal(`${writer.take()}`, expected);
+    assert.ok(copied > 50_000);
   });
 
   it("grows at every length of names and text", () => {

@@ -38,31 +38,26 @@ export function listDecodedRows({ columns, rows, value }: ApiDecoded): readonly 
   return rows.map((row) => Object.fromEntries(members.map(([name, index]) => [name, row[index]])));
 }
 
-/** The lines of `listDecodedRows` for a batch, in pieces. Text and digits are copied without being decoded. */
+/** The lines of `listDecodedRows` for a batch, in pieces. Text and JSON are copied without being decoded. */
 export function* formatBatch(columns: readonly Column[], { count, vectors }: Batch): Generator<Uint8Array> {
   const members = listMembers(columns).map(([name, index]) => {
     const { values, slots } = vectors[index] as Vector;
     const toKey = (before: string) => Buffer.from(`${before}${quote(name)}:`);
-    return {
-      values,
-      slots,
-      text: values.text ?? values.digits,
-      isQuoted: !!values.text,
-      firstKey: toKey("{"),
-      key: toKey(","),
-    };
+    return { values, slots, text: values.text, json: values.json, firstKey: toKey("{"), key: toKey(",") };
   });
   const writeRow = (at: number): void => {
     const start = writer.size;
-    for (const { values, slots, text, isQuoted, firstKey, key } of members) {
+    for (const { values, slots, text, json, firstKey, key } of members) {
       const slot = slots ? (slots[at] as number) : at;
       const isText = text && slot !== NULL_SLOT && !text.irregular?.[slot];
-      const cell = isText || slot === NULL_SLOT ? null : values.value(slot);
+      const isJson = json && slot !== NULL_SLOT && !json.irregular?.[slot];
+      const cell = isText || isJson || slot === NULL_SLOT ? null : values.value(slot);
       if (cell === undefined) continue;
       writer.writeRaw(writer.size > start ? key : firstKey);
-      if (isText && !isQuoted) writer.writeRaw(text.bytes, text.starts[slot], text.ends[slot]);
-      else if (isText) writer.writeUtf8(text.bytes, text.starts[slot] as number, text.ends[slot] as number);
-      else writer.write(jsonValue(cell), 1);
+      if (isText) writer.writeUtf8(text.bytes, text.starts[slot] as number, text.ends[slot] as number);
+      else if (!isJson) writer.write(jsonValue(cell), 1);
+      else if (!writer.tryJson(json.bytes, json.starts[slot] as number, json.ends[slot] as number))
+        writer.write(jsonValue(values.value(slot) ?? null), 1);
     }
     writer.writeRaw(writer.size > start ? ROW_END : EMPTY_ROW);
   };

@@ -63,7 +63,7 @@ export class Sums {
       this.passedTimes += times.screen({ values, slots }, rows, codes, keep);
       return;
     }
-    const text = values.text ?? values.digits;
+    const text = values.text ?? values.json;
     const numbers = text ? undefined : values.numbers?.();
     const doubles = numbers?.kind === "nearest" ? numbers.doubles : undefined;
     const scale = numbers?.scale;

@@ -45,6 +45,7 @@ export const STRINGS = [
   "\\u00C9t\\u00e9",
   "\\u4e2d\\u6587",
   "中文",
+  "\\u202e\\u0085",
   "\\ud83d\\ude00",
   "a\\/b, c",
   "x\\nice",

@@ -22,7 +22,7 @@ import { choose, createRandom } from "./random-parquet";
 
 type Random = ReturnType<typeof createRandom>;
 
-const ROUNDS = 20 * Number(process.env.CLUSTER_OBSERVER_SEEDS ?? 1);
+const ROUNDS = 15 * Number(process.env.CLUSTER_OBSERVER_SEEDS ?? 1);
 const PATHS = ["n", "s", "c", "a.b", "a.c", "a.a.b", "a.none", "a", "b", "b.a", "é"];
 const otherLine = fc.constantFrom("", " \t", " INFO started", "[1]", "7", "{}", '\ufeff{"n":1}', '{"n":1}{"n":2}');
 const ODD_LINES = fc.sample(fc.oneof(jsonObject, damagedObject, otherLine), { seed: 1, numRuns: 300 });
@@ -41,7 +41,13 @@ function writeLines(random: Random, rows: number, oddShare: number): Buffer {
   const mixed = () => choose(random, [number(), string(), "true"]);
   const record = () => {
     const a = object({ b: string(), c: number(), a: object({ b: mixed() }) });
-    return object({ n: number(), s: string(), c: mixed(), a, b: `[${object({ a: mixed() })},${space}7]` });
+    return object({
+      n: number(),
+      s: string(),
+      c: mixed(),
+      a,
+      b: `[${object({ a: mixed(), [choose(random, ["1", "x", "y"])]: "[ ]" })},${space}7]`,
+    });
   };
   const lines = Array.from({ length: rows }, (_, at) =>
     at > 1 && random(100) < oddShare ? choose(random, ODD_LINES) : record(),

@@ -14,7 +14,7 @@ export interface JsonRun {
   findCells(member: JsonMember): JsonCells;
 }
 
-const LETTER_N = 0x4e;
+const UNQUOTED = KIND.number | KIND.boolean | KIND.object | KIND.list;
 
 export const splitPath = (path: string): readonly string[] => path.split(".").slice(1);
 
@@ -52,9 +52,9 @@ function buildVector(run: JsonRun, member: JsonMember, isLeaf: boolean): LeafVec
   const all = joinKinds(cells);
   const hasAbsent = kinds.includes(0);
   const text = all & KIND.text ? toRanges(run, cells, KIND.text) : undefined;
-  const digits = !text && all & KIND.number ? toRanges(run, cells, KIND.number) : undefined;
+  const json = all & UNQUOTED ? toRanges(run, cells, UNQUOTED) : undefined;
   return {
-    values: { count, value: (slot) => readJsonCell(cells, slot), text, digits, arrays },
+    values: { count, value: (slot) => readJsonCell(cells, slot), text, json, arrays },
     slots: all & KIND.null || (isLeaf && hasAbsent) ? listSlots(kinds, isLeaf, arrays) : undefined,
     isAbsent: hasAbsent ? (at) => kinds[at] === 0 : undefined,
   };
@@ -67,12 +67,11 @@ function listSlots(kinds: Uint8Array, isLeaf: boolean, arrays: Arrays): Int32Arr
   return slots;
 }
 
-/** Ranges in which values of other kinds, and NaN, are irregular. */
+/** Ranges in which values of other kinds are irregular. */
 function toRanges({ records, arrays }: JsonRun, { bytes, kinds, starts, ends }: JsonCells, kind: number): TextRanges {
   let irregular: Uint8Array | undefined;
-  const mayBeNaN = kind === KIND.number && records.irregular !== undefined;
   for (let at = 0; at < kinds.length; at++) {
-    if (kinds[at] === kind && !(mayBeNaN && bytes[starts[at] as number] === LETTER_N)) continue;
+    if ((kinds[at] as number) & kind) continue;
     irregular ??= arrays.uint8(kinds.length);
     irregular[at] = 1;
     if (kinds[at] === 0) starts[at] = ends[at] = records.starts[at] as number;

@@ -29,7 +29,7 @@ export function estimateValues(
     if ((numbers.kind === "time") !== (kind === "time")) return undefined;
     return { doubles: numbers.doubles, error: numbers.kind === "approximate" ? 2 ** -22 : 0 };
   }
-  const text = (readsText ? values.text : undefined) ?? (kind === "number" ? values.digits : undefined);
+  const text = (readsText ? values.text : undefined) ?? (kind === "number" ? values.json : undefined);
   return (
     text && {
       doubles: parseAll(text, (values.arrays ?? NEW_ARRAYS).float64(values.count), kind, decimal),
