@@ -14,10 +14,11 @@ const failIf = (condition: string): string => `(br_if $fail ${condition})`;
 const failUnless = (condition: string): string => failIf(`(i32.eqz ${condition})`);
 const write = (byte: number | string): string => `(i32.store8 $to ${byte}) ${add("$to", 1)}`;
 
+/** The test comes before the loop, since V8 checks for interrupts at the start of each. */
 const SKIP_SPACE = `
-  (loop $space
-    (if (i32.lt_u $byte 33) (then
-      (if (i32.and (i32.ne $byte 0) (i32.shr_u $spaces $byte)) (then
+  (if (i32.lt_u $byte 33) (then
+    (loop $space
+      (if (i32.and (i32.lt_u (i32.sub $byte 1) 32) (i32.shr_u $spaces $byte)) (then
         (local.set $state (i32.or $state (i32.gt_u $stack 16)))
         ${advance(1)}
         (br $space))))))`;
@@ -148,15 +149,21 @@ const PROBE_NEXT = `${failIf(`(i32.gt_u (local.tee $probes (i32.add $probes 1)) 
 const REJECT_DUPLICATE = `
   (local.set $probes 0)
   (loop $probe
-    (local.set $entry (i32.shl (i32.and (i32.add (i32.add $hash $probes) (i32.mul $object 97)) ${SEEN_ENTRIES - 1}) 3))
-    (if (i32.ge_u (local.tee $n (i32.load offset=${AT.seen} $entry)) $stamp) (then
-      ${failIf(`(i32.and (i32.eq $n (i32.add $stamp $object)) (i32.eq (i32.load offset=${AT.seen + 4} $entry) $hash))`)}
+    (local.set $slot (i32.shl (i32.and (i32.add (i32.add $hash $probes) (i32.mul $object 97)) ${SEEN_ENTRIES - 1}) 3))
+    (if (i32.ge_u (local.tee $n (i32.load offset=${AT.seen} $slot)) $stamp) (then
+      ${failIf(`(i32.and (i32.eq $n (i32.add $stamp $object)) (i32.eq (i32.load offset=${AT.seen + 4} $slot) $hash))`)}
       ${PROBE_NEXT})))
-  (i32.store offset=${AT.seen} $entry (i32.add $stamp $object))
-  (i32.store offset=${AT.seen + 4} $entry $hash)
+  (i32.store offset=${AT.seen} $slot (i32.add $stamp $object))
+  (i32.store offset=${AT.seen + 4} $slot $hash)
   ${add("$names", 1)}`;
 
 const planned = (field: keyof typeof ENTRY): string => `(i32.load offset=${AT.plan + ENTRY[field]} $entry)`;
+
+const TAKE_MEMBER = `
+  (local.set $previous $entry)
+  (local.set $kinds ${planned("kinds")})
+  (local.set $cell ${planned("cell")})
+  (local.set $id ${planned("id")})`;
 
 const FIND_MEMBER = `
   (local.set $probes 0)
@@ -176,9 +183,18 @@ const FIND_MEMBER = `
         ${failIf("(i32.ne $n 16)")}
         ${add("$point", 16)}
         (br $compare))))
-    (local.set $kinds ${planned("kinds")})
-    (local.set $cell ${planned("cell")})
-    (local.set $id ${planned("id")}))`;
+    (i32.store offset=${AT.plan + ENTRY.next} $previous $entry)
+    ${TAKE_MEMBER})`;
+
+/** Most records have the same order, so a name is first compared with the one that last followed the previous member. */
+const PREDICT_MEMBER = `
+  (local.set $entry (i32.load offset=${AT.plan + ENTRY.next} $previous))
+  (local.set $n (i32.ctz (i32.or 0x10000 (i8x16.bitmask (i8x16.ne (v128.load offset=1 $at) (v128.load ${planned("name")}))))))
+  (if (i32.and (i32.gt_u $n ${planned("length")}) (i32.eq ${planned("parent")} $parent)) (then
+    ${advance(`(i32.add ${planned("length")} 2)`)}
+    (local.set $hash ${planned("hash")})
+    ${TAKE_MEMBER}
+    (br $named)))`;
 
 const keep = (array: number, offset: string): string =>
   `(i32.store offset=${array} (i32.shl (i32.add $cell $record) 2) ${offset})`;
@@ -220,29 +236,30 @@ const RECORD = `
   (loop $token
     ${SKIP_SPACE}
     (block $kept
-      (if ${is('"')}
-        (then
-          ${STRING}
-          (if $isName (then
+      (block $scalar
+        (if ${is('"')} (then
+          (block $named
+            (if (select $parent 0 $isName) (then ${PREDICT_MEMBER}))
+            ${STRING}
+            (br_if $scalar (i32.eqz $isName))
             ${failIf(`(i32.ne $kind ${KIND.text})`)}
             ${HASH_NAME}
-            ${REJECT_DUPLICATE}
-            (if $parent (then ${FIND_MEMBER}))
-            ${SKIP_SPACE}
-            ${failUnless(is(":"))}
-            ${advance(1)}
-            (local.set $isName 0)
-            (br $token))))
-        (else
-          ${failIf("$isName")}
-          (local.set $from $at)
-          (if (i32.eq (i32.or $byte 32) ${code("{")}) (then
-            ${OPEN}
-            ${SKIP_SPACE}
-            (br_if $kept (i32.eq $byte $close))
-            ${NEXT_ITEM}))
-          (if (i32.gt_u $byte ${code("9")}) (then ${WORD}) (else ${NUMBER}))
-          (local.set $to $at)))
+            (if $parent (then ${FIND_MEMBER})))
+          ${REJECT_DUPLICATE}
+          ${SKIP_SPACE}
+          ${failUnless(is(":"))}
+          ${advance(1)}
+          (local.set $isName 0)
+          (br $token)))
+        ${failIf("$isName")}
+        (local.set $from $at)
+        (if (i32.eq (i32.or $byte 32) ${code("{")}) (then
+          ${OPEN}
+          ${SKIP_SPACE}
+          (br_if $kept (i32.eq $byte $close))
+          ${NEXT_ITEM}))
+        (if (i32.gt_u $byte ${code("9")}) (then ${WORD}) (else ${NUMBER}))
+        (local.set $to $at))
       ${KEEP_VALUE})
     (loop $after
       ${SKIP_SPACE}
@@ -258,7 +275,7 @@ const LOCALS = [
   "stack close object parent", // the open object or list: its closing bracket, `names` at its start, its id in the plan
   "isName cell kinds id", // what the plan says of the next token
   "kind from to", // the token
-  "n point hash entry probes",
+  "n point hash entry previous slot probes",
 ].flatMap((names) => names.split(" "));
 const SPLATS = Object.entries({ quotes: code('"'), backslashes: code("\\"), blanks: 32, zeros: code("0"), tens: 10 });
 

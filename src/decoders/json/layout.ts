@@ -20,8 +20,18 @@ export const MAX_PLAN_BYTES = 1024 * 1024;
 /** Entries of the table that finds duplicate names. */
 export const SEEN_ENTRIES = 1 << 17;
 
-/** An entry of the plan's hash table, in byte offsets. `parent` is 0 in a free entry. */
-export const ENTRY = { hash: 0, parent: 4, length: 8, name: 12, kinds: 16, cell: 20, id: 24, bytes: 32 } as const;
+/** An entry of the plan's hash table, in byte offsets. `parent` is 0 in a free entry. The kernel writes `next`. */
+export const ENTRY = {
+  hash: 0,
+  parent: 4,
+  length: 8,
+  name: 12,
+  kinds: 16,
+  cell: 20,
+  id: 24,
+  next: 28,
+  bytes: 32,
+} as const;
 /** The `parent` of a record's own members. */
 export const ROOT = 1;
 export const HASH_FACTOR = 0x2c1b3c6d;

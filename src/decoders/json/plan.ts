@@ -42,7 +42,7 @@ export class JsonMember {
   }
 }
 
-/** Members as the kernel reads them: a hash table, followed by the names. */
+/** Members as the kernel reads them: a hash table, followed by the names with their closing quotes. */
 export interface JsonPlan {
   readonly bytes: Uint8Array;
   readonly mask: number;
@@ -56,13 +56,12 @@ export function compilePlan(root: JsonMember, wantedRecords: number): JsonPlan |
   const all = [{ member: root, parent: 0, name: Buffer.alloc(0) }];
   for (const [index, { member: outer }] of all.entries())
     for (const member of outer.members.values()) {
-      // UTF-8 would turn a lone surrogate into another name. No name that the kernel looks up has a line feed.
-      const name = Buffer.from(member.name.isWellFormed() ? member.name : "\n");
+      const name = Buffer.from(JSON.stringify(member.name).slice(1, -1));
       all.push({ member, parent: ROOT + index, name });
     }
   const mask = 2 ** Math.ceil(Math.log2(2 * all.length)) - 1;
   let used = (mask + 1) * ENTRY.bytes;
-  const size = all.reduce((sum, { name }) => sum + name.length, used);
+  const size = all.reduce((sum, { name }) => sum + name.length + 1, used);
   if (size > MAX_PLAN_BYTES) return undefined;
   const bytes = Buffer.alloc(size);
   const maxRecords = Math.min(wantedRecords, Math.floor(MAX_CELLS / all.filter(({ member }) => member.isKept).length));
@@ -83,6 +82,7 @@ export function compilePlan(root: JsonMember, wantedRecords: number): JsonPlan |
     set(ENTRY.cell, member.cell);
     set(ENTRY.id, member.members.size > 0 ? ROOT + index : 0);
     used += name.copy(bytes, used);
+    used += bytes.write('"', used);
   }
   return { bytes, mask, maxRecords, cells };
 }
