@@ -6,6 +6,7 @@ import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import { joinHints } from "../../features/search/remarks";
 import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
+import { findLateColumns } from "../tables/late-columns";
 import { readBatches, requestPaths } from "../tables/read-batches";
 import { ALL_ROWS, type RowFilter } from "../tables/row-filter";
 import { selectRows } from "../tables/select-rows";
@@ -37,6 +38,8 @@ export async function countRows(
   signal: AbortSignal,
   { filter = ALL_ROWS, endsAt = Number.POSITIVE_INFINITY, onProgress, onHint }: RowCountOptions = {},
 ): Promise<Coverage> {
+  const query = { ...counter.conditions, ...counter.query };
+  await findLateColumns(table, query, signal);
   const plan = planCount(table, counter, filter);
   const request = {
     first: 0,
@@ -59,7 +62,6 @@ export async function countRows(
     onProgress?.(coverage);
     if (isLate) break;
   }
-  const query = { ...counter.conditions, ...counter.query };
   const hint = joinHints([
     plan.explainAbsentFields?.(),
     explainAssumptions(table, query, filter.used),

@@ -18,6 +18,7 @@ import { openQueriedTable } from "../search/queried-table";
 import type { Query } from "../search/query";
 import { explainAssumptions, listNumberGaps } from "../tables/assumptions";
 import { findRows, type RowSteps } from "../tables/find-rows";
+import { findLateColumns } from "../tables/late-columns";
 import { textFilter } from "../tables/row-filter";
 import { compileRowQuery, type RowQuery } from "../tables/row-query";
 import { formatValue, toNamedRow } from "../tables/rows";
@@ -82,6 +83,7 @@ export async function searchRows<Link>(
   const table = earlier?.table ?? (await openRows(call, query, cursor !== undefined));
   // Files have no cells, and without its pattern the query would match all of them.
   if (!table) return cellPattern ? { hits: [], searched: [], ...apiCoverage(coverageOf(0), render) } : undefined;
+  if (!earlier) await findLateColumns(table, conditions, signal);
   const open = earlier?.open ?? openSearch(table, query, searched, limit);
   // A call that repeats this cursor, even after a failure, needs steps of its own.
   if (earlier) earlier.open = undefined;

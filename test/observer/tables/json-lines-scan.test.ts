@@ -140,6 +140,18 @@ describe("a scan of JSON lines", () => {
     assert.deepEqual([rows, table.total, table.columns.at(-1)?.name], [400, 404, "late"]);
   });
 
+  it("counts by a field that the first rows lack, without pages of rows", async () => {
+    const table = await open(Buffer.from(`${'{"n":1}\n'.repeat(500)}{"error":"late"}\n`.repeat(3)));
+    const { rows } = table;
+    const pages: number[] = [];
+    table.rows = (first, ...rest) => {
+      pages.push(first);
+      return rows(first, ...rest);
+    };
+    const { total } = await count(table, { by: ["error"] }, { expression: "error = late" });
+    assert.deepEqual([total, pages], [3, [1_503]]);
+  });
+
   it("continues across reads, and after a line that is too long for it", async () => {
     const line = (length: number) => `{"s":"${"x".repeat(length)}","n":2}\n`;
     const bytes = Buffer.from(line(900).repeat(2_000) + line(1_200_000) + line(0).repeat(20_000));
