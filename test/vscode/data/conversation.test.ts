@@ -120,10 +120,11 @@ describe("the conversation with a Data view", () => {
 
   it("counts the rows that a condition cannot decide, also across a pause", async () => {
     const lines = Array.from({ length: 600 }, (_, n) => `{"total":${n % 2 ? n : '"1,5"'}}\n`);
-    const { ask } = start(() => openJsonLines(bytesSource(Buffer.from(lines.join(""))), signal));
+    const { ask, said } = start(() => openJsonLines(bytesSource(Buffer.from(lines.join(""))), signal));
     await ask({ type: "search", text: "total > 0", from: 0 }, (answer) => isFound(answer, "paused"));
     const rest = await ask({ type: "search", text: "total > 0", from: 400 }, (answer) => isFound(answer, "done"));
-    assert.ok(rest.type === "found" && rest.kind === "condition" && rest.rows.length === 100 && rest.total === 600);
+    assert.ok(rest.type === "found" && rest.kind === "condition" && rest.total === 600);
+    assert.equal(said.flatMap((answer) => (answer.type === "found" ? answer.rows : [])).length, 300);
     assert.match(
       rest.undecided ?? "",
       /cannot be decided for 300 rows, which are not shown\. A value cannot be compared with “0”/,
