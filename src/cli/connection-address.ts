@@ -58,7 +58,8 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
     toLink(address) {
       const path = formatAddress(address).slice(prefixLength).replaceAll("@", "%40");
       if (!base || address.part !== undefined) return `${withSuffix}#${system}${path}`;
-      return base.head + (path || (base.query && "/")) + base.query;
+      // Unlike `+`, this does not keep the parts in memory, which matters for a finding with 500,000 links.
+      return [base.head, path || (base.query && "/"), base.query].join("");
     },
   };
 }

@@ -6,6 +6,7 @@ import { english, render, verbatim } from "../core/text";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
+import type { ChangesSummary, FrontEnd } from "../observer/operations/call";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { runOperation } from "../observer/operations/run";
 import type { TakeBatch } from "../observer/tables/stream-rows";
@@ -13,8 +14,9 @@ import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
-import { printFindingNotes } from "./output/changes";
+import { ChangeTable, formatSummary, LINES_PER_WRITE, printFindingNotes } from "./output/changes";
 import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
+import { JsonRows } from "./output/json-rows";
 import { printError, printNote, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
@@ -83,12 +85,23 @@ export class Execution {
     if (problems.length) throw new UsageError(problems.map((problem) => render(problem, english())).join(" "));
   }
 
-  private async call<Name extends OperationName>(name: Name, more?: object): Promise<Results<string>[Name]> {
+  private async call<Name extends OperationName>(
+    name: Name,
+    more?: object,
+    hooks?: Partial<FrontEnd<string>>,
+  ): Promise<Results<string>[Name]> {
     const { observer, frontEnd, link } = this.target;
     const { signal } = this.io;
     throwIfAborted(signal);
     const onProgress = this.terminal.err.isInteractive ? this.progress.update : undefined;
-    const own = { audience: "commandLine", ...frontEnd, writesJson: true, onProgress } as const;
+    const own = {
+      audience: "commandLine",
+      ...frontEnd,
+      ...hooks,
+      writesJson: true,
+      onProgress,
+      onLimit: this.printLimit,
+    } as const;
     const takeBatch = name === "decode" && this.printsAllLines(name) ? this.printBatch : undefined;
     const result = await runOperation(observer, { ...own, takeBatch }, name, link, {
       ...this.invocation.options,
@@ -121,11 +134,38 @@ export class Execution {
       this.printLines(format === "json" ? [result] : rows);
       printCaveats(result, this.terminal);
     }
-    // The summary of changes has this number already.
-    const { ignored } = result as ApiIgnored;
-    if (ignored && format !== "json" && !(name === "changes" && format === "table"))
-      printNote(`${formatAmount(ignored, "finding")} ignored.`, this.terminal);
+    this.printIgnored(result as ApiIgnored);
     return result;
+  }
+
+  private printIgnored({ ignored }: ApiIgnored): void {
+    if (ignored && this.invocation.format !== "json")
+      printNote(`${formatAmount(ignored, "finding")} ignored.`, this.terminal);
+  }
+
+  private readonly printLimit = (notice: string): void => {
+    this.progress.clear();
+    printWarning("warning", notice, this.terminal);
+  };
+
+  private createJsonRows(member: string): JsonRows | undefined {
+    const { format } = this.invocation;
+    return format === "table" ? undefined : new JsonRows(member, format === "jsonl", this.terminal);
+  }
+
+  private async drain(): Promise<void> {
+    await flush(this.io.stdout, this.io.signal);
+    throwIfAborted(this.io.signal);
+  }
+
+  private async printText(lines: Iterable<string>): Promise<void> {
+    const some: string[] = [];
+    for (const line of lines) {
+      if (some.push(line) < LINES_PER_WRITE) continue;
+      this.terminal.out.writeLines(some.splice(0));
+      await this.drain();
+    }
+    this.terminal.out.writeLines(some);
   }
 
   private printLines(rows: readonly unknown[]): void {
@@ -137,8 +177,7 @@ export class Execution {
     this.progress.clear();
     for (const piece of formatBatch(columns, batch)) {
       this.terminal.out.write(piece);
-      await flush(this.io.stdout, this.io.signal);
-      throwIfAborted(this.io.signal);
+      await this.drain();
     }
   };
 
@@ -190,11 +229,21 @@ export class Execution {
 
   private async printCount(): Promise<Status> {
     const limit = Math.min(this.getLimit("count"), MAX_ROWS);
+    const json = this.createJsonRows("groups");
+    let taken = 0;
+    const takeGroups = (groups: readonly unknown[]) => {
+      this.progress.clear();
+      json?.add(groups.slice(0, limit - taken));
+      taken += groups.length;
+      return this.drain();
+    };
     // One more group shows whether the limit has cut the list, which `distinct` does not with `minCount`.
-    const counted = await this.call("count", { limit: limit + 1 });
-    const groups = counted.groups.slice(0, limit);
-    this.print("count", { ...counted, groups }, groups);
-    if (limit === 0 || counted.groups.length <= limit) return counted;
+    const counted = await this.call("count", { limit: limit + 1 }, json && { takeGroups });
+    this.progress.clear();
+    json?.end(counted);
+    if (json) printCaveats(counted, this.terminal);
+    else this.print("count", { ...counted, groups: counted.groups.slice(0, limit) }, []);
+    if (limit === 0 || taken + counted.groups.length <= limit) return counted;
     printWarning("partial", "Not all groups are listed. Raise --limit for more.", this.terminal);
     return { complete: false };
   }
@@ -260,6 +309,35 @@ export class Execution {
     return this.judge(isStrict && unchecked.length ? { complete: false } : result, reasons);
   }
 
+  /** Prints each change as it arrives, since all of them together may take gigabytes. */
+  private async printChanges(id: string): Promise<ChangesSummary<string> & Status> {
+    const { terminal, io } = this;
+    let known: ChangesSummary<string> | undefined;
+    const json = this.createJsonRows("changes");
+    let table: ChangeTable | undefined;
+    const takeChanges: FrontEnd<string>["takeChanges"] = async (changes, summary) => {
+      known = summary;
+      this.progress.clear();
+      if (!json && !table) await this.printText(formatSummary(summary, terminal.out));
+      if (!json) table ??= new ChangeTable(summary, terminal);
+      (json ?? table)?.add(changes);
+      await this.drain();
+    };
+    const limit = Math.min(this.getLimit("changes"), MAX_ROWS);
+    const result = await this.call("changes", { id, ended: true, limit }, { takeChanges }).catch((error: unknown) => {
+      // A reader that leaves early must not hide the verdict.
+      if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;
+      return { ...known, complete: false };
+    });
+    if (io.signal.aborted) return result;
+    json?.end(result);
+    table?.end(result.complete);
+    printCaveats(result, terminal);
+    // The totals of a table have this number already.
+    if (json) this.printIgnored(result);
+    return result;
+  }
+
   private async runChanges(): Promise<number> {
     const { program, format, isCheck, isStrict } = this.invocation;
     const { io, terminal, progress } = this;
@@ -274,7 +352,7 @@ export class Execution {
       throwIfAborted(io.signal);
       if (!hasStarted) return EXIT.failure;
       progress.update("Comparing…");
-      const result = await this.printPages("changes", { id, ended: true });
+      const result = await this.printChanges(id);
       const reasons = isCheck ? checkChanges(result, isStrict) : [];
       if (format === "jsonl") printFindingNotes(result, reasons, terminal);
       for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);

@@ -3,8 +3,8 @@ import { hasCode } from "../core/failure";
 import { finishScan, type ScanOptions } from "../observer/operations/finish-scan";
 import type { Results } from "../observer/operations/operations";
 
-/** The member with the rows, for each operation that has a cursor. */
-const ROWS = { list: "nodes", decode: "rows", search: "hits", changes: "changes", jobs: "jobs" } as const;
+/** The member with the rows, for each operation whose cursor is followed. */
+const ROWS = { list: "nodes", decode: "rows", search: "hits", jobs: "jobs" } as const;
 
 export type Paged = keyof typeof ROWS;
 type Page = Results<string>[Paged];
@@ -55,8 +55,8 @@ export function mergeStatus<P extends Page>(operation: Paged, earlier: P | undef
   const gaps = [...earlier.coverage.gaps, ...page.coverage.gaps];
   const coverage: ApiCoverage = {
     ...page.coverage,
-    read: page.coverage.read + (operation === "changes" ? 0 : earlier.coverage.read),
-    // A list and a comparison repeat their gaps on each page.
+    read: page.coverage.read + earlier.coverage.read,
+    // A list repeats its gaps on each page.
     gaps: operation === "decode" ? gaps : [...new Map(gaps.map((gap) => [gap.why, gap])).values()],
   };
   const why =

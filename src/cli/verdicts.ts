@@ -20,5 +20,8 @@ export const checkHealth = ({ state, findings }: ApiHealth<string>): readonly st
   ...findings.filter(({ severity }) => isProblem(severity)).map(({ text }) => text),
 ];
 
-export const checkChanges = ({ findings, warnings }: ApiChanges<string>, isStrict: boolean): readonly string[] =>
+export const checkChanges = (
+  { findings, warnings }: Pick<ApiChanges<string>, "findings" | "warnings">,
+  isStrict: boolean,
+): readonly string[] =>
   [...findings, ...(isStrict ? warnings : [])].filter(({ severity }) => isProblem(severity)).map(({ text }) => text);

@@ -16,11 +16,13 @@ function isRandomToken(part: string): boolean {
 }
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/gi;
+/** A number, a hash or a UUID, and nothing else. */
+const PLAIN_ID = /^(?:\d+|[\da-f]{8}(?:(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]*))$/;
 
 /** Replaces the identifiers in a part of a name with `*`, and keeps its words: `task-meta-*`, `dt=*`, `shard*`. */
 export function generalizePart(part: string): string {
   if (/^[a-z_.-]{0,7}$|^[a-z_.-]*[g-z][a-z_.-]*$/.test(part)) return part;
-  if (/^\d+$/.test(part) || /@[^@.]*\./.test(part)) return "*";
+  if (PLAIN_ID.test(part) || /@[^@.]*\./.test(part)) return "*";
   const plain = part.replace(UUID, "0");
   if (isRandomToken(plain)) return "*";
   return plain

@@ -1,11 +1,13 @@
 import type { ApiChange, ApiChangeGroup, ApiChanges, ApiChangeWarning, ApiPreviousFinding } from "../../api";
 import { shown } from "../../core/bytes";
+import { chunks } from "../../core/chunks";
 import { duration, english, render } from "../../core/text";
 import type { FieldChange } from "../../features/changes/fields";
 import { diffValues } from "../../features/changes/fields";
 import { splitLines } from "../../features/changes/file-change";
 import { LISTED_KINDS } from "../../features/changes/groups";
 import { describeChecked } from "../../features/changes/judge";
+import type { ChangesSummary } from "../../observer/operations/call";
 import { exactJson } from "../../observer/operations/exact-json";
 import { printNote, printWarning } from "./messages";
 import { formatLabeled, formatParagraph } from "./table";
@@ -17,24 +19,67 @@ const MARKS = { added: ["+", "green"], changed: ["~", "yellow"], deleted: ["-", 
 const STATUSES = { stillThere: "still there", gone: "gone", unknown: "not checked again" } as const;
 /** Max lines below a change or a finding in a terminal. */
 const MAX_DETAILS = 8;
+export const LINES_PER_WRITE = 200;
+/** Limits of what is sorted together. A longer list consists of several sorted runs. */
+const [MAX_SORTED_CHANGES, MAX_SORTED_LENGTH] = [20_000, 8_000_000];
 
 export function printChanges(result: ApiChanges<string>, terminal: Terminal): void {
-  const { changes, total, findings, warnings, consumed, jobQueues, groups, ignored, checked, complete } = result;
-  const { out } = terminal;
-  const all = [...findings, ...warnings];
-  const previous = listPrevious(result);
-  const left = previous.filter(({ status }) => status === "stillThere").length;
-  const culprits = new Set(all.flatMap(({ uris }) => uris));
-  const { compare } = new Intl.Collator("en", { numeric: true });
+  const table = new ChangeTable(result, terminal);
+  terminal.out.writeLines([...formatSummary(result, terminal.out)]);
+  table.add(result.changes);
+  table.end(result.complete);
+}
+
+/** Prints the changes of a report as they arrive, those with findings first, and then its totals. */
+export class ChangeTable {
+  private readonly culprits = new Set<string>();
+  private rows: { readonly uri: string; readonly isCulprit: boolean; readonly lines: string }[] = [];
+  private length = 0;
+  private hasFolded = false;
+
+  constructor(
+    private readonly summary: ChangesSummary<string>,
+    private readonly terminal: Terminal,
+  ) {
+    for (const { uris } of [...summary.findings, ...summary.warnings]) for (const uri of uris) this.culprits.add(uri);
+  }
+
+  add(changes: readonly ApiChange<string>[]): void {
+    for (const change of changes) {
+      const { uri, jobQueue } = change;
+      const isCulprit = this.culprits.has(uri);
+      if (jobQueue !== undefined && !isCulprit) {
+        this.hasFolded = true;
+        continue;
+      }
+      const lines = formatChange(change, this.terminal.out).join("\n");
+      this.length += lines.length;
+      if (this.rows.push({ uri, isCulprit, lines }) === MAX_SORTED_CHANGES || this.length > MAX_SORTED_LENGTH)
+        this.printRows();
+    }
+  }
+
+  end(complete: boolean): void {
+    this.printRows();
+    printTotals(this.summary, complete, this.hasFolded, this.terminal);
+  }
+
+  private printRows(): void {
+    const { compare } = new Intl.Collator("en", { numeric: true });
+    this.rows.sort((one, other) => Number(other.isCulprit) - Number(one.isCulprit) || compare(one.uri, other.uri));
+    for (const some of chunks(this.rows, LINES_PER_WRITE)) this.terminal.out.writeLines(some.map(({ lines }) => lines));
+    [this.rows, this.length] = [[], 0];
+  }
+}
+
+/** The lines above the changes. */
+export function* formatSummary(summary: ChangesSummary<string>, out: Channel): Iterable<string> {
+  const { total, findings, warnings, consumed, jobQueues, groups } = summary;
   const hasTwin = (id: string, name: string) => jobQueues.some((other) => other.name === name && other.id !== id);
-  const listed = changes.filter(({ uri, jobQueue }) => jobQueue === undefined || culprits.has(uri));
-  const sorted = listed.toSorted(
-    (one, other) => Number(culprits.has(other.uri)) - Number(culprits.has(one.uri)) || compare(one.uri, other.uri),
-  );
-  out.writeLines([
-    ...findings.flatMap((finding) => formatFinding(finding.rule, finding, out)),
-    ...warnings.flatMap((finding) => formatFinding(`${finding.rule} (warning)`, finding, out)),
-    ...previous.flatMap((finding) => formatPrevious(finding, out)),
+  for (const finding of findings) yield* formatFinding(finding.rule, finding, out);
+  for (const finding of warnings) yield* formatFinding(`${finding.rule} (warning)`, finding, out);
+  for (const finding of listPrevious(summary)) yield* formatPrevious(finding, out);
+  yield* [
     ...groups
       .flatMap(({ unusual = [] }) => unusual)
       .flatMap(({ text, count, example }) =>
@@ -53,8 +98,12 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
       total > MAX_DETAILS ? groups.filter(({ jobQueue }) => jobQueue === undefined).map(formatGroup) : [],
       out,
     ),
-    ...sorted.flatMap((change) => formatChange(change, out)),
-  ]);
+  ];
+}
+
+function printTotals(summary: ChangesSummary<string>, complete: boolean, hasFolded: boolean, terminal: Terminal): void {
+  const { total, findings, warnings, ignored, checked } = summary;
+  const left = listPrevious(summary).filter(({ status }) => status === "stillThere").length;
   const counts = [
     total ? formatAmount(total, "change") : "No changes",
     findings.length
@@ -65,15 +114,19 @@ export function printChanges(result: ApiChanges<string>, terminal: Terminal): vo
     ignored && `${ignored} ignored`,
   ];
   printNote(`${counts.filter(Boolean).join(", ")}${complete ? "" : " in the part that was compared"}.`, terminal);
-  if (listed.length < changes.length) printNote("--json lists the keys of job queues too.", terminal);
-  if (total && !all.length) printNote(render(describeChecked(checked), english()), terminal);
+  if (hasFolded) printNote("--json lists the keys of job queues too.", terminal);
+  if (total && !findings.length && !warnings.length) printNote(render(describeChecked(checked), english()), terminal);
 }
 
 /**
  * Prints the findings beside `--jsonl`, whose lines are the changes.
  * @param failing the sentences that a failed check prints
  */
-export function printFindingNotes(result: ApiChanges<string>, failing: readonly string[], terminal: Terminal): void {
+export function printFindingNotes(
+  result: ChangesSummary<string>,
+  failing: readonly string[],
+  terminal: Terminal,
+): void {
   const printed = new Set(failing);
   for (const { text } of [...result.findings, ...result.warnings])
     if (!printed.has(text)) printWarning("warning", text, terminal);
@@ -81,10 +134,10 @@ export function printFindingNotes(result: ApiChanges<string>, failing: readonly 
     printWarning("note", `Earlier run, ${STATUSES[status]}: ${text}`, terminal);
 }
 
-const listPrevious = ({ previous }: ApiChanges<string>): readonly ApiPreviousFinding<string>[] =>
+const listPrevious = ({ previous }: ChangesSummary<string>): readonly ApiPreviousFinding<string>[] =>
   previous.filter(({ repeated }) => !repeated);
 
-function formatPrevious(finding: ApiPreviousFinding<string>, out: Channel): readonly string[] {
+function formatPrevious(finding: ApiPreviousFinding<string>, out: Channel): Iterable<string> {
   const label = `${finding.rule} (earlier run, ${STATUSES[finding.status]})`;
   if (finding.status === "stillThere") return formatFinding(label, finding, out);
   return [...formatLabeled(`${label}:`, "dim", finding.text, out), ""];
@@ -95,14 +148,12 @@ function formatGroup(group: ApiChangeGroup<string>): string {
   return `total: ${counts.join(", ")} in ${shown(group.uri)}`;
 }
 
-function formatFinding(label: string, finding: ApiChangeWarning<string>, out: Channel): readonly string[] {
+function* formatFinding(label: string, finding: ApiChangeWarning<string>, out: Channel): Iterable<string> {
   const { severity, subject, text, fix, uris } = finding;
-  const details = [fix, `Subject: ${shown(subject)}`, ...limitDetails(uris, out)];
-  return [
-    ...formatLabeled(`${label}:`, SEVERITY_STYLES[severity], text, out),
-    ...details.flatMap((line) => formatParagraph(line, 2, out, "dim")),
-    "",
-  ];
+  yield* formatLabeled(`${label}:`, SEVERITY_STYLES[severity], text, out);
+  for (const line of [fix, `Subject: ${shown(subject)}`].concat(limitDetails(uris, out)))
+    yield* formatParagraph(line, 2, out, "dim");
+  yield "";
 }
 
 function formatChange(change: ApiChange<string>, out: Channel): readonly string[] {

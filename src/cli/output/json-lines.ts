@@ -20,6 +20,11 @@ export function printJsonLines(values: readonly unknown[], { out }: Terminal): v
   out.write(writer.take());
 }
 
+export function formatJsonLine(value: unknown): Buffer {
+  writer.writeLine(value);
+  return writer.take();
+}
+
 /** A unique name and the index of each column, in the order of an object's members. */
 function listMembers(columns: readonly Pick<Column, "name">[]): readonly (readonly [string, number])[] {
   const indexes = new Map<string, number>();

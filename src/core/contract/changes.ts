@@ -20,12 +20,14 @@ export interface ItemSource {
    * from a cache or a replica that may be behind. An item may be returned more than once.
    */
   scan(address: Address, request: ScanRequest, signal: AbortSignal): Promise<ItemPage>;
+  /** About how many items a scan would return; undefined unless the server knows that without listing them. */
+  countItems?(address: Address, signal: AbortSignal): Promise<number | undefined>;
   /**
    * Asks for items of the mark that an incomplete scan did not return, and returns those that certainly no longer
    * exist. It leaves no trace.
    */
   confirmDeleted?(addresses: readonly Address[], signal: AbortSignal): Promise<readonly Address[]>;
-  /** Turns a scanned value into the part that `decode` would have read at that time. */
+  /** Turns a scanned value into the part that `decode` would have read at that time. Never asks the server. */
   toDocument(address: Address, state: KeptState, signal: AbortSignal): Promise<DocumentPart>;
   /** Never asks the server. The function must stay valid after the session is closed. */
   readonly nameItem: (address: Address) => ItemName;

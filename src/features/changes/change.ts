@@ -5,7 +5,10 @@ import type { Text } from "../../core/text";
 
 export type ChangeKind = "added" | "changed" | "deleted";
 
-/** An item that differs from its state at the mark, or a record that was written since. */
+/**
+ * An item that differs from its state at the mark, or a record that was written since. Its members may be getters that
+ * unpack them: compare the changes themselves, not their addresses, and use `copyChange` instead of spreading one.
+ */
 export interface Change {
   readonly address: Address;
   readonly name: ItemName;
@@ -18,20 +21,22 @@ export interface Change {
   readonly note?: Text;
   /** true: it is gone, and its time to live has ended since the mark */
   readonly isExpired?: boolean;
-  /** only for a new record of a log; its topic is `name.path` */
+  /** only for a new record of a log */
   readonly record?: RecordFacts;
 }
 
 /** What is known of every new record, even if its value is not kept. */
 export interface RecordFacts {
+  /** Equal to `name.path`, and cheaper to read. */
+  readonly topic: string;
   readonly partition: number;
   readonly offset: bigint;
   /** milliseconds since 1970 */
   readonly timestamp?: number;
   /** the beginning of the key as printable text, not decoded; absent if the record has no key */
   readonly key?: string;
-  /** equal for records with the same key and value */
-  readonly fingerprint: string;
+  /** Equal for the records of one comparison that have the same key and value; absent if there is no other such record. */
+  readonly fingerprint?: number | string;
   /** Tells the retries of one record apart; absent if its headers count no attempts. */
   readonly attempt?: string;
   readonly isTombstone: boolean;
@@ -56,4 +61,15 @@ export interface MarkedItem {
   readonly address: Address;
   readonly name: ItemName;
   readonly state?: ItemState;
+}
+
+/** Wraps a function whose result is the same for all records of a topic, so that it runs once for each run of them. */
+export function cacheByTopic<T>(derive: (change: Change) => T): (change: Change) => T {
+  let last: { readonly topic: string; readonly result: T } | undefined;
+  return (change) => {
+    const topic = change.record?.topic;
+    if (topic === undefined) return derive(change);
+    if (last?.topic !== topic) last = { topic, result: derive(change) };
+    return last.result;
+  };
 }

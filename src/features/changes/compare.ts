@@ -1,5 +1,6 @@
 import type { ItemState } from "../../core/contract/changes";
 import { duration, size, type Text, text } from "../../core/text";
+import type { Change } from "./change";
 import { hashValue } from "./copy";
 
 /** Milliseconds by which two readings of the same expiry may differ: some servers count in whole seconds. */
@@ -51,3 +52,8 @@ function compareExpiry(
 /** Whether the time to live of an item that is gone has ended by now. */
 export const isExpired = ({ expiresAt }: ItemState, now: number): boolean =>
   typeof expiresAt === "number" && expiresAt <= now + EXPIRY_TOLERANCE / 2;
+
+/** Whether a change has written new content. */
+export const isRewritten = (change: Change): boolean =>
+  change.kind === "added" ||
+  (change.kind === "changed" && isContentChanged(change.before as ItemState, change.after as ItemState));

@@ -1,10 +1,13 @@
 import { hash } from "node:crypto";
+import type { Address } from "../../core/address";
 import type { ItemState } from "../../core/contract/changes";
+import { type ByteCursor, measurePart } from "./packed/packed-list";
+import { ABSENT, beginKey, PackedTable } from "./packed/packed-table";
 
 /** Limits of one mark, for all its locations together. */
 export const MAX_MARKED_ITEMS = 2_000_000;
 export const MAX_KEPT_BYTES = 64 * 1024 * 1024;
-/** Limit of one comparison. It is lower, because a change takes about ten times the memory of a marked item. */
+/** Limit of one comparison. It is lower, because rules and views keep several references to each change. */
 export const MAX_CHANGES = 500_000;
 
 /** What is left of the limits of a mark, or of one comparison. */
@@ -26,102 +29,104 @@ export class MarkBudget {
 
 const HASH_BYTES = 16;
 
-export const hashValue = (value: Uint8Array): Uint8Array => hash("sha256", value, "buffer").subarray(0, HASH_BYTES);
+/** The detour through text saves allocating a buffer outside of the pool, which costs more than the hash. */
+export const hashValue = (value: Uint8Array): Uint8Array =>
+  Buffer.from(hash("sha256", value, "binary").slice(0, HASH_BYTES), "binary");
 
-/** An entry is a header, followed by the value or digest. These are the offsets of the header's fields. */
-const TYPE = 0;
-const CONTENT = 2;
-const LENGTH = 3;
-const SIZE = 7;
-const EXPIRY = 15;
-const SCHEMA = 23;
-const HEADER_BYTES = 27;
+/** An entry has these flags, the index of its type, and then the members that the flags announce, in this order. */
+const HAS = { smallSize: 1, size: 2, expiry: 4, noExpiry: 8, schema: 16, value: 32, digest: 64 } as const;
+const MAX_HEADER_BYTES = 32;
+const SLASH = 0x2f;
 
-const NO_CONTENT = 0;
-const VALUE = 1;
-const DIGEST = 2;
-
-const FIRST_BLOCK_BYTES = 16 * 1024;
-const MAX_BLOCK_BYTES = 1024 * 1024;
-
-/** The items of one scan by their IDs. States are packed into blocks, since an object for each would take 300 bytes. */
+/** The items of one scan by their paths, in its order. They are packed, since objects would take 400 bytes for each. */
 export class Copy {
-  private readonly indexes = new Map<string, number>();
-  private readonly blocks: Buffer[] = [];
-  /** for each item: its block × `MAX_BLOCK_BYTES` + its offset */
-  private readonly positions: number[] = [];
+  private readonly table = new PackedTable();
   private readonly types: string[] = [];
-  private readonly schemas: (string | undefined)[] = [];
-  private used = 0;
+  private readonly schemas: string[] = [];
 
   get size(): number {
-    return this.positions.length;
+    return this.table.size;
   }
 
-  indexOf(id: string): number | undefined {
-    return this.indexes.get(id);
+  /** `ABSENT` if there is no such item. */
+  indexOf(path: Address["path"]): number {
+    return this.table.find(toKey(path));
   }
 
-  /** The IDs with their indexes, in the order of the scan. */
-  entries(): Iterable<readonly [string, number]> {
-    return this.indexes.entries();
-  }
-
-  /** Like `entries`, for the items of one type. */
-  *entriesOfType(type: string): Iterable<readonly [string, number]> {
-    const wanted = this.types.indexOf(type);
-    if (wanted < 0) return;
-    for (const entry of this.indexes) {
-      const position = this.positions[entry[1]] as number;
-      const block = this.blocks[Math.floor(position / MAX_BLOCK_BYTES)] as Buffer;
-      if (block.readUInt16LE((position % MAX_BLOCK_BYTES) + TYPE) === wanted) yield entry;
-    }
-  }
-
-  add(id: string, { type, value, digest, size, expiresAt, schema }: ItemState): void {
-    const content = value ?? digest;
-    const length = content?.length ?? 0;
-    const block = this.reserve(HEADER_BYTES + length);
-    const at = this.used;
-    if (!this.types.includes(type)) this.types.push(type);
-    block.writeUInt16LE(this.types.indexOf(type), at + TYPE);
-    block[at + CONTENT] = value ? VALUE : digest ? DIGEST : NO_CONTENT;
-    block.writeUInt32LE(length, at + LENGTH);
-    block.writeDoubleLE(size ?? Number.NaN, at + SIZE);
-    block.writeDoubleLE(expiresAt === null ? Number.POSITIVE_INFINITY : (expiresAt ?? Number.NaN), at + EXPIRY);
+  /** Adds an item, with its value if that fits the budget. Returns its index, or `ABSENT` if it was there already. */
+  add(path: Address["path"], state: ItemState, budget: MarkBudget): number {
+    const { table, types, schemas } = this;
+    const key = toKey(path);
+    if (table.find(key) !== ABSENT) return ABSENT;
+    const { type, value, digest, size, expiresAt, schema } = budget.keep(state);
+    const content = value ?? digest ?? null;
+    const flags =
+      (size === undefined ? 0 : (size & 0x7fffffff) === size ? HAS.smallSize : HAS.size) |
+      (expiresAt === undefined ? 0 : expiresAt === null ? HAS.noExpiry : HAS.expiry) |
+      (schema === undefined ? 0 : HAS.schema) |
+      (value ? HAS.value : digest ? HAS.digest : 0);
+    const entry = table.begin(key, MAX_HEADER_BYTES + measurePart(content));
+    entry.writeCount(flags);
+    entry.writeCount(types.includes(type) ? types.indexOf(type) : types.push(type) - 1);
+    if (flags & HAS.smallSize) entry.writeCount(size as number);
+    if (flags & HAS.size) entry.writeDouble(size as number);
+    if (flags & HAS.expiry) entry.writeDouble(expiresAt as number);
     // Items with the same schema follow each other.
-    if (!this.schemas.length || this.schemas.at(-1) !== schema) this.schemas.push(schema);
-    block.writeUInt32LE(this.schemas.length - 1, at + SCHEMA);
-    if (content) block.set(content, at + HEADER_BYTES);
-    this.used += HEADER_BYTES + length;
-    this.indexes.set(id, this.positions.push((this.blocks.length - 1) * MAX_BLOCK_BYTES + at) - 1);
+    if (schema !== undefined) entry.writeCount((schemas.at(-1) === schema ? schemas.length : schemas.push(schema)) - 1);
+    entry.writePart(content);
+    return table.commit(entry);
   }
 
-  at(index: number): ItemState {
-    const position = this.positions[index] as number;
-    const block = this.blocks[Math.floor(position / MAX_BLOCK_BYTES)] as Buffer;
-    const at = position % MAX_BLOCK_BYTES;
-    const content = block.subarray(at + HEADER_BYTES, at + HEADER_BYTES + block.readUInt32LE(at + LENGTH));
-    const [size, expiry] = [block.readDoubleLE(at + SIZE), block.readDoubleLE(at + EXPIRY)];
-    const schema = this.schemas[block.readUInt32LE(at + SCHEMA)];
-    return {
-      ...(schema !== undefined && { schema }),
-      type: this.types[block.readUInt16LE(at + TYPE)] as string,
-      value: block[at + CONTENT] === VALUE ? content : undefined,
-      digest: block[at + CONTENT] === DIGEST ? content : undefined,
-      size: Number.isNaN(size) ? undefined : size,
-      expiresAt: Number.isNaN(expiry) ? undefined : Number.isFinite(expiry) ? expiry : null,
-    };
+  /** The segments of an item's path, joined by slashes, which they never contain. */
+  readId(index: number): string {
+    return this.table.readKeyText(index);
   }
 
-  /** The last block, which has this many free bytes. An entry that is larger than a block gets one of its own. */
-  private reserve(bytes: number): Buffer {
-    const last = this.blocks.at(-1);
-    if (last && this.used + bytes <= last.length) return last;
-    const usual = Math.min(last ? last.length * 2 : FIRST_BLOCK_BYTES, MAX_BLOCK_BYTES);
-    const block = Buffer.allocUnsafeSlow(Math.max(bytes, usual));
-    this.blocks.push(block);
-    this.used = 0;
-    return block;
+  readPath(index: number): Address["path"] {
+    const id = this.readId(index);
+    const slash = id.indexOf("/");
+    // For the usual database and key, this is several times faster than `split`.
+    return slash >= 0 && !id.includes("/", slash + 1) ? [id.slice(0, slash), id.slice(slash + 1)] : id.split("/");
   }
+
+  hasType(type: string): boolean {
+    return this.types.includes(type);
+  }
+
+  readType(index: number): string {
+    const entry = this.table.seekValue(index);
+    entry.readCount();
+    return this.types[entry.readCount()] as string;
+  }
+
+  readState(index: number): ItemState {
+    const entry = this.table.seekValue(index);
+    const flags = entry.readCount();
+    const type = this.types[entry.readCount()] as string;
+    const size = flags & HAS.smallSize ? entry.readCount() : flags & HAS.size ? entry.readDouble() : undefined;
+    const expiresAt = flags & HAS.expiry ? entry.readDouble() : flags & HAS.noExpiry ? null : undefined;
+    const schema = flags & HAS.schema ? this.schemas[entry.readCount()] : undefined;
+    const content = entry.readPart() ?? undefined;
+    const value = flags & HAS.value ? content : undefined;
+    return { type, value, digest: value ? undefined : content, size, expiresAt, schema };
+  }
+}
+
+/** The ID of a path as UTF-8. */
+function toKey(path: Address["path"]): ByteCursor {
+  let length = path.length;
+  for (const segment of path) length += segment.length;
+  const key = beginKey(3 * length);
+  const { bytes } = key;
+  let [end, allBits] = [0, 0];
+  for (const segment of path) {
+    for (let at = 0; at < segment.length; at++) {
+      const code = segment.charCodeAt(at);
+      allBits |= code;
+      bytes[end++] = code;
+    }
+    bytes[end++] = SLASH;
+  }
+  key.at = allBits < 0x80 ? Math.max(0, end - 1) : bytes.write(path.join("/"));
+  return key;
 }

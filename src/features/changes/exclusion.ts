@@ -25,7 +25,7 @@ export class Exclusion {
 
   apply(whole: JudgedReport): { readonly report: JudgedReport; readonly excluded: ExcludedCounts | undefined } {
     if (this.places.length === 0) return { report: whole, excluded: undefined };
-    const keepsFinding = ({ addresses }: Finding) => !addresses.length || addresses.some((one) => this.keeps(one));
+    const keepsFinding = ({ items }: Finding) => !items.length || items.some(({ address }) => this.keeps(address));
     const changes = this.kept.get(whole.changes) ?? whole.changes.filter(({ address }) => this.keeps(address));
     this.kept.set(whole.changes, changes);
     const report: JudgedReport = {

@@ -24,3 +24,9 @@ export const splitLines = (content: string): readonly string[] =>
 /** Whether only attributes such as the owner have changed. */
 export const hasSameContent = ({ kind, before, after, isOpen, isReplaced }: FileChange): boolean =>
   kind === "changed" && !isOpen && !isReplaced && before?.size === after?.size;
+
+/** A change as a plain object, with other values for some members. */
+export function copyChange(change: FileChange, others: Partial<FileChange>): FileChange {
+  const { address, name, kind, before, after, note, isExpired, record, text, isOpen, isReplaced } = change;
+  return { address, name, kind, before, after, note, isExpired, record, text, isOpen, isReplaced, ...others };
+}

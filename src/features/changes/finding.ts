@@ -1,8 +1,15 @@
 import type { Address } from "../../core/address";
 import type { Text } from "../../core/text";
 import type { CHANGE_RULES } from "../rules/catalog";
+import type { Change } from "./change";
 
 export type RuleId = keyof typeof CHANGE_RULES;
+
+export interface FindingItem {
+  readonly address: Address;
+}
+
+export const isChange = (item: FindingItem): item is Change => "kind" in item;
 
 /** Something that looks wrong. */
 export interface Finding {
@@ -11,8 +18,8 @@ export interface Finding {
   readonly subject: string;
   /** one sentence */
   readonly text: Text;
-  /** the rows that it is about, as in `Change.address` */
-  readonly addresses: readonly Address[];
+  /** What it is about: the changes themselves, where the rule has them, since there may be 500,000. */
+  readonly items: readonly FindingItem[];
   /** text that the faulty code probably contains: a prefix, a topic or a directory */
   readonly searchText?: string;
   /** true: programs get it in `warnings`, and it fails only a strict check */

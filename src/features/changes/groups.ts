@@ -1,8 +1,10 @@
 import type { Address } from "../../core/address";
 import { getOrCreate } from "../../core/group-by";
 import type { Change, ChangeKind } from "./change";
+import { isChange } from "./finding";
 import type { JudgedFinding, JudgedReport } from "./judge";
 import { findGroupName } from "./names";
+import { RecordChange, type RecordOrigin } from "./packed/record-change";
 import { indexQueues, type QueueActivity } from "./queue-activity";
 
 /** The kind of a change in lists and counts, which keep scheduled expiry apart from deletions. */
@@ -38,7 +40,7 @@ export interface GroupedReport {
   readonly counts: KindCounts;
   /** by an ID that is the same in each comparison */
   readonly findings: ReadonlyMap<string, JudgedFinding>;
-  /** the findings about each change that has any */
+  /** The findings about each change that has any, even if a narrowed report does not list it. */
   readonly flagged: ReadonlyMap<Change, readonly JudgedFinding[]>;
   /** The job queue of each change that is its bookkeeping. */
   readonly folded: ReadonlyMap<Change, QueueActivity>;
@@ -55,41 +57,37 @@ const STEP = 1_000;
 /** Run it with `inSlices`: there may be millions of changes. */
 export function* groupChanges(report: JudgedReport): Generator<void, GroupedReport> {
   const findings = new Map<string, JudgedFinding>();
-  const byAddress = new Map<string, JudgedFinding[]>();
+  const flagged = yield* flagChanges(report);
+  const uses = new Map<string, number>();
   let steps = 0;
   for (const finding of report.findings) {
-    let id = `${finding.rule} ${finding.subject.slice(0, 200)}`;
-    while (findings.has(id)) id += "+";
-    findings.set(id, finding);
-    for (const address of finding.addresses) {
-      getOrCreate(byAddress, toKey(address), () => []).push(finding);
-      if (++steps % STEP === 0) yield;
-    }
+    const id = `${finding.rule} ${finding.subject.slice(0, 200)}`;
+    const earlier = uses.get(id) ?? 0;
+    uses.set(id, earlier + 1);
+    findings.set(earlier ? `${earlier} ${id}` : id, finding);
+    if (++steps % STEP === 0) yield;
   }
   const groups = new Map<string, ChangeGroup>();
-  const flagged = new Map<Change, readonly JudgedFinding[]>();
   const counts = createCounts();
   const folded = yield* indexQueues(report.queues);
+  const findGroup = (first: Change, queue: QueueActivity | undefined): ChangeGroup => {
+    const { address, name: own } = first;
+    const name = findGroupName(own);
+    const id = `${address.profile}/${address.connection}/${queue ? `jobs ${queue.id}` : `${own.scope ?? ""}/${name}`}`;
+    return getOrCreate(groups, id, () => ({ id, name, queue, first, changes: [], counts: createCounts() }));
+  };
+  let group: ChangeGroup | undefined;
+  let lastOrigin: RecordOrigin | undefined;
   for (const change of report.changes) {
-    const { address } = change;
-    const name = findGroupName(change.name);
     const queue = folded.size ? folded.get(change) : undefined;
-    const id = `${address.profile}/${address.connection}/${queue ? `jobs ${queue.id}` : `${change.name.scope ?? ""}/${name}`}`;
-    const group = getOrCreate(groups, id, () => ({
-      id,
-      name,
-      queue,
-      first: change,
-      changes: [],
-      counts: createCounts(),
-    }));
+    const origin = change instanceof RecordChange ? change.origin : undefined;
+    if (!group || !origin || origin !== lastOrigin) group = findGroup(change, queue);
+    lastOrigin = origin;
     if (queue) group.name = findSharedPrefix(group, change);
     const kind = getListedKind(change);
     group.changes.push(change);
     group.counts[kind]++;
     counts[kind]++;
-    const own = byAddress.size ? byAddress.get(toKey(address)) : undefined;
-    if (own) flagged.set(change, own);
     if (++steps % STEP === 0) yield;
   }
   // The order of a scan varies, so groups of equal size are ordered by name.
@@ -97,6 +95,34 @@ export function* groupChanges(report: JudgedReport): Generator<void, GroupedRepo
   if (all.length <= MAX_SORTED_NAMES) all.sort((one, other) => (one.id < other.id ? -1 : 1));
   const sorted = all.sort((one, other) => countMade(other.counts) - countMade(one.counts));
   return { groups: sorted, counts, findings, flagged, folded };
+}
+
+function* flagChanges({ findings, changes }: JudgedReport): Generator<void, GroupedReport["flagged"]> {
+  const flagged = new Map<Change, readonly JudgedFinding[]>();
+  const keys = findings.flatMap(({ items }) =>
+    items.filter((item) => !isChange(item)).map(({ address }) => toKey(address)),
+  );
+  const byKey = new Map<string, Change[]>(keys.map((key) => [key, []]));
+  let steps = 0;
+  for (const change of byKey.size ? changes : []) {
+    byKey.get(toKey(change.address))?.push(change);
+    if (++steps % STEP === 0) yield;
+  }
+  for (const finding of findings) {
+    // Changes with the same findings share their list.
+    const extended = new Map<readonly JudgedFinding[] | undefined, readonly JudgedFinding[]>();
+    for (const item of finding.items) {
+      for (const change of isChange(item) ? [item] : (byKey.get(toKey(item.address)) ?? [])) {
+        const earlier = flagged.get(change);
+        flagged.set(
+          change,
+          getOrCreate(extended, earlier, () => [...(earlier ?? []), finding]),
+        );
+      }
+      if (++steps % STEP === 0) yield;
+    }
+  }
+  return flagged;
 }
 
 function findSharedPrefix({ name, first }: ChangeGroup, change: Change): string {

@@ -1,10 +1,26 @@
 import type { ItemName } from "../../core/contract/changes";
 import { generalizePart, isIdentifier } from "../../core/name-patterns";
 
+/** The levels of a name. Rules call this for millions of names, and `split` takes several times as long. */
+export function splitName({ path, delimiter, member }: ItemName): string[] {
+  if (!delimiter || member !== undefined) return [path];
+  const parts: string[] = [];
+  let start = 0;
+  for (let end = path.indexOf(delimiter); end >= 0; end = path.indexOf(delimiter, start)) {
+    parts.push(path.slice(start, end));
+    start = end + delimiter.length;
+  }
+  parts.push(path.slice(start));
+  return parts;
+}
+
 /** What the name of an item shares with its siblings: `user:*:cart`, or its topic, collection or table. */
-export function toPattern({ path, delimiter, member }: ItemName): string {
-  if (member !== undefined) return path;
-  return delimiter ? path.split(delimiter).map(generalizePart).join(delimiter) : generalizePart(path);
+export function toPattern(name: ItemName): string {
+  if (name.member !== undefined) return name.path;
+  let pattern: string | undefined;
+  for (const part of splitName(name))
+    pattern = pattern === undefined ? generalizePart(part) : pattern + name.delimiter + generalizePart(part);
+  return pattern ?? "";
 }
 
 /**
@@ -14,7 +30,7 @@ export function toPattern({ path, delimiter, member }: ItemName): string {
 export function findGroupName({ path, delimiter, member }: ItemName): string {
   if (member !== undefined) return path;
   if (!delimiter) return "";
-  const parts = path.split(delimiter).slice(0, -1);
+  const parts = splitName({ path, delimiter }).slice(0, -1);
   const end = parts.findIndex((part, at) => at > 0 && isIdentifier(part));
   return parts.length ? `${(end < 0 ? parts : parts.slice(0, end)).join(delimiter)}${delimiter}` : "";
 }

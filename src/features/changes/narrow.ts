@@ -6,7 +6,7 @@ import { filterQueues } from "./queue-activity";
 /** The part of a report that is about one place. All gaps stay, and a finding keeps all its items. */
 export function narrowReport(report: CheckedReport, place: Address): CheckedReport {
   const isInside = ({ address }: { readonly address: Address }) => containsAddress(place, address);
-  const concerns = ({ addresses }: Finding) => !addresses.length || addresses.some((address) => isInside({ address }));
+  const concerns = ({ items }: Finding) => !items.length || items.some(isInside);
   return {
     ...report,
     changes: report.changes.filter(isInside),

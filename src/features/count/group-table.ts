@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { toDataView } from "../../core/bytes";
+import { hashBytes } from "../../core/hash-bytes";
 
 /** A group's position: the index of its chunk in the high bits, and its offset in the low ones. Never 0. */
 export type GroupHandle = number;
@@ -204,18 +205,8 @@ export class GroupTable {
     return larger;
   }
 
-  /** Mixes in four bytes at a time, and ends with the final mixing of MurmurHash3. */
   private hash(head: number, view: DataView, start: number, end: number): number {
-    let hash = this.seed ^ head;
-    let at = start;
-    for (; at + 4 <= end; at += 4) {
-      hash = Math.imul(hash, 0x9e3779b1);
-      hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) ^ view.getInt32(at, true);
-    }
-    for (; at < end; at++) hash = Math.imul(hash ^ (hash >>> 15), 0x01000193) ^ view.getUint8(at);
-    hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-    hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-    return hash ^ (hash >>> 16);
+    return hashBytes(this.seed ^ head, view, start, end);
   }
 }
 

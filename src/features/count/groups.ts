@@ -5,7 +5,7 @@ import { inSlices } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
 import { type DecimalMark, toPlainNumber } from "../../core/number-format";
-import { count, plural, size, text } from "../../core/text";
+import { count, plural, size, type Text, text } from "../../core/text";
 import type { Amount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
 import { type GroupHandle, GroupTable } from "./group-table";
@@ -20,7 +20,10 @@ const MAX_BYTES = 320 * 1024 * 1024;
 const MAX_KEY_BYTES = 40;
 /** The number of groups, without and with a measure, after which long keys of new ones are stored as digests. */
 const MAX_WHOLE_KEYS = { plain: 1_500_000, measured: 100_000 };
+/** The number of groups whose figures stay in the form that is the fastest to change. Further ones are packed. */
+const MAX_UNPACKED_GROUPS = 100_000;
 const MAX_EXAMPLE_LENGTH = 40;
+const PART_GROUPS = 1_000;
 
 /** A measure of times has no `sum`. */
 export interface Group extends Partial<Measure> {
@@ -42,11 +45,13 @@ export interface GroupList {
 
 /** Counts items by their values, and sums a measure for each group. It knows neither systems nor fields. */
 export class Groups {
+  /** Called when the first item is left out for lack of room. */
+  onLimit?: (notice: Text) => void;
   private readonly table: GroupTable;
   private readonly key: GroupKey;
   private readonly kept = new KeptValues();
   private readonly measures: Measures;
-  private readonly times = new TimeRanges();
+  private readonly times: TimeRanges;
   /** Beside any number, times are left out like other text. */
   private hasNumbers = false;
   private measuredTimes = 0;
@@ -60,10 +65,12 @@ export class Groups {
   constructor(
     private readonly hasMeasure: boolean,
     private readonly maxGroups = MAX_GROUPS,
+    maxUnpacked = MAX_UNPACKED_GROUPS,
   ) {
     this.table = new GroupTable(hasMeasure ? MEASURE_BYTES : 0);
     this.key = new GroupKey(MAX_KEY_BYTES);
-    this.measures = new Measures(this.table, () => this.hasRoom);
+    this.measures = new Measures(this.table, () => this.hasRoom, maxUnpacked);
+    this.times = new TimeRanges(maxUnpacked);
   }
 
   /** the number of groups */
@@ -81,6 +88,7 @@ export class Groups {
     const isWritten = key.write(values);
     const handle = isWritten ? this.locate(hasRoom && table.size < this.maxGroups) : 0;
     if (!handle) {
+      if (isWritten && this.skipped.full === 0) this.onLimit?.(this.describeLimit());
       this.skipped[isWritten ? "full" : "tooLarge"] += items;
       return 0;
     }
@@ -167,10 +175,62 @@ export class Groups {
 
   /** The largest groups so far. Counting may continue meanwhile. */
   list(minCount: number, limit: number, signal: AbortSignal): Promise<GroupList> {
-    return inSlices(this.select(minCount, limit), signal);
+    return inSlices(this.collect(minCount, limit), signal);
   }
 
-  private *select(minCount: number, limit: number): Generator<void, GroupList> {
+  /** Like `list` after the counting, but passes the groups on in parts. Millions of them would take gigabytes. */
+  async stream(
+    minCount: number,
+    limit: number,
+    take: (groups: readonly Group[]) => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<GroupList> {
+    const { handles, matching } = await inSlices(this.select(minCount, limit), signal);
+    for (let at = 0; at < handles.length; at += PART_GROUPS)
+      await take(Array.from(handles.subarray(at, at + PART_GROUPS), (handle) => this.readGroup(handle)));
+    return this.summarize([], matching, Math.min(limit, matching) - handles.length);
+  }
+
+  private *collect(minCount: number, limit: number): Generator<void, GroupList> {
+    const { counts, matching } = yield* this.findCounts(minCount, limit);
+    const [lowest, last] = counts.at(-1) ?? [Number.POSITIVE_INFINITY, 0];
+    let room = last + Math.max(0, limit - matching);
+    const groups: Group[] = [];
+    yield* this.table.visit((handle, items) => {
+      if (items < lowest || (items === lowest && room === 0) || !this.readValues(handle)) return;
+      if (items === lowest) room--;
+      groups.push(this.readGroup(handle));
+    });
+    const listed = groups.sort((one, other) => other.count - one.count).slice(0, limit);
+    return this.summarize(listed, matching, Math.min(limit, matching) - listed.length);
+  }
+
+  /** The groups to list, by a counting sort. Their counts must not change meanwhile. */
+  private *select(minCount: number, limit: number) {
+    const { counts, matching } = yield* this.findCounts(minCount, limit);
+    const places = new Map<number, { readonly start: number; next: number; readonly end: number }>();
+    let start = 0;
+    for (const [items, groups] of counts) {
+      places.set(items, { start, next: start, end: start + groups });
+      start += groups;
+    }
+    const handles = new Uint32Array(start);
+    const [lowest = Number.POSITIVE_INFINITY] = counts.at(-1) ?? [];
+    const last = places.get(lowest);
+    yield* this.table.visit((handle, items) => {
+      const place = items > lowest ? places.get(items) : items === lowest ? last : undefined;
+      if (place && place.next < place.end && this.readValues(handle)) handles[place.next++] = handle;
+    });
+    let length = 0;
+    for (const place of places.values()) {
+      handles.copyWithin(length, place.start, place.next);
+      length += place.next - place.start;
+    }
+    return { handles: handles.subarray(0, length), matching };
+  }
+
+  /** The counts that are listed, the highest first, each with the number of its groups that the limit has room for. */
+  private *findCounts(minCount: number, limit: number) {
     const { table } = this;
     const histogram = new Map<number, number>();
     let singles = 0;
@@ -178,30 +238,36 @@ export class Groups {
       if (items === 1) singles++;
       else histogram.set(items, (histogram.get(items) ?? 0) + 1);
     });
-    const counts = [...histogram.set(1, singles)].filter(([items]) => items >= minCount).sort(([a], [b]) => b - a);
+    const all = [...histogram.set(1, singles)].filter(([items]) => items >= minCount).sort(([a], [b]) => b - a);
+    const counts: (readonly [items: number, groups: number])[] = [];
     let matching = 0;
-    // The lowest count that is listed, and how many of its groups the limit has room for.
-    let lowest = Number.POSITIVE_INFINITY;
-    let room = 0;
-    for (const [items, groups] of counts) {
-      if (matching < limit) [lowest, room] = [items, limit - matching];
+    for (const [items, groups] of all) {
+      if (matching < limit) counts.push([items, Math.min(groups, limit - matching)]);
       matching += groups;
     }
-    const groups: Group[] = [];
-    yield* table.visit((handle, items) => {
-      if (items < lowest || (items === lowest && room === 0)) return;
-      const values = this.kept.get(handle) ?? readKey(table.key(handle));
-      if (!values) return;
-      if (items === lowest) room--;
-      groups.push({
-        values,
-        count: items,
-        ...(this.hasMeasure && (this.hasNumbers ? this.measures : this.times).format(handle)),
-      });
-    });
-    const listed = groups.sort((one, other) => other.count - one.count).slice(0, limit);
-    const gaps = this.listGaps(Math.min(limit, matching) - listed.length);
-    return { groups: listed, matching, total: this.total, distinct: table.size, gaps };
+    return { counts, matching };
+  }
+
+  /** Undefined if only their digest is known. */
+  private readValues(handle: GroupHandle): readonly Decoded[] | undefined {
+    return this.kept.get(handle) ?? readKey(this.table.key(handle));
+  }
+
+  private readGroup(handle: GroupHandle): Group {
+    return {
+      values: this.readValues(handle) ?? [],
+      count: this.table.count(handle),
+      ...(this.hasMeasure && (this.hasNumbers ? this.measures : this.times).format(handle)),
+    };
+  }
+
+  private summarize(groups: readonly Group[], matching: number, unlisted: number): GroupList {
+    return { groups, matching, total: this.total, distinct: this.table.size, gaps: this.listGaps(unlisted) };
+  }
+
+  private describeLimit(): Text {
+    const limits = [count(this.maxGroups), size(MAX_BYTES)];
+    return text("A count has at most {0} groups, in {1}. Narrow the range, or add a condition.", ...limits);
   }
 
   private listGaps(unlisted: number): readonly Gap[] {
@@ -217,13 +283,8 @@ export class Groups {
           );
     const example = this.example ?? JSON.stringify(this.times.earliest?.written ?? "");
     const items = (amount: number) => ({ count: amount, unit: "items" }) as const;
-    const limits = [count(this.maxGroups), size(MAX_BYTES)];
     return [
-      full &&
-        gap(
-          text("A count has at most {0} groups, in {1}. Narrow the range, or add a condition.", ...limits),
-          items(full),
-        ),
+      full && gap(this.describeLimit(), items(full)),
       tooLarge && gap(text("A value is too large or too deeply nested to be compared."), items(tooLarge)),
       notNumber && gap(text("{0} One of them is {1}.", leftOut, example)),
       noRoom && gap(text("Numbers left out of sum, min and max, for lack of memory: {0}.", count(noRoom))),

@@ -13,9 +13,13 @@ export interface Measure<Figure = string> {
 const FIGURE_BYTES = 9;
 /** A group's entry has a byte with its state, and then its only number or the index of its slot. */
 export const MEASURE_BYTES = 1 + FIGURE_BYTES;
-const STATE = { none: 0, single: 1, inSlot: 2, large: 3 } as const;
+const STATE = { none: 0, single: 1, inSlot: 2, large: 3, longSingle: 4, narrow: 5 } as const;
 /** A slot has the figures of a group with several numbers. */
 const [SUM, MIN, MAX, SLOT_BYTES] = [0, FIGURE_BYTES, 2 * FIGURE_BYTES, 3 * FIGURE_BYTES];
+/** A narrow slot has the minimum and the maximum with units of 32 bits. Such a sum follows its index in the entry. */
+const [NARROW_FIGURE_BYTES, NARROW_BYTES, NARROW_SUM] = [5, 10, 5];
+/** The slot in which narrow figures are changed. */
+const WORK_SLOT = 0;
 const BLOCK_SLOTS = 1 << 14;
 /** Digits with which doubles compute exactly. */
 export const MAX_DIGITS = 15;
@@ -29,18 +33,24 @@ const LARGE_BYTES = 300;
  * entry. The others get a slot for figures of up to 15 digits, and `bigint`s beyond that.
  */
 export class Measures {
-  private readonly large = new Map<GroupHandle, Measure<Amount>>();
+  private readonly large = new Map<GroupHandle, Measure<Amount> | string>();
   private readonly blocks: DataView[] = [];
+  private readonly narrowBlocks: DataView[] = [];
   private slots = 0;
+  private narrowSlots = 0;
+  private outgrownSlots = 0;
 
   /** @param hasRoom whether another group may get a slot or large figures */
   constructor(
     private readonly table: GroupTable,
     private readonly hasRoom: () => boolean,
+    private readonly maxUnpacked: number,
   ) {}
 
   get bytes(): number {
-    return this.large.size * LARGE_BYTES + this.slots * SLOT_BYTES;
+    return (
+      this.large.size * LARGE_BYTES + this.slots * SLOT_BYTES + (this.narrowSlots - this.outgrownSlots) * NARROW_BYTES
+    );
   }
 
   /** Returns why the value was left out, if it was. */
@@ -66,18 +76,26 @@ export class Measures {
     const { view } = this.table.chunk(handle);
     const at = this.table.extraOffset(handle);
     const isLarge = view.getUint8(at) === STATE.large;
+    const isSingle = !known && isSame(sum, min) && isSame(sum, max);
+    if (isSingle && fitsSlot(sum, MAX_UNITS)) return this.addUnits(handle, Number(sum.units), sum.scale);
+    if (isSingle && sum.scale <= 0xff && BigInt.asIntN(64, sum.units) === sum.units) {
+      view.setUint8(at, STATE.longSingle);
+      view.setBigInt64(at + 1, sum.units, true);
+      view.setUint8(at + 9, sum.scale);
+      return true;
+    }
     if (!isLarge && fitsSlot(sum, Number.MAX_SAFE_INTEGER) && fitsSlot(min, MAX_UNITS) && fitsSlot(max, MAX_UNITS)) {
       const slot = this.findSlot(view, at);
-      if (slot < 0) return false;
       const [block, start] = [this.findBlock(slot), toSlotOffset(slot)];
       writeFigure(block, start + SUM, Number(sum.units), sum.scale);
       writeFigure(block, start + MIN, Number(min.units), min.scale);
       writeFigure(block, start + MAX, Number(max.units), max.scale);
-      return true;
+      return slot !== WORK_SLOT || this.storeWork(view, at);
     }
     if (!isLarge && !this.hasRoom()) return false;
     view.setUint8(at, STATE.large);
-    this.large.set(handle, { sum, min, max });
+    const isPacked = isLarge ? typeof this.large.get(handle) === "string" : this.large.size >= this.maxUnpacked;
+    this.large.set(handle, isPacked ? packAmounts([sum, min, max]) : { sum, min, max });
     return true;
   }
 
@@ -91,32 +109,79 @@ export class Measures {
     const { view } = this.table.chunk(handle);
     const at = this.table.extraOffset(handle);
     const state = view.getUint8(at);
-    if (state === STATE.single) {
-      const only = readAmount(view, at + 1);
+    if (state === STATE.single || state === STATE.longSingle) {
+      const only =
+        state === STATE.single
+          ? readAmount(view, at + 1)
+          : new Amount(view.getBigInt64(at + 1, true), view.getUint8(at + 9));
       return { sum: only, min: only, max: only };
     }
-    if (state !== STATE.inSlot) return this.large.get(handle);
+    if (state === STATE.none) return undefined;
+    if (state === STATE.large) {
+      const figures = this.large.get(handle);
+      return typeof figures === "string" ? unpackAmounts(figures) : figures;
+    }
     const slot = this.findSlot(view, at);
     const figure = (offset: number) => readAmount(this.findBlock(slot), toSlotOffset(slot) + offset);
     return { sum: figure(SUM), min: figure(MIN), max: figure(MAX) };
   }
 
-  /** The slot of an entry. A new one begins with the entry's only number. -1 if there is no room for it. */
+  /** The slot of an entry, or else `WORK_SLOT` with its figures, which `storeWork` must follow after a change. */
   private findSlot(entry: DataView, at: number): number {
-    if (entry.getUint8(at) === STATE.inSlot) return entry.getUint32(at + 1, true);
-    if (!this.hasRoom()) return -1;
-    const slot = this.slots++;
-    if (slot % BLOCK_SLOTS === 0) this.blocks.push(new DataView(new ArrayBuffer(BLOCK_SLOTS * SLOT_BYTES)));
+    const state = entry.getUint8(at);
+    if (state === STATE.inSlot) return entry.getUint32(at + 1, true);
+    if (this.slots === 0) this.addSlot();
+    if (state === STATE.narrow) this.copyNarrow(entry, at, loadFigure);
+    else
+      for (const offset of [SUM, MIN, MAX])
+        writeFigure(this.findBlock(WORK_SLOT), offset, entry.getFloat64(at + 1, true), entry.getUint8(at + 9));
+    return WORK_SLOT;
+  }
+
+  /** Gives an entry the figures of `WORK_SLOT`. Returns false, without a change, if there is no room for them. */
+  private storeWork(entry: DataView, at: number): boolean {
+    const work = this.findBlock(WORK_SLOT);
+    const wasNarrow = entry.getUint8(at) === STATE.narrow;
+    if (!wasNarrow && !this.hasRoom()) return false;
+    if (this.slots > this.maxUnpacked && isNarrow(work, SUM) && isNarrow(work, MIN) && isNarrow(work, MAX)) {
+      if (!wasNarrow) entry.setUint32(at + 1, this.addNarrowSlot(), true);
+      entry.setUint8(at, STATE.narrow);
+      this.copyNarrow(entry, at, storeFigure);
+      return true;
+    }
+    if (wasNarrow) this.outgrownSlots++;
+    const slot = this.addSlot();
     for (const offset of [SUM, MIN, MAX])
       writeFigure(
         this.findBlock(slot),
         toSlotOffset(slot) + offset,
-        entry.getFloat64(at + 1, true),
-        entry.getUint8(at + 9),
+        work.getFloat64(offset, true),
+        work.getUint8(offset + 8),
       );
     entry.setUint8(at, STATE.inSlot);
     entry.setUint32(at + 1, slot, true);
-    return slot;
+    return true;
+  }
+
+  private copyNarrow(entry: DataView, at: number, copy: CopyFigure): void {
+    const work = this.findBlock(WORK_SLOT);
+    const slot = entry.getUint32(at + 1, true);
+    const block = this.narrowBlocks[Math.floor(slot / BLOCK_SLOTS)] as DataView;
+    const start = (slot % BLOCK_SLOTS) * NARROW_BYTES;
+    copy(work, SUM, entry, at + NARROW_SUM);
+    copy(work, MIN, block, start);
+    copy(work, MAX, block, start + NARROW_FIGURE_BYTES);
+  }
+
+  private addSlot(): number {
+    if (this.slots % BLOCK_SLOTS === 0) this.blocks.push(new DataView(new ArrayBuffer(BLOCK_SLOTS * SLOT_BYTES)));
+    return this.slots++;
+  }
+
+  private addNarrowSlot(): number {
+    if (this.narrowSlots % BLOCK_SLOTS === 0)
+      this.narrowBlocks.push(new DataView(new ArrayBuffer(BLOCK_SLOTS * NARROW_BYTES)));
+    return this.narrowSlots++;
   }
 
   private findBlock(slot: number): DataView {
@@ -157,8 +222,8 @@ export class Measures {
       writeFigure(entry, extra + 1, units, scale);
       return true;
     }
-    const slot = state === STATE.large ? -1 : this.findSlot(entry, extra);
-    if (slot < 0) return false;
+    if (state === STATE.large || state === STATE.longSingle) return false;
+    const slot = this.findSlot(entry, extra);
     const view = this.findBlock(slot);
     const at = toSlotOffset(slot);
     const sumScale = view.getUint8(at + SUM + 8);
@@ -171,9 +236,32 @@ export class Measures {
     const value = units / (POWERS[scale] as number);
     if (value < readFigure(view, at + MIN)) writeFigure(view, at + MIN, units, scale);
     if (value > readFigure(view, at + MAX)) writeFigure(view, at + MAX, units, scale);
-    return true;
+    return slot !== WORK_SLOT || this.storeWork(entry, extra);
   }
 }
+
+const isSame = (one: Amount, other: Amount): boolean => one.units === other.units && one.scale === other.scale;
+
+const packAmounts = (amounts: readonly Amount[]): string =>
+  amounts.flatMap(({ units, scale }) => [units, scale]).join();
+
+function unpackAmounts(packed: string): Measure<Amount> {
+  const parts = packed.split(",");
+  const read = (at: number) => new Amount(BigInt(parts[at] as string), Number(parts[at + 1]));
+  return { sum: read(0), min: read(2), max: read(4) };
+}
+
+const isNarrow = (work: DataView, at: number): boolean => Math.abs(work.getFloat64(at, true)) < 2 ** 31;
+
+type CopyFigure = (work: DataView, workAt: number, narrow: DataView, narrowAt: number) => void;
+
+const loadFigure: CopyFigure = (work, workAt, narrow, at) =>
+  writeFigure(work, workAt, narrow.getInt32(at, true), narrow.getUint8(at + 4));
+
+const storeFigure: CopyFigure = (work, workAt, narrow, at) => {
+  narrow.setInt32(at, work.getFloat64(workAt, true), true);
+  narrow.setUint8(at + 4, work.getUint8(workAt + 8));
+};
 
 const fitsSlot = ({ units, scale }: Amount, limit: number): boolean =>
   scale <= MAX_DIGITS && Math.abs(Number(units)) < limit;

@@ -1,3 +1,4 @@
+import type { Address } from "../../core/address";
 import { utf8 } from "../../core/bytes";
 import type { ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
@@ -43,9 +44,26 @@ export const hasValue = (side: ChangeValue | MissingValue | undefined): side is 
 
 const NOT_KEPT = text("The value was not read, or was too large to keep.");
 
+export type Decoders = Pick<Observer, "decoder" | "createDecoder">;
+
+/** For the changes of one call. Asking the session for its decoder costs more than decoding a value. */
+export function cacheDecoders(observer: Decoders): Decoders {
+  let last: { readonly address: Address; readonly decoder: Promise<ValueDecoder> } | undefined;
+  const createDecoder: Decoders["createDecoder"] = (...request) => observer.createDecoder(...request);
+  return {
+    createDecoder,
+    decoder(address, signal) {
+      const { profile, connection } = address;
+      if (last?.address.profile !== profile || last.address.connection !== connection)
+        last = { address, decoder: observer.decoder(address, signal).then((own) => own ?? createDecoder(profile)) };
+      return last.decoder;
+    },
+  };
+}
+
 /** Decodes both sides of a change. Rejects only if it is canceled. @param mask from `maskAt` */
 export async function readValues(
-  observer: Observer,
+  observer: Decoders,
   mark: Mark,
   change: Change,
   signal: AbortSignal,

@@ -1,15 +1,22 @@
 import { type Address, formatAddress, segmentText } from "../../core/address";
-import type { FileSource, ItemSource, ItemState, ScannedItem } from "../../core/contract/changes";
+import type { ItemSource, KeptState, ScannedItem } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
-import { formatReason, isFailure, orFailure } from "../../core/failure";
+import { formatReason, isFailure, orFailure, orUnknown } from "../../core/failure";
 import { count, joinSentences, type Text, text } from "../../core/text";
-import type { Change, ChangeKind, MarkedItem, Side } from "../../features/changes/change";
-import { compareStates, isExpired } from "../../features/changes/compare";
+import type { Change, MarkedItem, Side } from "../../features/changes/change";
+import { compareStates } from "../../features/changes/compare";
 import { Copy, MAX_CHANGES, MAX_MARKED_ITEMS } from "../../features/changes/copy";
-import type { FileChange } from "../../features/changes/file-change";
+import { copyChange, type FileChange } from "../../features/changes/file-change";
+import {
+  type ComparedCopies,
+  ItemChange,
+  type ItemLocation,
+  readAddress,
+} from "../../features/changes/packed/item-change";
+import { ABSENT } from "../../features/changes/packed/packed-table";
 import { isKey } from "../../features/changes/rules/evidence";
 import { withTraceField } from "../../systems/kit/search/trace";
 import { FileTexts } from "./file-texts";
@@ -43,14 +50,12 @@ interface Scan {
   readonly open: ReadonlySet<string>;
 }
 
-interface Location extends Pick<ItemSource, "nameItem" | "describeChange"> {
-  readonly address: Address;
+interface Location extends ItemLocation {
   readonly withItems: WithItems;
   readonly readsValues: boolean;
   readonly confirmsDeleted: boolean;
   /** Absent if it has no files, or if they may not be read. */
   readonly texts?: FileTexts;
-  readonly isSameFile?: FileSource["isSameFile"];
 }
 
 /** Marks a location by copying its items. Rejects with a `Failure` if nothing can be read. */
@@ -73,18 +78,31 @@ export async function takeCopyMark(
     trace && !(await allowTrace(trace)) ? gap([trace, NAMES_ONLY, traceFix].reduce(joinSentences)) : undefined;
   const texts = files && (await allowTrace(files.trace)) ? createFileTexts(withItems) : undefined;
   const location = { ...source, address, withItems, texts, isSameFile: files?.isSameFile, readsValues: !refused };
+  await announceSize(location, reading, TOO_MANY_ITEMS);
   const copy = new Copy();
   const scan = await scanAll(location, reading, (item) => {
-    const id = toId(item.address);
-    if (copy.indexOf(id) !== undefined) return undefined;
-    if (budget.items === 0) return TOO_MANY_ITEMS;
+    const { path } = item.address;
+    if (budget.items === 0) return copy.indexOf(path) === ABSENT ? TOO_MANY_ITEMS : undefined;
+    if (copy.add(path, item, budget) === ABSENT) return undefined;
     budget.items--;
-    copy.add(id, budget.keep(item));
     texts?.consider(item);
     return undefined;
   });
+  if (scan.coverage.gaps.some(({ why }) => why === TOO_MANY_ITEMS.why))
+    reading.expect?.(Number.POSITIVE_INFINITY, TOO_MANY_ITEMS);
   await texts?.readMarked(reading);
   return new CopyMark(location, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
+}
+
+/**
+ * Tells before a scan that it will reach a limit, if the server knows its number of items.
+ * @param marked the number of items at the mark
+ */
+async function announceSize({ address, withItems }: Location, reading: Reading, limit: Gap, marked = 0): Promise<void> {
+  const { expect, signal } = reading;
+  if (!expect) return;
+  const items = await withItems(signal, async (source, inner) => source.countItems?.(address, inner).catch(orUnknown));
+  if (items !== undefined) expect(Math.abs(items - marked), limit);
 }
 
 /** A failure is returned from within the call, so that an unreachable DataNode does not make the connection look broken. */
@@ -101,6 +119,8 @@ class CopyMark implements LocationMark {
   readonly address: Address;
   readonly takenAt: number;
   readonly coverage: Coverage;
+  /** The source for the documents of each caller. A call through the session costs more than converting a value. */
+  private readonly converters = new WeakMap<AbortSignal, Pick<ItemSource, "toDocument">>();
 
   constructor(
     private readonly location: Location,
@@ -113,8 +133,10 @@ class CopyMark implements LocationMark {
   }
 
   *listMarked(type?: string): Iterable<MarkedItem> {
-    for (const [id, index] of type === undefined ? this.copy.entries() : this.copy.entriesOfType(type))
-      yield this.toItem(id, index);
+    const { copy } = this;
+    if (type !== undefined && !copy.hasType(type)) return;
+    for (let index = 0; index < copy.size; index++)
+      if (type === undefined || copy.readType(index) === type) yield this.toItem(index);
   }
 
   get readsValues(): boolean {
@@ -124,67 +146,88 @@ class CopyMark implements LocationMark {
   async findKeys(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]> {
     const found: MarkedItem[] = [];
     const slice = new TimeSlice();
-    for (const [id, index] of this.copy.entries()) {
+    for (let index = 0; index < this.copy.size; index++) {
       if (index % 1_000 === 0 && slice.isOver) await slice.next(signal);
+      const id = this.copy.readId(index);
       if (!test(segmentText(id.slice(id.lastIndexOf("/") + 1)) ?? "")) continue;
-      if (found.push(this.toItem(id, index)) === max) break;
+      if (found.push(this.toItem(index)) === max) break;
     }
     return found;
   }
 
   async compare(reading: Reading): Promise<Comparison> {
-    const { copy, marked } = this;
+    const { copy, marked, location } = this;
     const { budget, signal } = reading;
     const changes: FileChange[] = [];
     const isSeen = new Uint8Array(copy.size);
-    const added = new Set<string>();
-    const times = { markedAt: this.takenAt, comparedAt: Date.now() };
-    const scan = await scanAll(this.location, reading, (item) => {
-      const id = toId(item.address);
-      const index = copy.indexOf(id);
-      if (index === undefined ? added.has(id) || isUnlisted(id, marked) : isSeen[index]) return undefined;
-      if (index === undefined) added.add(id);
-      else isSeen[index] = 1;
-      const before = index === undefined ? undefined : copy.at(index);
-      const difference = before ? compareStates(before, item, times) : {};
-      if (!difference) return undefined;
-      if (budget.items === 0) return TOO_MANY_CHANGES;
+    if (!marked.unlisted.size) await announceSize(location, reading, TOO_MANY_CHANGES, copy.size);
+    const written = new Copy();
+    const copies: ComparedCopies = {
+      location,
+      marked: copy,
+      written,
+      markedAt: this.takenAt,
+      comparedAt: Date.now(),
+      endedAt: 0,
+    };
+    const scan = await scanAll(location, reading, (item) => {
+      const { address, deadLettersFrom } = item;
+      const index = copy.indexOf(address.path);
+      if (index !== ABSENT) {
+        if (isSeen[index]) return undefined;
+        isSeen[index] = 1;
+        if (!compareStates(copy.readState(index), item, copies)) return undefined;
+      } else if (marked.unlisted.size && isUnlisted(toId(address), marked)) return undefined;
+      if (budget.items === 0) return written.indexOf(address.path) === ABSENT ? TOO_MANY_CHANGES : undefined;
+      const writtenIndex = written.add(address.path, item, budget);
+      if (writtenIndex === ABSENT) return undefined;
       budget.items--;
-      const after = detach(budget.keep(item));
-      changes.push(this.buildChange(item.address, before ? "changed" : "added", before, after, difference.note));
+      const change = new ItemChange(copies, index, writtenIndex);
+      changes.push(
+        deadLettersFrom
+          ? copyChange(change, { after: { ...written.readState(writtenIndex), deadLettersFrom } })
+          : change,
+      );
       return undefined;
     });
 
     const confirmed = await this.confirmDeleted(scan, isSeen, signal);
-    const [slice, now] = [new TimeSlice(), Date.now()];
+    const slice = new TimeSlice();
+    copies.endedAt = Date.now();
     let cut: Gap | undefined;
-    for (const [id, index] of copy.entries()) {
+    for (let index = 0; index < copy.size; index++) {
       if (index % 1_000 === 0 && slice.isOver) await slice.next(signal);
-      if (isSeen[index] || (isUnlisted(id, scan) && !confirmed.has(id))) continue;
+      if (isSeen[index] || (isUnlisted(copy.readId(index), scan) && !confirmed.has(index))) continue;
       if (budget.items === 0) {
         cut = TOO_MANY_CHANGES;
         break;
       }
       budget.items--;
-      const before = copy.at(index);
-      const change = this.buildChange(this.toAddress(id), "deleted", before);
-      changes.push(isExpired(before, now) ? { ...change, isExpired: true, note: EXPIRED } : change);
+      changes.push(new ItemChange(copies, index, ABSENT));
     }
     for (const [at, change] of scan.open.size ? changes.entries() : []) {
       if (at % 1_000 === 0 && slice.isOver) await slice.next(signal);
-      if (scan.open.has(toId(change.address))) changes[at] = { ...change, isOpen: true };
+      if (scan.open.has(toId(change.address))) changes[at] = copyChange(change, { isOpen: true });
     }
-    await this.location.texts?.addTo(changes, reading);
+    await location.texts?.addTo(changes, reading);
     const absent = marked.isAbsent && scan.isAbsent ? this.describeAbsence() : undefined;
     return { changes, coverage: coverageOf(scan.coverage.read, absent, cut, ...scan.coverage.gaps) };
   }
 
   async readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
     const state = change[side];
-    const value = state?.value;
-    if (!value) return undefined;
-    return this.location.withItems(signal, (items, inner) =>
-      items.toDocument(change.address, { ...state, value }, inner),
+    if (!state?.value) return undefined;
+    // A failure is repeated through the session, which words it.
+    const part = await this.converters
+      .get(signal)
+      ?.toDocument(change.address, state as KeptState, signal)
+      .catch(() => undefined);
+    return (
+      part ??
+      this.location.withItems(signal, (source, inner) => {
+        this.converters.set(signal, source);
+        return source.toDocument(change.address, state as KeptState, inner);
+      })
     );
   }
 
@@ -193,50 +236,29 @@ class CopyMark implements LocationMark {
     return isKey(this.location.nameItem(this.address)) ? gap(joinSentences(absent.why, NOT_A_PREFIX)) : absent;
   }
 
-  /** The IDs of the items that an incomplete scan did not return, and that the source finds to be gone. */
-  private async confirmDeleted(scan: Scan, isSeen: Uint8Array, signal: AbortSignal): Promise<ReadonlySet<string>> {
-    const confirmed = new Set<string>();
+  /** The indexes of the items that an incomplete scan did not return, and that the source finds to be gone. */
+  private async confirmDeleted(scan: Scan, isSeen: Uint8Array, signal: AbortSignal): Promise<ReadonlySet<number>> {
+    const confirmed = new Set<number>();
     if (!this.location.confirmsDeleted || scan.unlisted.size === 0) return confirmed;
-    const missing: string[] = [];
-    for (const [id, index] of this.copy.entries()) if (!isSeen[index]) missing.push(id);
+    const missing: number[] = [];
+    for (let index = 0; index < isSeen.length; index++) if (!isSeen[index]) missing.push(index);
     for (let at = 0; at < missing.length; at += CONFIRMED_AT_ONCE) {
-      const addresses = missing.slice(at, at + CONFIRMED_AT_ONCE).map((id) => this.toAddress(id));
+      const addresses = missing
+        .slice(at, at + CONFIRMED_AT_ONCE)
+        .map((index) => readAddress(this.location, this.copy, index));
       const gone = await this.location
         .withItems(signal, async (items, inner) => (await items.confirmDeleted?.(addresses, inner)) ?? [])
         .catch(orFailure(signal));
       // The scan has a gap for them already.
       if (isFailure(gone)) break;
-      for (const address of gone) confirmed.add(toId(address));
+      for (const address of gone) confirmed.add(this.copy.indexOf(address.path));
     }
     return confirmed;
   }
 
-  private buildChange(
-    address: Address,
-    kind: ChangeKind,
-    before?: ItemState,
-    after?: ItemState,
-    note?: Text,
-  ): FileChange {
-    const { nameItem, describeChange, isSameFile } = this.location;
-    const change = {
-      address,
-      name: nameItem(address),
-      kind,
-      before,
-      after,
-      note: describeChange?.(before, after) ?? note,
-    };
-    return before && after?.type === "file" && !isSameFile?.(before, after) ? { ...change, isReplaced: true } : change;
-  }
-
-  private toItem(id: string, index: number): MarkedItem {
-    const address = this.toAddress(id);
-    return { address, name: this.location.nameItem(address), state: this.copy.at(index) };
-  }
-
-  private toAddress(id: string): Address {
-    return { profile: this.address.profile, connection: this.address.connection, path: id.split("/") };
+  private toItem(index: number): MarkedItem {
+    const address = readAddress(this.location, this.copy, index);
+    return { address, name: this.location.nameItem(address), state: this.copy.readState(index) };
   }
 }
 
@@ -244,7 +266,6 @@ class CopyMark implements LocationMark {
 const ITEMS_PER_TURN = 250;
 const CONFIRMED_AT_ONCE = 1_000;
 const NOT_A_PREFIX = text("This is the address of one key; that of a prefix ends with a slash.");
-const EXPIRED = text("It expired on schedule.");
 
 /** The gap of a place that may be mistyped: "no changes" would be misleading. */
 export const neverExisted = (address: Address): Gap =>
@@ -314,14 +335,3 @@ function isUnlisted(id: string, { unlisted, listed }: Scan): boolean {
   }
   return unlisted.has("");
 }
-
-/** Copies the content, which is often a small part of a large response that would otherwise stay in memory. */
-const detach = ({ type, value, digest, size, expiresAt, schema, deadLettersFrom }: ItemState): ItemState => ({
-  type,
-  value: value && Buffer.from(value),
-  digest: digest && Buffer.from(digest),
-  size,
-  expiresAt,
-  ...(schema !== undefined && { schema }),
-  ...(deadLettersFrom && { deadLettersFrom }),
-});

@@ -4,7 +4,7 @@ import type { FileSource, ItemState, ScannedItem } from "../../core/contract/cha
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure, isUnanswered } from "../../core/failure";
 import { isBinaryData, SUCCESS_MARKER } from "../../core/frameworks/hadoop-output";
-import { type FileChange, type FileText, hasSameContent } from "../../features/changes/file-change";
+import { copyChange, type FileChange, type FileText, hasSameContent } from "../../features/changes/file-change";
 import type { Reading } from "./location-mark";
 
 /** Limits of one location, at the mark and at each comparison. */
@@ -51,7 +51,7 @@ export class FileTexts {
       const { address, before, after } = change;
       if (hasSameContent(change)) continue;
       const old = before && this.marked.get(uriPath(address));
-      if (old !== undefined) changes[at] = { ...change, text: { before: old } };
+      if (old !== undefined) changes[at] = copyChange(change, { text: { before: old } });
       const reads = old === undefined ? others : changed;
       if (!after || reads.length === MAX_FILES) continue;
       const isWhole = old !== undefined && mayBeText(address, after, 0);
@@ -65,7 +65,9 @@ export class FileTexts {
     for (const { at, address, offset } of reads) {
       const [change, content] = [changes[at], contents.get(uriPath(address))];
       if (change && content !== undefined)
-        changes[at] = { ...change, text: offset ? { appended: content } : compareTexts(change.text?.before, content) };
+        changes[at] = copyChange(change, {
+          text: offset ? { appended: content } : compareTexts(change.text?.before, content),
+        });
     }
   }
 

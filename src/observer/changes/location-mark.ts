@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import type { Coverage } from "../../core/contract/coverage";
+import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Change, MarkedItem, Side } from "../../features/changes/change";
 import type { MarkBudget } from "../../features/changes/copy";
@@ -33,6 +33,8 @@ export interface Reading {
   readonly isUrgent?: boolean;
   /** Reports the number of items that were read since the last report. */
   onRead(items: number): void;
+  /** Announces items that will count against the budget; infinitely many if it is used up. Absent if nobody listens. */
+  readonly expect?: (items: number, limit: Gap) => void;
 }
 
 export interface Comparison {

@@ -10,15 +10,11 @@ import { formatReason, isFailure, orFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import type { Change, MarkedItem, Side } from "../../features/changes/change";
 import { MarkBudget } from "../../features/changes/copy";
-import { neverExisted } from "./copy-mark";
+import { RecordChange } from "../../features/changes/packed/record-change";
+import { RecordStore } from "../../features/changes/packed/record-store";
+import { neverExisted, TOO_MANY_CHANGES } from "./copy-mark";
 import type { Comparison, LocationMark, Reading } from "./location-mark";
-import {
-  buildRecordChange,
-  type PartitionChanges,
-  type RecordChange,
-  readNewRecords,
-  type WithLog,
-} from "./new-records";
+import { type PartitionChanges, readNewRecords, toPageRange, type WithLog } from "./new-records";
 
 /** Number of partitions that are read in parallel. */
 const MAX_PARALLEL_READS = 8;
@@ -66,12 +62,18 @@ export class LogMark implements LocationMark {
       const results: PartitionChanges[] = [];
       return { now, old: isReplaced ? undefined : then, replaced: isReplaced ? then : undefined, results };
     });
+    const store = new RecordStore(reading.budget);
     const reads = pairs.flatMap(({ now, old, results }) =>
       [...now.partitions].flatMap(([partition, offsets]) => {
         const marked = old?.partitions.get(partition) ?? EMPTY;
         if ("why" in marked || "why" in offsets || isUnchanged(marked, offsets)) return [];
-        return { results, read: () => this.comparePartition(now, partition, marked, offsets, reading) };
+        const size = Math.max(0, Math.min(Number(offsets.end - offsets.start), Number(offsets.end - marked.end)));
+        return { results, size, read: () => this.comparePartition(now, partition, marked, offsets, store, reading) };
       }),
+    );
+    reading.expect?.(
+      reads.reduce((sum, { size }) => sum + size, 0),
+      TOO_MANY_CHANGES,
     );
     for (const some of chunks(reads, MAX_PARALLEL_READS)) {
       const found = await Promise.all(some.map(({ read }) => read()));
@@ -101,16 +103,17 @@ export class LogMark implements LocationMark {
   }
 
   async readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
-    const state = change[side];
-    if (!state || !isRecordChange(change))
-      return state?.value && { bytes: state.value, total: state.value.length, language: "json" };
+    if (side === "before" || !(change instanceof RecordChange)) {
+      const bytes = change[side]?.value;
+      return bytes && { bytes, total: bytes.length, language: "json" };
+    }
     const content = change.content ?? (await this.readRecord(change, signal));
     if (!content) return undefined;
     const { key, value, headers } = content;
     return {
       bytes: value ?? new Uint8Array(),
       total: value?.length ?? 0,
-      source: { name: change.name.path, role: "value", headers, recordKey: key },
+      source: { name: change.topic, role: "value", headers, recordKey: key },
       ...(value === null && { isNull: true }),
     };
   }
@@ -124,12 +127,12 @@ export class LogMark implements LocationMark {
         "why" in offsets || offsets.stable <= offsets.start ? [] : { partition, ...offsets },
       )
       .slice(0, MAX_PARALLEL_READS);
-    const budget = new MarkBudget();
+    const store = new RecordStore(new MarkBudget());
     const pages = filled.map(async ({ partition, start, stable }) => {
       const from = stable - BigInt(Math.ceil(limit / filled.length));
       const range = { topic: name, topicId: topic.id, partition, from: from > start ? from : start, to: stable };
       const { records } = await this.withLog(signal, (log, inner) => log.read(range, inner));
-      return records.map((record) => buildRecordChange(topic.address, range, record, false, budget));
+      return records.map((record) => new RecordChange({ store, topicAddress: topic.address, range }, record, false));
     });
     return (await Promise.all(pages)).flat();
   }
@@ -139,10 +142,10 @@ export class LogMark implements LocationMark {
   }
 
   /** Undefined if the record has been removed meanwhile. */
-  private async readRecord({ range, record: { offset } }: RecordChange, signal: AbortSignal) {
+  private async readRecord({ origin: { range }, offset }: RecordChange, signal: AbortSignal) {
     const cached = this.page?.range === range ? this.page.records.get(offset) : undefined;
     if (cached) return cached;
-    const page = await this.withLog(signal, (log, inner) => log.read({ ...range, from: offset }, inner));
+    const page = await this.withLog(signal, (log, inner) => log.read(toPageRange(range, offset), inner));
     this.page = { range, records: new Map(page.records.map((record) => [record.offset, record])) };
     return this.page.records.get(offset);
   }
@@ -152,6 +155,7 @@ export class LogMark implements LocationMark {
     partition: number,
     marked: LogOffsets,
     now: LogOffsets,
+    store: RecordStore,
     reading: Reading,
   ): Promise<PartitionChanges> {
     if (now.end < marked.end) {
@@ -165,7 +169,12 @@ export class LogMark implements LocationMark {
     // If a transaction that was open at the mark has ended, its records may have become visible.
     const from = now.stable > marked.stable ? marked.stable : marked.end;
     const range = { topic, topicId, partition, from, to: now.end };
-    const { changes, gaps } = await readNewRecords(this.withLog, address, range, marked, reading);
+    const { changes, gaps } = await readNewRecords(
+      this.withLog,
+      { store, topicAddress: address, range },
+      marked,
+      reading,
+    );
     if (now.start <= marked.start || marked.start === marked.end) return { changes, gaps };
     const trimmed: Change = {
       address: child(address, `${partition}`),
@@ -180,8 +189,6 @@ export class LogMark implements LocationMark {
 }
 
 const REPLACED = text("It was deleted and created again.");
-
-const isRecordChange = (change: Change): change is RecordChange => "range" in change;
 
 const isUnchanged = (one: LogOffsets, other: LogOffsets): boolean =>
   one.start === other.start && one.stable === other.stable && one.end === other.end;

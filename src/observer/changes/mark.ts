@@ -12,12 +12,10 @@ import { type CheckedReport, type JudgedReport, judgeReport } from "../../featur
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import { CheckedLocation, type Marked, type ProgramState } from "./checked-location";
-import { startReading, sumCoverage } from "./reading";
+import { type ReadingListener, startReading, sumCoverage } from "./reading";
 import { RunHistory } from "./run-history";
 
-export interface CompareOptions extends ProgramState {
-  /** Reports the number of items that have been read. */
-  onProgress?(items: number): void;
+export interface CompareOptions extends ProgramState, ReadingListener {
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
 }
@@ -59,7 +57,7 @@ export class Mark {
       }),
     );
     throwIfAborted(signal);
-    const changes = locations.flatMap((location) => location.changes);
+    const changes = ([] as Change[]).concat(...locations.map((location) => location.changes));
     const buildReport = (history?: Partial<CheckedReport>): JudgedReport =>
       judgeReport(
         { comparedAt, changes, rechecked: [], ...this.sumResults(locations), ...history },
@@ -92,12 +90,14 @@ export class Mark {
   }
 
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */
-  async readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
+  readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
+    const [first, second] = this.marked;
+    if (first && !second) return first.mark.readDocument(change, side, signal);
     const { profile, connection } = change.address;
     // The locations of one connection read documents alike.
     const own = this.marked.find(
       ({ mark }) => mark.address.profile === profile && mark.address.connection === connection,
     );
-    return own?.mark.readDocument(change, side, signal);
+    return own?.mark.readDocument(change, side, signal) ?? Promise.resolve(undefined);
   }
 }

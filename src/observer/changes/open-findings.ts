@@ -13,7 +13,7 @@ import { nameFields } from "../../features/changes/rules/wrong-values/siblings";
 import { CHANGE_RULES } from "../../features/rules/catalog";
 import type { Observer } from "../observer";
 
-const MAX_FINDINGS = 200;
+export const MAX_FINDINGS = 200;
 const MAX_AGE_MS = 7 * 86_400_000;
 
 const STRINGS = v.pipe(v.array(v.string()), v.readonly());
@@ -94,8 +94,15 @@ export class OpenFindings {
     const summary = text("{0} · {1}", formatName(subject), CHANGE_RULES[rule].summary);
     const paths = typeof symptom?.paths === "object" ? symptom.paths : [];
     const sentence = this.sentences.get(id) ?? (paths.length ? text("{0} ({1})", summary, nameFields(paths)) : summary);
-    const addresses = items.map(([path]) => ({ ...place, path }));
-    return { rule, subject, searchText, isWarning, symptom, text: sentence, addresses };
+    return {
+      rule,
+      subject,
+      searchText,
+      isWarning,
+      symptom,
+      text: sentence,
+      items: items.map(([path]) => ({ address: { ...place, path } })),
+    };
   }
 
   private load(): readonly OpenFinding[] {

@@ -2,12 +2,19 @@ import { type Address, shownPath } from "../../core/address";
 import type { Coverage } from "../../core/contract/coverage";
 import { coverageOf, gap } from "../../core/coverage";
 import { type Failure, formatReason } from "../../core/failure";
-import { text } from "../../core/text";
+import { count, joinSentences, type Text, text } from "../../core/text";
 import { MarkBudget } from "../../features/changes/copy";
 import type { Reading } from "./location-mark";
 
+export interface ReadingListener {
+  /** Reports the number of items that have been read. */
+  onProgress?(items: number): void;
+  /** Called once, as soon as it is known that a limit will be reached. The reading continues up to that limit. */
+  onLimit?(notice: Text): void;
+}
+
 export function startReading(
-  { onProgress, timeLimit }: { readonly timeLimit?: number; onProgress?(items: number): void },
+  { onProgress, onLimit, timeLimit }: ReadingListener & { readonly timeLimit?: number },
   maxItems: number,
   signal: AbortSignal,
 ): Reading {
@@ -16,7 +23,22 @@ export function startReading(
     total += items;
     onProgress?.(total);
   };
-  return { budget: new MarkBudget(maxItems), signal, isUrgent: timeLimit !== undefined, onRead };
+  let expected = 0;
+  const expect: Reading["expect"] = (items, { why }) => {
+    if (expected > maxItems) return;
+    expected += items;
+    if (expected > maxItems)
+      onLimit?.(
+        Number.isFinite(items) ? joinSentences(text("About {0} items are expected.", count(expected)), why) : why,
+      );
+  };
+  return {
+    budget: new MarkBudget(maxItems),
+    signal,
+    isUrgent: timeLimit !== undefined,
+    onRead,
+    expect: onLimit && expect,
+  };
 }
 
 export const failedCoverage = (failure: Failure): Coverage => coverageOf(0, gap(formatReason(failure)));

@@ -67,7 +67,7 @@ function* findPresent(
   { mark, changes }: CheckedLocation,
   earlier: readonly EarlierFinding[],
 ): Generator<void, Present> {
-  const wanted = new Set(earlier.flatMap(({ finding }) => finding.addresses.map(toItemId)));
+  const wanted = new Set(earlier.flatMap(({ finding }) => finding.items.map(({ address }) => toItemId(address))));
   const written = new Map<string, Change[]>(earlier.flatMap(({ open }) => open.siblings.map((key) => [key, []])));
   const items = new Map<string, Change>();
   let steps = 0;
@@ -86,7 +86,7 @@ function* findPresent(
 }
 
 function listItems({ open, finding }: EarlierFinding, { items, written }: Present): readonly Change[] {
-  const own = finding.addresses.flatMap((address) => items.get(toItemId(address)) ?? []).filter(({ after }) => after);
+  const own = finding.items.flatMap(({ address }) => items.get(toItemId(address)) ?? []).filter(({ after }) => after);
   return [...new Set([...own, ...open.siblings.flatMap((key) => written.get(key) ?? [])])];
 }
 
@@ -123,16 +123,15 @@ function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocati
   const checks = CHECKS.filter(({ rules }) => rules.includes(finding.rule));
   const mayHide = ({ place }: Gap) =>
     !place ||
-    !finding.addresses.length ||
-    finding.addresses.some(
-      (address) => containsAddress(place, address) || containsAddress(toParentAddress(address) ?? address, place),
+    !finding.items.length ||
+    finding.items.some(
+      ({ address }) => containsAddress(place, address) || containsAddress(toParentAddress(address) ?? address, place),
     );
   if (location.list("gaps", checks).some(mayHide)) return false;
   if (open.hasMoreItems && !(mark instanceof LogMark)) return false;
-  if (finding.addresses.length && finding.addresses.every((address) => present.items.has(toItemId(address))))
-    return true;
+  if (finding.items.length && finding.items.every(({ address }) => present.items.has(toItemId(address)))) return true;
   const isMarked =
     containsAddress(mark.address, { ...mark.address, path: open.location }) ||
-    finding.addresses.every((address) => containsAddress(mark.address, address));
+    finding.items.every(({ address }) => containsAddress(mark.address, address));
   return isMarked && ![...coverage.gaps, ...mark.coverage.gaps].some(mayHide);
 }

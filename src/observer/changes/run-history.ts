@@ -4,7 +4,7 @@ import { inSlices, throwIfAborted } from "../../core/deadline";
 import { errorMessage } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Change } from "../../features/changes/change";
-import { isSameFinding } from "../../features/changes/finding";
+import { isChange, isSameFinding } from "../../features/changes/finding";
 import type { CheckedReport, PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
@@ -12,6 +12,7 @@ import type { CheckedLocation } from "./checked-location";
 import {
   type FindingPlace,
   getOpenFindings,
+  MAX_FINDINGS,
   type OpenFinding,
   type OpenFindings,
   toFingerprint,
@@ -77,24 +78,29 @@ export class RunHistory {
   }
 
   private *record(location: CheckedLocation, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
-    const found = location.list("findings");
-    if (!found.length) return [];
+    const found = location.list("findings").slice(0, MAX_FINDINGS);
     const max = Math.ceil(MAX_ITEMS / found.length);
-    const wanted = new Set(found.flatMap(({ addresses }) => addresses.slice(0, max).map(toItemId)));
+    const wanted = new Set(
+      found.flatMap(({ items }) =>
+        items.slice(0, max).flatMap((item) => (isChange(item) ? [] : toItemId(item.address))),
+      ),
+    );
     const byId = new Map<string, Change>();
-    for (const [at, change] of location.changes.entries()) {
+    for (const [at, change] of wanted.size ? location.changes.entries() : []) {
       if (at % 1_000 === 0) yield;
       const id = toItemId(change.address);
       if (wanted.has(id)) byId.set(id, change);
     }
-    return found.map(({ rule, subject, searchText, isWarning, symptom, addresses, text: sentence }) => {
+    return found.map(({ rule, subject, searchText, isWarning, symptom, items, text: sentence }) => {
       const id = randomUUID();
       this.store.sentences.set(id, sentence);
-      const own = addresses.slice(0, max).map(({ path }) => ({ path, change: byId.get(toItemId({ path })) }));
+      const own = items
+        .slice(0, max)
+        .map((item) => ({ path: item.address.path, change: isChange(item) ? item : byId.get(toItemId(item.address)) }));
       return {
         ...{ id, server: place.server, location: place.address.path, rule, subject, searchText, isWarning, symptom },
         items: own.map(({ path, change }) => [path, toFingerprint(change?.after)]),
-        hasMoreItems: addresses.length > max,
+        hasMoreItems: items.length > max,
         siblings: [...new Set(own.flatMap(({ change }) => (change ? toSiblingKey(change.name) : [])))],
         seenAt: Date.now(),
         missedRuns: 0,

@@ -13,9 +13,9 @@ import { takeCopyMark } from "./copy-mark";
 import type { Reading } from "./location-mark";
 import { takeLogMark } from "./log-mark";
 import { Mark } from "./mark";
-import { failedCoverage, startReading, sumCoverage } from "./reading";
+import { failedCoverage, type ReadingListener, startReading, sumCoverage } from "./reading";
 
-export interface MarkOptions {
+export interface MarkOptions extends ReadingListener {
   /** Decides whether the values of a location are read although that leaves the given trace. */
   allowTrace(location: Address, trace: Text): boolean | Promise<boolean>;
   /** says how to allow a trace that was refused; absent: with the option of the API */
@@ -26,8 +26,6 @@ export interface MarkOptions {
   readonly timeSpent?: number;
   /** Returns why a location must not be read, which makes it a gap. */
   refuse?(location: Address): Failure | undefined;
-  /** Reports the number of items that have been read. */
-  onProgress?(items: number): void;
 }
 
 /** Marks all locations at once. Of several, or with a time limit, one that fails is a gap. */

@@ -60,8 +60,8 @@ export function screenFinding(
   finding: Finding,
   isVisible?: (part: string) => boolean,
 ): Pick<Finding, "text" | "subject"> {
-  const { rule, subject, text: sentence, addresses } = finding;
-  if (addresses.some((address) => screen.isHidden(address)))
+  const { rule, subject, text: sentence, items } = finding;
+  if (items.some(({ address }) => screen.isHidden(address)))
     return { text: withoutStrings(sentence), subject: WITHHELD };
   if (!CHANGE_RULES[rule].quotesData) return { text: withoutQuotes(sentence), subject };
   return { text: mapStrings(sentence, (part) => (part === subject || isVisible?.(part) ? part : WITHHELD)), subject };

@@ -1,7 +1,8 @@
+import type { ApiChange, ApiChanges, ApiCount } from "../../api";
 import type { Address, UriParts } from "../../core/address";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
-import type { RenderText } from "../../core/text";
+import type { RenderText, Text } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
@@ -38,6 +39,12 @@ export interface FrontEnd<Link> {
   readonly writesJson?: boolean;
   /** If set, `decode` passes all rows after its first page to it, instead of returning them in pages. */
   readonly takeBatch?: TakeBatch;
+  /** If set, `changes` passes its page to it in small parts, and returns no changes. There is at least one part. */
+  takeChanges?(changes: readonly ApiChange<Link>[], summary: ChangesSummary<Link>): Promise<void>;
+  /** The same for the groups of `count`, without empty parts. */
+  readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
+  /** Called as soon as it is known that a mark, a comparison or a count reaches its limit. The work continues. */
+  readonly onLimit?: (notice: string) => void;
   /** true: only profiles with the field `agents` can be reached, and results are masked */
   readonly isAgent?: boolean;
   /** Who reads the failures and gaps, so that `advice.ts` replaces advice that needs a window. Default: "agent" with `isAgent`; otherwise the advice stays. */
@@ -45,6 +52,12 @@ export interface FrontEnd<Link> {
   /** Called a few times a second while a search or count reads, with one line such as "Searched 12 of 34 files". */
   readonly onProgress?: (line: string) => void;
 }
+
+/** The members of a report that are the same on each of its pages. */
+export type ChangesSummary<Link> = Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">;
+
+export const listenForLimit = ({ frontEnd: { onLimit }, render }: Pick<Call, "frontEnd" | "render">) =>
+  onLimit && ((notice: Text) => onLimit(render(notice)));
 
 /** Converts a decoded value for a result. */
 export type ExportValue = (value: Decoded) => unknown;

@@ -1,8 +1,9 @@
 import type { ApiChange, ApiChanges, ApiMark, ChangesOptions } from "../../api";
 import { type Address, containsAddress, formatAddress, parseAddress, root } from "../../core/address";
 import { BoundedMap } from "../../core/bounded-map";
+import type { ItemState } from "../../core/contract/changes";
 import type { Gap } from "../../core/contract/coverage";
-import { coverageOf } from "../../core/coverage";
+import { coverageOf, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
@@ -10,11 +11,12 @@ import { text } from "../../core/text";
 import { MAX_CHANGES } from "../../features/changes/copy";
 import { judgeReport } from "../../features/changes/judge";
 import { narrowReport } from "../../features/changes/narrow";
+import { cacheDecoders } from "../changes/change-values";
 import { listMarkedLocations } from "../changes/locations";
 import type { Mark } from "../changes/mark";
 import { takeMark } from "../changes/take-mark";
 import type { Observer } from "../observer";
-import type { Call } from "./call";
+import { type Call, listenForLimit } from "./call";
 import { apiCoverage } from "./completeness";
 import { exportChange } from "./export-change";
 import { exportSummary, type SummarizedReport, summarizeReport } from "./export-summary";
@@ -25,6 +27,8 @@ const MAX_MARKS = 16;
 const MAX_ITEMS = 4_000_000;
 /** The same for the comparisons that cursors can continue. */
 const MAX_REPORTS = 16;
+/** The size of a part for `takeChanges`, and what a change adds to its values. Small parts die young, which is cheap. */
+const [PART_BYTES, CHANGE_BYTES] = [64 * 1024, 100];
 
 /** The marks of one observer by their IDs, and its reports by the beginning of their cursors. The oldest come first. */
 interface Kept {
@@ -47,13 +51,16 @@ const getKept = (observer: Observer): Kept =>
   }));
 
 export async function mark(
-  { observer, address, signal, screen, render }: Call,
+  { observer, address, signal, screen, frontEnd, render }: Call,
   { allowTrace }: { readonly allowTrace?: boolean },
 ): Promise<ApiMark> {
   const taken = await takeMark(
     observer,
     listMarkedLocations(observer, address),
-    { allowTrace: (location) => observer.decideTrace(location, allowTrace) },
+    {
+      allowTrace: (location) => observer.decideTrace(location, allowTrace),
+      onLimit: listenForLimit({ frontEnd, render }),
+    },
     signal,
   );
   markedAddresses.set(taken, address);
@@ -94,7 +101,7 @@ export async function changes<Link>(
   call: Call<Link>,
   { id, cursor, limit, brief = false, ...options }: ChangesInput,
 ): Promise<ApiChanges<Link>> {
-  const { observer, signal, screen } = call;
+  const { observer, signal, screen, frontEnd } = call;
   const kept = getKept(observer);
   const taken = findMark(observer, id);
   const { number, report, first } =
@@ -111,21 +118,38 @@ export async function changes<Link>(
     listed.map(({ address }) => address),
     signal,
   );
-  const context = { mark: taken, comparedAt: report.comparedAt, isBrief: brief, gaps };
+  const context = {
+    mark: taken,
+    decoders: cacheDecoders(observer),
+    comparedAt: report.comparedAt,
+    isBrief: brief,
+    gaps,
+  };
+  const summary = await exportSummary(call, report);
+  let bytes = 0;
   for (const change of listed) {
-    if (slice.isOver) await slice.next(signal);
+    if (!frontEnd.takeChanges && slice.isOver) await slice.next(signal);
     const queue = report.grouped.folded.get(change);
     const exported = await exportChange(call, change, context);
     page.push(queue ? { ...exported, jobQueue: queue.id } : exported);
+    if (!frontEnd.takeChanges) continue;
+    bytes += CHANGE_BYTES + measureValue(change.before) + measureValue(change.after);
+    if (bytes < PART_BYTES) continue;
+    bytes = 0;
+    gaps.push(...mergeGaps(gaps.splice(0)));
+    await frontEnd.takeChanges(page.splice(0), summary);
   }
-  const coverage = coverageOf(report.coverage.read, ...report.coverage.gaps, ...gaps);
+  await frontEnd.takeChanges?.(page.splice(0), summary);
+  const coverage = coverageOf(report.coverage.read, ...report.coverage.gaps, ...mergeGaps(gaps));
   return {
     changes: page,
-    ...(await exportSummary(call, report)),
+    ...summary,
     ...apiCoverage(screen?.screenCoverage(coverage) ?? coverage, call.render),
     ...(hasMore && { cursor: `${number}:${first + limit}` }),
   };
 }
+
+const measureValue = (state: ItemState | undefined): number => state?.value?.length ?? state?.size ?? 0;
 
 async function compare(
   call: Call,
@@ -134,7 +158,7 @@ async function compare(
 ): Promise<SummarizedReport> {
   const { observer, signal } = call;
   const place = within === undefined ? undefined : await resolveWithin(call, taken, within);
-  const whole = await taken.compare({ hasEnded: ended }, signal);
+  const whole = await taken.compare({ hasEnded: ended, onLimit: listenForLimit(call) }, signal);
   const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
   return summarizeReport(call, taken, report);
 }

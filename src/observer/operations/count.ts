@@ -5,10 +5,11 @@ import { addCoverage, coverageOf, gap } from "../../core/coverage";
 import { formatReason, isFailure } from "../../core/failure";
 import type { Text } from "../../core/text";
 import { Counter } from "../../features/count/counter";
+import type { Group } from "../../features/count/groups";
 import { type CountedLocation, countLocation } from "../count/count-location";
 import { listLocations } from "../search/profile-locations";
 import type { Query } from "../search/query";
-import { type Call, chooseExport } from "./call";
+import { type Call, chooseExport, listenForLimit } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
@@ -28,6 +29,7 @@ async function countQuery(
   endsAt: number,
 ): Promise<ApiCount> {
   const counter = new Counter({ by, measure }, query.conditions);
+  counter.groups.onLimit = listenForLimit({ frontEnd, render });
   // Without `by`, there is one group even if nothing matches.
   if (!by.length) counter.groups.add([], 0);
   let coverage: Coverage = { read: 0, of: 0, gaps: [] };
@@ -52,10 +54,14 @@ async function countQuery(
     origin ??= counted.origin;
     hint ??= counted.hint;
   }
-  const { groups, total, distinct, gaps } = await counter.groups.list(minCount, limit, signal);
+  const { takeGroups } = frontEnd;
+  const exportGroup = (group: Group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) });
+  const { groups, total, distinct, gaps } = await (takeGroups
+    ? counter.groups.stream(minCount, limit, (some) => takeGroups(some.map(exportGroup)), signal)
+    : counter.groups.list(minCount, limit, signal));
   hint ??= counter.filter.explainAbsentFields?.(false);
   return {
-    groups: groups.map((group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) })),
+    groups: groups.map(exportGroup),
     total,
     distinct,
     ...apiCoverage(addCoverage(coverage, { read: 0, of: 0, gaps }), render),

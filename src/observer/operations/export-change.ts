@@ -2,15 +2,17 @@ import type { ApiChange } from "../../api";
 import type { ItemState } from "../../core/contract/changes";
 import type { Gap } from "../../core/contract/coverage";
 import { gap } from "../../core/coverage";
-import { formatReason, isFailure, orFailure } from "../../core/failure";
+import { formatReason, orFailure } from "../../core/failure";
 import { english, render } from "../../core/text";
 import type { Side } from "../../features/changes/change";
 import { diffValues, mapSides } from "../../features/changes/fields";
 import type { FileChange } from "../../features/changes/file-change";
 import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
+import type { Decoders } from "../changes/change-values";
 import type { Mark } from "../changes/mark";
-import { decodeItem } from "../decoding/decode-item";
+import { decodePlainItem } from "../changes/plain-item";
+import { type DecodedItem, decodeItem } from "../decoding/decode-item";
 import { maskAt } from "../masking/mask-at";
 import { screenNote } from "../masking/screen-changes";
 import { type Call, chooseExport } from "./call";
@@ -19,53 +21,61 @@ import { exactJson } from "./exact-json";
 
 export interface ChangeContext {
   readonly mark: Mark;
+  readonly decoders: Decoders;
   readonly comparedAt: number;
   readonly isBrief: boolean;
   /** Takes the reasons for values that could not be read. */
   readonly gaps: Gap[];
 }
 
-const SIDES: readonly Side[] = ["before", "after"];
+type Draft<T> = { -readonly [Member in keyof T]: T[Member] };
 
 export async function exportChange<Link>(
   { observer, frontEnd, signal, mask }: Call<Link>,
   change: FileChange,
-  { mark, comparedAt, isBrief, gaps }: ChangeContext,
+  { mark, decoders, comparedAt, isBrief, gaps }: ChangeContext,
 ): Promise<ApiChange<Link>> {
-  const { address, kind, isExpired } = change;
+  const { address, kind, before: oldState, after: newState } = change;
   const toPlain = chooseExport(frontEnd);
-  const own = mask && maskAt(observer, mask, address);
-  const decode = async (side: Side) => {
-    const part = change[side] && (await mark.readDocument(change, side, signal));
-    if (!part) return undefined;
-    const decoder = (await observer.decoder(address, signal)) ?? observer.createDecoder(address.profile);
-    return decodeItem(part, decoder, signal, { mask: own });
-  };
-  const items = await Promise.all(SIDES.map(decode)).catch(orFailure(signal));
-  if (isFailure(items)) gaps.push(gap(formatReason(items), { count: 1, unit: "items" }));
-  const [before, after] = isFailure(items) ? [] : items;
-  const values = {
-    ...(before && { before: exportItem(before, toPlain) }),
-    ...(after && { after: exportItem(after, toPlain) }),
-  };
+  const options = { mask: mask && maskAt(observer, mask, address) };
+  let before: DecodedItem | undefined;
+  let after: DecodedItem | undefined;
+  try {
+    const oldPart = oldState && (await mark.readDocument(change, "before", signal));
+    const newPart = newState && (await mark.readDocument(change, "after", signal));
+    const decoder = (oldPart ?? newPart) && (await decoders.decoder(address, signal));
+    before =
+      oldPart &&
+      decoder &&
+      ((!mask && decodePlainItem(oldPart, decoder)) || (await decodeItem(oldPart, decoder, signal, options)));
+    after =
+      newPart &&
+      decoder &&
+      ((!mask && decodePlainItem(newPart, decoder)) || (await decodeItem(newPart, decoder, signal, options)));
+  } catch (error) {
+    gaps.push(gap(formatReason(orFailure(signal)(error)), { count: 1, unit: "items" }));
+  }
+  // Members are assigned, since spreading them is slow.
+  const values: Partial<Record<Side, unknown>> = {};
+  if (before) values.before = exportItem(before, toPlain);
+  if (after) values.after = exportItem(after, toPlain);
   if (mask && exactJson(values).includes(WITHHELD)) gaps.push(gap(PARTLY_WITHHELD, { count: 1, unit: "items" }));
   const note = mask ? screenNote(observer, change, values) : change.note;
   const fields = before && after ? diffValues(before.content.value, after.content.value) : [];
   const hasFields = fields.some((field) => field.path || field.before === undefined || field.after === undefined);
-  const [ttlBeforeMs, ttlAfterMs] = [findTtl(change.before, mark.takenAt), findTtl(change.after, comparedAt)];
-  return {
-    uri: frontEnd.toLink(address),
-    kind,
-    ...(!(isBrief && hasFields) && values),
-    ...(SIDES.some((side) => change[side] && !(side in values)) && { valueOmitted: true }),
-    ...(note && { note: render(note, english()) }),
-    ...(isExpired && { expired: true }),
-    ...(ttlBeforeMs !== undefined && { ttlBeforeMs }),
-    ...(ttlAfterMs !== undefined && { ttlAfterMs }),
-    // An agent reads a file with `read`, which masks it by its columns.
-    ...(change.text && !mask && { text: change.text }),
-    ...(hasFields && { fields: fields.map((field) => mapSides(field, (value) => toPlain(value))) }),
-  };
+  const [ttlBeforeMs, ttlAfterMs] = [findTtl(oldState, mark.takenAt), findTtl(newState, comparedAt)];
+  const exported: Draft<ApiChange<Link>> = { uri: frontEnd.toLink(address), kind };
+  if (before && !(isBrief && hasFields)) exported.before = values.before;
+  if (after && !(isBrief && hasFields)) exported.after = values.after;
+  if ((oldState && !before) || (newState && !after)) exported.valueOmitted = true;
+  if (note) exported.note = render(note, english());
+  if (change.isExpired) exported.expired = true;
+  if (ttlBeforeMs !== undefined) exported.ttlBeforeMs = ttlBeforeMs;
+  if (ttlAfterMs !== undefined) exported.ttlAfterMs = ttlAfterMs;
+  // An agent reads a file with `read`, which masks it by its columns.
+  if (change.text && !mask) exported.text = change.text;
+  if (hasFields) exported.fields = fields.map((field) => mapSides(field, (value) => toPlain(value)));
+  return exported;
 }
 
 const findTtl = (state: ItemState | undefined, at: number): number | null | undefined =>

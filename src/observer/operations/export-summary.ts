@@ -1,4 +1,4 @@
-import type { ApiChangeFinding, ApiChangeGroup, ApiChanges, ApiChangeWarning } from "../../api";
+import type { ApiChangeFinding, ApiChangeGroup, ApiChangeWarning } from "../../api";
 import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
@@ -9,14 +9,16 @@ import { type ChangeGroup, type GroupedReport, groupChanges } from "../../featur
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
 import { describeActivity } from "../../features/changes/queue-activity";
 import { CHANGE_RULES } from "../../features/rules/catalog";
-import { readValues } from "../changes/change-values";
+import { cacheDecoders, readValues } from "../changes/change-values";
 import { findHints, type HintSource, type ReportHints } from "../changes/hints";
 import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
 import { findVisibleParts, findVisibleQuotes, screenFinding } from "../masking/screen-changes";
-import type { Call } from "./call";
+import type { Call, ChangesSummary } from "./call";
 
 const MAX_GROUPS = 400;
+/** The links of a larger finding are made when they are read, since each page of a report has all findings. */
+const MAX_EAGER_LINKS = 10_000;
 const MAX_HINTS_OF_GROUP = 5;
 
 export interface SummarizedReport extends JudgedReport {
@@ -33,15 +35,16 @@ export async function summarizeReport(
   report: JudgedReport,
 ): Promise<SummarizedReport> {
   const grouped = await inSlices(groupChanges(report), signal);
+  const decoders = cacheDecoders(observer);
   const source: HintSource = {
     comparedAt: report.comparedAt,
-    readValues: (change) => readValues(observer, mark, change, signal, mask && maskAt(observer, mask, change.address)),
+    readValues: (change) => readValues(decoders, mark, change, signal, mask && maskAt(observer, mask, change.address)),
   };
   const { hints } = await findHints(grouped.groups.slice(0, MAX_GROUPS), source, signal);
   const visible = new Map<Finding, (part: string) => boolean>();
   for (const [change, findings] of mask ? grouped.flagged : [])
     for (const finding of findings) {
-      if (!mask || !finding.isWarning || finding.quotes || finding.addresses[0] !== change.address) continue;
+      if (!mask || !finding.isWarning || finding.quotes || finding.items[0] !== change) continue;
       const own = maskAt(observer, mask, change.address);
       visible.set(finding, findVisibleParts(finding, change, own, await source.readValues(change, signal)));
     }
@@ -69,16 +72,12 @@ function* findQuoted({ findings, queues }: JudgedReport): Generator<void, Readon
   return new Map(quoting.map(([finding, keys]) => [finding, [...keys].flatMap((key) => changes.get(key) ?? [])]));
 }
 
-/** The members of a report that are the same on each of its pages. */
-export async function exportSummary<Link>(
-  call: Call<Link>,
-  report: SummarizedReport,
-): Promise<Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">> {
+export async function exportSummary<Link>(call: Call<Link>, report: SummarizedReport): Promise<ChangesSummary<Link>> {
   const { frontEnd, screen, signal, render } = call;
   const { findings, previous, grouped, hints } = report;
   await screen?.prepare(
     [...findings, ...previous]
-      .flatMap(({ addresses }) => addresses)
+      .flatMap(({ items }) => items.map(({ address }) => address))
       .concat(hints.map(({ group }) => group.first.address)),
     signal,
   );
@@ -125,15 +124,18 @@ function exportFinding<Link>(
   finding: JudgedFinding,
   isVisible?: (part: string) => boolean,
 ): ApiChangeWarning<Link> {
-  const { rule, severity, addresses } = finding;
+  const { rule, severity, items } = finding;
   const { subject, text: sentence } = screen ? screenFinding(screen, finding, isVisible) : finding;
+  const exported = { rule, severity, subject, text: render(sentence), fix: render(CHANGE_RULES[rule].fix) };
+  const listLinks = () => items.map(({ address }) => frontEnd.toLink(address));
+  if (screen || items.length <= MAX_EAGER_LINKS) return { ...exported, uris: listLinks() };
+  let uris: readonly Link[] | undefined;
   return {
-    rule,
-    severity,
-    subject,
-    text: render(sentence),
-    fix: render(CHANGE_RULES[rule].fix),
-    uris: addresses.map((address) => frontEnd.toLink(address)),
+    ...exported,
+    get uris() {
+      uris ??= listLinks();
+      return uris;
+    },
   };
 }
 

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { root } from "../../../src/core/address";
 import type { RecordOrigin } from "../../../src/core/contract/edit";
-import type { LoggedRecord, LogOffsets, LogRange, LogSource } from "../../../src/core/contract/log-changes";
+import type { LoggedRecord, LogOffsets, LogSource } from "../../../src/core/contract/log-changes";
 import { holdsDeadLetters, toMainTopic } from "../../../src/core/frameworks/dead-letters";
 import { originTopic } from "../../../src/decoders/schemas/subjects";
 import { MarkBudget } from "../../../src/features/changes/copy";
+import { RecordStore } from "../../../src/features/changes/packed/record-store";
 import { findDuplicateRecords } from "../../../src/features/changes/rules/duplicate-record";
 import { readNewRecords } from "../../../src/observer/changes/new-records";
 import { targetTopic } from "../../../src/systems/kafka/edits/produce/send-routes";
@@ -15,15 +16,15 @@ import { loadRecords } from "./recording/recorded";
 async function findDuplicates(topic: string, records: readonly LoggedRecord[] = loadRecords(topic), bytes = 1e6) {
   const to = BigInt(records.length);
   const log: Pick<LogSource, "read"> = { read: async () => ({ records, transactionEnds: [], gaps: [], next: to }) };
+  const budget = new MarkBudget(1_000, bytes);
   const { changes } = await readNewRecords(
     (signal, call) => call(log as LogSource, signal),
-    root("p", "kafka"),
-    { topic, partition: 0, from: 0n, to } as LogRange,
+    { store: new RecordStore(budget), topicAddress: root("p", "kafka"), range: { topic, partition: 0, from: 0n, to } },
     { end: 0n } as LogOffsets,
-    { budget: new MarkBudget(1_000, bytes), signal: new AbortController().signal, onRead: () => {} },
+    { budget, signal: new AbortController().signal, onRead: () => {} },
   );
   assert.equal(changes.length, records.length);
-  return finish(findDuplicateRecords(changes)).map(({ subject, addresses }) => [subject, addresses.length]);
+  return finish(findDuplicateRecords(changes)).map(({ subject, items }) => [subject, items.length]);
 }
 
 /** Two equal records; a header counts them. */

@@ -29,7 +29,12 @@ describe("excluded places", () => {
       added(path),
     );
     const found = [["0/job:1"], ["0/job:1", "0/jobs:1"], []].map(
-      (paths, n): Finding => ({ rule: "no-expiry", subject: `${n}`, text: text("Wrong."), addresses: paths.map(at) }),
+      (paths, n): Finding => ({
+        rule: "no-expiry",
+        subject: `${n}`,
+        text: text("Wrong."),
+        items: paths.map((path) => ({ address: at(path) })),
+      }),
     );
     const { report, excluded } = new Exclusion([at("0/job:/"), at("topics/log")]).apply(
       createReport({ changes, found }),

@@ -169,3 +169,49 @@ describe("the measure of a group", () => {
     assert.deepEqual((await measureAll([null])).figures, [undefined, undefined, undefined]);
   });
 });
+
+describe("very many groups", () => {
+  it("have the same measures when they are packed, and the same order when they are streamed", async () => {
+    const number = fc.oneof(
+      fc.integer({ min: -999, max: 999 }).map((cents) => cents / 100),
+      fc.integer(),
+      fc.constantFrom<Decoded>("1.50", 0.1 + 0.2, 2n ** 63n - 1n, 2n ** 63n, 1e-300),
+    );
+    const time = fc.nat().map((seconds) => new Date(seconds * 1_000).toISOString());
+    const lists = [number, time].map((value) => fc.array(fc.tuple(fc.nat(8), value), { maxLength: 25, size: "max" }));
+    await fc.assert(
+      fc.asyncProperty(
+        fc.oneof(...lists),
+        fc.integer({ min: 1, max: 2 }),
+        fc.nat(12),
+        async (items, minCount, limit) => {
+          const [plain, packed] = [new Groups(true), new Groups(true, undefined, 1)];
+          for (const groups of [plain, packed])
+            for (const [key, value] of items) groups.measure(groups.add([key]), value);
+          const groups: unknown[] = [];
+          const list = await packed.stream(minCount, limit, async (some) => void groups.push(...some), NEVER);
+          assert.deepEqual({ ...list, groups }, await plain.list(minCount, limit, NEVER));
+        },
+      ),
+    );
+  });
+
+  it("keep a single long number exactly", async () => {
+    assert.deepEqual((await measureAll(["0.30000000000000004"])).figures, Array(3).fill("0.30000000000000004"));
+    assert.deepEqual((await measureAll([-(2n ** 63n), 1])).figures, [
+      "-9223372036854775807",
+      "-9223372036854775808",
+      "1",
+    ]);
+  });
+
+  it("report their limit with the first item that is left out", () => {
+    const groups = new Groups(false, 2);
+    const reported: number[] = [];
+    for (const value of [1, 2, 1, 3, 4]) {
+      groups.onLimit = () => reported.push(value);
+      groups.add([value]);
+    }
+    assert.deepEqual(reported, [3]);
+  });
+});

@@ -9,6 +9,7 @@ import { english, render, verbatim } from "../../../src/core/text";
 import { compareStates } from "../../../src/features/changes/compare";
 import { MarkBudget } from "../../../src/features/changes/copy";
 import { takeCopyMark } from "../../../src/observer/changes/copy-mark";
+import { startReading } from "../../../src/observer/changes/reading";
 import { takeMark } from "../../../src/observer/changes/take-mark";
 import { createApi } from "../../../src/observer/create-api";
 import { createObserver } from "../../../src/observer/observer";
@@ -24,6 +25,7 @@ class Store implements ItemSource {
   readonly kind = "items";
   readonly items = new Map<string, ItemState>();
   trace?: ItemSource["trace"];
+  countItems?: ItemSource["countItems"];
   alter: (page: ItemPage, first: number, top: Address) => ItemPage | Promise<ItemPage> = (page) => page;
 
   set(values: Record<string, string>, state: Partial<ItemState> = {}): this {
@@ -268,4 +270,29 @@ describe("the changes since a mark", () => {
       else assert.equal(difference, undefined);
     });
   }
+});
+
+describe("a limit of a mark", () => {
+  for (const [size, expected] of [
+    [3, [/^About 3 items are expected. A mark holds at most/, /scan/]],
+    [undefined, [/scan/, /^A mark holds at most/]],
+  ] as const)
+    it(`is reported once, ${size ? "before the scan if the size is known" : "and at the latest when it is reached"}`, async () => {
+      const store = new Store().set({ a: "1", b: "2", c: "3" });
+      const events: string[] = [];
+      store.countItems = async () => size;
+      store.alter = (page) => {
+        events.push("scan");
+        return page;
+      };
+      const reading = startReading({ onLimit: (notice) => events.push(render(notice, english())) }, 2, NEVER);
+      await takeCopyMark(
+        root("p", "a"),
+        (signal, call) => call(store, signal),
+        () => true,
+        reading,
+      );
+      assert.equal(events.length, 2);
+      for (const [at, pattern] of expected.entries()) assert.match(events[at] ?? "", pattern);
+    });
 });

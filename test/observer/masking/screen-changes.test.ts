@@ -8,7 +8,12 @@ import { say } from "../../support/session";
 
 describe("a finding for an agent", () => {
   function screen(rule: RuleId, isHidden: boolean) {
-    const finding = { rule, subject: "users", text: text("{0}: {1}", "users", "ada"), addresses: [root("p", "c")] };
+    const finding = {
+      rule,
+      subject: "users",
+      text: text("{0}: {1}", "users", "ada"),
+      items: [{ address: root("p", "c") }],
+    };
     const screened = screenFinding({ isHidden: () => isHidden }, finding);
     return [screened.subject, say(screened.text)];
   }

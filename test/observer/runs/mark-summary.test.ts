@@ -14,7 +14,7 @@ describe("the mark in the status bar", () => {
     createReport({
       comparedAt: 0,
       changes: kinds.map((kind) => ({ kind, address: root("local", "redis"), name: { path: "key" } })),
-      found: [{ rule: "no-expiry" as const, subject: "cart:*", text: text("No time to live."), addresses: [] }],
+      found: [{ rule: "no-expiry" as const, subject: "cart:*", text: text("No time to live."), items: [] }],
       coverage: coverageOf(1),
     });
 

@@ -92,7 +92,7 @@ describe("the Changes panel", () => {
     rule: "lock-left",
     subject: "lock:*",
     text: text("Still held."),
-    addresses: [{ ...lock.address }],
+    items: [{ address: { ...lock.address } }],
     searchText: "lock:",
   };
   const expired = createChange("session:1", "1", undefined, { isExpired: true, note: text("Expired.") });

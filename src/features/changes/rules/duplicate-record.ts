@@ -18,6 +18,7 @@ const MIN_BEAT_INTERVAL = 250;
 const BEAT_TOLERANCE = 0.2;
 
 type RecordChange = Change & { readonly record: RecordFacts };
+type Fingerprint = RecordFacts["fingerprint"];
 
 const isCounted = (change: Change): change is RecordChange => change.record?.isUncommitted === false;
 
@@ -26,21 +27,34 @@ export function* findDuplicateRecords(changes: readonly Change[]): Generator<voi
   const topics = new Map<string, Repeats>();
   for (const [index, change] of changes.entries()) {
     if (index % 1_000 === 0) yield;
-    if (isCounted(change)) getOrCreate(topics, change.name.path, () => new Repeats()).add(change);
+    if (isCounted(change) && change.record.fingerprint)
+      getOrCreate(topics, change.record.topic, () => new Repeats()).prepare(change);
+  }
+  for (const [index, change] of topics.size ? changes.entries() : []) {
+    if (index % 1_000 === 0) yield;
+    if (isCounted(change)) topics.get(change.record.topic)?.add(change);
   }
   const findings: Finding[] = [];
   for (const [topic, { repeated }] of topics) {
     if (REPEATING_TOPIC.test(topic) || isStreamsTopic(topic)) continue;
-    const sets: (readonly RecordChange[])[] = [];
+    const items: RecordChange[] = [];
+    let repeats = 0;
     for (const [{ record, after }, copies] of repeated) {
       yield;
       if (isSignal(copies) || isPeriodic(copies) || isConnectRecord(record.key ?? "", after?.value)) continue;
-      for (const same of groupBy(copies, (copy) => copy.record.attempt).values()) if (same.length > 1) sets.push(same);
+      for (const same of groupBy(copies, (copy) => copy.record.attempt).values()) {
+        repeats += same.length - 1;
+        for (const copy of same.length > 1 ? same : []) items.push(copy);
+      }
     }
-    if (!sets.length) continue;
-    const addresses = sets.flatMap((copies) => copies.map(({ address }) => address));
-    const sentence = describe(topic, addresses.length - sets.length, sets[0]?.[0] as RecordChange);
-    findings.push({ rule: "duplicate-record", subject: topic, text: sentence, addresses, searchText: topic });
+    if (!items[0]) continue;
+    findings.push({
+      rule: "duplicate-record",
+      subject: topic,
+      text: describe(topic, repeats, items[0]),
+      items,
+      searchText: topic,
+    });
   }
   return findings;
 }
@@ -50,25 +64,33 @@ class Repeats {
   /** by the first of them */
   readonly repeated = new Map<RecordChange, RecordChange[]>();
   /** by fingerprint */
-  private readonly firsts = new Map<string, RecordChange>();
+  private readonly firsts = new Map<Fingerprint, RecordChange>();
   /** by partition and key: the offset of the last tombstone */
   private readonly deletions = new Map<string, bigint>();
   /** by partition and key: the fingerprint of the last record */
-  private readonly latest = new Map<string, string>();
+  private readonly latest = new Map<string, Fingerprint>();
+  /** The keys with a repeated bare state. Only for these does the last record matter. */
+  private readonly stateKeys = new Set<string | undefined>();
+
+  /** Takes each record that has a fingerprint, before any is added. */
+  prepare(change: RecordChange): void {
+    if (isBareState(change)) this.stateKeys.add(change.record.key);
+  }
 
   add(change: RecordChange): void {
     const { fingerprint, partition, offset, key, isTombstone } = change.record;
-    if (isTombstone) this.deletions.set(`${partition} ${key}`, offset);
+    const place = `${partition} ${key}`;
+    if (isTombstone) this.deletions.set(place, offset);
     if (isTombstone || change.after?.size === 0) return;
+    const isInterrupted = this.latest.has(place) && this.latest.get(place) !== fingerprint;
+    if (key && this.stateKeys.has(key)) this.latest.set(place, fingerprint);
+    if (!fingerprint) return;
     const first = this.firsts.get(fingerprint);
     // A key that was deleted in between is created again, not repeated.
     const isRecreated =
-      first?.record.partition === partition && first.record.offset < (this.deletions.get(`${partition} ${key}`) ?? -1n);
-    const previous = this.latest.get(`${partition} ${key}`) ?? fingerprint;
-    if (key) this.latest.set(`${partition} ${key}`, fingerprint);
-    if (!first || isRecreated || (previous !== fingerprint && isBareState(change)))
-      this.firsts.set(fingerprint, change);
-    else getOrCreate(this.repeated, first, () => [first]).push(change);
+      first?.record.partition === partition && first.record.offset < (this.deletions.get(place) ?? -1n);
+    if (!first || isRecreated || (isInterrupted && isBareState(change))) this.firsts.set(fingerprint, change);
+    else if (!this.repeated.get(first)?.push(change)) this.repeated.set(first, [first, change]);
   }
 }
 

@@ -46,6 +46,6 @@ export const buildFinding = (
   changes: Culprits,
   searchText: string | undefined = findStablePart(changes[0].name),
   subject = toPattern(changes[0].name),
-): Finding => ({ rule, subject, text: sentence, addresses: changes.map(({ address }) => address), searchText });
+): Finding => ({ rule, subject, text: sentence, items: changes, searchText });
 
 export const hasAny = (changes: readonly Change[]): changes is Culprits => changes.length > 0;

@@ -3,7 +3,7 @@ import { expiresAfterJob } from "../../../core/frameworks/bookkeeping";
 import { getOrCreate } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Change, MarkedItem } from "../change";
-import type { Finding } from "../finding";
+import type { Finding, FindingItem } from "../finding";
 import { findStablePart, toPattern } from "../names";
 import { buildFinding, formatName, hasAny, isNearlyAll, nameItems, toSiblingKey } from "./evidence";
 import { describeStart, MIN_NAMED_SIBLINGS, toNamedPattern, toNeighborPattern, toOwnerPattern } from "./named-siblings";
@@ -32,9 +32,10 @@ export function* findMissingExpiry(
   let steps = 0;
   for (const change of changes) {
     if (++steps % 500 === 0) yield;
-    if (change.after?.expiresAt !== null || expiresAfterJob(change.name.path)) continue;
-    for (const { key, ...kind } of classify(change, change.after)) {
-      const create = () => ({ ...kind, suspects: [], marked: newTally(), added: newTally() });
+    const after = change.record ? undefined : change.after;
+    if (after?.expiresAt !== null) continue;
+    for (const { key, pattern, isNamed } of classify(change, after)) {
+      const create = () => ({ pattern, isNamed, suspects: [], marked: newTally(), added: newTally() });
       getOrCreate(families, key, create).suspects.push(change);
     }
   }
@@ -62,14 +63,14 @@ export function* findMissingExpiry(
 
   const findings: Finding[] = [];
   // A key may be in two families.
-  const reported = new Set<Change["address"]>();
+  const reported = new Set<FindingItem>();
   for (const family of families.values()) {
     if (++steps % 500 === 0) yield;
     const finding = judgeFamily({
       ...family,
-      suspects: family.suspects.filter(({ address }) => !reported.has(address)),
+      suspects: family.suspects.filter((change) => !reported.has(change)),
     });
-    for (const address of finding?.addresses ?? []) reported.add(address);
+    for (const item of (hasNamed && finding?.items) || []) reported.add(item);
     if (finding) findings.push(finding);
   }
   return findings;
@@ -84,14 +85,15 @@ const toNamedFamilyKey = (name: ItemName, state: ItemState, pattern: string): st
   `${describeStart(state)}\n${toFamilyKey(name, state, pattern)}`;
 
 function classify(
-  { name, before }: Change,
+  { name, kind }: Change,
   state: ItemState,
 ): (Pick<Family, "pattern" | "isNamed"> & { readonly key: string })[] {
+  if (expiresAfterJob(name.path)) return [];
   const own = toPattern(name);
   const pattern = toNamedPattern(name, own);
   const toNamed = (one: string) => ({ key: toNamedFamilyKey(name, state, one), pattern: one, isNamed: true });
   // Owners are weaker evidence, so they count only against a new key.
-  const owner = before ? undefined : toOwnerPattern(name, own);
+  const owner = kind === "added" ? toOwnerPattern(name, own) : undefined;
   return [
     pattern === undefined ? { key: toFamilyKey(name, state, own), pattern: own, isNamed: false } : toNamed(pattern),
     ...(owner ? [toNamed(owner)] : []),

@@ -3,8 +3,9 @@ import { getOrCreate } from "../../../core/group-by";
 import { generalizePart } from "../../../core/name-patterns";
 import { MAX_NAME_LENGTH } from "../../../core/nearest-name";
 import { count, text } from "../../../core/text";
-import type { Change, MarkedItem } from "../change";
+import { type Change, cacheByTopic, type MarkedItem } from "../change";
 import type { Finding } from "../finding";
+import { splitName } from "../names";
 import { buildFinding, findLiteral, formatName, hasAny, isKey, MIN_SIBLINGS } from "./evidence";
 import { isTypo, toLetters } from "./typo";
 
@@ -48,11 +49,15 @@ export function* findSimilarNames(
   let steps = 0;
   for (const { name, state } of marked) {
     if (++steps % 200 === 0) yield;
-    insert(findRoot(name), name, state?.type);
+    for (const level of insert(findRoot(name), name, state?.type, true)) level.items++;
   }
+  const findLevels = cacheByTopic(({ name, after }) => insert(findRoot(name), name, after?.type, false));
   for (const change of changes) {
     if (++steps % 200 === 0) yield;
-    if (change.kind === "added") insert(findRoot(change.name), change.name, change.after?.type, change);
+    for (const level of change.kind === "added" ? findLevels(change) : []) {
+      level.items++;
+      if (!level.isMarked) level.added.push(change);
+    }
   }
 
   const findings: Finding[] = [];
@@ -70,26 +75,28 @@ export function* findSimilarNames(
   return findings;
 }
 
-const splitName = ({ path, delimiter, member }: ItemName): readonly string[] =>
-  delimiter && member === undefined ? path.split(delimiter) : [path];
+function toLevelName(part: string): string {
+  const pattern = generalizePart(part);
+  return /\d/.test(pattern) ? pattern.replace(/\d+/g, "*") : pattern;
+}
 
-/** @param change absent: the item existed at the mark */
-function insert(root: Parent, example: ItemName, type: string | undefined, change?: Change): void {
-  const names = splitName(example).map((part) => generalizePart(part).replace(/\d+/g, "*"));
+/** Returns the levels that an item is at or below. */
+function insert(root: Parent, example: ItemName, type: string | undefined, isMarked: boolean): readonly Level[] {
+  const names = splitName(example).map(toLevelName);
   const levels = isLevel(example, names, type) ? names.length : names.length - 1;
   // An exchange and its queue often have similar names.
   const isTyped = !example.delimiter && example.member === undefined && type !== "topic";
+  const found: Level[] = [];
   let parent = root;
   for (let depth = 0; depth < levels && parent.children !== null; depth++) {
     const name = names[depth] as string;
     parent.children ??= new Map();
     let level = parent.children.get(name);
     if (!level) {
-      level = { name, example, depth, isMarked: !change, items: 0, added: [], structures: [] };
+      level = { name, example, depth, isMarked, items: 0, added: [], structures: [] };
       if (parent.children.set(name, level).size > MAX_NAMES) parent.children = null;
     }
-    level.items++;
-    if (change && !level.isMarked) level.added.push(change);
+    found.push(level);
     const next = names[depth + 1];
     if (level.structures.length < MAX_STRUCTURES && (next !== undefined || isKey(example) || isTyped)) {
       const structure = depth + 1 < levels ? `${next}` : `${next?.includes("*")} ${type}`;
@@ -97,6 +104,7 @@ function insert(root: Parent, example: ItemName, type: string | undefined, chang
     }
     parent = level;
   }
+  return found;
 }
 
 /** Whether the last part of a name stands for a kind of items, as in `user:7:cart` and `session_7`, or is a directory. */

@@ -37,7 +37,7 @@ export function* indexNewRecords(changes: readonly Change[]): Generator<void, Ne
   for (const [index, change] of changes.entries()) {
     if (index % 1_000 === 0) yield;
     if (change.record?.isUncommitted !== false) continue;
-    const partitions = getOrCreate(topics, change.name.path, () => new Map<number, RecordChange[]>());
+    const partitions = getOrCreate(topics, change.record.topic, () => new Map<number, RecordChange[]>());
     getOrCreate(partitions, change.record.partition, () => []).push(change as RecordChange);
   }
   return topics;
@@ -154,7 +154,7 @@ export function reportUnconsumed({ group, topic, unread }: Laggard): Finding {
     rule: "unconsumed",
     subject: generalizePart(group.id),
     text: sentence,
-    addresses: changes.map(({ address }) => address),
+    items: changes,
     searchText: topic,
     symptom: toGroupSymptom(
       group.id,

@@ -1,4 +1,4 @@
-import { groupBy, largestGroup } from "../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import type { Finding } from "../finding";
@@ -40,13 +40,12 @@ export function findUndecodable(
   neighbors: readonly ValueFormat[],
 ): readonly Finding[] {
   // However many values the run wrote in another format, they do not outvote those at the mark.
-  const usual = findUsual(neighbors, 0) ?? findUsual([...neighbors, ...values.map(({ format }) => format)], 1);
-  const faults = values.flatMap((value) => {
-    const { format, previous } = value;
+  const usual = findUsual(neighbors, 0) ?? findUsual(neighbors.concat(values.map(({ format }) => format)), 1);
+  const faults = values.filter(({ format, previous }) => {
     // A line of a log may begin like JSON.
-    if (format.kind === "malformed") return usual?.kind === "text" && format.id === "json" ? [] : [value];
+    if (format.kind === "malformed") return usual?.kind !== "text" || format.id !== "json";
     const expected = usual ?? previous;
-    return expected && isUnreadable(format, expected) ? [value] : [];
+    return expected && isUnreadable(format, expected);
   });
   const causes = groupBy(faults, ({ format }) => toCause(format));
   return [...causes.values()].flatMap((own) => {
@@ -75,9 +74,14 @@ function describeFault(items: Text, { format, previous }: WrittenValue, usual: V
 
 /** @param judged 1 if the value that is judged is among the formats */
 function findUsual(formats: readonly ValueFormat[], judged: 0 | 1): ValueFormat | undefined {
-  const intact = formats.filter(({ kind }) => kind !== "malformed" && kind !== "junk");
-  const group = largestGroup(intact, ({ id }) => id);
-  return isNearlyAll(group.length, intact.length - group.length - judged) ? group[0] : undefined;
+  const counts = new Map<string, { readonly first: ValueFormat; count: number }>();
+  let intact = 0;
+  for (const first of formats) {
+    if (first.kind === "malformed" || first.kind === "junk") continue;
+    intact++;
+    (counts.get(first.id) ?? getOrCreate(counts, first.id, () => ({ first, count: 0 }))).count++;
+  }
+  return [...counts.values()].find(({ count }) => isNearlyAll(count, intact - count - judged))?.first;
 }
 
 /** Whether a program that reads the usual format probably fails on a value. Caches store numbers unserialized. */

@@ -47,7 +47,7 @@ function* skipUnread(changes: readonly Change[]): Generator<void, CheckResult> {
 }
 
 /** A finding is there while one of its jobs is. Libraries keep failed jobs as a history, so after a clean run only retries count. */
-const recheck: Recheck = async ({ rule, symptom = {}, addresses }, { observer, mark, queues, signal }) => {
+const recheck: Recheck = async ({ rule, symptom = {}, items }, { observer, mark, queues, signal }) => {
   const { kind: id, jobs: digests } = symptom;
   if (!mark.readsValues || typeof id !== "string" || typeof digests !== "object") return undefined;
   const wasClean = queues?.some((queue) => queue.id === id && queue.counts.finished);
@@ -57,7 +57,7 @@ const recheck: Recheck = async ({ rule, symptom = {}, addresses }, { observer, m
   );
   const wanted = new Set(digests);
   const isLeft = (job: Job) => states.includes(job.state) && job.isAbandoned !== false && wanted.has(digestJob(job));
-  if ((await reader.readResults(addresses)).some(isLeft)) return true;
+  if ((await reader.readResults(items.map(({ address }) => address))).some(isLeft)) return true;
   const lists = await Promise.all(parseQueueId(id) ? states.map((state) => reader.readJobs(id, state, isLeft)) : []);
   if (lists.some(({ jobs }) => jobs.length)) return true;
   return lists.some(({ isPartial }) => isPartial) ? undefined : false;

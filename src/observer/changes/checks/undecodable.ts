@@ -10,7 +10,7 @@ import { holdsDeadLetters } from "../../../core/frameworks/dead-letters";
 import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { namedSchema } from "../../../decoders/schemas/wire-format";
-import type { Change, Side } from "../../../features/changes/change";
+import { type Change, cacheByTopic, type Side } from "../../../features/changes/change";
 import { isContentChanged } from "../../../features/changes/compare";
 import type { Finding } from "../../../features/changes/finding";
 import { isKey, toSiblingKey } from "../../../features/changes/rules/evidence";
@@ -38,6 +38,8 @@ const MAX_DECODED_VALUES = 100_000;
 /** Number of topics whose last records before the mark are read. */
 const MAX_SAMPLED_TOPICS = 20;
 const MAX_SEARCH_STEPS = 3;
+/** The clock costs as much as recognizing a small value, so it is read after this many bytes, plus some for each value. */
+const [CLOCK_BYTES, MIN_VALUE_COST] = [100_000, 1_000];
 
 const TOO_MANY_VALUES = text("At most {0} values are decoded.", count(MAX_DECODED_VALUES));
 const NOT_KEPT = text("The values are too large to be kept.");
@@ -88,6 +90,7 @@ class FormatCheck {
   private readonly rawTypes = new Map<string, boolean>();
   private readonly skipped = new Map<Text, number>();
   private readonly gaps: Gap[] = [];
+  private readonly hasRule = cacheByTopic(({ name }) => this.decoder.hasRule({ name: name.path, role: "value" }));
   private decoded = 0;
   private sampledTopics = 0;
   /** why the schema registry did not respond; it is not waited for again */
@@ -103,17 +106,25 @@ class FormatCheck {
   async run(changes: readonly Change[]): Promise<CheckResult> {
     const { slice, signal } = this;
     const groups = new Map<string, Group>();
+    const findKey = cacheByTopic(({ name }) => (holdsDeadLetters(name) ? undefined : toSiblingKey(name)));
+    let bytes = 0;
     for (const change of changes) {
-      if (slice.isOver) await slice.next(signal);
-      const { name, before, after, record } = change;
+      const { before, after, record } = change;
+      bytes += MIN_VALUE_COST + (after?.value?.length ?? 0);
+      if (bytes > CLOCK_BYTES && slice.isOver) await slice.next(signal);
+      if (bytes > CLOCK_BYTES) bytes = 0;
       if (!after || record?.isTombstone || record?.isUncommitted || (before && !isContentChanged(before, after)))
         continue;
-      if (this.rawTypes.get(after.type) === false || holdsDeadLetters(name)) continue;
-      const format = await this.readFormat(change, "after");
+      const key = this.rawTypes.get(after.type) === false ? undefined : findKey(change);
+      if (key === undefined) continue;
+      const format = this.recognize(change, after) ?? (await this.decodeFormat(change, "after"));
       if (!format) continue;
-      const previous = before?.type === after.type ? await this.readFormat(change, "before") : undefined;
-      const group = getOrCreate(groups, toSiblingKey(name), () => ({ values: [], neighbors: [], tried: 0 }));
-      group.values.push({ change, format, previous });
+      const previous =
+        before?.type === after.type
+          ? (this.recognize(change, before) ?? (await this.decodeFormat(change, "before")))
+          : undefined;
+      const value = { change, format, previous };
+      if (!groups.get(key)?.values.push(value)) groups.set(key, { values: [value], neighbors: [], tried: 0 });
     }
     if (groups.size) await this.addMarkedNeighbors(groups);
     await this.addNamedNeighbors(groups);
@@ -188,9 +199,11 @@ class FormatCheck {
       return;
     }
     // A producer may give a new record an older timestamp.
-    const firstNew = new Map<string | undefined, bigint>();
-    for (const { change } of values)
-      getOrCreate(firstNew, change.address.path.at(-2), () => change.record?.offset ?? 0n);
+    const firstNew = new Map<number, bigint>();
+    for (const {
+      change: { record },
+    } of values)
+      if (record && !firstNew.has(record.partition)) firstNew.set(record.partition, record.offset);
     const request: SearchRequest = {
       filter: { matches: async () => name },
       to: { time: this.mark.takenAt },
@@ -204,7 +217,7 @@ class FormatCheck {
         return;
       }
       for (const { address, sequence = 0n, outcome, item } of step.hits) {
-        const end = firstNew.get(address.path.at(-2));
+        const end = firstNew.get(Number(address.path.at(-2)));
         if (outcome || !item.value?.length || (end !== undefined && sequence >= end)) continue;
         const source: ValueSource = { name, role: "value", headers: item.headers, recordKey: item.key };
         const format = await this.decode(item.value, source, false);
@@ -217,19 +230,28 @@ class FormatCheck {
 
   /** Undefined if the value is empty, is not one that a program wrote, or cannot be judged. */
   private async readFormat(change: Change, side: Side): Promise<ValueFormat | undefined> {
+    return this.recognize(change, change[side]) ?? this.decodeFormat(change, side);
+  }
+
+  /** The format of a value that needs no decoder. The kept value of a znode begins with its ACL, and is never recognized. */
+  private recognize(change: Change, state: ItemState | undefined): ValueFormat | undefined {
+    const quick = state?.value && this.rawTypes.get(state.type) ? recognizeQuickly(state.value) : undefined;
+    return quick && !this.hasRule(change) ? quick : undefined;
+  }
+
+  private async decodeFormat(change: Change, side: Side): Promise<ValueFormat | undefined> {
     const state = change[side];
     if (!state || (!state.value && !state.digest && !change.record)) return undefined;
     const isJudged = side === "after";
-    // The kept value of a znode begins with its ACL, and is never recognized here.
-    const quick = state.value && this.rawTypes.get(state.type) ? recognizeQuickly(state.value) : undefined;
-    if (quick && !this.decoder.hasRule({ name: change.name.path, role: "value" })) return quick;
     if (this.decoded++ >= MAX_DECODED_VALUES) return this.skip(TOO_MANY_VALUES, isJudged);
+    if (this.slice.isOver) await this.slice.next(this.signal);
     const part = await this.mark.readDocument(change, side, this.signal);
     if (!part) return this.skip(NOT_KEPT, isJudged && (!!change.record || this.rawTypes.get(state.type) === true));
     const { bytes, total = bytes.length, source, language } = part;
     if (!this.rawTypes.has(state.type)) this.rawTypes.set(state.type, source !== undefined && language === undefined);
     if (!source || language !== undefined || bytes.length === 0 || total > bytes.length) return undefined;
-    return this.decode(bytes, source, isJudged);
+    const reread = state.value ? undefined : this.recognize(change, { type: state.type, value: bytes });
+    return reread ?? this.decode(bytes, source, isJudged);
   }
 
   private async decode(bytes: Uint8Array, source: ValueSource, isJudged: boolean): Promise<ValueFormat | undefined> {

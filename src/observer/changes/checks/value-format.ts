@@ -23,7 +23,7 @@ const LONG_BYTES = 8;
 
 /** The format of a JSON object or array, or of a number, which most values are; undefined for all others. */
 export function recognizeQuickly(bytes: Uint8Array): ValueFormat | undefined {
-  const [first = 0] = bytes;
+  const first = bytes[0] ?? 0;
   const isStructure = first === 0x7b || first === 0x5b;
   if (!isStructure && (first < 0x30 || first > 0x39)) return undefined;
   const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();

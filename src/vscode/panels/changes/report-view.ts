@@ -168,8 +168,7 @@ function listNewHints({ hints }: ReportHints, { flagged }: GroupedReport): Selec
       .get(changes[0])
       ?.some(
         (finding) =>
-          finding.addresses.length === changes.length &&
-          changes.every((change) => flagged.get(change)?.includes(finding)),
+          finding.items.length === changes.length && changes.every((change) => flagged.get(change)?.includes(finding)),
       );
   return new Map(hints.flatMap((hint, at) => (isFound(hint) ? [] : [[`hint ${at}`, hint]])));
 }

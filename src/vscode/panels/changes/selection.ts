@@ -154,8 +154,7 @@ function sortByName(changes: Change[]): Change[] {
 /** A finding about the whole group must not bury one about a single item. */
 function sortByRarestFinding(changes: Change[], { flagged }: GroupedReport): Change[] {
   if (changes.length > MAX_ROWS) return changes;
-  const countItems = (change: Change) =>
-    Math.min(...(flagged.get(change) ?? []).map(({ addresses }) => addresses.length));
+  const countItems = (change: Change) => Math.min(...(flagged.get(change) ?? []).map(({ items }) => items.length));
   return sortByName(changes).sort((one, other) => countItems(one) - countItems(other));
 }
 

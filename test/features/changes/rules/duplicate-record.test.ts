@@ -8,7 +8,7 @@ type Options = Parameters<typeof newRecord>[1];
 
 async function find(...records: readonly Options[]) {
   const findings = await inSlices(findDuplicateRecords(records.map((one, offset) => newRecord(offset, one))), NEVER);
-  return findings.map(({ text, addresses }) => [say(text), addresses.map(({ path }) => path.at(-1)).join()]);
+  return findings.map(({ text, items }) => [say(text), items.map(({ address }) => address.path.at(-1)).join()]);
 }
 
 const PAID = { key: "K-1", value: "paid" };

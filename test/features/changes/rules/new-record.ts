@@ -16,6 +16,7 @@ export function newRecord(offset: number, options: RecordOptions = {}): Change {
     kind: "added",
     after: { type: "record", value: value === null ? undefined : Buffer.from(value), size: value?.length ?? 0 },
     record: {
+      topic,
       partition,
       offset: BigInt(offset),
       timestamp,

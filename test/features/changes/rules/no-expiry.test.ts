@@ -41,7 +41,7 @@ describe("the rule no-expiry", () => {
   it("gives one finding for any number of keys, with its rows and search text", () => {
     const changes = times(300, () => added(key(`session:${randomUUID()}`)));
     const [finding, ...others] = finish(findMissingExpiry(changes, sessions(5)));
-    assert.deepEqual([finding?.addresses.length, finding?.searchText, others], [300, "session:", []]);
+    assert.deepEqual([finding?.items.length, finding?.searchText, others], [300, "session:", []]);
   });
 
   it("finds keys that lost their time to live, also without siblings", () => {

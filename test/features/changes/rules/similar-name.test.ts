@@ -16,7 +16,7 @@ describe("the rule similar-name", () => {
     assert.deepEqual(toSentences(findings), [
       "The new name shop:chekout: may be a misspelling of shop:checkout: (new items: 3).",
     ]);
-    assert.deepEqual([findings[0]?.addresses.length, findings[0]?.searchText], [3, "chekout:"]);
+    assert.deepEqual([findings[0]?.items.length, findings[0]?.searchText], [3, "chekout:"]);
   });
 
   it("finds typos in prefixes, topics and directories", () => {

@@ -82,7 +82,7 @@ async function check(scenario: Scenario, asksForWarnings = false) {
     ? await checkGroups(comparison, { sample: toSample(marked), joins: new Map() }, reader)
     : released;
   const { findings, gaps = [], consumed = [] } = result;
-  const rows = findings.map(({ addresses }) => addresses.map(({ path }) => path.slice(2).join("@")).join());
+  const rows = findings.map(({ items }) => items.map(({ address }) => address.path.slice(2).join("@")).join());
   const texts = [...findings.map((one) => say(one.text)), ...gaps.map(({ why }) => say(why))];
   return { rows, waited, texts, ...(asksForWarnings && { findings, consumed: consumed.map((one) => say(one.text)) }) };
 }

@@ -56,7 +56,7 @@ describe("a mark of Kafka's logs", () => {
     const cluster = new MemoryCluster({ orders: [partition] });
     const { taken, compare } = await mark(cluster);
     append(partition, 0n, 1n, 2n, 3n);
-    const { changes, gaps } = await compare(new MarkBudget(3, 150));
+    const { changes, gaps } = await compare(new MarkBudget(3, 6));
     assert.deepEqual(
       changes.map(({ after }) => after?.value !== undefined),
       [true, false, false],
@@ -65,6 +65,22 @@ describe("a mark of Kafka's logs", () => {
     const values: string[] = [];
     for (const change of changes) values.push(`${(await taken.readDocument(change, "after", NEVER))?.bytes}`);
     assert.deepEqual([values, cluster.fetches], [["0", "1", "2"], 2]);
+  });
+
+  it("announces the number of new records before it fetches any, and reads a long batch in pages", async () => {
+    const partition = createPartition();
+    const cluster = new MemoryCluster({ orders: [partition] });
+    const { taken } = await mark(cluster);
+    const offsets = Array.from({ length: 5_002 }, (_, offset) => BigInt(offset));
+    append(partition, ...offsets);
+    const announced: number[] = [];
+    const expect = (items: number) => announced.push(items, cluster.fetches);
+    const { changes, coverage } = await taken.compare({ budget: new MarkBudget(), signal: NEVER, onRead() {}, expect });
+    assert.deepEqual([announced, coverage.gaps], [[5_002, 0], []]);
+    assert.deepEqual(
+      changes.map(({ record }) => record?.offset),
+      offsets,
+    );
   });
 
   it("reports compacted offsets and a truncated log as gaps", async () => {

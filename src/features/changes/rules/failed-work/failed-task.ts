@@ -37,7 +37,7 @@ export function findFailedTasks(records: readonly StatusRecord[]): readonly Find
       rule: "failed-task",
       subject,
       text: trace ? joinSentences(sentence, text("Error: {0}", formatError(findRootCause(trace)))) : sentence,
-      addresses: own.map(({ change }) => change.address),
+      items: own.map(({ change }) => change),
       searchText: subject,
       symptom: { tasks: own.map((one) => `${one.task ?? ""}`) },
     };

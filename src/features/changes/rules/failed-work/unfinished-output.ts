@@ -105,7 +105,7 @@ export function* findUnfinishedOutput(
       rule: "unfinished-output",
       subject,
       text: own.length > 1 ? joinSentences(sentence, others) : sentence,
-      addresses: own.flatMap((problem) => problem.changes.map(({ address }) => address)),
+      items: own.flatMap((problem) => problem.changes),
       searchText: findStablePart({ path: directory, delimiter: "/" }),
       symptom: own.every((problem) => problem.symptom) ? symptom : undefined,
     };

@@ -121,7 +121,7 @@ function report(
     rule,
     subject: run.name ?? run.library,
     text: [...sentences, ...details].reduce(joinSentences),
-    addresses: [...new Map(jobs.map(({ address }) => [toKeyId(address), address])).values()],
+    items: [...new Map(jobs.map(({ address }) => [toKeyId(address), { address }])).values()],
     searchText: (rule !== "unserved-queue" && examples[0]?.task?.split(/\.|::/).at(-1)) || run.name,
     symptom: { kind: run.id, jobs: jobs.map(digestJob) },
     quotes: { names, from: [...examples, ...quoted.slice(0, 2 * MAX_EXAMPLES)].map(({ address }) => address) },

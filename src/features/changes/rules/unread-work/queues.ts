@@ -40,7 +40,7 @@ export function judgeQueueRun(run: QueueRun, host: HostRun): Finding | undefined
     rule,
     subject: generalizePart(name),
     text: sentence,
-    addresses: [queue.address],
+    items: [{ address: queue.address }],
     searchText: name,
     symptom: { queue: name },
   });

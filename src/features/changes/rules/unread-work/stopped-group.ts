@@ -66,9 +66,10 @@ export function judgeStoppedGroup(
     rule: isShort ? "commit-short" : "unconsumed",
     subject: generalizePart(group.id),
     text: isShort ? describeShort(run, left.length, where) : describeStop(run, left, where),
-    addresses: left.flatMap((one) => {
-      const old = one.first < one.markedEnd ? [child(topic.address, `${one.partition}`, `${one.first}`)] : [];
-      return old.concat(listNewUnread(run, one, evidence).map(({ address }) => address));
+    items: left.flatMap((one) => {
+      const old =
+        one.first < one.markedEnd ? [{ address: child(topic.address, `${one.partition}`, `${one.first}`) }] : [];
+      return old.concat(listNewUnread(run, one, evidence));
     }),
     searchText: topic.name,
     symptom: toGroupSymptom(

@@ -84,7 +84,7 @@ export function judgeStreamRun(run: StreamRun, timing: StreamTiming): Finding | 
     rule,
     subject: `${generalizePart(stream.name)}/${generalizePart(name)}`,
     text: sentence,
-    addresses: [stream.address],
+    items: [{ address: stream.address }],
     searchText: stream.name,
     symptom: { streamGroup: name, ...symptom },
   });

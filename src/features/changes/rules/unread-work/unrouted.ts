@@ -49,7 +49,7 @@ function report({ host }: HostRun, suspects: readonly ExchangeTraffic[], lost: n
     rule: "unrouted",
     subject: generalizePart(name || host.name),
     text: sentence,
-    addresses: [host.address],
+    items: [{ address: host.address }],
     searchText: name || undefined,
     symptom: { exchanges: suspects.map((exchange) => exchange.name) },
   };

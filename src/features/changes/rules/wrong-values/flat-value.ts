@@ -71,6 +71,8 @@ export class FlatValue {
   hasSchema = false;
   /** true: it has more fields than are kept. */
   isCut = false;
+  /** true: its cells get copies of their texts, since a slice would keep the whole of a large value in memory. */
+  copiesTexts = false;
   private knownShape?: string;
 
   /** @param isMember true: one of several values of its item */
@@ -99,7 +101,7 @@ export class FlatValue {
     else if (typeof value === "boolean") this.put(path, parent, "boolean", `${value}`);
     else if (value === null) this.put(path, parent, "null");
     else if (value instanceof UntypedText) this.addText(value.content, path, parent, true);
-    else if (value instanceof Decimal) this.put(path, parent, "number", value.digits);
+    else if (value instanceof Decimal) this.put(path, parent, "number", this.detach(value.digits));
     else if (value instanceof Uint8Array) this.put(path, parent, "other", hash("sha1", value));
     else if (depth >= MAX_DEPTH) this.isCut = true;
     else if (value instanceof Tagged) this.addTagged(value.tag, value.value, path, parent, depth + 1);
@@ -126,6 +128,11 @@ export class FlatValue {
     if (!this.fields.has(path)) this.fields.set(path, cell);
   }
 
+  private detach(text: string): string {
+    // Slicing a concatenation copies it first.
+    return this.copiesTexts ? ` ${text}`.slice(1) : text;
+  }
+
   private addNumber(value: number | string, path: string, parent: string | undefined): void {
     if (Number.isNaN(Number(value))) this.addText("NaN", path, parent, false);
     else this.put(path, parent, "number", value);
@@ -133,8 +140,9 @@ export class FlatValue {
 
   private addText(whole: string, path: string, parent: string | undefined, isUntyped: boolean): void {
     // Long texts that differ stay different, and keep both ends.
-    const content =
-      whole.length > MAX_TEXT_LENGTH ? whole.slice(0, MAX_TEXT_LENGTH) + hash("sha1", whole) + whole.at(-1) : whole;
+    const content = this.detach(
+      whole.length > MAX_TEXT_LENGTH ? whole.slice(0, MAX_TEXT_LENGTH) + hash("sha1", whole) + whole.at(-1) : whole,
+    );
     const placeholder = findPlaceholder(content);
     let type: FieldType = "text";
     if (!content) type = "empty";
@@ -156,7 +164,7 @@ export class FlatValue {
     for (const [key, value] of map) {
       const isNamed = !isTable && typeof key === "string" && key !== "" && key.length <= MAX_NAME_LENGTH;
       if (!isNamed || findPlaceholder(key)) this.add(key, FIELD_NAME, undefined, depth);
-      const name = isNamed ? key : "*";
+      const name = isNamed ? this.detach(key) : "*";
       this.add(value, path ? `${path}.${name}` : name, path, depth);
       if (this.isCut && this.cells.length >= MAX_CELLS) return;
     }

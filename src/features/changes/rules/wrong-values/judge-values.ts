@@ -2,7 +2,7 @@
 import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
 import type { Change } from "../../change";
-import type { Finding } from "../../finding";
+import type { Finding, FindingItem } from "../../finding";
 import { buildFinding, hasAny, nameItems } from "../evidence";
 import { findChangedKeys } from "./changed-key";
 import { findChangedTypes } from "./changed-type";
@@ -42,7 +42,7 @@ const PER_FIELD: ReadonlySet<Symptom["kind"]> = new Set(["type", "placeholder", 
 /** What has a finding already. */
 export interface Reported {
   /** The items with a placeholder in their name. */
-  readonly misnamed: ReadonlySet<Change["address"]>;
+  readonly misnamed: ReadonlySet<FindingItem>;
   /** The open findings of earlier runs. */
   readonly earlier: readonly Pick<Finding, "subject" | "symptom">[];
 }
@@ -74,7 +74,7 @@ export function* toFindings(
       other !== key &&
       (paths.some((path) => cause.paths.has(path)) || (isLoss && cause.fault.rule === "missing-value")) &&
       fault.changes.every((change) => cause.changes.has(change));
-    if ([...causes].some(explains) || (isLoss && fault.changes.every(({ address }) => misnamed.has(address)))) continue;
+    if ([...causes].some(explains) || (isLoss && fault.changes.every((change) => misnamed.has(change)))) continue;
     const cause = getOrCreate(
       causes,
       key,

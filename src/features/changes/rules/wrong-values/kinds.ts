@@ -16,10 +16,9 @@ const MAX_COMPARED = 200;
 const isLabel = ({ type, content }: Cell): boolean =>
   type === "boolean" || (type === "text" && /^\/?\p{L}[\p{L}._:/ -]{0,80}(?:(?<=v|V)\d)?$/u.test(`${content}`));
 
-const spread = <T>(all: readonly T[]): readonly T[] =>
-  all.length <= MAX_COMPARED
-    ? all
-    : Array.from({ length: MAX_COMPARED }, (_, at) => all[Math.floor((at * all.length) / MAX_COMPARED)] as T);
+/** An even sample. */
+export const spread = <T>(all: readonly T[], max = MAX_COMPARED): readonly T[] =>
+  all.length <= max ? all : Array.from({ length: max }, (_, at) => all[Math.floor((at * all.length) / max)] as T);
 
 /**
  * The fields whose few values separate two groups, such as `type` or `status`.

@@ -2,7 +2,7 @@ import type { ItemName } from "../../../../core/contract/changes";
 import { isBookkeepingName } from "../../../../core/frameworks/bookkeeping";
 import { getOrCreate } from "../../../../core/group-by";
 import { text, verbatim } from "../../../../core/text";
-import type { Change, MarkedItem } from "../../change";
+import { type Change, cacheByTopic, type MarkedItem } from "../../change";
 import type { Finding } from "../../finding";
 import { findStablePart, toPattern } from "../../names";
 import { findPlaceholder, type Placeholder } from "../../placeholders";
@@ -46,12 +46,14 @@ export function* findMissingNames(
 ): Generator<void, readonly Finding[]> {
   const groups = new Map<string, Suspects>();
   let steps = 0;
+  const findGroup = cacheByTopic(({ name, kind }) => {
+    const placeholder = kind !== "deleted" && findInName(name);
+    if (!placeholder || !(isCertain(placeholder) || mayBeMistake(name, placeholder))) return undefined;
+    return getOrCreate(groups, toStart(name, placeholder), () => ({ placeholder, name, changes: [] }));
+  });
   for (const change of changes) {
     if (++steps % 500 === 0) yield;
-    const { name, after } = change;
-    const placeholder = after && findInName(name);
-    if (placeholder && (isCertain(placeholder) || mayBeMistake(name, placeholder)))
-      getOrCreate(groups, toStart(name, placeholder), () => ({ placeholder, name, changes: [] })).changes.push(change);
+    findGroup(change)?.changes.push(change);
   }
   /** The number of names with an identifier in the place of a placeholder, by outline. */
   const filled = new Map<string, number>();

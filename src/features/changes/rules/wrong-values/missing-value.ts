@@ -1,5 +1,5 @@
 import { quote } from "../../../../core/failure";
-import { groupBy, largestGroup } from "../../../../core/group-by";
+import { getOrCreate, groupBy, largestGroup } from "../../../../core/group-by";
 import { isIdentifier } from "../../../../core/name-patterns";
 import { type Text, text } from "../../../../core/text";
 import { findPrintedForm, type Placeholder } from "../../placeholders";
@@ -37,8 +37,16 @@ export function* findMissingValues(siblings: Siblings): Iterable<Fault | undefin
 }
 
 /** An update of one field is not to blame for the others. */
-const isWritten = ({ owner, path, content }: Cell): boolean =>
-  !owner.previous?.cells.some((old) => old.content === content && old.path === path);
+function isWritten(cell: Cell): boolean {
+  const { previous } = cell.owner;
+  if (!previous) return true;
+  const listOld = () => new Set(previous.cells.filter(({ content }) => typeof content === "string").map(toCellId));
+  return !getOrCreate(oldTexts, previous, listOld).has(toCellId(cell));
+}
+
+const oldTexts = new WeakMap<Cell["owner"], ReadonlySet<string>>();
+
+const toCellId = ({ path, content }: Cell): string => `${path.length} ${path}${content}`;
 
 /** @param cells of one path, with placeholders of one kind */
 function selectMistakes(

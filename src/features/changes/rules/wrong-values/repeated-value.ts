@@ -54,7 +54,7 @@ export function* findRepeatedValues(siblings: Siblings): Iterable<Fault | undefi
     return parts.join("\0");
   };
   const contents = new Map<string, FlatValue[]>();
-  const fingerprints = new Set<string | undefined>();
+  const fingerprints = new Set<unknown>();
   for (const [at, value] of written.entries()) {
     if (at % 100 === 0) yield;
     // Records with equal bytes are judged by `findDuplicateRecords`.

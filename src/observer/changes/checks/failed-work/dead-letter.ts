@@ -1,4 +1,3 @@
-import type { ItemName } from "../../../../core/contract/changes";
 import type { DocumentPart } from "../../../../core/contract/document";
 import { gap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
@@ -6,7 +5,7 @@ import type { Decoded } from "../../../../core/decoded";
 import { classifyName, holdsRetries, type NameEvidence } from "../../../../core/frameworks/dead-letters";
 import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
-import type { Change } from "../../../../features/changes/change";
+import { type Change, cacheByTopic } from "../../../../features/changes/change";
 import type { Finding } from "../../../../features/changes/finding";
 import { hasAny, isKey, toSiblingKey } from "../../../../features/changes/rules/evidence";
 import {
@@ -62,22 +61,17 @@ const holdsMessages = ({ name, record, after }: Change): boolean =>
 /** The changes that may be dead letters, by topic, collection, queue or key pattern. */
 function* listPlaces(changes: readonly Change[]): Generator<void, Iterable<Place>> {
   const places = new Map<string, Place>();
-  let last: { readonly name: ItemName; readonly place?: Place } | undefined;
+  const findPlace = cacheByTopic((change) => {
+    const { name, record, kind, after } = change;
+    const evidence = classifyName(name);
+    const isCandidate = evidence || after?.type === "queue" || (record && !holdsRetries(name.path));
+    // A changed document is an old letter.
+    if (!isCandidate || !holdsMessages(change) || (kind !== "added" && name.member !== undefined)) return undefined;
+    return getOrCreate(places, toSiblingKey(name), () => ({ evidence, changes: [] }));
+  });
   for (const [at, change] of changes.entries()) {
     if (at % 500 === 0) yield;
-    const { name, record, before, after } = change;
-    if (!holdsMessages(change) || record?.isTombstone || record?.isUncommitted) continue;
-    // A changed document is an old letter.
-    if (before && name.member !== undefined) continue;
-    if (last?.name.path !== name.path || last.name.scope !== name.scope) {
-      const evidence = classifyName(name);
-      const isCandidate = evidence || after?.type === "queue" || (record && !holdsRetries(name.path));
-      last = {
-        name,
-        place: isCandidate ? getOrCreate(places, toSiblingKey(name), () => ({ evidence, changes: [] })) : undefined,
-      };
-    }
-    last.place?.changes.push(change);
+    if (!change.record?.isTombstone && !change.record?.isUncommitted) findPlace(change)?.changes.push(change);
   }
   return places.values();
 }
@@ -100,7 +94,11 @@ class LetterReader {
       if (finding) findings.push(finding);
     }
     const gaps = this.unread ? [gap(NOT_READ, { count: this.unread, unit: "items" })] : [];
-    return { findings, gaps, applied: changes.some(holdsMessages) ? undefined : [] };
+    return {
+      findings,
+      gaps,
+      applied: changes.some((change) => change.kind !== "deleted" && holdsMessages(change)) ? undefined : [],
+    };
   }
 
   private async checkPlace({ evidence, changes }: Place): Promise<Finding | undefined> {

@@ -28,7 +28,8 @@ async function readStatuses(mark: LocationMark, changes: readonly Change[], sign
   const slice = new TimeSlice();
   for (const [at, change] of changes.entries()) {
     if (at % 100 === 0 && slice.isOver) await slice.next(signal);
-    if (!change.record?.key || !isStatusKey(change.record.key) || foreignTopics.has(change.name.path)) continue;
+    const key = change.record?.key;
+    if (!key || !isStatusKey(key) || foreignTopics.has(change.name.path)) continue;
     const part = await mark.readDocument(change, "after", signal);
     if (!part?.source?.recordKey) continue;
     const status = parseConnectStatus(utf8(part.source.recordKey) ?? "", part.isNull ? null : part.bytes);

@@ -74,7 +74,7 @@ function* judgeTraffic(
 }
 
 export const recheckQueue: Recheck = (finding, { mark }) => {
-  const run = lastRuns.get(mark)?.find(({ host }) => host.address.path[0] === finding.addresses[0]?.path[0]);
+  const run = lastRuns.get(mark)?.find(({ host }) => host.address.path[0] === finding.items[0]?.address.path[0]);
   if (!run) return undefined;
   if (finding.rule === "unrouted") return isStillUnrouted(finding, run);
   const own = run.queues.find(({ queue }) => queue.name === finding.symptom?.queue);

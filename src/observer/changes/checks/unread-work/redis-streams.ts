@@ -38,7 +38,7 @@ export const redisStreams: Check = {
 
 export const recheckStream: Recheck = async (finding, { observer, items, signal }) => {
   if (finding.symptom?.streamGroup === undefined) return undefined;
-  const wanted = new Set(finding.addresses.map(toId));
+  const wanted = new Set(finding.items.map(({ address }) => toId(address)));
   const own = findStreams(items, ({ address, after }) => (wanted.has(toId(address)) ? after : undefined));
   const { streams, gaps } = await readStreams(observer, await inSlices(own, signal), signal);
   const verdicts = streams.map((stream) => isStreamStillBehind(finding, stream));

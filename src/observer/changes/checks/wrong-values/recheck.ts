@@ -1,4 +1,5 @@
 import { TimeSlice } from "../../../../core/deadline";
+import { copyChange } from "../../../../features/changes/file-change";
 import type { Symptom } from "../../../../features/changes/rules/wrong-values/siblings";
 import { needsValues, showsInItem, showsInValue } from "../../../../features/changes/rules/wrong-values/symptoms";
 import type { Recheck } from "../../checks";
@@ -25,7 +26,7 @@ export const stillHasSymptom: Recheck = async (finding, { observer, mark, items,
   if (!needsValues(symptom)) return ask(items, showsInItem);
   // As in a topic, only the new entries of a stream count. Other collections are searched in full.
   const whole = items.map((item) =>
-    item.before && item.after?.type !== "stream" ? { ...item, before: undefined } : item,
+    item.before && item.after?.type !== "stream" ? copyChange(item, { before: undefined }) : item,
   );
   const { written, skipped } = await (await createValueReader(observer, mark, signal)).readWritten(whole);
   const answer = await ask(written, showsInValue);

@@ -1,7 +1,8 @@
 import type { ItemName } from "../../../../core/contract/changes";
 import { isBookkeepingName } from "../../../../core/frameworks/bookkeeping";
 import { holdsDeadLetters } from "../../../../core/frameworks/dead-letters";
-import type { Change, MarkedItem } from "../../../../features/changes/change";
+import { getOrCreate } from "../../../../core/group-by";
+import { type Change, cacheByTopic, type MarkedItem } from "../../../../features/changes/change";
 import { toPattern } from "../../../../features/changes/names";
 import { toSiblingKey } from "../../../../features/changes/rules/evidence";
 import { toNamedPattern } from "../../../../features/changes/rules/named-siblings";
@@ -29,18 +30,20 @@ function toSubject(name: ItemName): { readonly subject: string; readonly isNamed
 export function* groupSiblings(changes: readonly Change[], mark: LocationMark): Generator<void, SiblingGroup[]> {
   const groups = new Map<string, SiblingGroup>();
   let steps = 0;
-  for (const change of changes) {
-    if (++steps % 500 === 0) yield;
-    const { name, after, record } = change;
-    if (!after || !hasWrittenValue(after.type) || record?.isUncommitted) continue;
+  const findGroup = cacheByTopic(({ name, after }) => {
+    if (!after || !hasWrittenValue(after.type)) return undefined;
     const { subject, isNamed } = toSubject(name);
     const key = toSiblingKey(name, subject);
-    const group = groups.get(key);
-    if ((!group || isNamed) && (isBookkeepingName(name) || holdsDeadLetters(name))) continue;
-    if (group) {
-      group.changes.push(change);
-      group.isNamed ||= isNamed;
-    } else groups.set(key, { subject, isNamed, changes: [change], marked: [], markedCount: 0 });
+    const known = groups.get(key);
+    if ((!known || isNamed) && (isBookkeepingName(name) || holdsDeadLetters(name))) return undefined;
+    const group =
+      known ?? getOrCreate(groups, key, () => ({ subject, isNamed, changes: [], marked: [], markedCount: 0 }));
+    group.isNamed ||= isNamed;
+    return group;
+  });
+  for (const change of changes) {
+    if (++steps % 500 === 0) yield;
+    if (!change.record?.isUncommitted) findGroup(change)?.changes.push(change);
   }
   const half = MAX_OLDER / 2;
   for (const item of groups.size ? mark.listMarked() : []) {

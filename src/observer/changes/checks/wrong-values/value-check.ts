@@ -1,13 +1,12 @@
-import type { Address } from "../../../../core/address";
 import type { Gap } from "../../../../core/contract/coverage";
 import { mergeGaps, placeGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../../core/failure";
 import { groupBy } from "../../../../core/group-by";
 import { count, type Text, text } from "../../../../core/text";
-import type { Change } from "../../../../features/changes/change";
-import { isContentChanged } from "../../../../features/changes/compare";
-import type { Finding, RuleId } from "../../../../features/changes/finding";
+import { type Change, cacheByTopic } from "../../../../features/changes/change";
+import { isRewritten } from "../../../../features/changes/compare";
+import type { Finding, FindingItem, RuleId } from "../../../../features/changes/finding";
 import { toPattern } from "../../../../features/changes/names";
 import { findChangedItemType } from "../../../../features/changes/rules/wrong-values/changed-item-type";
 import type { FlatValue } from "../../../../features/changes/rules/wrong-values/flat-value";
@@ -37,7 +36,7 @@ export const wrongValues: Check = {
       const run = { from: mark.takenAt, to: Date.now() };
       const formats = await checkFormats(observer, mark, changes, signal);
       const names = await inSlices(findMissingNames(changes, mark.listMarked()), signal);
-      const reported = { earlier, misnamed: toAddresses(names), malformed: toAddresses(formats.findings) };
+      const reported = { earlier, misnamed: toItems(names), malformed: toItems(formats.findings) };
       const check = new ValueCheck(mark, await createValueReader(observer, mark, signal), run, reported, signal);
       const result = await check.judgeAll(changes);
       return { ...result, findings: [...names, ...result.findings] };
@@ -45,7 +44,7 @@ export const wrongValues: Check = {
   },
 };
 
-const toAddresses = (findings: readonly Finding[]) => new Set(findings.flatMap(({ addresses }) => addresses));
+const toItems = (findings: readonly Finding[]) => new Set(findings.flatMap(({ items }) => items));
 
 const toId = ({ address }: Pick<Change, "address">): string => address.path.join("/");
 
@@ -59,7 +58,7 @@ class ValueCheck {
     private readonly mark: LocationMark,
     private readonly reader: ValueReader,
     private readonly run: RunTime,
-    private readonly reported: Reported & { readonly malformed: ReadonlySet<Address> },
+    private readonly reported: Reported & { readonly malformed: ReadonlySet<FindingItem> },
     private readonly signal: AbortSignal,
   ) {}
 
@@ -69,7 +68,10 @@ class ValueCheck {
       if (slice.isOver) await slice.next(this.signal);
       const retyped = findChangedItemType(group.changes, group.marked);
       if (retyped) await this.report(group.subject, [retyped]);
-      for (const [type, own] of groupBy(group.changes, ({ after }) => after?.type ?? "")) {
+      for (const [type, own] of groupBy(
+        group.changes,
+        cacheByTopic(({ after }) => after?.type ?? ""),
+      )) {
         const typed = { ...group, changes: own, marked: group.marked.filter(({ state }) => state?.type === type) };
         await this.judgeExpiry(type, typed);
         await this.judgeValues(type, typed);
@@ -80,7 +82,7 @@ class ValueCheck {
 
   private async judgeExpiry(type: string, { subject, changes, marked }: SiblingGroup): Promise<void> {
     // A document expires by one of its dates, which is judged as a field.
-    if (type === "document" || !changes.some(({ after }) => after?.expiresAt)) return;
+    if (type === "document" || type === "record" || !changes.some(({ after }) => after?.expiresAt)) return;
     this.applied.add("wrong-unit");
     await this.report(
       subject,
@@ -120,9 +122,7 @@ class ValueCheck {
     const rewritten: Change[] = [];
     for (const [at, change] of changes.entries()) {
       if (at % 1_000 === 999) yield;
-      const { address, before, after } = change;
-      if (after && (!before || isContentChanged(before, after)) && !this.reported.malformed.has(address))
-        rewritten.push(change);
+      if (isRewritten(change) && !this.reported.malformed.has(change)) rewritten.push(change);
     }
     return rewritten;
   }

@@ -23,6 +23,7 @@ import {
   TIMESTAMP,
   UntypedText,
 } from "../../../../features/changes/rules/wrong-values/flat-value";
+import { spread } from "../../../../features/changes/rules/wrong-values/kinds";
 import { findSystem } from "../../../../systems/index";
 import { plainText } from "../../../../systems/kit/decoded-value";
 import type { Observer } from "../../../observer";
@@ -34,8 +35,12 @@ const MAX_SIBLING_CELLS = 300_000;
 /** Limit for one comparison of a location. */
 const MAX_VALUES = 100_000;
 const MAX_HEADERS = 20;
+/** Largest value whose text may stay in memory with its cells. */
+const MAX_SHARED_BYTES = 2_048;
 /** The number of older values that the new ones are compared with. */
 export const MAX_OLDER = 100;
+/** Of large values, only as many as have this size together, but enough for each rule to see a habit. */
+const [MAX_OLDER_BYTES, MIN_OLDER] = [4 * 1024 * 1024, 10];
 
 const TOO_MANY = text(
   "At most {0} values are examined, and {1} of one kind; fewer if they are large.",
@@ -141,8 +146,10 @@ export class ValueReader {
     return result;
   }
 
-  /** @param items with their state at the mark as `after` */
-  async readOlder(items: readonly Change[]): Promise<FlatValue[]> {
+  /** @param all with their state at the mark as `after` */
+  async readOlder(all: readonly Change[]): Promise<FlatValue[]> {
+    const bytes = all.reduce((sum, { after }) => sum + (after?.value?.length ?? 0), 1);
+    const items = spread(all, Math.max(MIN_OLDER, Math.floor((all.length * MAX_OLDER_BYTES) / bytes)));
     const values: FlatValue[] = [];
     for (const item of items) {
       const members = this.listMembers(item, "after");
@@ -211,6 +218,7 @@ export class ValueReader {
     if (this.slice.isOver) await this.slice.next(this.signal);
     const { record, [side]: state } = change;
     const value = new FlatValue(change);
+    value.copiesTexts = (state?.value?.length ?? state?.size ?? 0) > MAX_SHARED_BYTES;
     if (fields)
       return value.add(
         await this.decodePairs(

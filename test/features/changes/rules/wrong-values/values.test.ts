@@ -214,7 +214,7 @@ const CORRECT: Record<string, Case> = {
 describe("the rules for wrong values", () => {
   for (const [title, [sample, expected]] of Object.entries(BUGS))
     it(`find ${title}, once`, () => {
-      const lines = judge(sample).map((one) => `${one.rule} ${one.addresses.length}: ${toSentences([one])}`);
+      const lines = judge(sample).map((one) => `${one.rule} ${one.items.length}: ${toSentences([one])}`);
       assert.equal(lines.length, 1, lines.join("\n"));
       assert.match(lines.join(), expected);
     });

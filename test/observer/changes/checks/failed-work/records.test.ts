@@ -100,7 +100,7 @@ describe("a dead letter in Kafka", () => {
 
   it("keeps its error from agents", async () => {
     const [finding = assert.fail()] = await find("orders.dlq", toRecords({ error: "bad password canary-7" }));
-    assert.match(JSON.stringify(finding), /canary/);
+    assert.match(JSON.stringify(finding.text), /canary/);
     assert.doesNotMatch(JSON.stringify(screenFinding({ isHidden: () => false }, finding)), /canary/);
   });
 });
