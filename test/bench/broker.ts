@@ -13,20 +13,26 @@ interface BrokerOptions extends Pick<KafkaStart, "heap" | "properties"> {
 const SMOKE_DIR = join(LOCAL, "bench", "smoke-broker");
 let smokeBroker: Promise<KafkaServer> | undefined;
 
-/** Runs a benchmark on a Kafka broker of its own. The smoke runs of one process share a broker, which saves its starts. */
-export async function withBroker<T>(
+/** Starts a benchmark's own Kafka broker. The smoke runs of one process share a broker, which saves its starts. */
+export function openBroker(
   { name, smoke, ...options }: BrokerOptions,
-  use: (server: KafkaServer) => Promise<T>,
-): Promise<T> {
+  onClose: (close: () => Promise<unknown>) => void,
+): Promise<KafkaServer> {
   if (smoke) {
     smokeBroker ??= start(SMOKE_DIR);
-    return use(await smokeBroker);
+    return smokeBroker;
   }
   const dir = join(LOCAL, "bench", name);
+  onClose(() => stopKafka(dir));
+  return start(dir, options);
+}
+
+export async function withBroker<T>(options: BrokerOptions, use: (server: KafkaServer) => Promise<T>): Promise<T> {
+  const closers: (() => Promise<unknown>)[] = [];
   try {
-    return await use(await start(dir, options));
+    return await use(await openBroker(options, (close) => closers.push(close)));
   } finally {
-    await stopKafka(dir);
+    for (const close of closers) await close();
   }
 }
 

@@ -8,8 +8,9 @@ import { batchOf } from "../systems/kafka/client/records/written";
 import { MemoryCluster, type MemoryPartition, searchOf } from "../systems/kafka/search/memory-cluster";
 import { searchAll } from "../systems/kafka/search/search-all";
 import { type BenchOptions, selectParts } from "./options";
-import { COMPARISONS, compareAtBroker } from "./search/broker";
+import { compareAtBroker } from "./search/broker";
 import { NEEDLE, orderOf } from "./search/orders";
+import { runUsualCell } from "./search/usual-cell";
 
 /** records of a batch: 16 KB of them, as Java's producers write by default */
 const BATCH = 50;
@@ -18,10 +19,12 @@ const DIFFERENT = 400;
 
 export async function run(options: BenchOptions): Promise<object> {
   const { smoke } = options;
-  const atBroker = Object.keys(COMPARISONS) as (keyof typeof COMPARISONS)[];
-  const parts = selectParts(options, [...atBroker, "manyPartitions", "inMemory"]);
+  const atBroker = ["conditions", "consumers"] as const;
+  const parts = selectParts(options, ["text", "expression", ...atBroker, "manyPartitions", "inMemory"]);
   const selected = atBroker.filter((name) => parts.includes(name));
   return {
+    text: parts.includes("text") ? await runUsualCell("text", smoke) : undefined,
+    expression: parts.includes("expression") ? await runUsualCell("condition", smoke) : undefined,
     ...(selected.length ? await compareAtBroker(smoke, false, selected) : {}),
     manyPartitions: parts.includes("manyPartitions") ? await compareAtBroker(smoke, true, ["text"]) : undefined,
     inMemory: parts.includes("inMemory") ? await inMemory(smoke) : undefined,

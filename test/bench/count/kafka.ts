@@ -2,42 +2,15 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { REPOSITORY } from "../../../dev/servers/folders";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
-import type { ApiCount } from "../../../src/api";
 import { MAX_GROUPS } from "../../../src/features/count/groups";
 import { withBroker } from "../broker";
-import { buildObserver, measureObserver, measureProcess } from "../processes";
-import { alternate, planRounds, type Side } from "../rounds";
-import { fill } from "../search/broker";
-import { toKcatProgram } from "../search/peers";
+import { buildObserver, measureProcess } from "../processes";
+import { runUsualCell } from "../search/usual-cell";
 
 const BROKER = { name: "count", heap: "512m", properties: { "num.partitions": "4" } };
 
-/** Counts the orders of a topic by a field. Both sides are new processes, and must find the same counts. */
-export async function compareWithKcat(smoke: boolean): Promise<object> {
-  await buildObserver(smoke);
-  return withBroker({ ...BROKER, smoke }, async (server) => {
-    const haystack = { server, topic: "few", records: smoke ? 20_000 : 1_000_000 };
-    await fill(haystack, 4);
-    const results = new Set<string>();
-    const ours: Side = async () => {
-      const connection = { system: "kafka", brokers: server.brokers };
-      const call = { connection, operation: "count", path: "/topics/few", options: { by: ["value.state"] } };
-      const { sample, output } = await measureObserver<ApiCount>(call);
-      assert.deepEqual([output.complete, output.total], [true, haystack.records]);
-      results.add(`${output.groups.map(({ values, count }) => `${count} ${values}`).sort()}`);
-      return sample;
-    };
-    const kcat: Side = async () => {
-      const program = toKcatProgram(haystack, "| jq -r .state | LC_ALL=C sort -S 256M | LC_ALL=C uniq -c");
-      const { sample, output } = await measureProcess(program);
-      results.add(`${output.match(/\d.*/g)?.sort()}`);
-      return sample;
-    };
-    const medians = await alternate<string>({ ours, ...(!smoke && { kcat }) }, planRounds(smoke, 3));
-    assert.equal(results.size, 1, [...results].join("\n"));
-    return medians;
-  });
-}
+/** Counts the orders of a topic by a field. */
+export const compareWithKcat = (smoke: boolean): Promise<object> => runUsualCell("count", smoke);
 
 const WRITE_KEYS = `
 for (let first = 0; first < ${MAX_GROUPS}; first += 10_000) {

@@ -7,10 +7,11 @@ import type { BenchOptions } from "../options";
 import { buildObserver } from "../processes";
 import type { Family, MatrixContext } from "./cell";
 import { listFileCells } from "./files/cells";
+import { kafkaCells } from "./kafka/cells";
 import { type CellFigures, race } from "./race";
 import { redisCells } from "./redis/cells";
 
-const FAMILIES: readonly Family[] = [redisCells, listFileCells];
+const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells];
 
 const SMOKE_SCALE = 0.002;
 

@@ -7,7 +7,7 @@ import { withBroker } from "../broker";
 import { buildObserver, measureObserver } from "../processes";
 import { alternate, planRounds, type Side } from "../rounds";
 import { NEEDLE, orderOf } from "./orders";
-import { consumers, type Haystack, kcat, kcatWithJq } from "./peers";
+import { consumers, type Haystack, kcat } from "./peers";
 
 const KEY = "the customer";
 
@@ -46,15 +46,6 @@ export const COMPARISONS = {
       },
       planRounds(smoke, 5),
     ),
-  expression: async (haystack, smoke) =>
-    alternate<string>(
-      {
-        // Ranges have no literal, so that every record is evaluated.
-        ours: ours(haystack, { expression: `amount >= 0 and id >= "${NEEDLE}" and id <= "${NEEDLE}"` }),
-        ...(await listPeers(kcatWithJq, haystack, smoke)),
-      },
-      planRounds(smoke, 3, 0),
-    ),
   consumers: async (haystack, smoke) =>
     alternate<string>(
       { ours: ours(haystack, { text: NEEDLE }), ...(await listPeers(consumers, haystack, smoke)) },
@@ -88,7 +79,7 @@ const ours =
     return sample;
   };
 
-export async function fill({ server, topic, records }: Haystack, partitions: number): Promise<void> {
+async function fill({ server, topic, records }: Haystack, partitions: number): Promise<void> {
   const [bootstrap = ""] = server.brokers;
   const tool = (name: string, args: readonly string[], input?: string) =>
     kafkaToolOf(server, `org.apache.kafka.tools.${name}`, args, input);
