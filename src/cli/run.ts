@@ -12,6 +12,7 @@ import { Execution } from "./execution";
 import { EXIT } from "./exit-codes";
 import type { Io } from "./io";
 import { formatProblem, openTarget, type Target } from "./open-target";
+import { createLineOutput } from "./output/json-lines";
 import { printError, printWarning } from "./output/messages";
 import { ProgressLine } from "./output/progress";
 import { createTerminal, type Terminal } from "./output/terminal";
@@ -32,7 +33,12 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (invocation.command === "mcp") return await serve(invocation.profiles, io, terminal);
     target = await openTarget(invocation, io.environment);
     for (const warning of target.warnings) printWarning("warning", withoutSecrets(warning), terminal);
-    return await new Execution(invocation, target, io, terminal, progress).run();
+    const printsAll = invocation.format === "jsonl" && !Number.isFinite(Number(invocation.options.limit));
+    const frontEnd = {
+      ...target.frontEnd,
+      lineOutput: printsAll ? createLineOutput(io, terminal, progress) : undefined,
+    };
+    return await new Execution(invocation, { ...target, frontEnd }, io, terminal, progress).run();
   } catch (error) {
     progress.clear();
     if (io.signal.aborted) return EXIT.interrupted;

@@ -6,6 +6,8 @@ const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Decodes UTF-8. Returns undefined if the bytes are not valid UTF-8. */
 export function utf8(bytes: Uint8Array): string | undefined {
+  const ascii = readShortAscii(bytes, bytes.length);
+  if (ascii !== undefined) return ascii;
   // The decoder's exception costs many times more than this check.
   if (!isUtf8(bytes)) return undefined;
   try {
@@ -15,13 +17,31 @@ export function utf8(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Whether these bytes are text that a person can read: UTF-8 without control characters. */
-export function isReadable(bytes: Uint8Array): boolean {
-  const decoded = utf8(bytes);
-  return decoded !== undefined && !CONTROL.test(decoded);
+/** One list of character codes for each short length. */
+const CODES = Array.from({ length: 49 }, (_, length) => Array.from({ length }, () => 0));
+
+/** The first bytes as text, if they are few and ASCII. That is faster than a call of the decoder. */
+function readShortAscii(bytes: Uint8Array, length: number): string | undefined {
+  if (length >= CODES.length) return undefined;
+  const codes = CODES[length] as number[];
+  for (let at = 0; at < length; at++) {
+    const code = bytes[at] as number;
+    if (code >= 0x80) return undefined;
+    codes[at] = code;
+  }
+  return String.fromCharCode(...codes);
 }
 
-const CONTROL = /[^\P{Cc}\t\n\r\x80-\x9f]/u;
+/** Whether these bytes are text that a person can read: UTF-8 without control characters. */
+export function isReadable(bytes: Uint8Array): boolean {
+  let bits = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    const byte = bytes[at] as number;
+    if (byte < 0x20 ? byte !== 0x09 && byte !== 0x0a && byte !== 0x0d : byte === 0x7f) return false;
+    bits |= byte;
+  }
+  return bits < 0x80 || isUtf8(bytes);
+}
 
 export const encodeUtf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -42,7 +62,18 @@ export function shown(bytes: Uint8Array | string): string {
     if (decoded === undefined) return showBroken(bytes);
     bytes = decoded;
   }
-  return bytes.replace(UNSHOWABLE, escapeCharacter);
+  return /[^ -~]/.test(bytes) ? bytes.replace(UNSHOWABLE, escapeCharacter) : bytes;
+}
+
+/** A text whose first `length` characters are those of `shown`. */
+export function showBeginning(bytes: Uint8Array, length: number): string {
+  const ascii = readShortAscii(bytes, Math.min(length, bytes.length));
+  if (ascii !== undefined) return shown(ascii);
+  // A character has at most four bytes, and a control character is shown as at least two.
+  let end = 0;
+  for (let left = length; left > 0 && end < 4 * length; )
+    if (!isContinuation(bytes[++end])) left -= (bytes[end - 1] as number) < 0x20 ? 2 : 1;
+  return shown(bytes.subarray(0, end));
 }
 
 function escapeCharacter(character: string): string {
@@ -53,15 +84,20 @@ function escapeCharacter(character: string): string {
   return code < 0x100 ? `\\x${code.toString(16).padStart(2, "0")}` : `\\u{${code.toString(16)}}`;
 }
 
+/** How each byte is shown that is not part of a longer character. */
+const SHOWN_BYTES = Array.from({ length: 256 }, (_, byte) =>
+  byte < 0x20 || byte > 0x7e ? escapeCharacter(String.fromCharCode(byte)) : String.fromCharCode(byte),
+);
+
 /** Shows valid UTF-8 sequences as text and each other byte as `\xNN`. */
 function showBroken(bytes: Uint8Array): string {
   let out = "";
   let at = 0;
   while (at < bytes.length) {
     const length = sequenceLength(bytes, at);
-    const piece = length ? utf8(bytes.subarray(at, at + length)) : undefined;
+    const piece = length > 1 && isContinuation(bytes[at + 1]) ? utf8(bytes.subarray(at, at + length)) : undefined;
     if (piece === undefined) {
-      out += `\\x${(bytes[at] ?? 0).toString(16).padStart(2, "0")}`;
+      out += SHOWN_BYTES[bytes[at] as number];
       at++;
     } else {
       out += piece.replace(UNSHOWABLE, escapeCharacter);

@@ -1,3 +1,4 @@
+import { toDataView } from "./bytes";
 import { defineKernel } from "./wasm/kernel";
 
 /** The supported polynomials: that of zip files, and Castagnoli's. */
@@ -23,7 +24,10 @@ export function crcTables(type: CrcType): Int32Array {
 
 /** The state of a CRC after these bytes. It starts with -1, and its complement is the checksum. */
 export function advanceCrc(tables: Int32Array, state: number, bytes: Uint8Array, begin: number, end: number): number {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  return advanceInView(tables, state, toDataView(bytes), begin, end);
+}
+
+function advanceInView(tables: Int32Array, state: number, view: DataView, begin: number, end: number): number {
   let crc = state;
   let at = begin;
   for (; at + SLICES <= end; at += SLICES) {
@@ -33,7 +37,7 @@ export function advanceCrc(tables: Int32Array, state: number, bytes: Uint8Array,
       lookUp(tables, 1024, view.getInt32(at + 8, true)) ^
       lookUp(tables, 0, view.getInt32(at + 12, true));
   }
-  for (; at < end; at++) crc = (crc >>> 8) ^ (tables[(crc ^ (bytes[at] as number)) & 0xff] as number);
+  for (; at < end; at++) crc = (crc >>> 8) ^ (tables[(crc ^ view.getUint8(at)) & 0xff] as number);
   return crc;
 }
 
@@ -73,14 +77,17 @@ const getKernel = defineKernel(
   },
 );
 
-export function crc32c(bytes: Uint8Array): number {
-  const kernel = bytes.length >= MIN_KERNEL_BYTES ? getKernel() : undefined;
-  const end = kernel ? bytes.length - (bytes.length % SLICES) : 0;
+export const crc32c = (bytes: Uint8Array): number => crc32cIn(toDataView(bytes), 0, bytes.length);
+
+/** The checksum of a range. For a short one, a view of its own would cost as much as the checksum. */
+export function crc32cIn(view: DataView, begin: number, end: number): number {
+  const kernel = end - begin >= MIN_KERNEL_BYTES ? getKernel() : undefined;
+  const rest = kernel ? end - ((end - begin) % SLICES) : begin;
   let crc = -1;
-  for (let at = 0; kernel && at < end; at += PART_BYTES) {
-    const part = bytes.subarray(at, Math.min(end, at + PART_BYTES));
+  for (let at = begin; kernel && at < rest; at += PART_BYTES) {
+    const part = new Uint8Array(view.buffer, view.byteOffset + at, Math.min(rest - at, PART_BYTES));
     kernel.memory.set(part, INPUT);
     crc = kernel.run(crc, part.length);
   }
-  return ~advanceCrc(CASTAGNOLI, crc, bytes, end, bytes.length) >>> 0;
+  return ~advanceInView(CASTAGNOLI, crc, view, rest, end) >>> 0;
 }

@@ -4,6 +4,9 @@ import { decodedLine } from "./decoded-json";
 const MAX_DEPTH = 200;
 /** Longer text is copied natively. For shorter text, that call costs more than a loop. */
 const MAX_LOOPED_LENGTH = 400;
+const MAX_LOOPED_BYTES = 24;
+/** Shorter text is read by character. Longer text may be joined or sliced, which makes that slow. */
+const MIN_ENCODED_LENGTH = 13;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
@@ -14,6 +17,17 @@ const [SPACE, ZERO, LETTER_N, LETTER_U] = [0x20, 0x30, 0x4e, 0x75];
 const IS_COPIED = new Uint8Array(256).fill(1, SPACE);
 for (const code of [QUOTE, BACKSLASH, 0x7f, 0xc2, 0xd8, 0xe2, 0xef]) IS_COPIED[code] = 0;
 
+/** Valid JSON without needless escapes or duplicate names, which stands for the plain value that `parse` returns. */
+export class StoredJson {
+  constructor(
+    readonly bytes: Uint8Array,
+    readonly parse: (bytes: Uint8Array) => unknown,
+  ) {}
+}
+
+/** Holds the UTF-8 of one string. */
+const ENCODED = Buffer.allocUnsafe(3 * MAX_LOOPED_LENGTH);
+
 /**
  * Writes plain values as UTF-8, in the JSON of `decodedLine`. It builds no strings, since printing a topic or a table
  * would spend most of its time on them. As in `JSON.stringify`, undefined is left out of an object, and is null in a list.
@@ -23,13 +37,14 @@ export class JsonWriter {
   private length = 0;
 
   /** @param quote converts text to a JSON string; it may also escape controls and invisible marks */
-  constructor(private readonly quote: (text: string) => string = JSON.stringify) {}
+  constructor(readonly quote: (text: string) => string = JSON.stringify) {}
 
   write(value: unknown, depth = 0): this {
     if (typeof value === "string") this.writeString(value);
     else if (typeof value === "number") this.writeNumber(value);
     else if (value === undefined || value === null) this.writeAscii("null");
     else if (typeof value !== "object") this.writeAscii(String(value));
+    else if (value instanceof StoredJson) this.writeStored(value, depth);
     else if (value instanceof Decimal) this.writeAscii(value.digits);
     else if (value instanceof Uint8Array) this.writeText(decodedLine(value));
     else if (depth >= MAX_DEPTH) this.writeAscii('{ "$omitted": "too deep" }');
@@ -43,20 +58,26 @@ export class JsonWriter {
   }
 
   /** Writes a range of valid UTF-8 as a string. */
-  writeUtf8(text: Buffer, from: number, to: number): void {
-    const bytes = this.reserve(to - from + 2);
+  writeUtf8(text: Uint8Array, from: number, to: number): void {
+    if (!this.tryUtf8(text, from, to)) this.writeText(this.quote(Buffer.from(text.subarray(from, to)).toString()));
+  }
+
+  private tryUtf8(text: Uint8Array, from: number, to: number): boolean {
+    const bytes = this.reserve(2 * (to - from) + 2);
     let end = this.length;
     bytes[end++] = QUOTE;
     for (let at = from; at < to; at++) {
       const code = text[at] as number;
       if (IS_COPIED[code] === 0) {
-        this.writeString(text.toString("utf8", from, to));
-        return;
+        if (code === QUOTE || code === BACKSLASH) bytes[end++] = BACKSLASH;
+        // Nearly every excerpt has an ellipsis.
+        else if (code !== 0xe2 || text[at + 1] !== 0x80 || text[at + 2] !== 0xa6) return false;
       }
       bytes[end++] = code;
     }
     bytes[end++] = QUOTE;
     this.length = end;
+    return true;
   }
 
   /** Copies a range of `Values.json` without its spaces. Returns false, without a change, if `write` might differ. */
@@ -64,6 +85,8 @@ export class JsonWriter {
     const bytes = this.reserve(to - from);
     let end = this.length;
     let initial = 0;
+    // The bundle turns constants into variables, which each iteration would load and check.
+    const isCopied = IS_COPIED;
     for (let at = from; at < to; ) {
       let code = json[at++] as number;
       if (code <= SPACE) continue;
@@ -75,7 +98,7 @@ export class JsonWriter {
       while (at < to) {
         code = json[at++] as number;
         bytes[end++] = code;
-        if (IS_COPIED[code] === 1) continue;
+        if (isCopied[code] === 1) continue;
         if (code === QUOTE) break;
         if (code !== BACKSLASH || json[at] === LETTER_U) return false;
         bytes[end++] = json[at++] as number;
@@ -85,12 +108,13 @@ export class JsonWriter {
     return true;
   }
 
-  /** Writes a short piece of finished JSON. */
+  /** Writes a piece of finished JSON. */
   writeRaw(json: Uint8Array): void {
     const count = json.length;
     const bytes = this.reserve(count);
     const start = this.length;
-    for (let at = 0; at < count; at++) bytes[start + at] = json[at] as number;
+    if (count > MAX_LOOPED_BYTES) bytes.set(json, start);
+    else for (let at = 0; at < count; at++) bytes[start + at] = json[at] as number;
     this.length += count;
   }
 
@@ -99,12 +123,21 @@ export class JsonWriter {
     return this.length;
   }
 
+  /** Takes back what was written after an earlier `size`. */
+  truncate(size: number): void {
+    this.length = size;
+  }
+
   /** What was written since the last call. */
   take(): Buffer {
     const written = this.bytes.subarray(0, this.length);
     this.bytes = Buffer.allocUnsafe(Math.min(this.bytes.length, 2 * this.length));
     this.length = 0;
     return written;
+  }
+
+  private writeStored({ bytes, parse }: StoredJson, depth: number): void {
+    if (!this.tryJson(bytes, 0, bytes.length)) this.write(parse(bytes), depth);
   }
 
   private writeList(items: readonly unknown[], depth: number): void {
@@ -131,19 +164,26 @@ export class JsonWriter {
   }
 
   private writeNumber(value: number): void {
-    if (!Object.is(value & 0x7fffffff, value)) {
-      this.writeAscii(value && Number.isFinite(value) ? `${value}` : decodedLine(value));
-      return;
-    }
+    if (Object.is(value & 0x7fffffff, value)) this.writeDigits(value, 1);
+    else if (value > 0 && Number.isSafeInteger(value)) {
+      const low = value % 1e9;
+      this.writeDigits((value - low) / 1e9, 1);
+      this.writeDigits(low, 9);
+    } else this.writeAscii(value && Number.isFinite(value) ? `${value}` : decodedLine(value));
+  }
+
+  private writeDigits(value: number, minDigits: number): void {
     const bytes = this.reserve(10);
     const start = this.length++;
-    for (let power = 10; power <= value; power *= 10) this.length++;
+    for (let power = 10; power <= value || this.length - start < minDigits; power *= 10) this.length++;
     for (let at = this.length - 1, rest = value | 0; at >= start; at--, rest = (rest / 10) | 0)
       bytes[at] = 0x30 + (rest % 10);
   }
 
   private writeString(text: string): void {
-    if (text.length > MAX_LOOPED_LENGTH || !this.tryAsciiString(text)) this.writeText(this.quote(text));
+    const { length } = text;
+    if (length < MIN_ENCODED_LENGTH && this.tryAsciiString(text)) return;
+    if (length > MAX_LOOPED_LENGTH || !this.tryUtf8(ENCODED, 0, ENCODED.write(text))) this.writeText(this.quote(text));
   }
 
   private tryAsciiString(text: string): boolean {

@@ -3,7 +3,10 @@ import { JsonWriter } from "../../core/json-writer";
 import { jsonValue } from "../../core/plain-value";
 import { type Batch, NULL_SLOT, type Vector } from "../../decoders/column-scan";
 import type { Column } from "../../decoders/table";
+import type { LineOutput } from "../../observer/operations/record-lines";
+import { flush, type Io } from "../io";
 import { escapeJson } from "./messages";
+import type { ProgressLine } from "./progress";
 import type { Terminal } from "./terminal";
 
 /** A batch is printed in pieces of about this size, since a dictionary can unfold to any size. */
@@ -24,6 +27,16 @@ export function formatJsonLine(value: unknown): Buffer {
   writer.writeLine(value);
   return writer.take();
 }
+
+/** Lets an operation print its lines itself. */
+export const createLineOutput = ({ stdout, signal }: Io, { out }: Terminal, progress: ProgressLine): LineOutput => ({
+  writer: new JsonWriter(quote),
+  async print(lines) {
+    progress.clear();
+    out.write(lines);
+    await flush(stdout, signal);
+  },
+});
 
 /** A unique name and the index of each column, in the order of an object's members. */
 function listMembers(columns: readonly Pick<Column, "name">[]): readonly (readonly [string, number])[] {

@@ -1,5 +1,6 @@
 import type { Address } from "../address";
 import type { Decoded } from "../decoded";
+import type { StoredJson } from "../json-writer";
 import type { PathSelection } from "../path-pattern";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
@@ -77,6 +78,29 @@ export interface SearchRequest {
   readonly screen?: SearchScreen;
   /** Takes the matches, so that the steps have no hits. It must be the same object in all steps, and `order` "oldest". */
   readonly sink?: SearchSink;
+  /** Set if every item matches and is only printed. A source of records may pass them to it in place of hits. */
+  readonly printer?: RecordPrinter;
+}
+
+/** Prints records in the order of the search. They count towards the limit of a step. */
+export interface RecordPrinter {
+  open(partition: Address): PrintRecord;
+  /** Marks the place of the step's next hit among the printed records. */
+  reserveLine(): void;
+}
+
+/** Returns false if the record has to become a hit. It gets none whose format a rule or a header sets. */
+export type PrintRecord = (record: StoredRecord, offset: number, time: number) => boolean;
+
+/** Where the parts of a record are in `bytes`. A negative length stands for null. */
+export interface StoredRecord {
+  readonly bytes: Uint8Array;
+  readonly keyAt: number;
+  readonly keyLength: number;
+  readonly valueAt: number;
+  readonly valueLength: number;
+  readonly headerCount: number;
+  readHeaders(): SearchedItem["headers"];
 }
 
 /**
@@ -93,6 +117,11 @@ export interface SearchSink {
    * repeated after a failure, so the source calls that function only the first time.
    */
   prepare(item: SearchedItem): Promise<(() => void) | Undecided>;
+  /**
+   * Counts a record by some fields of its value, without the filter. Returns false if it needs the filter and `prepare`.
+   * The source calls it at most once for a record.
+   */
+  addProjected?(projected: ProjectedValue): boolean;
 }
 
 /**
@@ -183,7 +212,7 @@ export interface SearchedItem {
   readonly isMasked?: boolean;
   /** null: a tombstone */
   readonly value: Uint8Array | null;
-  /** Set if `value` takes time to make. It is then not null. */
+  /** Set if `value` takes time to make or to show. It is then not null. */
   readonly lazyValue?: LazyValue;
   /** true: it is one of the entries or rows of `key`, so a text in that name is no match */
   readonly isEntry?: boolean;
@@ -209,6 +238,8 @@ export interface SearchedItem {
   problem(role: "key" | "value"): Text | undefined;
   /** The format and schema that `decoded`, once it has resolved, used for the value; undefined for text and JSON. */
   readonly format?: string;
+  /** The value, if `decoded` would only parse it as JSON. Printing it then needs no parsing. */
+  readStoredJson?(): StoredJson | undefined;
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
 }
@@ -325,6 +356,9 @@ export interface SearchQuery {
   /** the zone of times without an offset, as `Intl` names it; default: that of this machine */
   readonly timeZone?: string;
 }
+
+export const hasConditions = ({ text, where, key, keyPattern, expression }: SearchQuery): boolean =>
+  Boolean(text || where?.length || expression?.trim()) || key !== undefined || keyPattern !== undefined;
 
 /** `field` is a path: `value.customer`, `value.items.0.sku`, `headers.trace-id`, `key`, `partition`. */
 export type FieldCondition =

@@ -63,6 +63,8 @@ const pascalCase = (name: string): string => name.replace(/(?:^_*|_+)(.?)/g, (_,
 /** The types of .proto files by their names. */
 export class ProtoTypes {
   private readonly types = new Map<string, Message | Scalar>();
+  /** the first message of the main file, which nearly all records name */
+  private first: Message | undefined;
   private sorted: readonly string[] | undefined;
 
   constructor(
@@ -111,6 +113,14 @@ export class ProtoTypes {
   }
 
   message(which: MessageSelector): Message {
+    if (typeof which === "object" && which.length === 1 && which[0] === 0) {
+      this.first ??= this.findMessage(which);
+      return this.first;
+    }
+    return this.findMessage(which);
+  }
+
+  private findMessage(which: MessageSelector): Message {
     const name =
       typeof which === "string" ? which : typeof which === "number" ? this.sortedName(which) : this.nameAt(which);
     const found = this.find(name, this.main.package) ?? this.nested(name);

@@ -27,7 +27,7 @@ type ReadMessage = (reader: Reader, external?: ExternalTypes) => Decoded;
 
 /** The messages of .proto files. They are interpreted, as they come from strangers. */
 export class ProtoSchema {
-  private readonly types: ProtoTypes;
+  readonly types: ProtoTypes;
 
   /**
    * @param main the file whose messages are meant where they are named by their place in it
@@ -51,7 +51,7 @@ export class ProtoSchema {
     };
   }
 
-  private read(message: Message, reader: Reader, external: ExternalTypes): Decoded {
+  read(message: Message, reader: Reader, external: ExternalTypes): Decoded {
     const fields = reader.budget.nest(this.readFields, message, reader, external);
     if (message.name === "google.protobuf.Any" && !hasUnknown(fields))
       return reader.budget.nest(() => this.any(fields, reader, external));
@@ -67,12 +67,13 @@ export class ProtoSchema {
     const fields = this.types.fields(message);
     reader.budget.spend(fields.size + 1);
     const values = new Values();
-    const unknown: UnknownFields = new Map();
+    let unknown: UnknownFields | undefined;
     while (reader.left > 0) {
       const { number, wire } = readTag(reader);
       const field = fields.get(number);
       if (field && this.take(field, wire, reader, values, external)) continue;
       if (field && !field.type) external.missing.add(field.typeName);
+      unknown ??= new Map();
       addUnknown(unknown, field && !field.type ? field.name : String(number), unknownValue(reader, wire));
     }
     const out = new Map<Decoded, Decoded>();
@@ -81,7 +82,7 @@ export class ProtoSchema {
       if (value !== undefined) out.set(name, value);
       else if (absent !== undefined) out.set(name, absent);
     }
-    for (const [name, value] of toDecodedFields(unknown)) out.set(name, value);
+    if (unknown) for (const [name, value] of toDecodedFields(unknown)) out.set(name, value);
     return out;
   };
 
@@ -142,10 +143,11 @@ class Values {
   private readonly lists: Decoded[][] = [];
   private readonly maps: Map<Decoded, Decoded>[] = [];
   private readonly bodies: (Uint8Array | undefined)[] = [];
-  private readonly chosen = new Map<string, number>();
+  private chosen: Map<string, number> | undefined;
 
   set({ index, oneof }: Field, value: Decoded): void {
     if (oneof !== undefined) {
+      this.chosen ??= new Map();
       const former = this.chosen.get(oneof) ?? index;
       if (former !== index) this.all[former] = this.bodies[former] = undefined;
       this.chosen.set(oneof, index);

@@ -9,6 +9,7 @@ import { Reader } from "../reader";
 import { decodeJson } from "../values/json";
 import { type AvroNames, compileAvro } from "./avro";
 import { avroFingerprint } from "./avro-fingerprint";
+import type { ReadAvro } from "./avro-layout";
 import { readProto } from "./proto-descriptor";
 import { type ExternalTypes, ProtoSchema } from "./protobuf";
 import { parseSchemaJson } from "./schema-json";
@@ -94,13 +95,30 @@ function legible(schema: RegisteredSchema): string {
   return getOrCreate(texts, schema, () => laidOut(schema));
 }
 
-const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSchema) => ReadRegistered>> = {
-  AVRO(schema) {
+const avroSchemas = new WeakMap<RegisteredSchema, ReadAvro>();
+
+export const compileRegisteredAvro = (schema: RegisteredSchema): ReadAvro =>
+  getOrCreate(avroSchemas, schema, () => {
     const names: AvroNames = new Map();
     for (const other of collectReferences(schema)) compileAvro(parsed(other), names);
-    const own = parsed(schema);
-    const read = compileAvro(own, names);
-    const name = formatSchemaName(own);
+    return compileAvro(parsed(schema), names);
+  });
+
+const protoSchemas = new WeakMap<RegisteredSchema, ProtoSchema>();
+
+export const compileRegisteredProto = (schema: RegisteredSchema): ProtoSchema =>
+  getOrCreate(protoSchemas, schema, () => {
+    const main = readProto(schema.text);
+    return new ProtoSchema(
+      main,
+      collectReferences(schema).map((other) => readProto(other.text)),
+    );
+  });
+
+const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSchema) => ReadRegistered>> = {
+  AVRO(schema) {
+    const read = compileRegisteredAvro(schema);
+    const name = formatSchemaName(parsed(schema));
     return ({ writer, body, begin, isJson }, budget, { keepsTrailing }) => {
       if (isJson) return { name, value: decodeJson(body, budget) };
       if (hasRawBytes(schema, writer)) return { name, value: read(new Reader(withLength(body), budget)) };
@@ -113,10 +131,7 @@ const READINGS: Readonly<Record<RegisteredSchema["type"], (schema: RegisteredSch
     };
   },
   PROTOBUF(schema) {
-    const files = new ProtoSchema(
-      readProto(schema.text),
-      collectReferences(schema).map((other) => readProto(other.text)),
-    );
+    const files = compileRegisteredProto(schema);
     // A file of the workspace may be an excerpt of the writer's, in which indexes mean nothing.
     const only = schema.file && files.names.length === 1 ? [0] : undefined;
     return (named, budget, { message, find }) => {

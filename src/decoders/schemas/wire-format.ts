@@ -1,4 +1,4 @@
-import { toDataView, utf8 } from "../../core/bytes";
+import { utf8 } from "../../core/bytes";
 import type { ValueSource } from "../../core/contract/decoding";
 import { formatUuid } from "../../core/uuid";
 import type { Budget } from "../budget";
@@ -61,15 +61,32 @@ const APICURIO = [
 /** Eight bytes are a number rather, where they would name a larger one: a time of today would name the schema 107,000. */
 const MAX_ID_IN_EIGHT_BYTES = 50_000;
 
+/** The length of Confluent's frame: a zero and the ID. */
+export const FRAME_BYTES = 5;
+
+/** The ID in Confluent's frame. Undefined if there is none, or if the bytes may as well be a Long. */
+export function readSchemaId(bytes: Uint8Array, start: number, end: number): number | undefined {
+  if (end - start < FRAME_BYTES || bytes[start] !== 0 || end - start === 8) return undefined;
+  const id = readInt32(bytes, start + 1);
+  return id > 0 ? id : undefined;
+}
+
+function readInt32(bytes: Uint8Array, start: number): number {
+  let value = 0;
+  for (let at = start; at < start + 4; at++) value = (value << 8) | (bytes[at] as number);
+  return value;
+}
+
 function inFront(bytes: Uint8Array): NamedSchema | undefined {
   const from = (begin: number) => ({ body: bytes.subarray(begin), begin });
-  const view = toDataView(bytes);
-  if (bytes[0] === 0 && bytes.length >= 5) {
-    const id = view.getInt32(1);
+  if (bytes[0] === 0 && bytes.length >= FRAME_BYTES) {
+    const id = readInt32(bytes, 1);
     if (id > 0)
-      return bytes.length === 8 && id > MAX_ID_IN_EIGHT_BYTES ? undefined : { writer: "confluent", id, ...from(5) };
+      return bytes.length === 8 && id > MAX_ID_IN_EIGHT_BYTES
+        ? undefined
+        : { writer: "confluent", id, body: bytes.subarray(FRAME_BYTES), begin: FRAME_BYTES };
     // Apicurio's own serializers write eight bytes.
-    const low = id === 0 && bytes.length > 9 ? view.getInt32(5) : 0;
+    const low = id === 0 && bytes.length > 9 ? readInt32(bytes, 5) : 0;
     return low > 0 ? { writer: "apicurio", id: globalId(low), ...from(9) } : undefined;
   }
   if (bytes[0] === 1 && bytes.length >= 17 && looksLikeHash(bytes.subarray(1, 17)))
@@ -114,7 +131,7 @@ export function namedMessage(named: NamedSchema): NamedMessage {
   const prefixed = writer === "confluent" && !message && withNameInFront(named);
   if (prefixed) return prefixed;
   const reader = new Reader(message ?? body, undefined, message ? 0 : begin);
-  const which = writer === "glue" ? reader.size(reader.varint()) : pathIn(reader);
+  const which = writer === "glue" ? reader.size(reader.varint()) : readMessagePath(reader);
   return message ? { which, body, begin } : { which, body: body.subarray(reader.at), begin: begin + reader.at };
 }
 
@@ -122,7 +139,7 @@ export function namedMessage(named: NamedSchema): NamedMessage {
 const MAX_PATH_LENGTH = 50;
 
 /** A place as numbers: `00` is the first message, `02 02` the second, `04 02 00` the first inside the second. */
-function pathIn(reader: Reader): readonly number[] {
+export function readMessagePath(reader: Reader): readonly number[] {
   const { at } = reader;
   const length = reader.size(reader.zigzag());
   if (length > MAX_PATH_LENGTH) throw reader.error(at);

@@ -1,6 +1,14 @@
-import type { SearchedItem, SearchFilter, SearchQuery, SearchSink, Undecided } from "../../core/contract/search";
+import {
+  hasConditions,
+  type ProjectedValue,
+  type SearchedItem,
+  type SearchFilter,
+  type SearchQuery,
+  type SearchSink,
+  type Undecided,
+} from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
-import { findDecimalMark } from "../../core/number-format";
+import { type DecimalMark, findDecimalMark } from "../../core/number-format";
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { joinHints } from "../search/remarks";
@@ -25,6 +33,10 @@ export class Counter implements SearchSink {
   private readonly fields: readonly Field[];
   private readonly hasMeasure: boolean;
   private readonly nulls = new NullCauses();
+  /** true: there is no condition, and all counted fields are inside the value */
+  private readonly needsOnlyFields: boolean;
+  /** the indexes of the counted fields that no item has had, for which the filter has to see every item */
+  private readonly unseen: Set<number>;
 
   /** Throws a `Failure` if the expression cannot be parsed. */
   constructor(
@@ -46,6 +58,8 @@ export class Counter implements SearchSink {
       explainAbsentFields: (hasHits) => filter.explainAbsentFields?.(hasHits) ?? joinHints(this.nulls.list()),
     };
     this.readsContents = Boolean(conditions.text) || fields.some(({ part }) => part !== "key");
+    this.needsOnlyFields = !hasConditions(conditions) && this.fields.every(({ inValue }) => inValue);
+    this.unseen = new Set(this.fields.keys());
     const readsAll = conditions.text || fields.some(({ part, isWhole }) => part === "value" && isWhole);
     this.paths = readsAll ? undefined : new Set(fields.flatMap(({ inValue }) => inValue?.id ?? []));
   }
@@ -56,12 +70,27 @@ export class Counter implements SearchSink {
     if (!Array.isArray(values)) return values;
     if (this.nulls.isSampling && values.includes(null))
       for (const [at, field] of fields.entries()) if (values[at] === null) await this.nulls.inspect(item, field);
-    const decimal = findDecimalMark(item.shape);
+    if (this.unseen.size) for (const at of this.unseen) if (values[at] !== null) this.unseen.delete(at);
+    return () => this.add(values, findDecimalMark(item.shape));
+  }
+
+  readonly addProjected = ({ value: projected }: ProjectedValue): boolean => {
+    if (!this.needsOnlyFields || this.unseen.size) return false;
+    const values: Decoded[] = [];
+    for (const { inValue } of this.fields) {
+      const found = inValue?.read(projected);
+      if (!found || found.unread || found.isRepeated || found.values.length > 1) return false;
+      values.push(found.values[0] ?? null);
+    }
+    if (this.nulls.isSampling && values.includes(null)) return false;
+    this.add(values, undefined);
+    return true;
+  };
+
+  private add(values: Decoded[], decimal: DecimalMark | undefined): void {
     const measured = this.hasMeasure ? values.pop() : undefined;
-    return () => {
-      const group = this.groups.add(values);
-      if (group && measured !== undefined) this.groups.measure(group, measured, decimal);
-    };
+    const group = this.groups.add(values);
+    if (group && measured !== undefined) this.groups.measure(group, measured, decimal);
   }
 }
 

@@ -3,7 +3,7 @@ import { utf8 } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { ENTRY_FACTS, type SearchHit, type SearchMask } from "../../core/contract/search";
 import { gap } from "../../core/coverage";
-import type { Decoded } from "../../core/decoded";
+import { type Decoded, decodesToItself } from "../../core/decoded";
 import { text } from "../../core/text";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { chooseExport, type FrontEnd } from "./call";
@@ -45,12 +45,14 @@ export async function readHitContent(
   // The text of a binary name has lost bytes.
   const isBinaryName =
     hit.item.address && item.key && item.text("key")?.includes("\ufffd") && utf8(item.key) === undefined;
-  const key = isBinaryName ? item.key : await item.decoded("key");
-  const value = await item.decoded("value");
+  const json = frontEnd.writesJson && !mask ? item.readStoredJson?.() : undefined;
+  const plainKey = json && item.text("key");
+  const key = isBinaryName ? item.key : plainKey && decodesToItself(plainKey) ? plainKey : await item.decoded("key");
+  const value = json ? null : await item.decoded("value");
   const headers: (readonly [string | Uint8Array, Decoded])[] = [];
   for (const { key: name } of item.headers)
     headers.push([utf8(name) ?? name, await item.decodedHeader(headers.length)]);
-  const content: Writable<HitContent> = { key: toPlain(key), value: toPlain(value) };
+  const content: Writable<HitContent> = { key: toPlain(key), value: json ?? toPlain(value) };
   if (!hit.item.address) content.headers = exportHeaders(headers, toPlain);
   const index = hit.file?.row;
   if (index !== undefined) content.row = { index, cells: content.value as Readonly<Record<string, unknown>> };

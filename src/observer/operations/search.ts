@@ -1,6 +1,6 @@
 import type { ApiSearch, ApiSearched } from "../../api";
 import type { Gap } from "../../core/contract/coverage";
-import type { SearchedRange, SearchHit } from "../../core/contract/search";
+import { hasConditions, type SearchedRange, type SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import type { RenderText } from "../../core/text";
@@ -12,16 +12,21 @@ import { searchScreened } from "../masking/screen-search";
 import { listLocations } from "../search/profile-locations";
 import { isPattern, type Query } from "../search/query";
 import { buildRangeHint } from "../search/ranges";
+import { findLevels } from "../search/scope";
 import { type LocationStep, searchLocations } from "../search/search-locations";
 import type { Call } from "./call";
 import { apiCoverage, apiOrigin } from "./completeness";
 import { exportHit, type HitContent, readHitContent } from "./export-hit";
 import type { SearchInput } from "./query-input";
+import type { PrintingFrontEnd } from "./record-lines";
 import { parseRowCursor } from "./row-cursor";
 import { runQuery } from "./run-query";
 
 /** Begins the cursor of a search whose condition was taken as a pattern. */
 const PATTERN_MARK = "*";
+
+/** Lines of one step that prints. They need far less memory than the hits of a page. */
+const PRINTED_LINES = 5_000;
 
 /** Searches an address, or the default locations of a profile one after the other. */
 export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiSearch<Link>> {
@@ -48,6 +53,13 @@ async function searchItems<Link>(
   const locations = listLocations(observer, address);
   const request = { ...source, filter: compileFilter(conditions), order, values, screen };
   const contents = new Map<SearchHit, HitContent>();
+  const exportHits = (hits: readonly SearchHit[]) => hits.map((hit) => exportHit(hit, contents.get(hit), frontEnd));
+  const { lineOutput }: PrintingFrontEnd<Link> = frontEnd;
+  const hasRecords = locations.length === 1 && locations.every((location) => !findLevels(observer, location));
+  const printer =
+    lineOutput && cursor !== undefined && hasRecords && !mask && !hasConditions(conditions)
+      ? new (await import("./record-lines")).RecordLines(lineOutput, (at) => `${frontEnd.toLink(at)}`, !!values)
+      : undefined;
   const steps = locations.map((location): LocationStep => {
     const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), location, conditions);
     const filter = masked?.wrap(request.filter) ?? request.filter;
@@ -56,7 +68,7 @@ async function searchItems<Link>(
     return async (left, after) => {
       const step = await observer.searchStep(
         location,
-        { ...request, filter, allowTrace, limit: left, cursor: after },
+        { ...request, filter, allowTrace, printer, limit: printer ? PRINTED_LINES : left, cursor: after },
         signal,
       );
       frontEnd.onProgress?.(render(step.progress));
@@ -68,6 +80,13 @@ async function searchItems<Link>(
         const { content, gap } = await readHitContent(hit, masked, frontEnd);
         contents.set(hit, values ? content : { row: content.row });
         if (gap) gaps.push(gap);
+      }
+      if (printer) {
+        await printer.flush(exportHits(step.hits));
+        contents.clear();
+        // Like a caller of pages, it continues after a pause as long as that gives hits.
+        const continues = step.state === "paused" && step.cursor !== undefined && printer.takeProgress();
+        return { ...step, hits: [], state: continues ? "searching" : step.state, valueGaps: mergeGaps(gaps) };
       }
       const valueBytes = values
         ? step.hits.reduce((sum, { item }) => sum + (item.lazyValue?.size ?? item.value?.length ?? 0), 0)
@@ -83,7 +102,7 @@ async function searchItems<Link>(
   const absent = cursor === undefined && request.filter.explainAbsentFields?.(result.hits.length > 0);
   const hint = absent || buildRangeHint(observer, locations, request);
   return {
-    hits: result.hits.map((hit) => exportHit(hit, contents.get(hit), frontEnd)),
+    hits: exportHits(result.hits),
     searched: result.searched.map((range) => apiSearched(range, render)),
     ...apiCoverage(result.coverage, render),
     ...(hint && { hint: render(hint) }),

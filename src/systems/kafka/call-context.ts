@@ -10,10 +10,13 @@ import type { Groups } from "./client/groups";
 import type { ClusterMetadata } from "./client/metadata";
 import { MalformedError } from "./client/protocol/schema";
 import type { Entry } from "./client/records/log";
+import type { Surplus } from "./client/records/newest";
 import type { RecordWindow } from "./live/record-window";
 import type { Round } from "./live/round";
+import { PageCache } from "./page-cache";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
+import type { Backlogs } from "./search/backlog";
 
 /** The context of one call of a session: the cluster, bound to the call's signal, and the session's shared state. */
 export interface CallContext {
@@ -53,6 +56,8 @@ export class Caches {
   /** the last record that was read, since an editor first asks for a document's status and then for its content */
   readonly records = new RecentCache<Entry>(3_000);
   readonly round = new RecentCache<Round>(10_000);
+  readonly surpluses = new PageCache<Surplus>();
+  readonly backlogs = new PageCache<Backlogs>();
   /** not cleared by an edit, since each poll compares them with the offsets */
   readonly windows = new BoundedMap<string, RecordWindow>(500, {
     maxWeight: 100_000,
@@ -60,7 +65,8 @@ export class Caches {
   });
 
   clear(): void {
-    for (const cache of [this.topics, this.groups, this.records, this.round]) cache.clear();
+    for (const cache of [this.topics, this.groups, this.records, this.round, this.backlogs, this.surpluses])
+      cache.clear();
   }
 }
 

@@ -38,7 +38,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const cluster = new Cluster(options);
   const toControllers = cluster.separate();
   const registry = createRegistry(values, context);
-  const decoder = new RecordDecoder(context.decoder?.(registry));
+  const decoder = new RecordDecoder(context.decoder?.(registry), context.decoder && registry);
   const documents = new Documents();
   const base = { connection, context, caches: new Caches(), decoder, subjects: registry?.subjects };
   const run = runCalls(cluster, text("Kafka at {0}", brokers.endpoint(values)), base);
@@ -78,6 +78,7 @@ export async function openSession(connection: Connection, context: SessionContex
       cluster.close();
       toControllers.close();
       closed.abort();
+      base.caches.clear();
       registry?.close();
     },
   } satisfies Session;

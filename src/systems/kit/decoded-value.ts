@@ -37,7 +37,7 @@ const HEAD = 4096;
 /** Whether decoding may show more than the text itself. This quick check saves most values from being decoded. */
 export function mayBeEncoded(bytes: Uint8Array, source: ValueSource, decoder: ValueDecoder): boolean {
   if (bytes.length === 0) return isFlaggedFormat(bytes, source.flags);
-  const head = bytes.subarray(0, HEAD);
+  const head = bytes.length > HEAD ? bytes.subarray(0, HEAD) : bytes;
   const isText = isReadable(head.length < bytes.length ? head.subarray(0, withoutCutCharacter(head)) : bytes);
   if (!isText || mayBeKryoNumber(bytes, source) || isFlaggedFormat(bytes, source.flags) || decoder.hasRule(source))
     return true;
@@ -92,7 +92,7 @@ export async function searchedValue(
   const unanswered = problems?.find(({ isUnanswered }) => isUnanswered)?.why;
   const problem = problems?.[0]?.why;
   const format = isAsWritten(decoding) ? undefined : formatText(decoding) + schemaText(decoding);
-  return { value, ...(problem && { problem }), ...(unanswered && { unanswered }), ...(format && { format }) };
+  return { value, problem, unanswered, format };
 }
 
 const schemaText = ({ schema }: Decoding): string => (schema ? ` · ${schemaTitle(schema)}` : "");

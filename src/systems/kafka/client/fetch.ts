@@ -27,6 +27,8 @@ export interface AbortedTransaction {
 
 export interface FetchPosition extends PartitionName {
   readonly offset: bigint;
+  /** a lower limit than `FetchLimits.bytes` for this partition */
+  readonly bytes?: number;
 }
 
 export interface FetchLimits {
@@ -128,13 +130,13 @@ function fetchRequest(
     sessionEpoch: -1,
     topics: [...groupBy(positions, ({ topic }) => topic)].map(([topic, wanted]) => ({
       topic,
-      partitions: wanted.map(({ partition, offset }) => ({
+      partitions: wanted.map(({ partition, offset, bytes: own = bytes }) => ({
         partition,
         currentLeaderEpoch: -1,
         fetchOffset: offset,
         lastFetchedEpoch: -1,
         logStartOffset: -1n,
-        partitionMaxBytes: bytes,
+        partitionMaxBytes: Math.min(own, bytes),
       })),
     })),
     forgottenTopicsData: [],

@@ -8,9 +8,9 @@ import { formatText, isAsWritten, problemLines } from "../../kit/decoded-value";
 import type { CallContext } from "../call-context";
 import { needPartition, needTopic, type PartitionName } from "../client/metadata";
 import { fetchExtents, needExtent } from "../client/offsets";
-import type { Header } from "../client/records/batch";
 import { type MarkEntry, PartitionLog, type RecordEntry } from "../client/records/log";
 import { type NewestEntry, newest } from "../client/records/newest";
+import type { Header } from "../client/records/record-cursor";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
 import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "./json";
 

@@ -5,7 +5,8 @@ import { groupBy } from "../../../core/group-by";
 import type { Cluster } from "../client/cluster";
 import { type FetchResult, fetchLogs } from "../client/fetch";
 import { fetchMetadata } from "../client/metadata";
-import { type LogRecord, readBatches, readRecords } from "../client/records/batch";
+import { readBatches, readRecords } from "../client/records/batch";
+import type { LogRecord } from "../client/records/record-cursor";
 import { findFirstRecord } from "../records/first-record";
 
 /**

@@ -1,8 +1,8 @@
 import { utf8 } from "../../../core/bytes";
-import type { Decoding, ValueDecoder, ValueSource } from "../../../core/contract/decoding";
+import type { Decoding, SchemaRegistry, ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import { DecodeError } from "../../../decoders/budget";
 import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
-import type { Header, LogRecord } from "../client/records/batch";
+import type { Header, LogRecord } from "../client/records/record-cursor";
 import { decodeInternal, isInternalTopic } from "./internal-topics";
 
 /** The decoded parts of a record; undefined for those that are plain text or unknown bytes. */
@@ -19,7 +19,11 @@ export const MAX_HEADERS = 100;
 
 /** Decodes records: those of internal topics by Kafka's own formats, all others by the rules of the profile. */
 export class RecordDecoder implements ValueDecoder {
-  constructor(private readonly others: ValueDecoder = UNDECODED) {}
+  /** @param registry the one that `others` uses */
+  constructor(
+    private readonly others: ValueDecoder = UNDECODED,
+    readonly registry?: SchemaRegistry,
+  ) {}
 
   hasRule(source: ValueSource): boolean {
     return this.others.hasRule(source);
@@ -82,13 +86,14 @@ export class RecordDecoder implements ValueDecoder {
   }
 }
 
-/** Describes the value of a record for the decoder. */
+/** Describes the value or the key of a record for the decoder. */
 export const recordValueSource = (
   topic: string,
   { key, headers }: Pick<LogRecord, "key" | "headers">,
+  role: "key" | "value" = "value",
 ): ValueSource => ({
   name: topic,
-  role: "value",
+  role,
   headers,
   recordKey: key,
 });

@@ -5,7 +5,7 @@ import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { type Text, text, verbatim } from "../../../core/text";
 import { decodingText } from "../../../decoders/decoding-text";
 import { withoutCutCharacter } from "../../kit/document-part";
-import type { Header } from "../client/records/batch";
+import type { Header } from "../client/records/record-cursor";
 import { writeBytes, writeJson } from "../documents/json";
 import type { Meanings } from "./record-decoder";
 

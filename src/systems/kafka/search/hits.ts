@@ -1,96 +1,84 @@
-import type { LogRecord } from "../client/records/batch";
+import type { SearchedItem } from "../../../core/contract/search";
 import type { Outcome } from "../client/records/log";
-import { ownRecord } from "./item";
+import type { LogRecord } from "../client/records/record-cursor";
 import type { SearchRange } from "./ranges";
 
 /** largest size in bytes of the records that one step returns */
 const MAX_BYTES = 32 * 1024 * 1024;
+/** estimated memory of a hit without its record */
+const HIT_BYTES = 100;
+/** With more partitions, the next records of all do not fit into memory, so that a merge could not keep their order anyway. */
+const MAX_ORDERED_PARTITIONS = 64;
 
 export interface Hit {
   readonly range: SearchRange;
   readonly record: LogRecord;
+  readonly item: SearchedItem;
   readonly found: string;
   readonly outcome: Outcome;
-  /** The record's time, adjusted so that the hits of one partition keep their order. */
-  readonly rank: bigint;
 }
 
-/**
- * The matches of one step. If there are too many, the last ones are dropped, and their ranges are searched again in the
- * next step.
- */
-export class Hits {
-  private list: Hit[] = [];
-  private bytes = 0;
-  private readonly ranks = new Map<SearchRange, bigint>();
-  private readonly counts = new Map<SearchRange, number>();
-  /** ranges that must be searched again after their last hit */
-  private readonly cut = new Set<SearchRange>();
-
-  constructor(
-    private readonly limit: number,
-    private readonly isNewest: boolean,
-  ) {}
-
-  get isFull(): boolean {
-    return this.list.length >= this.limit;
-  }
-
-  get isEmpty(): boolean {
-    return this.list.length === 0;
-  }
-
-  /** Whether this step needs no more records of a partition. */
-  isOver(range: SearchRange): boolean {
-    return this.cut.has(range) || (this.counts.get(range) ?? 0) >= this.limit;
-  }
-
-  /** Whether hits of this partition were dropped. */
-  isCut(range: SearchRange): boolean {
-    return this.cut.has(range);
-  }
-
-  /** Ends the search of a partition in this step. The rest is searched again in the next one. */
-  stop(range: SearchRange): void {
-    this.cut.add(range);
-  }
-
-  add(hit: Omit<Hit, "rank">): void {
-    const { range, record } = hit;
-    const before = this.ranks.get(range);
-    const { timestamp } = record;
-    const isInOrder = before === undefined || (this.isNewest ? timestamp <= before : timestamp >= before);
-    const rank = isInOrder ? timestamp : before;
-    this.ranks.set(range, rank);
-    this.counts.set(range, (this.counts.get(range) ?? 0) + 1);
-    this.list.push({ ...hit, record: ownRecord(record), rank });
-    this.bytes += estimateSize(record);
-    if (this.bytes > MAX_BYTES * 2) this.take();
-  }
-
-  /** The first hits in the order of the search, as many as the limits allow. */
-  take(): readonly Hit[] {
-    this.list.sort((one, other) => {
-      if (one.rank === other.rank) return 0;
-      return one.rank > other.rank === this.isNewest ? -1 : 1;
-    });
-    let room = 0;
-    for (let bytes = 0; room < Math.min(this.limit, this.list.length); room++) {
-      bytes += estimateSize((this.list[room] as Hit).record);
-      if (bytes > MAX_BYTES && room > 0) break;
-    }
-    for (const { range, record } of this.list.splice(room).reverse()) {
-      this.cut.add(range);
-      if (this.isNewest) range.high = record.offset + 1n;
-      else range.low = record.offset;
-    }
-    this.bytes = this.list.reduce((sum, { record }) => sum + estimateSize(record), 0);
-    return this.list;
-  }
+/** The next match of a partition. */
+export interface Head {
+  readonly time: bigint;
+  /** the size of the record */
+  readonly bytes: number;
+  /** undefined while the record is offered to a printer */
+  readonly hit: Hit | undefined;
 }
 
-const estimateSize = ({ key, value, headers }: LogRecord): number =>
-  headers.reduce(
-    (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
-    100 + (key?.length ?? 0) + (value?.length ?? 0),
-  );
+/** The matches in one partition, in the order of the search. */
+export interface HitSource {
+  readonly range: SearchRange;
+  readonly head: Head | undefined;
+  /** whether there may be matches after those that `findHead` finds */
+  readonly hasMore: boolean;
+  /** the number of hits that were taken in this step */
+  readonly taken: number;
+  /** Prints the head and moves on. Returns false if it has to become a hit. */
+  printHead(): boolean;
+  takeHead(hits: Hit[]): void;
+  findHead(needsHit?: boolean): Promise<void>;
+}
+
+/** Merges the matches of the partitions by time. Each partition is searched only one match beyond those that are returned. */
+export async function mergeHits(sources: readonly HitSource[], limit: number, isNewest: boolean): Promise<Hit[]> {
+  const precedes = (one: HitSource, other: HitSource) => {
+    const time = (one.head as Head).time;
+    const otherTime = (other.head as Head).time;
+    return time === otherTime ? one.range.partition < other.range.partition : time > otherTime === isNewest;
+  };
+  /** sorted, with the next source at the end */
+  const queue = sources
+    .filter(({ head }) => head)
+    .sort((one, other) => Number(precedes(other, one)) - Number(precedes(one, other)))
+    .reverse();
+  const hits: Hit[] = [];
+  let bytes = 0;
+  for (let count = 0, source = queue.pop(); source?.head && count < limit; count++, source = queue.pop()) {
+    bytes += source.head.bytes + HIT_BYTES;
+    if (bytes > MAX_BYTES && count > 0) break;
+    if (source.head.hit) source.takeHead(hits);
+    else if (!source.printHead()) {
+      await source.findHead(true);
+      source.takeHead(hits);
+    }
+    if (source.taken >= limit) break;
+    if (!source.head) await source.findHead();
+    if (source.head) insertSorted(queue, source, precedes);
+    // Its next match may precede those of the others, so the next step fetches it first.
+    else if (source.hasMore && sources.length <= MAX_ORDERED_PARTITIONS) break;
+  }
+  return hits;
+}
+
+function insertSorted<T>(queue: T[], item: T, precedes: (one: T, other: T) => boolean): void {
+  let low = 0;
+  for (let high = queue.length; low < high; ) {
+    const middle = (low + high) >> 1;
+    if (precedes(queue[middle] as T, item)) high = middle;
+    else low = middle + 1;
+  }
+  for (let at = queue.length; at > low; at--) queue[at] = queue[at - 1] as T;
+  queue[low] = item;
+}

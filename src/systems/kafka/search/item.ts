@@ -1,11 +1,14 @@
-import { utf8 } from "../../../core/bytes";
+import { showBeginning, utf8 } from "../../../core/bytes";
 import type { ValueSource } from "../../../core/contract/decoding";
-import type { ProjectedValue, SearchedItem } from "../../../core/contract/search";
-import { type Decoded, MAX_ISO_TIME_MS } from "../../../core/decoded";
+import type { LazyValue, ProjectedValue, SearchedItem } from "../../../core/contract/search";
+import { type Decoded, decodesToItself, MAX_ISO_TIME_MS } from "../../../core/decoded";
+import type { StoredJson } from "../../../core/json-writer";
 import type { Text } from "../../../core/text";
+import { namedSchema } from "../../../decoders/schemas/wire-format";
 import { plainText, searchedValue } from "../../kit/decoded-value";
+import { toStoredJson } from "../../kit/stored-json";
 import type { PartitionName } from "../client/metadata";
-import type { LogRecord } from "../client/records/batch";
+import type { LogRecord } from "../client/records/record-cursor";
 import { isInternalTopic } from "../records/internal-topics";
 import { MAX_HEADERS, type RecordDecoder, recordValueSource } from "../records/record-decoder";
 
@@ -15,8 +18,12 @@ type Role = "key" | "value";
 export class RecordReader {
   constructor(
     private readonly decoder: RecordDecoder,
-    private readonly signal: AbortSignal,
+    readonly signal: AbortSignal,
   ) {}
+
+  get registry() {
+    return this.decoder.registry;
+  }
 
   /** Whether rules decode the keys or values of a topic even if they are text. */
   isDecoded(topic: string, role: Role | "header"): boolean {
@@ -29,20 +36,27 @@ export class RecordReader {
 }
 
 /** A class, since there may be a million of these objects. */
-class RecordItem implements SearchedItem {
+class RecordItem implements SearchedItem, LazyValue {
   /** why the schema of a part could not be read: the record might match */
   unanswered?: Text;
   format?: string;
   private problems?: Partial<Record<Role, Text>>;
-  private readonly known: { key?: Promise<Decoded>; value?: Promise<Decoded> } = {};
+  private known: { key?: Promise<Decoded>; value?: Promise<Decoded> } | undefined;
 
   constructor(
     private readonly name: PartitionName,
     private readonly record: LogRecord,
     private readonly decoder: RecordDecoder,
     private readonly signal: AbortSignal,
-    readonly projected: ProjectedValue | undefined,
+    public projected: ProjectedValue | undefined,
   ) {}
+
+  /** Drops what was decoded, which may be far larger than the record. */
+  reset(): this {
+    this.known = undefined;
+    this.projected = undefined;
+    return this;
+  }
 
   get key() {
     return this.record.key;
@@ -50,6 +64,25 @@ class RecordItem implements SearchedItem {
 
   get value() {
     return this.record.value;
+  }
+
+  get lazyValue(): LazyValue | undefined {
+    return this.record.value ? this : undefined;
+  }
+
+  get size() {
+    return this.record.value?.length ?? 0;
+  }
+
+  writeBeginning(length: number): string {
+    return showBeginning(this.record.value as Uint8Array, length);
+  }
+
+  readStoredJson(): StoredJson | undefined {
+    const { value, headers } = this.record;
+    const source = this.valueSource("value");
+    if (!value || isInternalTopic(source.name) || this.decoder.hasRule(source)) return undefined;
+    return headers.length && namedSchema(value, source) ? undefined : toStoredJson(value);
   }
 
   get headers() {
@@ -76,6 +109,7 @@ class RecordItem implements SearchedItem {
   }
 
   decoded(role: Role): Promise<Decoded> {
+    this.known ??= { key: undefined, value: undefined };
     this.known[role] ??= this.decode(role);
     return this.known[role];
   }
@@ -95,9 +129,11 @@ class RecordItem implements SearchedItem {
   private async decode(role: Role): Promise<Decoded> {
     const bytes = this.record[role];
     if (!bytes) return null;
+    const plain = this.text(role);
+    if (plain !== undefined && decodesToItself(plain)) return plain;
     const { value, problem, unanswered, format } = await searchedValue(
       bytes,
-      this.text(role),
+      plain,
       this.valueSource(role),
       this.decoder,
       this.signal,
@@ -109,17 +145,6 @@ class RecordItem implements SearchedItem {
   }
 
   private valueSource(role: Role): ValueSource {
-    return { ...recordValueSource(this.name.topic, this.record), role };
+    return recordValueSource(this.name.topic, this.record, role);
   }
-}
-
-/** Copies a record, so that it does not keep its whole batch in memory. */
-export function ownRecord(record: LogRecord): LogRecord {
-  const own = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes);
-  return {
-    ...record,
-    key: own(record.key),
-    value: own(record.value),
-    headers: record.headers.map(({ key, value }) => ({ key: new Uint8Array(key), value: own(value) })),
-  };
 }

@@ -1,25 +1,29 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Failure, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
+import type { Failure } from "../../../core/failure";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { DelayFailure, notDelivered } from "../client/delays";
 import { type FetchResult, fetchLogs } from "../client/fetch";
-import { EARLIEST, greater, lesser, listOffsets, partitionText } from "../client/offsets";
+import { EARLIEST, lesser, listOffsets, partitionText } from "../client/offsets";
 import { ErrorCode, responseFailure } from "../client/protocol/errors";
+import type { RecordBatch } from "../client/records/batch";
 import { fetchLocalStart } from "../client/storage";
-import { BatchSearch, type FoundRecord, type SearchCriteria } from "./batch-search";
-import { Hits } from "./hits";
+import { type Backlog, BacklogMemory, type Backlogs, identifyRange } from "./backlog";
+import { BatchOpener } from "./batch-opener";
+import { type Hit, mergeHits } from "./hits";
 import type { RecordReader } from "./item";
+import { PartitionSearch, type SearchCriteria, type StepContext } from "./partition-search";
 import { isLeft, type SearchRange } from "./ranges";
+import { RecordScreen } from "./record-screen";
 import { Skips } from "./skips";
-import { type Chunk, type JudgedBatch, PartitionWindows } from "./window";
+import { type Chunk, PartitionWindows } from "./window";
 
-/** milliseconds per step; less if something was found, so that it is shown soon */
+/** milliseconds per step; it ends earlier if something is found, so that this is shown soon */
 const STEP = 1_000;
 /** additional milliseconds per partition, since reading and writing the cursor takes longer */
 const STEP_OF_PARTITION = 0.1;
-const STEP_WITH_HITS = 50;
+const MAX_THROTTLE_WAIT_MS = 50;
 /** bytes per request: for all brokers together, and the most and the least for each */
 const ALL_BYTES = 32 * 1024 * 1024;
 const [MIN_BYTES, MAX_BYTES] = [1024 * 1024, 8 * 1024 * 1024];
@@ -30,20 +34,20 @@ const SLOW_BYTES = 128 * 1024;
 const MAX_PARTITIONS = 500;
 /** estimated size of a record, for partitions with few of them */
 const RECORD_BYTES = 512n;
-
-const DELETED = text("Records were deleted during the search, before they could be read.");
-const UNSTABLE = text("Records are not counted until the open transaction in their partition ends.");
+/** While so much waits to be searched, no further response is requested, and no further batch is decompressed. */
+const MAX_BACKLOG_BYTES = { fetched: 48 * 1024 * 1024, open: 32 * 1024 * 1024 } as const;
 
 export interface ScanOptions extends SearchCriteria {
-  readonly isNewest: boolean;
   readonly limit: number;
   /** the `pace` of the last step */
   readonly pace?: number;
+  /** what the last step has left */
+  readonly backlogs?: Backlogs;
 }
 
 /** One step of a search. Reads from all leaders in parallel, and updates the ranges. */
-export class Scan {
-  readonly hits: Hits;
+export class Scan implements StepContext {
+  readonly memory = new BacklogMemory();
   readonly skips = new Skips();
   /** whether a quota has slowed this step down */
   isThrottled = false;
@@ -54,32 +58,82 @@ export class Scan {
   pace: number;
   private share = MAX_BYTES;
   private maxStepMs = STEP;
+  private readonly searches = new Map<SearchRange, PartitionSearch>();
+  private hasHits = false;
+  private searchedBytes = 0;
 
   constructor(
     private readonly cluster: Cluster,
-    private readonly reader: RecordReader,
-    private readonly options: ScanOptions,
+    readonly reader: RecordReader,
+    readonly criteria: ScanOptions,
   ) {
-    this.hits = new Hits(options.limit, options.isNewest);
-    this.pace = options.pace ?? MAX_BYTES;
+    this.pace = criteria.pace ?? MAX_BYTES;
   }
 
-  async run(ranges: readonly SearchRange[]): Promise<void> {
+  /** Searches each partition up to its first match, and then merges the matches in what was fetched. */
+  async run(ranges: readonly SearchRange[]): Promise<readonly Hit[]> {
+    const { sink, limit, isNewest } = this.criteria;
     this.maxStepMs = Math.min(STEP + ranges.length * STEP_OF_PARTITION, this.cluster.timeout / 4);
     const leaders = groupBy(ranges, ({ leader }) => leader ?? -1);
     this.share = Math.max(MIN_BYTES, Math.min(MAX_BYTES, Math.floor(ALL_BYTES / leaders.size)));
     // A count takes longer to process a response than to fetch the next, and needs the memory for its groups.
-    if (this.options.sink) this.share = MIN_BYTES;
+    if (sink) this.share = MIN_BYTES;
     this.pace = Math.min(this.pace, this.share);
+    for (const own of leaders.values()) this.createSearches(own);
     await Promise.all([...leaders].map(([leader, own]) => this.readLeader(leader, own)));
+    return mergeHits(ranges.map(this.getSearch), limit, isNewest);
   }
 
-  private get isOver(): boolean {
-    return this.hits.isFull || performance.now() - this.begin > (this.hits.isEmpty ? this.maxStepMs : STEP_WITH_HITS);
+  /** What the next step need not fetch; undefined if there is nothing. */
+  listBacklogs(): Backlogs | undefined {
+    const left = [...this.searches.values()].filter(({ backlog, hasMore }) => backlog.chunks.length && hasMore);
+    return left.length ? new Map(left.map(({ range, backlog }) => [identifyRange(range), backlog])) : undefined;
+  }
+
+  admit({ size, count, control }: RecordBatch): boolean {
+    // The first bytes are searched in any case, so that the first page does not depend on the machine's speed.
+    if (this.memory.open > MAX_BACKLOG_BYTES.open || (this.searchedBytes > MAX_BYTES && this.isLate)) return false;
+    this.searchedBytes += size;
+    if (!control) this.records += count;
+    return true;
+  }
+
+  private get isLate(): boolean {
+    return performance.now() - this.begin > this.maxStepMs;
+  }
+
+  private readonly getSearch = (range: SearchRange) => this.searches.get(range) as PartitionSearch;
+
+  /** @param ranges of one leader, which are searched one at a time and can therefore share their buffers */
+  private createSearches(ranges: readonly SearchRange[]): void {
+    const { filter, sink, backlogs } = this.criteria;
+    const opener = new BatchOpener(this.cluster.signal);
+    const screens = new Map<string, RecordScreen>();
+    for (const range of ranges) {
+      const { topic } = range;
+      const left = backlogs?.get(identifyRange(range));
+      const backlog: Backlog = left?.chunks.every(({ expiresAt }) => expiresAt > this.begin)
+        ? left
+        : { chunks: [], opened: 0, open: undefined };
+      const getScreen = () => getOrCreate(screens, topic, () => new RecordScreen(topic, this.reader, filter, sink));
+      this.searches.set(range, new PartitionSearch(range, backlog, this, opener, getScreen));
+    }
+  }
+
+  private async findHead(search: PartitionSearch): Promise<void> {
+    await search.findHead();
+    if (search.head) this.hasHits = true;
   }
 
   private async readLeader(leader: number, ranges: readonly SearchRange[]): Promise<void> {
-    const all = ranges.map((range) => new PartitionWindows(range, this.options.isNewest, this.pace));
+    // A merge needs a window of each partition.
+    const maxBytes = Math.min(this.pace, Math.max(MIN_BYTES, Math.floor(ALL_BYTES / 2 / this.searches.size)));
+    const all: PartitionWindows[] = [];
+    for (const search of ranges.map(this.getSearch)) {
+      const { chunks } = search.backlog;
+      if (chunks.length) await this.findHead(search);
+      if (!chunks.length) all.push(new PartitionWindows(search.range, this.criteria.isNewest, maxBytes));
+    }
     try {
       await this.readWindows(leader, all);
     } finally {
@@ -89,27 +143,34 @@ export class Scan {
 
   private async readWindows(leader: number, all: readonly PartitionWindows[]): Promise<void> {
     let queue = all;
-    const ask = (): Promise<readonly Chunk[]> | undefined => {
-      queue = queue.filter(({ isDone, range }) => !isDone && canRead(range) && !this.hits.isOver(range));
+    const ask = (isFirst = false): Promise<readonly Chunk[]> | undefined => {
+      if (this.memory.fetched > MAX_BACKLOG_BYTES.fetched || (this.isLate && !isFirst)) return undefined;
+      // Each broker is asked once in any case, since it may have the newest records. An unfinished window would be lost.
+      const isWanted = isFirst || !this.hasHits;
+      queue = queue.filter(
+        ({ isDone, isUnfinished, range }) => !isDone && canRead(range) && (isWanted || isUnfinished),
+      );
       const picked = this.pick(queue);
       if (!picked.length) return undefined;
       const asked = new Set(picked);
       queue = [...queue.filter((windows) => !asked.has(windows)), ...picked];
-      const chunks = this.ask(leader, picked, (windows) => {
-        queue = [windows, ...queue.filter((other) => other !== windows)];
+      const chunks = this.ask(leader, picked, (unfinished) => {
+        queue = [...new Set([...unfinished, ...queue])];
       });
       // A failure is handled when the chunks are awaited, after the current ones were searched.
       chunks.catch(() => {});
       return chunks;
     };
-    const records = new BatchSearch(this.reader, this.options, this.skips, this.cluster.signal);
-    for (let next = ask(), isFirst = true; next; isFirst = false) {
-      // The first answer of each broker is searched in any case, since it may have the newest records.
-      if (this.hits.isFull && !isFirst) return;
+    for (let next = ask(true), isFirst = true; next; isFirst = false) {
       const chunks = await next;
-      // Requests the next chunks while these are being searched.
-      next = this.isOver ? undefined : ask();
-      for (const chunk of chunks) await this.searchChunk(chunk, records);
+      // Requests the next chunks while these are being searched, unless the first page may have to wait for them.
+      next = isFirst ? undefined : ask();
+      for (const chunk of chunks) {
+        const search = this.getSearch(chunk.range);
+        search.add(chunk);
+        await this.findHead(search);
+      }
+      next ??= ask();
     }
   }
 
@@ -123,9 +184,9 @@ export class Scan {
     for (const windows of queue) {
       if (picked.length >= MAX_PARTITIONS || bytes >= this.pace) break;
       if (windows.isolation !== queue[0]?.isolation) continue;
-      picked.push(windows);
       const { low, high } = windows.range;
       bytes += Number(lesser(BigInt(windows.bytes), (high - low) * RECORD_BYTES));
+      if (bytes <= this.pace || !picked.length) picked.push(windows);
     }
     return picked;
   }
@@ -133,9 +194,14 @@ export class Scan {
   private async ask(
     leader: number,
     picked: readonly PartitionWindows[],
-    again: (windows: PartitionWindows) => void,
+    again: (unfinished: readonly PartitionWindows[]) => void,
   ): Promise<readonly Chunk[]> {
-    const positions = picked.map(({ range, offset }) => ({ topic: range.topic, partition: range.partition, offset }));
+    const positions = picked.map(({ range: { topic, partition }, offset, bytes }) => ({
+      topic,
+      partition,
+      offset,
+      bytes,
+    }));
     const bytes = Math.max(...picked.map((windows) => windows.bytes));
     const limits = { bytes, allBytes: this.pace, isolation: picked[0]?.isolation ?? 1 };
     const begin = performance.now();
@@ -152,9 +218,9 @@ export class Scan {
       const windows = picked[at];
       if (!windows) continue;
       const chunk = await this.take(windows, result, at === 0);
-      if (chunk === "again") again(windows);
-      else if (chunk) chunks.push(chunk);
+      if (chunk) chunks.push(chunk);
     }
+    again(picked.filter(({ isUnfinished }) => isUnfinished));
     return chunks;
   }
 
@@ -162,7 +228,7 @@ export class Scan {
     const { waitMs, isStarved } = this.cluster.getThrottle(leader);
     // A throttle time can exceed the timeout, so it is waited out over several steps.
     if (failure instanceof DelayFailure && !isStarved)
-      await sleep(Math.min(waitMs, STEP_WITH_HITS), undefined, { signal: this.cluster.signal });
+      await sleep(Math.min(waitMs, MAX_THROTTLE_WAIT_MS), undefined, { signal: this.cluster.signal });
     else for (const { range } of picked) range.problem = failure.what;
   }
 
@@ -182,7 +248,7 @@ export class Scan {
     if (result && !("error" in result)) {
       this.bytes += result.records.length;
       try {
-        const taken = await windows.take(result, isFirst);
+        const taken = windows.take(result, isFirst);
         if (taken !== "ended") return taken;
         range.problem = text("{0}: its log has changed since the search began.", partitionText(range));
         return undefined;
@@ -209,53 +275,6 @@ export class Scan {
       return undefined;
     }
     return windows.cutOff(start);
-  }
-
-  private async searchChunk({ range, batches, low, high, isDeleted }: Chunk, records: BatchSearch): Promise<void> {
-    const { isNewest } = this.options;
-    // The records before this chunk were not searched completely.
-    if (this.hits.isOver(range)) return;
-    if (isDeleted) this.skips.addUnread(range, low, high, DELETED);
-    for (const judged of isNewest ? batches.toReversed() : batches) {
-      await this.searchBatch(range, judged, records);
-      if (this.hits.isOver(range)) return;
-      if (isNewest) range.high = greater(lesser(judged.batch.firstOffset, range.high), range.low);
-      else range.low = lesser(judged.batch.lastOffset + 1n, range.high);
-    }
-    if (isNewest) range.high = greater(low, range.low);
-    else range.low = greater(lesser(high, range.high), range.low);
-  }
-
-  private async searchBatch(range: SearchRange, { batch, outcome }: JudgedBatch, records: BatchSearch): Promise<void> {
-    const { isNewest, from } = this.options;
-    if (batch.appendTime !== undefined) range.isAppended = true;
-    if (batch.control || !batch.count || (from !== undefined && batch.maxTimestamp < from && batch.codec)) return;
-    if (this.options.sink && outcome === "aborted") return;
-    if (this.options.sink && outcome === "unstable")
-      return this.skips.addUnread(range, batch.firstOffset, batch.lastOffset + 1n, UNSTABLE);
-    const found: FoundRecord[] = [];
-    try {
-      await records.search(batch, range, found);
-    } catch (error) {
-      if (this.cluster.signal.aborted) throw error;
-      if (isFailure(error)) {
-        range.problem = error.what;
-        return this.hits.stop(range);
-      }
-      records.skipRest(batch, range, error);
-    }
-    this.records += batch.count;
-    for (const hit of isNewest ? found.reverse() : found) {
-      // While waiting, hits from another leader may have ended the search of this partition.
-      if (this.hits.isCut(range)) return;
-      this.hits.add({ ...hit, range, outcome });
-      if (this.hits.isCut(range)) return;
-      if (!this.hits.isOver(range)) continue;
-      // Continue at the last hit that was kept.
-      if (isNewest) range.high = lesser(range.high, hit.record.offset);
-      else range.low = greater(range.low, hit.record.offset + 1n);
-      return;
-    }
   }
 }
 

@@ -6,44 +6,37 @@ import { greater, lesser } from "../client/offsets";
 import type { SearchRange } from "./ranges";
 
 interface Skip {
-  readonly range: SearchRange;
-  readonly from: bigint;
-  /** exclusive */
-  to: bigint;
   readonly why: Text;
+  count: number;
   readonly unit: "offsets" | "records";
 }
 
-/**
- * What one step has skipped. It is counted only when the step ends: `Hits` rewinds a range whose hits exceed the limit,
- * and the next step then meets the same records again.
- */
+/** What one step has skipped. The caller moves its range past each skip, so that no later step counts it again. */
 export class Skips {
   private readonly list: Skip[] = [];
 
   /** Offsets that cannot be read, from `from` to `to` (exclusive). */
   addUnread(range: SearchRange, from: bigint, to: bigint, why: Text): void {
-    this.list.push({ range, from: greater(from, range.low), to: lesser(to, range.high), why, unit: "offsets" });
+    const count = Number(lesser(to, range.high) - greater(from, range.low));
+    if (count <= 0) return;
+    range.damage = why;
+    this.add({ why, count, unit: "offsets" });
   }
 
-  /** A record that may or may not match. Usually all records of a topic have the same reason, which is stored once. */
-  addUndecided(range: SearchRange, offset: bigint, why: Text): void {
-    const last = this.list.at(-1);
-    const isSame = last?.unit === "records" && isDeepStrictEqual(last.why, why);
-    if (isSame && last.range === range && last.to === offset) last.to++;
-    else this.list.push({ range, from: offset, to: offset + 1n, why: isSame ? last.why : why, unit: "records" });
+  /** A record that may or may not match. */
+  addUndecided(why: Text): void {
+    this.add({ why, count: 1, unit: "records" });
   }
 
-  /** Adds the skips that the search has moved past to those of the earlier steps. Call it after `Hits.take`. */
+  /** These skips and those of the earlier steps. */
   settle(earlier: readonly Gap[]): readonly Gap[] {
-    const amounts = new Map<Text, { count: number; unit: Skip["unit"] }>();
-    for (const { range, from, to, why, unit } of this.list) {
-      const stillLeft = greater(0n, lesser(to, range.high) - greater(from, range.low));
-      const count = Number(to - from - stillLeft);
-      if (count <= 0) continue;
-      amounts.set(why, { count: count + (amounts.get(why)?.count ?? 0), unit });
-      if (unit === "offsets") range.damage = why;
-    }
-    return mergeGaps([...earlier, ...[...amounts].map(([why, amount]) => gap(why, amount))]);
+    return mergeGaps([...earlier, ...this.list.map(({ why, ...amount }) => gap(why, amount))]);
+  }
+
+  /** Usually all records of a topic have the same reason, which is stored once. */
+  private add(skip: Skip): void {
+    const last = this.list.at(-1);
+    if (last?.unit === skip.unit && isDeepStrictEqual(last.why, skip.why)) last.count += skip.count;
+    else this.list.push(skip);
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Address } from "../../../core/address";
+import { type Address, segment } from "../../../core/address";
 import type {
   SearchedRange,
   SearchHit,
@@ -10,7 +10,7 @@ import type {
 } from "../../../core/contract/search";
 import { coverageOf, searchStatus } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { withFormat } from "../../kit/decoded-value";
 import { addressIn, type CallContext, type RunCall } from "../call-context";
@@ -56,19 +56,24 @@ export class KafkaSearch implements SearchSource {
     }
     const decoder = request.format ? new RecordDecoder(withFormat(call.decoder, request.format)) : call.decoder;
     const reader = new RecordReader(decoder, cluster.signal);
+    const isNewest = !request.follow && request.order !== "oldest";
+    const toKey = (cursor = "") => `${isNewest} ${cursor}`;
     const scan = new Scan(cluster, reader, {
       filter: request.filter,
       sink: request.sink,
-      isNewest: !request.follow && request.order !== "oldest",
+      printer: request.printer,
+      topics: addressIn(call, "topics"),
+      isNewest,
       limit: Math.max(1, request.limit),
       from: toTimestamp(request.from),
       to: toTimestamp(request.to),
       pace: state.pace,
+      backlogs: call.caches.backlogs.take(toKey(request.cursor)),
     });
-    await scan.run(ranges.filter(canRead));
+    const matches = await scan.run(ranges.filter(canRead));
     state.pace = scan.pace;
     dropLateRanges(ranges);
-    const hits = scan.hits.take().map((hit) => toSearchHit(call, reader, hit));
+    const hits = toSearchHits(call, matches);
     state.skipped = scan.skips.settle(state.skipped);
     state.hasFound ||= hits.length > 0;
     // Not found where Java's producers put the key: another producer may have written it.
@@ -76,6 +81,7 @@ export class KafkaSearch implements SearchSource {
     const searched = listSearchedRanges(call, ranges, request);
     const progress = formatProgress(searched, state);
     const cursor = ranges.some(isLeft) || request.follow ? writeCursor(state) : undefined;
+    if (cursor) call.caches.backlogs.put(toKey(cursor), scan.listBacklogs(), scan.memory.fetched + scan.memory.open);
     return {
       hits,
       searched,
@@ -244,14 +250,18 @@ function formatProgress(searched: readonly SearchedRange[], { skipped }: SearchS
   );
 }
 
-function toSearchHit(call: CallContext, reader: RecordReader, { range, record, found, outcome }: Hit): SearchHit {
-  const { topic, partition } = range;
-  return {
-    address: addressIn(call, "topics", topic, `${partition}`, `${record.offset}`),
-    ...(record.timestamp < 0n ? {} : { time: Number(record.timestamp) }),
-    sequence: record.offset,
-    found,
-    item: reader.createItem(range, record),
-    ...(outcome === "aborted" || outcome === "unstable" ? { outcome } : {}),
-  };
+function toSearchHits(call: CallContext, hits: readonly Hit[]): SearchHit[] {
+  const { profile, connection } = addressIn(call);
+  const topics = new Map<string, string>();
+  return hits.map(({ range: { topic, partition }, record: { offset, timestamp }, item, found, outcome }) => {
+    const path = ["topics", getOrCreate(topics, topic, () => segment(topic)), `${partition}`, `${offset}`];
+    return {
+      address: { profile, connection, path },
+      time: timestamp < 0n ? undefined : Number(timestamp),
+      sequence: offset,
+      found,
+      item,
+      outcome: outcome === "aborted" || outcome === "unstable" ? outcome : undefined,
+    };
+  });
 }

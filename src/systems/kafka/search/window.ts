@@ -1,8 +1,9 @@
 import { type Fetched, readableEnd } from "../client/fetch";
 import { greater, type Isolation, lesser } from "../client/offsets";
 import { MalformedError } from "../client/protocol/schema";
-import { type RecordBatch, readBatches } from "../client/records/batch";
+import { type RecordBatch, readBatchesBefore } from "../client/records/batch";
 import { type Outcome, Transactions } from "../client/records/log";
+import { KEPT_MS } from "../page-cache";
 import type { SearchRange } from "./ranges";
 
 /** bytes per read of a partition: small at first, so that the first hits appear soon, and the maximum */
@@ -13,7 +14,7 @@ const DENSITY = 512;
 /** how many times wider a window may be than the last one, since compaction may have left gaps */
 const WIDER = 16;
 /** Windows are requested with some extra bytes, so that one request is usually enough. */
-const SPARE = 1.1;
+const SPARE = 1.03;
 const MIN_BYTES = 64 * 1024;
 /** bytes of an incomplete window that are kept; if there are more, a narrower one is read */
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
@@ -29,6 +30,10 @@ export interface Chunk {
   readonly batches: readonly JudgedBatch[];
   readonly low: bigint;
   readonly high: bigint;
+  /** the memory that the batches are views of */
+  readonly responses: readonly ArrayBufferLike[];
+  /** by `performance.now`: from then on, a later step fetches these offsets again */
+  readonly expiresAt: number;
   /** true: these offsets were deleted before they could be read */
   readonly isDeleted?: boolean;
 }
@@ -50,8 +55,12 @@ export class PartitionWindows {
   /** position within the current window; undefined: at its beginning */
   private at?: bigint;
   private held: JudgedBatch[] = [];
+  private responses: ArrayBufferLike[] = [];
   private heldBytes = 0;
   private readonly maxBytes: number;
+
+  /** true: the last response has not completed a chunk */
+  isUnfinished = false;
 
   /** @param maxBytes largest number of bytes per request */
   constructor(
@@ -86,13 +95,14 @@ export class PartitionWindows {
    * Processes an answer of the broker.
    * @param isFirst whether the partition was the first in the request, since only that one always gets a batch,
    * however large
-   * @returns a chunk to search; "again" if the partition must be requested once more, as the first one; "ended" if the
+   * @returns a chunk to search; undefined if the partition must be requested once more; "ended" if the
    * log ends before the range
    */
-  async take(fetched: Fetched, isFirst: boolean): Promise<Chunk | "again" | "ended" | undefined> {
+  take(fetched: Fetched, isFirst: boolean): Chunk | "ended" | undefined {
     const from = this.offset;
-    const batches = readBatches(fetched.records);
-    if (!batches.length) {
+    const { batches, next } = readBatchesBefore(fetched.records, this.high);
+    this.isUnfinished = true;
+    if (next === undefined) {
       if (fetched.records.length && isFirst) throw new MalformedError("a batch that is cut off");
       if (this.isolation === 1 && from >= fetched.lastStableOffset && from < fetched.highWatermark) {
         this.isolation = 0;
@@ -100,17 +110,17 @@ export class PartitionWindows {
       }
       // After a change of the leader, the log may be shorter, for a moment or for good.
       if (from >= fetched.highWatermark) return "ended";
-      if (!isFirst) return "again";
+      if (!isFirst) return undefined;
       // Compaction has removed these offsets, as `fetchLogs` has checked.
       return this.windowEnd(readableEnd(fetched, this.isolation));
     }
     const transactions = new Transactions(fetched.aborted, fetched.lastStableOffset);
     for (const batch of batches) {
-      const outcome = await transactions.outcome(batch).catch(() => "plain" as const);
-      if (batch.lastOffset >= from && batch.firstOffset < this.high) this.held.push({ batch, outcome });
+      const outcome = transactions.outcome(batch);
+      if (batch.lastOffset >= from) this.held.push({ batch, outcome });
     }
     this.heldBytes += fetched.records.length;
-    const next = (batches.at(-1)?.lastOffset ?? from) + 1n;
+    this.responses.push(fetched.records.buffer);
     if (next <= from) throw new MalformedError("batches from before the offset asked for");
     return this.windowEnd(next);
   }
@@ -129,7 +139,15 @@ export class PartitionWindows {
     this.restart();
     const { range, low } = this;
     this.low = lesser(start, this.high);
-    return { range, batches: [], low, high: this.low, isDeleted: true };
+    return {
+      range,
+      batches: [],
+      responses: [],
+      expiresAt: Number.POSITIVE_INFINITY,
+      low,
+      high: this.low,
+      isDeleted: true,
+    };
   }
 
   /** Newest first, reads the part of the window from `offset` on by itself. Returns false if there is no such part. */
@@ -159,9 +177,11 @@ export class PartitionWindows {
     // The first batch is complete, even if it begins before the window, so it need not be read again.
     const low = first === undefined ? this.begin : greater(lesser(first, this.begin), this.low);
     const high = this.isNewest ? this.high : lesser(next, this.high);
-    const chunk = { range: this.range, batches: this.held, low, high };
+    const expiresAt = performance.now() + KEPT_MS[this.held.at(-1)?.outcome === "unstable" ? "unstable" : "stable"];
+    const chunk = { range: this.range, batches: this.held, responses: this.responses, expiresAt, low, high };
+    this.isUnfinished = false;
     this.size = Math.min(this.size * 2, this.maxBytes);
-    const bytes = this.held.reduce((sum, { batch }) => sum + batch.packed.length, 0);
+    const bytes = this.held.reduce((sum, { batch }) => sum + batch.size, 0);
     this.range.density = Math.ceil(bytes / Number(greater(high - low, 1n)));
     if (this.isNewest) {
       this.width = lesser(estimateWidth(this.size, this.range.density), greater(high - low, 1n) * BigInt(WIDER));
@@ -180,6 +200,7 @@ export class PartitionWindows {
   private restart(): void {
     this.at = undefined;
     this.held = [];
+    this.responses = [];
     this.heldBytes = 0;
     this.isolation = 1;
   }

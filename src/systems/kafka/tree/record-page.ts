@@ -115,11 +115,18 @@ async function readOlder(
 
 async function readRows(
   call: CallContext,
-  { name, partition, start, end }: LogRange,
-  { limit, resume }: PageRequest,
+  { name, topic, partition, start, end }: LogRange,
+  { limit, resume, cursor, isPoll }: PageRequest,
 ): Promise<RecordRows> {
   const log = new PartitionLog(call.cluster, partition.leader, name);
-  const { entries, before: older } = await newest(log, { start, before: end, limit: Math.max(1, limit) });
+  const { surpluses } = call.caches;
+  const toKey = (before: bigint) => `${before} ${getLogId(topic, partition)} ${getWindowKey(name)}`;
+  const kept = cursor === undefined || isPoll ? undefined : surpluses.take(toKey(end));
+  const span = { start, before: end, limit: Math.max(1, limit), surplus: kept };
+  const { entries, before: older, surplus } = await newest(log, span);
+  // A poll reads only what is new, and the outcome of an open transaction must be read again.
+  if (older !== undefined && surplus && !isPoll)
+    surpluses.put(toKey(older), surplus.entries.some(isUnstable) ? undefined : surplus, weigh(surplus.entries));
   // The registry has half of the timeout for a schema, so its answer or failure is known by then.
   const { meanings, areAll } = await decodeEntries(
     call,
@@ -130,10 +137,24 @@ async function readRows(
   const rows = entries.map((entry) => ({
     offset: entry.offset,
     node: entryNode(call, name, entry, meanings.get(entry)),
-    isUnstable: entry.is === "record" && entry.outcome === "unstable",
+    isUnstable: isUnstable(entry),
     gap: unreadableGap(entry),
   }));
   return { rows, older, areDecoded: areAll, bytes: log.fetchedBytes };
+}
+
+const isUnstable = (entry: Entry): boolean => entry.is === "record" && entry.outcome === "unstable";
+
+/** estimated memory of an entry's objects */
+const ENTRY_BYTES = 400;
+
+/** Each record keeps the whole buffer that it is a view of. */
+function weigh(entries: readonly Entry[]): number {
+  const buffers = new Set<ArrayBufferLike | undefined>();
+  for (const entry of entries)
+    if (entry.is === "record")
+      buffers.add((entry.record.value ?? entry.record.key ?? entry.record.headers[0]?.key)?.buffer);
+  return [...buffers].reduce((sum, buffer) => sum + (buffer?.byteLength ?? 0), entries.length * ENTRY_BYTES);
 }
 
 const unreadableGap = (entry: Entry): Gap | undefined =>

@@ -191,7 +191,7 @@ export function searchOf(cluster: MemoryCluster, registry?: SchemaRegistry): Kaf
     cluster: cluster as unknown as Cluster,
     connection: connection as Connection,
     caches: new Caches(),
-    decoder: new RecordDecoder(createDecoder({ registry })),
+    decoder: new RecordDecoder(createDecoder({ registry }), registry),
     context: undefined as never,
   };
   return new KafkaSearch((_, operation) => operation(call));

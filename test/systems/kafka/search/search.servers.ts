@@ -10,6 +10,7 @@ import type { SearchQuery, SearchRequest } from "../../../../src/core/contract/s
 import type { Session } from "../../../../src/core/contract/system";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { choosePartition } from "../../../../src/systems/kafka/client/partitioner";
+import { runJson } from "../../../cli/run-main";
 import { listGroups, withCount } from "../../../support/count";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";
@@ -64,6 +65,24 @@ describe("one record in a real cluster", () => {
     const { hits, last } = await searchAll(session.search, ["topics", topic], request);
     return { hits: hits.map((hit) => hit.slice(topic.length + 1)), state: last.state, searched: last.searched };
   }
+
+  it("prints all records with the lines and the exit code of their pages", async () => {
+    const topic = name("printed");
+    await tools.createTopics({ topic, numPartitions: 1 });
+    const toValue = (id: number) => (id % 100 ? JSON.stringify({ id }) : "[7]");
+    await tools.produce(
+      topic,
+      hay(4_500).map(({ key }, id) => ({ key, value: toValue(id), headers: { trace: `t${id}` } })),
+    );
+    const args = ["search", `kafka://${kafka.brokers[0]}/topics/${topic}`, "--values", "--order", "oldest"];
+    const [all, paged] = [await runJson(...args), await runJson(...args, "--limit", "9999")];
+    assert.deepEqual(
+      all.rows.map(({ value }) => value),
+      hay(4_500).map((_, id) => (id % 100 ? { id } : [7])),
+    );
+    assert.deepEqual([all.stdout, all.stderr, all.code], [paged.stdout, paged.stderr, 0]);
+    assert.equal((await runJson(...args, "--limit", "2500")).rows.length, 2_500);
+  });
 
   const bothWays = async (
     topic: string,

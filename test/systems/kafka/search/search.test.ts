@@ -278,10 +278,13 @@ describe("a search through the records of Kafka", () => {
     const search = searchOf(new MemoryCluster({ orders: [log] }), registry);
     const wanted = request({ text: "1042" });
     const { hits, last } = await searchAll(search, ["topics", "orders"], wanted);
-    assert.deepEqual([hits, last.state, say(last.why)], [[], "paused", "Offsets skipped: 3. The registry is silent."]);
+    assert.deepEqual(
+      [hits, last.state, say(last.why)],
+      [["orders/0/2"], "paused", "Offsets skipped: 2. The registry is silent."],
+    );
     isDown = false;
     const rest = await search.search(at("topics", "orders"), { ...wanted, cursor: last.cursor }, NEVER);
-    assert.deepEqual([rest.hits.length, rest.state], [3, "complete"]);
+    assert.deepEqual([rest.hits.length, rest.state], [2, "complete"]);
   });
 
   it("ends where the log ended when it began, and follows it only when asked", async () => {

@@ -5,7 +5,7 @@ import { isComplete } from "../../../../src/core/coverage";
 import { cancelled } from "../../../../src/core/deadline";
 import { text } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
-import type { CallContext } from "../../../../src/systems/kafka/call-context";
+import { Caches, type CallContext } from "../../../../src/systems/kafka/call-context";
 import type { Entry } from "../../../../src/systems/kafka/client/records/log";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { decodeEntries } from "../../../../src/systems/kafka/tree/record-nodes";
@@ -32,6 +32,7 @@ describe("the meanings of rows", () => {
       cluster: new MemoryCluster({ orders: [log] }),
       connection: { profile: { id: "p" }, name: "kafka" },
       context: { timeout: () => timeout },
+      caches: new Caches(),
       decoder: new RecordDecoder(createDecoder({ registry })),
     } as unknown as CallContext;
     const page = async (resume: boolean) => {

@@ -1,4 +1,5 @@
-import { crc32c } from "../../../../core/crc32";
+import { toDataView } from "../../../../core/bytes";
+import { crc32cIn } from "../../../../core/crc32";
 import { Budget, type Limits } from "../../../../decoders/budget";
 import { decompress } from "../../../../decoders/compression/decompress";
 import { unlz4Batch } from "../../../../decoders/compression/lz4";
@@ -6,6 +7,7 @@ import { gunzipInPool } from "../../../../decoders/compression/zlib";
 import { greater, lesser } from "../offsets";
 import { ByteReader } from "../protocol/decode";
 import { MalformedError } from "../protocol/schema";
+import { type LogRecord, RecordCursor } from "./record-cursor";
 
 /** By the numbers that a batch uses for them. */
 const CODECS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
@@ -15,6 +17,9 @@ export type Codec = (typeof CODECS)[number];
 export interface RecordBatch {
   readonly firstOffset: bigint;
   readonly lastOffset: bigint;
+  readonly lastOffsetDelta: number;
+  /** bytes in the log */
+  readonly size: number;
   /** undefined if the codec is unknown */
   readonly codec: Codec | undefined;
   /** milliseconds since 1970, to which the times of the records are relative */
@@ -40,74 +45,141 @@ export interface RecordBatch {
   readonly isCorrupt: boolean;
 }
 
-const FRAME = 12;
-/** Position of the first byte that the checksum covers. */
-const CHECKED = 21;
-const HEADER = 61;
+/** The positions in a batch. Its length counts from `leaderEpoch`, and its checksum from `attributes`. */
+const AT = {
+  length: 8,
+  leaderEpoch: 12,
+  magic: 16,
+  checksum: 17,
+  attributes: 21,
+  lastOffsetDelta: 23,
+  baseTimestamp: 27,
+  maxTimestamp: 35,
+  producerId: 43,
+  count: 57,
+  records: 61,
+} as const;
+
+export interface BatchList {
+  readonly batches: readonly RecordBatch[];
+  /** the offset at which to continue; undefined if the bytes have no batch */
+  readonly next: bigint | undefined;
+}
 
 /** Reads the headers of all complete batches. A truncated batch at the end is left out. */
-export function readBatches(bytes: Uint8Array): readonly RecordBatch[] {
+export const readBatches = (bytes: Uint8Array): readonly RecordBatch[] => readBatchesBefore(bytes).batches;
+
+/** Like `readBatches`, but does not verify those from an offset on. A request can only be limited in bytes. */
+export function readBatchesBefore(bytes: Uint8Array, before?: bigint): BatchList {
+  const view = toDataView(bytes);
   const batches: RecordBatch[] = [];
-  for (let at = 0; at + FRAME + 5 <= bytes.length; ) {
-    const frame = new ByteReader(bytes.subarray(at, at + FRAME));
-    const firstOffset = frame.int64();
-    const length = frame.int32();
-    if (length < 5) throw new MalformedError(`a batch of ${length} bytes`);
-    if (at + FRAME + length > bytes.length) break;
+  for (let at = 0; at + AT.checksum <= bytes.length; ) {
+    const firstOffset = view.getBigInt64(at);
+    const size = AT.leaderEpoch + view.getInt32(at + AT.length);
+    if (size < AT.checksum) throw new MalformedError(`a batch of ${size - AT.leaderEpoch} bytes`);
+    if (at + size > bytes.length) break;
     const previous = batches.at(-1);
     // The last offset of a corrupt batch may be wrong too, and must not hide the batches after it.
     if (previous?.isCorrupt && firstOffset > previous.firstOffset)
       batches[batches.length - 1] = { ...previous, lastOffset: lesser(previous.lastOffset, firstOffset - 1n) };
-    batches.push(readBatch(firstOffset, bytes.subarray(at, at + FRAME + length)));
-    at += FRAME + length;
+    if (before !== undefined && firstOffset >= before) return { batches, next: before };
+    batches.push(readBatch(view, at, size));
+    at += size;
   }
-  return batches;
+  const last = batches.at(-1);
+  return { batches, next: last && last.lastOffset + 1n };
 }
 
-function readBatch(firstOffset: bigint, bytes: Uint8Array): RecordBatch {
-  const reader = new ByteReader(bytes);
-  reader.slice(FRAME);
-  const leaderEpoch = reader.int32();
-  const magic = reader.int8();
+function readBatch(view: DataView, at: number, size: number): RecordBatch {
+  const magic = view.getInt8(at + AT.magic);
   // In the old formats, a compressed message has the offset of its last record, so the first one is unknown.
-  if (magic < 2) return { ...unreadable(firstOffset), outdated: true };
-  if (magic > 2 || bytes.length < HEADER) throw new MalformedError(`a batch of the format ${magic}`);
+  if (magic < 2) return { ...unreadable(view.getBigInt64(at), size), outdated: true };
+  if (magic > 2 || size < AT.records) throw new MalformedError(`a batch of the format ${magic}`);
+  const batch = new StoredBatch(view, at, size);
   // Brokers send batches from the disk without checking them.
-  const isCorrupt = reader.int32() >>> 0 !== crc32c(bytes.subarray(CHECKED));
-  const attributes = reader.int16();
-  const lastOffset = firstOffset + BigInt(reader.int32());
-  if (isCorrupt) return { ...unreadable(firstOffset), lastOffset: greater(firstOffset, lastOffset), isCorrupt };
-  if (lastOffset < firstOffset) throw new MalformedError("a batch that ends before it begins");
-  const baseTimestamp = reader.int64();
-  const maxTimestamp = reader.int64();
-  const producerId = reader.int64();
-  reader.int16(); // producer epoch
-  reader.int32();
-  const count = reader.int32();
-  if (count < 0) throw new MalformedError(`a batch of ${count} records`);
-  return {
-    firstOffset,
-    lastOffset,
-    codec: CODECS[attributes & 7],
-    baseTimestamp,
-    maxTimestamp,
-    transactional: (attributes & 16) !== 0,
-    control: (attributes & 32) !== 0,
-    producerId,
-    leaderEpoch,
-    count,
-    packed: reader.slice(reader.left),
-    outdated: false,
-    isCorrupt,
-    // Last, because the engine defines each member after a spread by a slow call.
-    ...(attributes & 8 ? { appendTime: maxTimestamp } : {}),
-  };
+  if (view.getUint32(at + AT.checksum) !== crc32cIn(view, at + AT.attributes, at + size)) {
+    const { firstOffset, lastOffset } = batch;
+    return { ...unreadable(firstOffset, size), lastOffset: greater(firstOffset, lastOffset), isCorrupt: true };
+  }
+  if (batch.lastOffsetDelta < 0) throw new MalformedError("a batch that ends before it begins");
+  if (batch.count < 0) throw new MalformedError(`a batch of ${batch.count} records`);
+  return batch;
+}
+
+/** Reads its members from the response. A producer that sends each record alone writes millions of batches. */
+class StoredBatch implements RecordBatch {
+  readonly outdated = false;
+  readonly isCorrupt = false;
+
+  constructor(
+    private readonly view: DataView,
+    private readonly at: number,
+    readonly size: number,
+  ) {}
+
+  get firstOffset() {
+    return this.view.getBigInt64(this.at);
+  }
+
+  get lastOffset() {
+    return this.firstOffset + BigInt(this.lastOffsetDelta);
+  }
+
+  get lastOffsetDelta() {
+    return this.view.getInt32(this.at + AT.lastOffsetDelta);
+  }
+
+  get baseTimestamp() {
+    return this.view.getBigInt64(this.at + AT.baseTimestamp);
+  }
+
+  get maxTimestamp() {
+    return this.view.getBigInt64(this.at + AT.maxTimestamp);
+  }
+
+  get producerId() {
+    return this.view.getBigInt64(this.at + AT.producerId);
+  }
+
+  get leaderEpoch() {
+    return this.view.getInt32(this.at + AT.leaderEpoch);
+  }
+
+  get count() {
+    return this.view.getInt32(this.at + AT.count);
+  }
+
+  private get attributes() {
+    return this.view.getInt16(this.at + AT.attributes);
+  }
+
+  get codec() {
+    return CODECS[this.attributes & 7];
+  }
+
+  get appendTime() {
+    return this.attributes & 8 ? this.maxTimestamp : undefined;
+  }
+
+  get transactional() {
+    return (this.attributes & 16) !== 0;
+  }
+
+  get control() {
+    return (this.attributes & 32) !== 0;
+  }
+
+  get packed() {
+    return new Uint8Array(this.view.buffer, this.view.byteOffset + this.at + AT.records, this.size - AT.records);
+  }
 }
 
 /** A batch of which only an offset is known. It has no codec, so reading its records fails. */
-const unreadable = (offset: bigint): RecordBatch => ({
+const unreadable = (offset: bigint, size: number): RecordBatch => ({
   firstOffset: offset,
   lastOffset: offset,
+  lastOffsetDelta: 0,
+  size,
   codec: undefined,
   baseTimestamp: -1n,
   maxTimestamp: -1n,
@@ -121,22 +193,6 @@ const unreadable = (offset: bigint): RecordBatch => ({
   isCorrupt: false,
 });
 
-export interface LogRecord {
-  readonly offset: bigint;
-  /** milliseconds since 1970; -1 if there is none */
-  readonly timestamp: bigint;
-  readonly timestampType: "CreateTime" | "LogAppendTime";
-  readonly key: Uint8Array | null;
-  /** null: a tombstone, which marks the key as deleted */
-  readonly value: Uint8Array | null;
-  readonly headers: readonly Header[];
-}
-
-export interface Header {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array | null;
-}
-
 /** largest batch in bytes after decompression */
 export const LARGEST_BATCH = 128 * 1024 * 1024;
 /** The smallest possible record: length, attributes, two deltas, two lengths, and the number of headers. */
@@ -147,52 +203,32 @@ const SMALLEST = 7;
  * with another error if the bytes are damaged.
  */
 export async function readRecords(batch: RecordBatch, largest = LARGEST_BATCH): Promise<readonly LogRecord[]> {
-  const reader = new ByteReader(await decompressedRecords(batch, { unpacked: largest }));
+  const all = await decompressedRecords(batch, { unpacked: largest });
+  // Programs get the parts of uncompressed records as buffers, like the response that they are in.
+  const bytes = batch.codec === "none" ? Buffer.from(all.buffer, all.byteOffset, all.length) : all;
+  const cursor = new RecordCursor();
   const records: LogRecord[] = [];
-  for (let left = batch.count; left > 0; left--) records.push(readRecord(batch, reader));
+  for (let left = batch.count; left > 0; left--) records.push(cursor.read(bytes, cursor.end).toRecord(batch));
   return records;
 }
 
 /** compressed size from which on decompression in the thread pool is worth it */
 const LARGE = 64 * 1024;
 
-/** The decompressed records of a batch as one buffer, for `readRecord`. Rejects as `readRecords` does. */
-export async function decompressedRecords(batch: RecordBatch, limits: Limits): Promise<Uint8Array> {
-  if (!batch.codec) throw new MalformedError("a codec that is not known");
-  const { codec, packed } = batch;
-  const bytes = codec === "none" ? packed : await decompressRecords(codec, packed, new Budget(limits));
-  if (batch.count * SMALLEST > bytes.length)
-    throw new MalformedError(`${batch.count} records in ${bytes.length} bytes`);
+/** The records of a batch as one buffer, for `RecordCursor`. Only asynchronous for large gzip. Fails as `readRecords` does. */
+export function decompressedRecords(batch: RecordBatch, limits: Limits): Uint8Array | Promise<Uint8Array> {
+  const { codec, packed, count } = batch;
+  if (!codec) throw new MalformedError("a codec that is not known");
+  if (codec === "none") return checkCount(packed, count);
+  const budget = new Budget(limits);
+  if (codec === "gzip" && packed.length > LARGE)
+    return gunzipInPool(packed, budget).then((bytes) => checkCount(bytes, count));
+  return checkCount(codec === "lz4" ? unlz4Batch(packed, budget) : decompress(codec, packed, budget), count);
+}
+
+function checkCount(bytes: Uint8Array, count: number): Uint8Array {
+  if (count * SMALLEST > bytes.length) throw new MalformedError(`${count} records in ${bytes.length} bytes`);
   return bytes;
-}
-
-const decompressRecords = async (
-  codec: Exclude<Codec, "none">,
-  packed: Uint8Array,
-  budget: Budget,
-): Promise<Uint8Array> => {
-  if (codec === "lz4") return unlz4Batch(packed, budget);
-  return codec === "gzip" && packed.length > LARGE ? gunzipInPool(packed, budget) : decompress(codec, packed, budget);
-};
-
-export function readRecord(batch: RecordBatch, all: ByteReader): LogRecord {
-  const reader = new ByteReader(all.slice(all.varint()));
-  reader.int8();
-  const timestamp = batch.baseTimestamp + reader.varlong();
-  const offset = batch.firstOffset + BigInt(reader.varint());
-  const key = readBytes(reader);
-  const value = readBytes(reader);
-  const headers: Header[] = [];
-  for (let left = reader.plausible(reader.varint()); left > 0; left--) {
-    headers.push({ key: reader.slice(reader.varint()), value: readBytes(reader) });
-  }
-  const timestampType = batch.appendTime === undefined ? "CreateTime" : "LogAppendTime";
-  return { offset, timestamp: batch.appendTime ?? timestamp, timestampType, key, value, headers };
-}
-
-function readBytes(reader: ByteReader): Uint8Array | null {
-  const length = reader.varint();
-  return length < 0 ? null : reader.slice(length);
 }
 
 /** The end of a transaction, from the record of a control batch; undefined for other markers. */

@@ -5,19 +5,12 @@ import type { Cluster } from "../cluster";
 import { notDelivered } from "../delays";
 import { type AbortedTransaction, type Fetched, fetchLogs, readableEnd } from "../fetch";
 import type { PartitionName } from "../metadata";
-import { partitionText } from "../offsets";
+import { greater, partitionText } from "../offsets";
 import { responseFailure } from "../protocol/errors";
 import { MalformedError } from "../protocol/schema";
 import { fetchLocalStart } from "../storage";
-import {
-  type Codec,
-  endOfTransaction,
-  LARGEST_BATCH,
-  type LogRecord,
-  type RecordBatch,
-  readBatches,
-  readRecords,
-} from "./batch";
+import { type Codec, endOfTransaction, LARGEST_BATCH, type RecordBatch, readBatchesBefore, readRecords } from "./batch";
+import { type LogRecord, RecordCursor } from "./record-cursor";
 
 export type Entry = RecordEntry | MarkEntry | UnreadableEntry;
 
@@ -56,6 +49,10 @@ export interface Piece {
   /** the offset after the last entry */
   readonly next: bigint;
   readonly bytes: number;
+  /** the entries before `from` that its batch has too */
+  readonly earlier?: readonly Entry[];
+  /** average bytes per offset */
+  readonly density?: number;
 }
 
 export interface LogReader {
@@ -106,21 +103,21 @@ export class PartitionLog implements LogReader {
     const { highWatermark, lastStableOffset, records } = fetched;
     const transactions = new Transactions(fetched.aborted, lastStableOffset);
     const entries: Entry[] = [];
-    const batches = readBatches(records);
-    if (!batches.length && records.length) throw new MalformedError("a batch that is cut off");
+    const earlier: Entry[] = [];
+    const { batches, next } = readBatchesBefore(records, greater(to, from + 1n));
+    if (next === undefined && records.length) throw new MalformedError("a batch that is cut off");
     // If the answer is empty before the end of the log, `fetchLogs` has checked that compaction is the cause.
-    let next = highWatermark > from ? highWatermark : from;
+    if (next === undefined) return { entries, next: greater(highWatermark, from), bytes: 0 };
+    if (next <= from) throw new MalformedError("batches from before the offset asked for");
     for (const batch of batches) {
-      const outcome = await transactions.outcome(batch).catch(() => "plain" as const);
-      next = batch.lastOffset + 1n;
-      if (next <= from) continue;
-      if (batch.firstOffset >= to) break;
-      for (const entry of await this.entries(batch, outcome)) {
-        if (last(entry) >= from && entry.offset < to) entries.push(entry);
-      }
+      const outcome = transactions.outcome(batch);
+      if (batch.lastOffset < from) continue;
+      for (const entry of await this.entries(batch, outcome))
+        if (entry.offset < to) (last(entry) >= from ? entries : earlier).push(entry);
     }
-    if (batches.length && next <= from) throw new MalformedError("batches from before the offset asked for");
-    return { entries, next, bytes: records.length };
+    const offsets = Number(next - (batches[0]?.firstOffset ?? from));
+    const density = batches.reduce((sum, batch) => sum + batch.size, 0) / Math.max(1, offsets);
+    return { entries, next, bytes: records.length, earlier, density };
   }
 
   private async entries(batch: RecordBatch, outcome: Outcome): Promise<readonly Entry[]> {
@@ -216,17 +213,25 @@ export class Transactions {
     this.pending = [...aborted].sort((one, other) => (one.firstOffset < other.firstOffset ? -1 : 1));
   }
 
-  async outcome(batch: RecordBatch): Promise<Outcome> {
+  outcome(batch: RecordBatch): Outcome {
     for (let next = this.pending[0]; next && next.firstOffset <= batch.lastOffset; next = this.pending[0]) {
       this.aborted.add(next.producerId);
       this.pending.shift();
     }
-    if (batch.control && this.aborted.has(batch.producerId)) {
-      const [mark] = await readRecords(batch);
-      if (mark && endOfTransaction(mark) === "abort") this.aborted.delete(batch.producerId);
-    }
+    if (batch.control && this.aborted.has(batch.producerId) && isAbortMarker(batch))
+      this.aborted.delete(batch.producerId);
     if (batch.firstOffset >= this.lastStableOffset) return "unstable";
     if (!batch.transactional) return "plain";
     return this.aborted.has(batch.producerId) ? "aborted" : "committed";
+  }
+}
+
+/** Brokers write the markers themselves, and do not compress them. */
+function isAbortMarker(batch: RecordBatch): boolean {
+  try {
+    const bytes = batch.codec === "none" && batch.count > 0 && batch.packed;
+    return bytes && endOfTransaction(new RecordCursor().read(bytes, 0).toRecord(batch)) === "abort";
+  } catch {
+    return false;
   }
 }

@@ -2,7 +2,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { crc32c } from "../../../../core/crc32";
 import { ByteWriter } from "../../client/protocol/encode";
-import type { LogRecord } from "../../client/records/batch";
+import type { LogRecord } from "../../client/records/record-cursor";
 
 export type NewRecord = Pick<LogRecord, "timestamp" | "key" | "value" | "headers">;
 

@@ -4,9 +4,9 @@ import { text } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
 import { isLed, type Partition, type Topic } from "../../client/metadata";
 import { fetchExtents } from "../../client/offsets";
-import type { LogRecord } from "../../client/records/batch";
 import { PartitionLog } from "../../client/records/log";
 import { newest } from "../../client/records/newest";
+import type { LogRecord } from "../../client/records/record-cursor";
 import type { KafkaEditContext } from "../context";
 
 export interface SampledRecord extends LogRecord {

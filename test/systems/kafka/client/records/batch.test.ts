@@ -50,7 +50,11 @@ describe("record batches", () => {
     assert.equal(turns, 1);
     assert.ok(found?.value && value.equals(found.value));
     await assert.rejects(readRecords(batch, 100_000), LimitError);
-    await assert.rejects(readRecords({ ...batch, packed: batch.packed.subarray(0, 200_000) }), DecodeError);
+    const [cut] = readBatches(
+      batchOf([{ offset: 1n }], { codec: "gzip", pack: () => batch.packed.subarray(0, 200_000) }),
+    );
+    assert.ok(cut);
+    await assert.rejects(readRecords(cut), DecodeError);
   });
 
   it("take the broker's time where the batch says so", async () => {

@@ -13,7 +13,7 @@ async function outcomes(bytes: readonly Buffer[], aborted: [bigint, bigint][], l
   const transactions = new Transactions(list, lastStable);
   const found: string[] = [];
   for (const batch of readBatches(Buffer.concat(bytes))) {
-    const outcome = await transactions.outcome(batch);
+    const outcome = transactions.outcome(batch);
     if (!batch.control) found.push(outcome);
   }
   return found;

@@ -5,10 +5,12 @@ import type { SearchFilter, SearchQuery } from "../../../../src/core/contract/se
 import { createDecoder } from "../../../../src/decoders/decode";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
-import { decompressedRecords, readBatches, readRecords } from "../../../../src/systems/kafka/client/records/batch";
+import { type RecordBatch, readBatches, readRecords } from "../../../../src/systems/kafka/client/records/batch";
+import { RecordCursor } from "../../../../src/systems/kafka/client/records/record-cursor";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
-import { Candidates } from "../../../../src/systems/kafka/search/candidates";
 import { RecordReader } from "../../../../src/systems/kafka/search/item";
+import { OpenBatch } from "../../../../src/systems/kafka/search/open-batch";
+import { RecordScreen } from "../../../../src/systems/kafka/search/record-screen";
 import { SpecialBytes } from "../../../../src/systems/kafka/search/special-bytes";
 import { NEVER } from "../../../support/session";
 import { batchOf } from "../client/records/written";
@@ -48,25 +50,35 @@ const query: fc.Arbitrary<SearchQuery> = fc.oneof(
     .map(([field, sign, wanted]) => ({ expression: `partition < 5 and ${field} ${sign} ${JSON.stringify(wanted)}` })),
 );
 
-function candidatesOf(unpacked: Uint8Array, count: number, filter: SearchFilter, special?: SpecialBytes): number[] {
-  const candidates = new Candidates(unpacked, count, filter.literal, () => false, undefined, special);
+const reader = new RecordReader(new RecordDecoder(createDecoder({})), NEVER);
+
+function candidatesOf(batch: RecordBatch, filter: SearchFilter): number[] {
+  const open = new OpenBatch(batch, "plain", batch.packed);
+  assert.ok(open.locate(new RecordCursor()));
+  assert.ok(!open.damage || open.damage instanceof MalformedError, String(open.damage));
   const found: number[] = [];
-  while (!candidates.isDone) if (candidates.next()) found.push(candidates.walked - 1);
+  new RecordScreen("t", reader, filter).select(open, 0, open.high, found);
   return found;
 }
 
 describe("the records that a search stops at", () => {
   it("are all that match, and few others of plain text", async () => {
-    const reader = new RecordReader(new RecordDecoder(createDecoder({})), NEVER);
-    const special = new SpecialBytes();
     const lists = fc.array(record, { minLength: 1, maxLength: 8 });
     const property = fc.asyncProperty(lists, query, async (list, wanted) => {
       const [batch] = readBatches(batchOf(list.map((one, index) => ({ ...one, offset: BigInt(index) }))));
       assert.ok(batch);
-      const unpacked = await decompressedRecords(batch, {});
       const filter = compileFilter(wanted);
-      const found = candidatesOf(unpacked, list.length, filter, special);
-      assert.deepEqual(found, candidatesOf(unpacked, list.length, filter));
+      const found = candidatesOf(batch, filter);
+      // After a large record, the others are checked with the marks of `SpecialBytes`.
+      const padded = [{ value: Buffer.alloc(1_100, "-") }, ...list].map((one, index) => ({
+        ...one,
+        offset: BigInt(index),
+      }));
+      const marked = readBatches(batchOf(padded)).flatMap((large) => candidatesOf(large, filter));
+      assert.deepEqual(
+        marked.filter(Boolean),
+        found.map((index) => index + 1),
+      );
       for (const [index, each] of (await readRecords(batch)).entries()) {
         const matches = await filter.matches(reader.createItem({ topic: "t", partition: 0 }, each));
         if (typeof matches === "string") assert.ok(found.includes(index), `${index}: ${matches}`);
@@ -79,10 +91,7 @@ describe("the records that a search stops at", () => {
     }));
     const [batch] = readBatches(batchOf(plain));
     assert.ok(batch);
-    assert.deepEqual(
-      candidatesOf(await decompressedRecords(batch, {}), plain.length, compileFilter({ text: "4321" })),
-      [4_321],
-    );
+    assert.deepEqual(candidatesOf(batch, compileFilter({ text: "4321" })), [4_321]);
   });
 
   it("are checked from their first control character, backslash or byte beyond ASCII on", () => {
@@ -100,11 +109,8 @@ describe("the records that a search stops at", () => {
   it("end in one way for any bytes", () => {
     const filter = compileFilter({ text: "é" });
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.integer({ min: 1, max: 9 }), (some, count) => {
-      try {
-        candidatesOf(some, count, filter, new SpecialBytes());
-      } catch (error) {
-        assert.ok(error instanceof MalformedError, String(error));
-      }
+      for (const batch of readBatches(batchOf([], { count, lastOffset: 99n, pack: () => some })))
+        candidatesOf(batch, filter);
     });
     fc.assert(property, { numRuns: 5_000 });
   });
