@@ -1,4 +1,4 @@
-import { formatShape, USUAL_TOPIC } from "../matrix/kafka/cells";
+import { countRecords, formatShape, USUAL_TOPIC } from "../matrix/kafka/cells";
 import type { Operation } from "../matrix/kafka/peers";
 import { run } from "../matrix/matrix";
 
@@ -6,5 +6,5 @@ import { run } from "../matrix/matrix";
 export const runUsualCell = (operation: Operation, smoke: boolean): Promise<object> =>
   run(
     { smoke, parts: [`${formatShape(USUAL_TOPIC)}.${operation}`] },
-    smoke ? undefined : 1_000_000 / USUAL_TOPIC.records,
+    smoke ? undefined : 1_000_000 / countRecords(USUAL_TOPIC, operation),
   );

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { LIBS, LOCAL } from "../../../../dev/servers/folders";
 import { freePort } from "../../../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../../../dev/servers/registry";
+import { getOrCreate } from "../../../../src/core/group-by";
 import { openBroker } from "../../broker";
 import type { Cell, Family } from "../cell";
 import { execute, once, splitLines, toCli } from "../contenders";
@@ -23,6 +24,10 @@ const VARIANTS: readonly Partial<TopicShape>[] = [
   { format: "avro" },
   { format: "protobuf" },
 ];
+
+/** kcat and grep need a longer topic to run for half a second. */
+export const countRecords = ({ format, records }: TopicShape, operation: Operation): number =>
+  format === "json" && operation === "text" ? (records * 10) / 3 : records;
 
 export const formatShape = ({ format, codec, batch }: TopicShape): string => `kafka.${format}.${codec}.${batch}`;
 
@@ -52,21 +57,25 @@ export const kafkaCells: Family = ({ smoke, folder, scale, onClose }) => {
     return startRegistry({ libs: LIBS, dir, port: await freePort() });
   });
   const rowsFile = join(folder, "kafka-rows.jsonl");
-  const provideRows = once(() => writeFile(rowsFile, writeRows(scale(USUAL_TOPIC.records))));
+  let writtenRows = 0;
+  const topics = new Map<string, Promise<Topic>>();
 
-  async function writeTopic(shape: TopicShape): Promise<Topic> {
-    const records = scale(shape.records);
+  async function writeTopic(shape: TopicShape, name: string, records: number): Promise<Topic> {
     const brokers = (await provideBroker()).brokers.join();
     const registry = shape.format === "json" ? undefined : (await provideRegistry()).url;
-    const topic = { ...shape, records, name: `${formatShape(shape)}.${records}`, brokers, registry };
-    await provideRows();
+    const topic = { ...shape, records, name, brokers, registry };
+    if (records > writtenRows) await writeFile(rowsFile, writeRows(records));
+    writtenRows = Math.max(writtenRows, records);
     const { command, args, env } = await toScript("write_topic.py", topic, rowsFile);
     await execute(command, args, { env });
     return topic;
   }
 
-  async function provide(topic: Topic, operation: Operation, ...flags: string[]): Promise<Cell> {
-    const { name, brokers, registry, records } = topic;
+  async function provide(shape: TopicShape, operation: Operation, ...flags: string[]): Promise<Cell> {
+    const records = scale(smoke ? shape.records : countRecords(shape, operation));
+    const name = `${formatShape(shape)}.${records}`;
+    const topic = await getOrCreate(topics, name, () => writeTopic(shape, name, records));
+    const { brokers, registry } = topic;
     const profiles = join(folder, "kafka-profiles.json");
     const connection = { system: "kafka", brokers: [brokers], registry: registry && { url: registry } };
     await writeFile(profiles, JSON.stringify([{ name: "bench", connections: [connection] }]));
@@ -92,12 +101,9 @@ export const kafkaCells: Family = ({ smoke, folder, scale, onClose }) => {
   const cells: Record<string, () => Promise<Cell>> = {};
   for (const variant of VARIANTS) {
     const shape = { ...USUAL_TOPIC, ...variant };
-    const provideTopic = once(() => writeTopic(shape));
-    for (const operation of OPERATIONS)
-      cells[`${formatShape(shape)}.${operation}`] = async () => provide(await provideTopic(), operation);
+    for (const operation of OPERATIONS) cells[`${formatShape(shape)}.${operation}`] = () => provide(shape, operation);
     if (variant === VARIANTS[0])
-      cells[`${formatShape(shape)}.oldest.print`] = async () =>
-        provide(await provideTopic(), "print", "--order", "oldest");
+      cells[`${formatShape(shape)}.oldest.print`] = () => provide(shape, "print", "--order", "oldest");
   }
   return cells;
 };
