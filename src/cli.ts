@@ -2,7 +2,6 @@
 
 import { constants } from "node:os";
 import { EXIT } from "./cli/exit-codes";
-import { limitHeapGrowth } from "./cli/heap-growth";
 import { flush } from "./cli/io";
 import { main } from "./cli/main";
 
@@ -34,7 +33,8 @@ stderr.on("error", () => {});
 
 async function run(): Promise<void> {
   const { signal } = stop;
-  if (process.argv.includes("count") || process.argv.includes("changes")) limitHeapGrowth();
+  if (process.argv.includes("count") || process.argv.includes("changes"))
+    (await import("./cli/heap-growth")).limitHeapGrowth();
   const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
   await Promise.all([flush(stdout, signal), flush(stderr, signal)]);
   // A library may have left a timer or a socket, so the process does not wait for its event loop.

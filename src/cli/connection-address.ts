@@ -52,11 +52,22 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
   const base = parts ? formatUrl(parts.url, found, database || undefined) : undefined;
   const withSuffix = base ? base.head + (base.query && `/${base.query}`) : formatWithoutSecrets(written, found);
   const prefixLength = formatAddress(connection).length;
+  const formatWhole = (address: Address) => formatAddress(address).slice(prefixLength).replaceAll("@", "%40");
+  let parent = { segments: [] as readonly string[], path: "" };
+  /** The records of a partition differ only in a number, so the rest of their path is formatted once. */
+  const formatPath = (address: Address): string => {
+    const { path: segments, part } = address;
+    const last = segments.at(-1) ?? "";
+    if (part !== undefined || !/^\d+$/.test(last)) return formatWhole(address);
+    if (parent.segments.length !== segments.length - 1 || parent.segments.some((one, at) => one !== segments[at]))
+      parent = { segments: segments.slice(0, -1), path: formatWhole(address).slice(0, -last.length - 1) };
+    return `${parent.path}/${last}`;
+  };
   return {
     found,
     address: { ...connection, path: toPath(connection, segments), part: part && percentDecoded(part) },
     toLink(address) {
-      const path = formatAddress(address).slice(prefixLength).replaceAll("@", "%40");
+      const path = formatPath(address);
       if (!base || address.part !== undefined) return `${withSuffix}#${system}${path}`;
       // Unlike `+`, this does not keep the parts in memory, which matters for a finding with 500,000 links.
       return [base.head, path || (base.query && "/"), base.query].join("");

@@ -1,8 +1,8 @@
-const CHECK_INTERVAL_MS = 100;
-const MB = 1024 * 1024;
-/** A smaller process keeps V8's defaults, which are faster. */
-const MIN_RESIDENT_BYTES = 110 * MB;
-const MAX_YOUNG_BYTES = 16 * MB;
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+
+const CHECK_INTERVAL_MS = 20;
+/** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
+const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 const OLD_GROWTH_PERCENT = 30;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
 const KNOWN_V8 = /^1[23]\./;
@@ -13,11 +13,13 @@ const KNOWN_V8 = /^1[23]\./;
  */
 export function limitHeapGrowth(): void {
   if (!KNOWN_V8.test(process.versions.v8)) return;
-  const check = async (): Promise<void> => {
-    if (process.memoryUsage.rss() < MIN_RESIDENT_BYTES) return;
-    const { getHeapSpaceStatistics, setFlagsFromString } = await import("node:v8");
+  let isLimited = false;
+  const check = (): void => {
     const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
-    setFlagsFromString(`--semi-space-growth-factor=${young < MAX_YOUNG_BYTES ? 2 : 1}`);
+    const isLarge = young > MAX_YOUNG_BYTES;
+    if (isLarge === isLimited) return;
+    isLimited = isLarge;
+    setFlagsFromString(`--semi-space-growth-factor=${isLarge ? 1 : 2}`);
     setFlagsFromString(`--heap-growing-percent=${OLD_GROWTH_PERCENT}`);
   };
   setInterval(check, CHECK_INTERVAL_MS).unref();

@@ -20,8 +20,8 @@ export interface PartitionChanges {
   readonly gaps: readonly Gap[];
 }
 
-/** A response may have 100,000 small records, and each takes 600 bytes until it is packed. */
-const MAX_PAGE_OFFSETS = 5_000n;
+/** A response may have 100,000 small records, and each takes 600 bytes until it is packed. This is a full batch of librdkafka. */
+const MAX_PAGE_OFFSETS = 10_000n;
 
 export const toPageRange = (range: LogRange, from: bigint): LogRange => ({
   ...range,

@@ -11,7 +11,7 @@ import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import type { Decoders } from "../changes/change-values";
 import type { Mark } from "../changes/mark";
-import { decodePlainItem } from "../changes/plain-item";
+import { exportStoredItem } from "../changes/stored-item";
 import { type DecodedItem, decodeItem } from "../decoding/decode-item";
 import { maskAt } from "../masking/mask-at";
 import { screenNote } from "../masking/screen-changes";
@@ -40,18 +40,15 @@ export async function exportChange<Link>(
   const options = { mask: mask && maskAt(observer, mask, address) };
   let before: DecodedItem | undefined;
   let after: DecodedItem | undefined;
+  let stored: object | undefined;
   try {
     const oldPart = oldState && (await mark.readDocument(change, "before", signal));
     const newPart = newState && (await mark.readDocument(change, "after", signal));
     const decoder = (oldPart ?? newPart) && (await decoders.decoder(address, signal));
-    before =
-      oldPart &&
-      decoder &&
-      ((!mask && decodePlainItem(oldPart, decoder)) || (await decodeItem(oldPart, decoder, signal, options)));
-    after =
-      newPart &&
-      decoder &&
-      ((!mask && decodePlainItem(newPart, decoder)) || (await decodeItem(newPart, decoder, signal, options)));
+    if (frontEnd.takeChanges && frontEnd.writesJson && !mask && !oldPart)
+      stored = newPart && decoder && exportStoredItem(newPart, decoder);
+    before = oldPart && decoder && (await decodeItem(oldPart, decoder, signal, options));
+    if (!stored) after = newPart && decoder && (await decodeItem(newPart, decoder, signal, options));
   } catch (error) {
     gaps.push(gap(formatReason(orFailure(signal)(error)), { count: 1, unit: "items" }));
   }
@@ -66,8 +63,8 @@ export async function exportChange<Link>(
   const [ttlBeforeMs, ttlAfterMs] = [findTtl(oldState, mark.takenAt), findTtl(newState, comparedAt)];
   const exported: Draft<ApiChange<Link>> = { uri: frontEnd.toLink(address), kind };
   if (before && !(isBrief && hasFields)) exported.before = values.before;
-  if (after && !(isBrief && hasFields)) exported.after = values.after;
-  if ((oldState && !before) || (newState && !after)) exported.valueOmitted = true;
+  if (stored || (after && !(isBrief && hasFields))) exported.after = stored ?? values.after;
+  if ((oldState && !before) || (newState && !after && !stored)) exported.valueOmitted = true;
   if (note) exported.note = render(note, english());
   if (change.isExpired) exported.expired = true;
   if (ttlBeforeMs !== undefined) exported.ttlBeforeMs = ttlBeforeMs;

@@ -3,12 +3,15 @@ import { join } from "node:path";
 import { REPOSITORY } from "../../../dev/servers/folders";
 import { redisCli } from "../../../dev/servers/redis";
 import type { RedisServer } from "../../../dev/servers/shared";
+import { MAX_MARKED_ITEMS } from "../../../src/features/changes/copy";
 import { ownServer } from "../../systems/redis/own-server";
 import { bundle } from "../bundle";
+import { measureGrowth } from "../growth";
+import { run as runMatrix } from "../matrix/matrix";
 import { type BenchOptions, runParts } from "../options";
 import { buildObserver, measureProcess } from "../processes";
 import { alternate, planRounds, type Side } from "../rounds";
-import { measureKafkaChanges } from "./kafka";
+import { measureRecordLimit } from "./kafka";
 
 /**
  * A mark of a Redis database and a comparison with it, against a bare socket that reads the same values and TTLs. Each
@@ -29,7 +32,16 @@ export async function run(options: BenchOptions): Promise<object> {
     return await runParts(options, {
       mark: () => measure(smoke ? 2_000 : 100_000, 9),
       million: async () => (smoke ? {} : measure(1_000_000, 3)),
-      ...(!smoke && { kafka: measureKafkaChanges }),
+      ...(!smoke && {
+        kafka: () => runMatrix({ smoke, parts: ["kafka.changes"] }),
+        recordLimit: measureRecordLimit,
+        keyLimit: () =>
+          measureGrowth(MAX_MARKED_ITEMS, async (keys) => {
+            await fill(server, keys);
+            const command = ["redis-cli", "-p", `${server.port}`, "SET", "app:session:0", "changed"];
+            return ["changes", `${server.url}/0`, "--allow-trace", "--jsonl", "--", ...command];
+          }),
+      }),
     });
   } finally {
     await server.stop();

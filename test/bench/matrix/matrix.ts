@@ -6,12 +6,13 @@ import { median } from "../figures";
 import type { BenchOptions } from "../options";
 import { buildObserver } from "../processes";
 import type { Family, MatrixContext } from "./cell";
+import { listChangeCells } from "./changes/cells";
 import { listFileCells } from "./files/cells";
 import { kafkaCells } from "./kafka/cells";
 import { type CellFigures, race } from "./race";
 import { redisCells } from "./redis/cells";
 
-const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells];
+const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells, listChangeCells];
 
 const SMOKE_SCALE = 0.002;
 

@@ -14,7 +14,7 @@ export interface CellFigures {
 const MAX_OUTPUT_BYTES = 2 ** 31;
 const findLauncher = once(() => findPython());
 
-async function measure({ command, args, env, suffix }: Contender) {
+export async function measure({ command, args, env, suffix }: Contender) {
   const shell = suffix ? ["bash", "-c", `set -o pipefail; "$0" "$@" ${suffix}`] : [];
   const { stdout, stderr } = await execute(
     (await findLauncher()).command,

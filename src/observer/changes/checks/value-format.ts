@@ -2,8 +2,11 @@ import type { Decoding } from "../../../core/contract/decoding";
 import { type Text, text, verbatim } from "../../../core/text";
 import { problemText } from "../../../decoders/decoding-text";
 import { isCompression } from "../../../decoders/format-names";
+import { LOOSE } from "../../../decoders/json/layout";
+import { getJsonScanner } from "../../../decoders/json/scanner";
 import type { ValueFormat } from "../../../features/changes/rules/undecodable";
 import { findDecodedJsonError, isObstacle } from "../../../systems/kit/decoded-value";
+import { toStoredJson } from "../../../systems/kit/stored-json";
 import { classifyValue, nameFormat } from "../../../systems/kit/usual-format";
 
 export const JSON_FORMAT: ValueFormat = { kind: "json", id: "json", title: verbatim("JSON") };
@@ -26,6 +29,8 @@ export function recognizeQuickly(bytes: Uint8Array): ValueFormat | undefined {
   const first = bytes[0] ?? 0;
   const isStructure = first === 0x7b || first === 0x5b;
   if (!isStructure && (first < 0x30 || first > 0x39)) return undefined;
+  // The scanner also accepts NaN and Infinity.
+  if (toStoredJson(bytes) && getJsonScanner()?.states[0] !== LOOSE) return JSON_FORMAT;
   const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
   if (!isStructure) return /^\d+$/.test(content) ? SCALAR : undefined;
   try {

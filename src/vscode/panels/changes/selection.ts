@@ -148,7 +148,8 @@ const NAMES = new Intl.Collator("en", { numeric: true });
 function sortByName(changes: Change[]): Change[] {
   if (changes.length > MAX_ROWS) return changes;
   const getName = (change: Change) => findReadableKey(change) ?? change.name.member ?? change.name.path;
-  return changes.sort((one, other) => NAMES.compare(getName(one), getName(other)));
+  const named = changes.map((change) => ({ change, name: getName(change) }));
+  return named.sort((one, other) => NAMES.compare(one.name, other.name)).map(({ change }) => change);
 }
 
 /** A finding about the whole group must not bury one about a single item. */

@@ -71,12 +71,12 @@ describe("a mark of Kafka's logs", () => {
     const partition = createPartition();
     const cluster = new MemoryCluster({ orders: [partition] });
     const { taken } = await mark(cluster);
-    const offsets = Array.from({ length: 5_002 }, (_, offset) => BigInt(offset));
+    const offsets = Array.from({ length: 10_002 }, (_, offset) => BigInt(offset));
     append(partition, ...offsets);
     const announced: number[] = [];
     const expect = (items: number) => announced.push(items, cluster.fetches);
     const { changes, coverage } = await taken.compare({ budget: new MarkBudget(), signal: NEVER, onRead() {}, expect });
-    assert.deepEqual([announced, coverage.gaps], [[5_002, 0], []]);
+    assert.deepEqual([announced, coverage.gaps], [[10_002, 0], []]);
     assert.deepEqual(
       changes.map(({ record }) => record?.offset),
       offsets,

@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { DocumentPart } from "../../../src/core/contract/document";
-import { decodePlainItem } from "../../../src/observer/changes/plain-item";
+import { jsonValue } from "../../../src/core/plain-value";
+import { recognizeQuickly } from "../../../src/observer/changes/checks/value-format";
+import { exportStoredItem } from "../../../src/observer/changes/stored-item";
 import { decodeItem } from "../../../src/observer/decoding/decode-item";
 import { RuledDecoder } from "../../../src/observer/decoding/ruled-decoder";
+import { exportItem } from "../../../src/observer/operations/decode-value";
+import { exactJson } from "../../../src/observer/operations/exact-json";
 import { NEVER } from "../../support/session";
 
 const RULES = { ruled: "hex" };
@@ -19,11 +23,11 @@ const toPart = (name: string, value: string, key: string | null | undefined): Do
   },
 });
 
-describe("a plain item", () => {
+describe("an item that is exported as it is stored", () => {
   it("is a JSON object with a simple key or none, unless a rule applies", () => {
-    for (const key of [undefined, null, "O-1", "order:7", '{"id":1}'])
-      assert.ok(decodePlainItem(toPart("orders", '{"a":1}', key), decoder));
-    assert.equal(decodePlainItem(toPart("ruled", '{"a":1}', null), decoder), undefined);
+    for (const key of [undefined, null, "O-1", "order:7"])
+      assert.ok(exportStoredItem(toPart("orders", '{"a":1}', key), decoder));
+    assert.equal(exportStoredItem(toPart("ruled", '{"a":1}', null), decoder), undefined);
   });
 
   it("equals the result of the decoders", async () => {
@@ -36,6 +40,9 @@ describe("a plain item", () => {
       fc.constantFrom(
         '{"a":1,"a":2}',
         '{"a":NaN}',
+        '{"a":[-Infinity]}',
+        '{"a":1.0,"b":1e2,"c":-0}',
+        '{"b":1,"2":1}',
         '{"a":12345678901234567890}\n',
         "{}\n{}",
         '{"schema":{"type":"int32"},"payload":1}',
@@ -58,8 +65,13 @@ describe("a plain item", () => {
     );
     await fc.assert(
       fc.asyncProperty(name, value, key, async (...parts) => {
-        const plain = decodePlainItem(toPart(...parts), decoder);
-        if (plain) assert.deepEqual(plain, await decodeItem(toPart(...parts), decoder, NEVER));
+        const plain = exportStoredItem(toPart(...parts), decoder);
+        if (plain)
+          assert.equal(
+            exactJson(plain),
+            exactJson(exportItem(await decodeItem(toPart(...parts), decoder, NEVER), jsonValue)),
+          );
+        if (recognizeQuickly(Buffer.from(parts[1]))) assert.doesNotThrow(() => JSON.parse(parts[1]));
       }),
       { numRuns: 1_000 },
     );
