@@ -1,6 +1,6 @@
 import { measureDistinct } from "./count/distinct";
 import { compareWithKcat, countDistinctKeys } from "./count/kafka";
-import { compareWithGroup } from "./count/mongodb";
+import { run as runMatrix } from "./matrix/matrix";
 import { type BenchOptions, runParts } from "./options";
 
 export function run(options: BenchOptions): Promise<object> {
@@ -9,6 +9,6 @@ export function run(options: BenchOptions): Promise<object> {
     distinct: () => measureDistinct(smoke),
     kafka: () => compareWithKcat(smoke),
     // These need kcat and a MongoDB server.
-    ...(!smoke && { keys: countDistinctKeys, mongodb: compareWithGroup }),
+    ...(!smoke && { keys: countDistinctKeys, mongodb: () => runMatrix({ smoke, parts: ["mongodb.count"] }) }),
   });
 }

@@ -8,11 +8,13 @@ import { buildObserver } from "../processes";
 import type { Family, MatrixContext } from "./cell";
 import { listChangeCells } from "./changes/cells";
 import { listFileCells } from "./files/cells";
+import { listHdfsCells } from "./hdfs/cells";
 import { kafkaCells } from "./kafka/cells";
+import { listMongodbCells } from "./mongodb/cells";
 import { type CellFigures, race } from "./race";
 import { redisCells } from "./redis/cells";
 
-const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells, listChangeCells];
+const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells, listHdfsCells, listMongodbCells, listChangeCells];
 
 const SMOKE_SCALE = 0.002;
 

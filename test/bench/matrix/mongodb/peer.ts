@@ -1,0 +1,61 @@
+// node peer.cjs <PeerTask as JSON>: does an operation in the client with the official driver, and prints JSON lines.
+import { execFileSync } from "node:child_process";
+import { BSON, type Collection, type Document, type FindOptions, MongoClient } from "mongodb";
+
+export interface PeerTask {
+  readonly url: string;
+  readonly collection: string;
+  readonly operation: "text" | "condition" | "count" | "print" | "changes";
+  readonly text: string;
+  readonly command: readonly [string, ...string[]];
+}
+
+/** The bytes of an ObjectId that is the first field of its document. */
+const ID_BYTES = [9, 21] as const;
+
+function print(rows: readonly unknown[]): void {
+  if (rows.length) process.stdout.write(`${rows.map((row) => JSON.stringify(row)).join("\n")}\n`);
+}
+
+/** Whole batches, which saves a promise for each document. */
+async function* readBatches<Item = Document>(orders: Collection, options: FindOptions): AsyncGenerator<Item[]> {
+  const cursor = orders.find({}, { batchSize: 2_000, enableUtf8Validation: false, ...options });
+  while (await cursor.hasNext()) yield cursor.readBufferedDocuments() as Item[];
+}
+
+async function printChanges(orders: Collection, [program, ...args]: PeerTask["command"]): Promise<void> {
+  const before = new Map<string, Buffer>();
+  for await (const batch of readBatches<Buffer>(orders, { raw: true }))
+    for (const bytes of batch) before.set(bytes.toString("hex", ...ID_BYTES), bytes);
+  execFileSync(program, args);
+  for await (const batch of readBatches<Buffer>(orders, { raw: true }))
+    for (const bytes of batch) {
+      const _id = bytes.toString("hex", ...ID_BYTES);
+      if (!before.get(_id)?.equals(bytes)) print([{ _id }]);
+      before.delete(_id);
+    }
+  print([...before.keys()].map((_id) => ({ _id })));
+}
+
+async function main({ url, collection, operation, text, command }: PeerTask): Promise<void> {
+  const client = new MongoClient(url);
+  const orders = client.db().collection(collection);
+  if (operation === "changes") await printChanges(orders, command);
+  else if (operation === "print") for await (const batch of readBatches(orders, {})) print(batch);
+  else if (operation === "text") {
+    const pattern = new RegExp(text, "i");
+    for await (const batch of readBatches<Buffer>(orders, { raw: true }))
+      print(batch.filter((bytes) => pattern.test(bytes.toString("latin1"))).map((bytes) => BSON.deserialize(bytes)));
+  } else if (operation === "condition") {
+    for await (const batch of readBatches(orders, { projection: { amount: 1 } }))
+      print(batch.filter(({ amount }) => amount < 1));
+  } else {
+    const counts = new Map<string, number>();
+    for await (const batch of readBatches(orders, { projection: { _id: 0, "home.city": 1 } }))
+      for (const { home } of batch) counts.set(home.city, (counts.get(home.city) ?? 0) + 1);
+    print([...counts].map(([city, count]) => ({ values: [city], count })));
+  }
+  await client.close();
+}
+
+void main(JSON.parse(process.argv[2] ?? ""));
