@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { isFailure } from "../../../src/core/failure";
+import { parseGeneratedJson } from "../../../src/systems/kit/search/read-value";
 import { decimalText, parseDecimal } from "../../../src/systems/mongodb/bson/decimal";
+import { decodeValue } from "../../../src/systems/mongodb/bson/decoded";
 import { type BsonValue, TYPE } from "../../../src/systems/mongodb/bson/elements";
 import { formatJson, jsonOfValue } from "../../../src/systems/mongodb/bson/json";
 import { parseDocument, parseValue } from "../../../src/systems/mongodb/bson/parse";
@@ -24,6 +26,7 @@ const { value } = fc.letrec<{ value: BsonValue }>((tie) => ({
     fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map((number) => int64Value(number)),
     fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map((number) => int64Value(number, TYPE.date)),
     fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map((number) => int64Value(number, TYPE.timestamp)),
+    fc.bigInt({ min: 0n, max: 2n ** 48n }).map((number) => int64Value(number, TYPE.date)),
     fc.integer().map((number) => parseValue(`${number}`)),
     fc
       .uint8Array({ minLength: 12, maxLength: 12 })
@@ -52,6 +55,19 @@ describe("MongoDB's documents", () => {
       }),
       { numRuns: 500 },
     );
+  });
+
+  it("are decoded directly as their JSON is parsed", () => {
+    let direct = 0;
+    const tagged = fc.constantFrom("{ $a: { b: 1 } }", "{ $a: [1], b: 2 }", "{ $ref: 'a', $id: 1 }").map(parseValue);
+    const property = fc.property(fc.oneof({ arbitrary: value, weight: 9 }, tagged), ({ type, bytes }) => {
+      const decoded = decodeValue(type, bytes, 0, bytes.length);
+      if (decoded === undefined) return;
+      assert.deepEqual(decoded, parseGeneratedJson(jsonOfValue({ type, bytes })));
+      direct++;
+    });
+    fc.assert(property, { numRuns: 500 });
+    assert.ok(direct > 300, `${direct}`);
   });
 
   it("are Extended JSON, relaxed only where that is exact", () => {

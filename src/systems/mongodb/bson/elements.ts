@@ -125,17 +125,26 @@ export function readElements(document: Buffer): readonly BsonElement[] {
 
 /** The value at a path of names; undefined if there is none. */
 export function valueAt(document: Buffer | undefined, ...path: readonly string[]): BsonValue | undefined {
-  const [name = "", ...rest] = path;
-  const wanted = Buffer.from(name);
-  let found: BsonValue | undefined;
-  if (document) {
-    eachOffset(document, 0, document.length, (type, at, begin, end) => {
-      if (begin - 1 - at !== wanted.length || wanted.some((byte, index) => byte !== document[at + index])) return false;
-      found = { type, bytes: document.subarray(begin, end) };
-      return true;
-    });
+  let found = document && findField(document, path[0] ?? "");
+  for (let depth = 1; depth < path.length; depth++) {
+    const inner = documentIn(found);
+    found = inner && findField(inner, path[depth] ?? "");
   }
-  return rest.length ? valueAt(documentIn(found), ...rest) : found;
+  return found;
+}
+
+const ID = Buffer.from("_id");
+
+function findField(document: Buffer, name: string): BsonValue | undefined {
+  const wanted = name === "_id" ? ID : Buffer.from(name);
+  let found: BsonValue | undefined;
+  eachOffset(document, 0, document.length, (type, at, begin, end) => {
+    if (begin - 1 - at !== wanted.length) return false;
+    for (let index = 0; index < wanted.length; index++) if (wanted[index] !== document[at + index]) return false;
+    found = { type, bytes: document.subarray(begin, end) };
+    return true;
+  });
+  return found;
 }
 
 /** The document or array in a value; undefined for any other value. */

@@ -1,10 +1,13 @@
 import { MAX_ISO_TIME_MS } from "../../../core/decoded";
 import { formatUuid } from "../../../core/uuid";
+import { isoTime } from "../../../decoders/times";
 import { decimalText } from "./decimal";
 import { type BsonValue, damaged, eachOffset, MAX_VALUES, TYPE, tooManyValues } from "./elements";
+import { JsonBytes } from "./json-bytes";
 
 /** most levels of nesting; the server allows 180 */
 const MAX_DEPTH = 250;
+const [COMMA, COLON] = [0x2c, 0x3a];
 
 /**
  * A document as Extended JSON in one line. It is relaxed where that is exact, so that `parseJson` makes the same bytes
@@ -16,38 +19,49 @@ export const formatJson = (document: Buffer): string => jsonOfValue({ type: TYPE
 /** JSON that stands in place of values, by their offsets. */
 export type Replaced = ReadonlyMap<number, string>;
 
-export function jsonOfValue({ type, bytes }: BsonValue, replaced?: Replaced): string {
-  const out: string[] = [];
-  write(type, bytes, 0, bytes.length, out, 0, replaced);
-  return out.join("");
+export function jsonOfValue({ type, bytes }: BsonValue, replaced?: Replaced, depth = 0): string {
+  if (type !== TYPE.document && type !== TYPE.array)
+    return replaced?.get(0) ?? scalar(type, bytes, 0, bytes.length, depth);
+  const out = new JsonBytes(2 * bytes.length);
+  write(type, 0, bytes.length, depth, { all: bytes, out, replaced, values: 0 });
+  return out.bytes.toString();
 }
 
-/** Writes the value between two offsets. */
-function write(
-  type: number,
-  all: Buffer,
-  begin: number,
-  end: number,
-  out: string[],
-  depth: number,
-  replaced?: Replaced,
-): void {
-  if (type !== TYPE.document && type !== TYPE.array) {
-    out.push(replaced?.get(begin) ?? scalar(type, all, begin, end, depth));
-    return;
-  }
+/** Adds the UTF-8 of `jsonOfValue`. */
+export function writeDocument(all: Buffer, out = new JsonBytes(2 * all.length), replaced?: Replaced): JsonBytes {
+  write(TYPE.document, 0, all.length, 0, { all, out, replaced, values: 0 });
+  return out;
+}
+
+interface Writing {
+  readonly all: Buffer;
+  readonly out: JsonBytes;
+  readonly replaced: Replaced | undefined;
+  values: number;
+}
+
+/** Writes the document or array between two offsets. */
+function write(type: number, begin: number, end: number, depth: number, writing: Writing): void {
   if (depth > MAX_DEPTH) throw damaged();
+  const { all, out, replaced } = writing;
   const isDocument = type === TYPE.document;
-  let before = isDocument ? "{" : "[";
+  out.addJson(isDocument ? "{" : "[");
+  const start = out.length;
   eachOffset(all, begin, end, (inner, name, from, to) => {
-    if (out.length > 4 * MAX_VALUES) throw tooManyValues();
-    out.push(before);
-    if (isDocument) out.push(JSON.stringify(all.toString("utf8", name, from - 1)), ":");
-    write(inner, all, from, to, out, depth + 1, replaced);
-    before = ",";
+    // An item of an array has no name, and so half the tokens.
+    writing.values += isDocument ? 2 : 1;
+    if (writing.values > 2 * MAX_VALUES) throw tooManyValues();
+    if (out.length > start) out.addByte(COMMA);
+    if (isDocument) {
+      out.addString(all, name, from - 1);
+      out.addByte(COLON);
+    }
+    const other = replaced?.get(from);
+    if (inner === TYPE.document || inner === TYPE.array) write(inner, from, to, depth + 1, writing);
+    else if (inner === TYPE.string && other === undefined) out.addString(all, from + 4, to - 1);
+    else out.addJson(other ?? scalar(inner, all, from, to, depth + 1));
   });
-  if (before !== ",") out.push(before);
-  out.push(isDocument ? "}" : "]");
+  out.addJson(isDocument ? "}" : "]");
 }
 
 function scalar(type: number, all: Buffer, begin: number, end: number, depth: number): string {
@@ -62,6 +76,12 @@ function scalar(type: number, all: Buffer, begin: number, end: number, depth: nu
       return all[begin] ? "true" : "false";
     case TYPE.null:
       return "null";
+    case TYPE.objectId:
+      return `{"$oid":"${all.toString("hex", begin, end)}"}`;
+    case TYPE.date: {
+      const iso = formatIsoDate(all, begin);
+      return iso ? `{"$date":"${iso}"}` : `{"$date":${tagged("numberLong", `${all.readBigInt64LE(begin)}`)}}`;
+    }
     default:
       return special(type, all.subarray(begin, end), depth);
   }
@@ -72,10 +92,6 @@ function special(type: number, bytes: Buffer, depth: number): string {
   switch (type) {
     case TYPE.int64:
       return int64(bytes.readBigInt64LE(0));
-    case TYPE.objectId:
-      return tagged("oid", bytes.toString("hex"));
-    case TYPE.date:
-      return date(bytes.readBigInt64LE(0));
     case TYPE.decimal:
       return tagged("numberDecimal", decimalText(bytes));
     case TYPE.binary:
@@ -117,10 +133,12 @@ function double(value: number): string {
   return /[.e]/.test(digits) ? digits : `${digits}.0`;
 }
 
-const date = (value: bigint): string =>
-  value >= 0n && value <= MAX_ISO_TIME_MS
-    ? tagged("date", new Date(Number(value)).toISOString())
-    : `{"$date":${tagged("numberLong", value.toString())}}`;
+/** Undefined outside the years 1970 to 9999, where Extended JSON has a number. */
+export function formatIsoDate(bytes: Buffer, at: number): string | undefined {
+  const time = bytes.readInt32LE(at + 4) * 2 ** 32 + bytes.readUInt32LE(at);
+  if (time < 0 || time > MAX_ISO_TIME_MS) return undefined;
+  return isoTime(time, 3, "") + (time % 1_000 === 0 ? ".000Z" : "Z");
+}
 
 const binary = (bytes: Buffer, subtype: number): string =>
   subtype === 4 && bytes.length === 16
@@ -131,7 +149,6 @@ const binary = (bytes: Buffer, subtype: number): string =>
 function codeWithScope(bytes: Buffer, depth: number): string {
   const scope = bytes.length >= 14 ? 8 + bytes.readInt32LE(4) : -1;
   if (scope < 9 || scope > bytes.length - 5) throw damaged();
-  const out: string[] = [];
-  write(TYPE.document, bytes, scope, bytes.length, out, depth + 1);
-  return `{"$code":${JSON.stringify(bytes.toString("utf8", 8, scope - 1))},"$scope":${out.join("")}}`;
+  const values = jsonOfValue({ type: TYPE.document, bytes: bytes.subarray(scope) }, undefined, depth + 1);
+  return `{"$code":${JSON.stringify(bytes.toString("utf8", 8, scope - 1))},"$scope":${values}}`;
 }

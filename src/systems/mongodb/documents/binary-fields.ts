@@ -1,13 +1,11 @@
 import { decodedLine } from "../../../core/decoded-json";
 import { type DocumentDecoder, decodedField } from "../../kit/decoded-value";
+import { isProgramsOwn } from "../bson/decoded";
 import { eachOffset, TYPE } from "../bson/elements";
 
 /** fields of one document that are decoded, and levels in which they are looked for */
 const MAX_FIELDS = 1_000;
 const MAX_DEPTH = 100;
-
-/** The subtypes between these are MongoDB's own: UUIDs, digests, encrypted values. */
-export const isProgramsOwn = (subtype = 0): boolean => subtype === 0 || subtype >= 0x80;
 
 interface BinaryField {
   /** as a rule names it, without the positions in arrays: `shop.orders.lines.label` */

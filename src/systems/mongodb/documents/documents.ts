@@ -8,8 +8,8 @@ import { type Text, text } from "../../../core/text";
 import { DocumentDecoder, UNDECODED } from "../../kit/decoded-value";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
-import { type BsonValue, TYPE, textIn, valueAt } from "../bson/elements";
-import { jsonOfValue, type Replaced } from "../bson/json";
+import { type BsonValue, textIn, valueAt } from "../bson/elements";
+import { type Replaced, writeDocument } from "../bson/json";
 import { parseDocument } from "../bson/parse";
 import { encodeDocument } from "../bson/write";
 import { type CollectionName, cacheKey, type Queries } from "../client/queries";
@@ -110,7 +110,7 @@ export const readDecodedJson = async (
 ) => laidOut(document, await decodeFields(document, collection, new DocumentDecoder(decoder, signal)));
 
 export const laidOut = (bytes: Buffer, replaced?: Replaced): Buffer =>
-  Buffer.concat([layOutJson(Buffer.from(jsonOfValue({ type: TYPE.document, bytes }, replaced))), Buffer.from("\n")]);
+  Buffer.concat([layOutJson(writeDocument(bytes, undefined, replaced).bytes), Buffer.from("\n")]);
 
 /** False for what JSON cannot say: text that is not UTF-8, or a field that is really called `$oid`. */
 export function isExact(document: Buffer, written: Uint8Array): boolean {

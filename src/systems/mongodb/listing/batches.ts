@@ -78,6 +78,12 @@ export class BatchReader {
     const { layout } = this;
     const conditions = [...(position.key ? [await this.after(position.key)] : []), ...this.withoutArrays(position)];
     const { documents, isComplete } = await this.find(conditions, { sort: layout.sort, limit: size + 1, maxTimeMS });
+    // A unique `_id` is never an array, so only the last one matters.
+    if (!layout.mayRepeat) {
+      const entries = this.toEntries(documents.slice(0, size));
+      const last = isComplete && documents.length <= size ? undefined : entries.at(-1);
+      if (last || isComplete) return { entries, next: last && { key: readKey(last.document, layout) } };
+    }
     const keys = documents.map((document) => readKey(document, layout));
     if (!position.hasArrays && keys.some(isArray))
       return this.sorted({ ...position, hasArrays: true }, size, maxTimeMS);
@@ -91,9 +97,7 @@ export class BatchReader {
         : this.scan({ scan: "key", key: NULL, hasArrays }, MAX_BATCH);
     if (isLast) return { entries: this.toEntries(documents), next: hasArrays ? { scan: "arrays" } : undefined };
     // Further documents may have the last key, so it is left to the next batch.
-    const end = layout.mayRepeat
-      ? keys.findLastIndex((key) => !mayBeEqual(key, last)) + 1
-      : Math.min(size, documents.length);
+    const end = keys.findLastIndex((key) => !mayBeEqual(key, last)) + 1;
     if (end === 0) return this.scan({ scan: "key", key: first, hasArrays }, MAX_BATCH);
     return { entries: this.toEntries(documents.slice(0, end)), next: { key: keys[end - 1], hasArrays } };
   }
