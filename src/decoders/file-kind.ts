@@ -101,4 +101,4 @@ const endsWith = (name: string, endings: readonly string[]): boolean =>
   endings.some((ending) => name.toLowerCase().endsWith(`.${ending}`));
 
 /** Without control characters but those that separate lines and cells. */
-const isText = (head: string): boolean => [...head].every((letter) => letter >= " " || "\t\n\r\x01".includes(letter));
+const isText = (head: string): boolean => !/[^\t\n\r -\uffff]/.test(head.replaceAll("\x01", ""));

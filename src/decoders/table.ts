@@ -124,6 +124,8 @@ export interface Rows {
    * therefore has no `amount`: callers add up those of successive pages.
    */
   readonly coverage: Coverage;
+  /** Whether no gap is about this row, so that it has no value where it lacks a cell. Absent: gaps may be about any row. */
+  readonly isIntact?: (at: number) => boolean;
 }
 
 export const rowPage = (rows: Rows["rows"], end: boolean, ...gaps: readonly (Gap | undefined)[]): Rows => ({

@@ -12,6 +12,7 @@ import { type ByteSource, type Column, type Rows, rowPage, type Table, type Text
 import type { Row } from "./blocks";
 import { FileRemarks } from "./directory/file-remarks";
 import { type Files, skipReason } from "./directory/files";
+import { FilesAhead } from "./directory/files-ahead";
 import { type Plan, planDirectory } from "./directory/plan";
 import { projectRows } from "./directory/project";
 import { projectRow, projectScan } from "./directory/project-batch";
@@ -23,6 +24,8 @@ import { openFirstPart } from "./text/shared-options";
 const MAX_OPEN_FILES = 3;
 /** rows per read while those before a damage are counted */
 const COUNT_ROWS = 10_000;
+/** Max starts of one scan in a file whose columns keep growing. */
+const MAX_STARTS = 8;
 
 /** A part by its index, and the number of rows before it. */
 const START = { index: 0, before: 0 };
@@ -62,15 +65,18 @@ class DirectoryTable implements Table {
     onEvict: (table, { path }) => this.remarks.collect(table, path),
   });
   private readonly remarks = new FileRemarks();
+  private readonly ahead: FilesAhead;
   private model: Table | undefined;
   /** where the last page ended, so that the next one need not go through all earlier parts */
   private position = START;
 
   constructor(
-    private readonly files: Files,
+    files: Files,
     private readonly plan: Plan,
     private readonly as: readonly string[] | undefined,
-  ) {}
+  ) {
+    this.ahead = new FilesAhead(files, plan.parts);
+  }
 
   get format(): readonly string[] {
     return ["directory", ...(this.model?.format ?? [])];
@@ -135,7 +141,12 @@ class DirectoryTable implements Table {
     const rows: Row[] = [];
     const gaps: Gap[] = [];
     const budget = new RowBudget();
-    const page = (end: boolean) => rowPage(rows, end, ...parts.gaps, ...mergeGaps(gaps));
+    /** the rows whose own file has reported a gap */
+    const doubtful = new Set<Row | undefined>();
+    const page = (end: boolean): Rows => {
+      const found = rowPage(rows, end, ...parts.gaps, ...mergeGaps(gaps));
+      return found.coverage.gaps.length > 0 ? { ...found, isIntact: (at) => !doubtful.has(rows[at]) } : found;
+    };
     for (let { index, before } = first > this.position.before ? this.position : START; ; index++) {
       const part = await parts.at(index, signal);
       if (!part) return page(true);
@@ -143,6 +154,7 @@ class DirectoryTable implements Table {
       if (part.rows === undefined || from < part.rows) {
         const found = await this.read(part, Math.max(0, from), limit - rows.length, signal, only);
         for (const row of found.rows) rows.push(row);
+        if (found.coverage.gaps.length > 0) for (const row of found.rows) doubtful.add(row);
         for (const { why, amount } of found.coverage.gaps) gaps.push(gapAt(part.path, why, amount));
         this.position = { index, before };
         if (!found.end || rows.length >= limit || fills(budget, found)) return page(false);
@@ -154,32 +166,49 @@ class DirectoryTable implements Table {
 
   /** Stops where a part was skipped, or ends without a known number of rows: `rows` accounts for both. */
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
-    const { parts, layout } = this.plan;
+    const { parts } = this.plan;
     let { first } = request;
     for (let { index, before } = first > this.position.before ? this.position : START; ; index++) {
       const part = await parts.at(index, signal);
       if (!part || (part.skipped && first <= before + (part.rows ?? 0))) return;
       if (part.rows === undefined || first < before + part.rows) {
         const table = await this.table(part, signal);
+        if (!table && !part.skipped) continue;
         if (!table?.scan || part.skipped) return;
         this.position = { index, before };
-        const known = table.columns.length;
         try {
-          const sources = layout.bind(table, part);
-          for await (const batch of projectScan(table, sources, { ...request, first: first - before }, signal)) {
-            // A wider record of a text file has added columns.
-            if (table.columns.length > known) return;
+          for await (const batch of this.scanPart(table, part, { ...request, first: first - before }, signal)) {
             const own = batch.gaps.map(({ why, amount }) => gapAt(part.path, why, amount));
-            yield { ...batch, gaps: [...parts.gaps, ...own] };
+            const isIntact = batch.isIntact ?? (parts.gaps.length > 0 && own.length === 0 ? () => true : undefined);
+            yield { ...batch, gaps: [...parts.gaps, ...own], isIntact };
             first += batch.count;
           }
         } catch (error) {
           skipReason(error);
           return;
         }
+        // A file without an index knows its number of rows at the end of a scan.
+        if (table.total === first - before) part.rows ??= table.total;
         if (part.rows === undefined || first < before + part.rows) return;
+        await this.ahead.advance(index, signal);
       }
       before += part.rows;
+    }
+  }
+
+  private async *scanPart(table: Table, part: Part, request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> {
+    // A later record of a text file may add columns, which the scan then needs sources for.
+    for (
+      let { first } = request, known = -1, starts = 0;
+      known < table.columns.length && starts < MAX_STARTS;
+      starts++
+    ) {
+      known = table.columns.length;
+      for await (const batch of projectScan(table, this.plan.layout.bind(table, part), { ...request, first }, signal)) {
+        if (table.columns.length > known) break;
+        yield batch;
+        first += batch.count;
+      }
     }
   }
 
@@ -269,7 +298,7 @@ class DirectoryTable implements Table {
   private async open(part: Part, signal: AbortSignal): Promise<OpenFile | undefined> {
     if (part.skipped && part.rows === 0) return undefined;
     try {
-      const source = await this.files.open(part.path, part.size, signal);
+      const source = await this.ahead.open(part, signal);
       if (source.size > 0 || this.plan.isSnapshot) return { source, path: part.path };
       part.rows = 0;
     } catch (error) {

@@ -4,7 +4,7 @@ import type { Decoded } from "../../core/decoded";
 import { isNotJson } from "../../core/not-json";
 import { type Text, text } from "../../core/text";
 import { type Batch, type LeafVector, readCell, type ScanRequest, type Vector } from "../../decoders/column-scan";
-import type { Table } from "../../decoders/table";
+import type { Rows, Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { projectRows } from "../../decoders/tables/directory/project";
 import type { ColumnPath } from "./column-names";
@@ -74,17 +74,18 @@ async function readPage(table: Table, request: BatchRequest, signal: AbortSignal
   const isColumnar = table.format.includes("parquet") || (table.format.includes("orc") && !picks);
   const isWhole = needsRows || text !== undefined || !isColumnar;
   const sources = columns.map((index) => ({ index }));
-  const { rows, end, coverage } = await (isWhole
+  const page: Rows = await (isWhole
     ? table.rows(first, rowsAtOnce(table), signal)
     : projectRows(table, sources, first, rowsAtOnce(table), signal)
   ).catch(damaged);
+  const { rows, end, coverage } = page;
   const count = rows.length;
   const vectors = columns.map((column, at) => ({
     values: { count, value: (slot: number) => rows[slot]?.[isWhole ? column : at] },
   }));
   const row = isWhole ? (at: number) => rows[at] ?? [] : undefined;
   const last = end ? "end" : count === 0 ? "stopped" : undefined;
-  const isIntact = isJson(table) ? (at: number) => !rows[at]?.some(isNotJson) : undefined;
+  const isIntact = isJson(table) ? (at: number) => !rows[at]?.some(isNotJson) : page.isIntact;
   return { first, columns, count, vectors, gaps: coverage.gaps, row, last, isIntact };
 }
 

@@ -150,7 +150,7 @@ describe("the leaves of structs", () => {
     for (const [table, names] of [
       [await open(load("plain")), LEAVES],
       [await openTwice("mixed.orc"), LEAVES],
-      [await open(loadBatchFile("mixed.avro").bytes), LEAVES],
+      [await openTwice("mixed.avro"), LEAVES],
       [await openLake(), LAKE_LEAVES],
     ] as const) {
       const paths = names.flatMap((name) => locateCounted(name, listColumnNames(table)) ?? []);

@@ -55,8 +55,10 @@ export class MergedLayout implements Layout {
     for (const [name, value] of keys) add({ name, type: "text" }, { value });
     if (added.length > 0) this.columns = [...this.columns, ...added];
     this.first ??= { file, path };
+    const model = this.first.file;
     // Different columns are only remarkable in formats with a schema.
-    if (file.schema && signature(file, keys) !== signature(this.first.file, keys)) this.others.add(path);
+    if (file.schema && !hasSameColumns(file, model) && signature(file, keys) !== signature(model, keys))
+      this.others.add(path);
     return [...this.known.keys()].map((identity) => sources.get(identity) ?? { value: undefined });
   }
 }
@@ -86,6 +88,10 @@ function ofOneFile(facts: readonly Fact[], path: string): readonly Fact[] {
     { label: text("Sampled file"), value: verbatim(path) },
   ];
 }
+
+const hasSameColumns = ({ columns }: Table, { columns: others }: Table): boolean =>
+  columns.length === others.length &&
+  columns.every(({ name, type }, at) => name === others[at]?.name && type === others[at].type);
 
 const signature = ({ columns }: Table, keys: Part["keys"]): string =>
   columns

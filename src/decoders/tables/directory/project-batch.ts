@@ -13,6 +13,7 @@ import { buildAbsentLeaf } from "../../struct-paths";
 import type { Table } from "../../table";
 import type { Row } from "../blocks";
 import type { CellSource, Convert, LeafSource } from "./layout";
+import { scanToEnd } from "./scan-file";
 
 /** A whole row of a file, with one cell for each source. */
 export const projectRow = (row: Row, sources: readonly CellSource[]): Row =>
@@ -55,7 +56,7 @@ export async function* projectScan(
       return stored || "value" in source ? [{ ...project(column, count, stored), column }] : [];
     }),
   ];
-  for await (const batch of file.scan?.({ ...request, columns: indexes, paths }, signal) ?? []) {
+  for await (const batch of scanToEnd(file, { ...request, columns: indexes, paths }, signal)) {
     const { count, searched, gaps, isIntact } = batch;
     const vectors = request.columns.map((column) => {
       const source = sources[column];
