@@ -1,8 +1,7 @@
 import type { ApiCompleteness, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
-import { Failure } from "../core/failure";
-import { english, render, verbatim } from "../core/text";
+import { english, render } from "../core/text";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
@@ -31,7 +30,6 @@ import { checkChanges, checkHealth, checkLag, checkLocks } from "./verdicts";
 const PAGE_SIZE = 2_000;
 /** Stands for "all" where one call returns everything. */
 const MAX_ROWS = 1_000_000_000;
-const CHUNK_BYTES = 4 * 1024 * 1024;
 /** How many reasons a failed check prints. */
 const MAX_REASONS = 10;
 
@@ -249,29 +247,14 @@ export class Execution {
   }
 
   private async printBytes(): Promise<Status> {
-    const { format, options } = this.invocation;
+    const { format } = this.invocation;
     // A terminal gets the bytes escaped, and JSON has them in one string.
     if (format === "json" || this.terminal.out.isTerminal) return this.print("read", await this.call("read"), []);
-    let offset = Number(options.offset ?? 0);
-    const end = offset + Number(options.length ?? Number.POSITIVE_INFINITY);
-    let total: number | undefined;
-    for (;;) {
-      const length = Math.min(CHUNK_BYTES, end - offset);
-      const part = await this.call("read", { offset, length });
-      total ??= part.total;
-      if (part.total !== total) {
-        const what = verbatim("The size has changed while the bytes were read, so the output may mix two versions.");
-        throw new Failure({ code: "changed", what });
-      }
-      this.progress.clear();
-      this.terminal.out.write(part.bytes);
-      await flush(this.io.stdout, this.io.signal);
-      offset += part.bytes.length;
-      const hasMore = total === undefined ? part.bytes.length === length : part.bytes.length > 0 && offset < total;
-      if (hasMore && offset < end) continue;
-      printCaveats(part, this.terminal);
-      return part;
-    }
+    const { pipeBytes } = await import("./print-bytes");
+    const status = await pipeBytes(this.invocation, this.target, this.io, this.progress);
+    this.progress.clear();
+    printCaveats(status, this.terminal);
+    return status;
   }
 
   /** The first read fails early, and tells the monitor what to follow. */

@@ -20,6 +20,7 @@ import type {
   Range,
   ShownLevel,
   Suggestion,
+  TakeBytes,
 } from "../core/contract/system";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
@@ -96,6 +97,17 @@ export class Sessions {
 
   read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     return this.pool.run(address, signal, (session, inner) => session.read(address, range, inner));
+  }
+
+  /** Only opening the session has the deadline of a call. */
+  async stream(
+    address: Address,
+    range: Range,
+    take: TakeBytes,
+    signal: AbortSignal,
+  ): Promise<DocumentPart | undefined> {
+    const session = await this.pool.run(address, signal, async (open) => open);
+    return session.stream?.(address, range, take, signal);
   }
 
   /** The value inside a larger document, such as that of a Kafka record; undefined if the document has none. */

@@ -205,6 +205,11 @@ export interface Session {
   describe(address: Address, signal: AbortSignal): Promise<readonly Fact[]>;
   /** Reads a bounded part of the document that an editor shows for a node. */
   read(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart>;
+  /**
+   * Passes on a range of any length as it arrives, and returns an empty part at its end. Undefined: use `read`.
+   * It times out only if the server stands still, and rejects if the document is cut off or replaced.
+   */
+  stream?(address: Address, range: Range, take: TakeBytes, signal: AbortSignal): Promise<DocumentPart | undefined>;
   /** The raw value of a `copyable` node, if its document contains more than the value. */
   readValue?(address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart | undefined>;
   /**
@@ -373,6 +378,9 @@ export interface Fact {
   /** true: the fact could not be read, and `value` says why. A value whose text begins with "unknown" needs no mark. */
   readonly isMissing?: boolean;
 }
+
+/** Takes the next bytes of a stream, which waits if it returns a promise. */
+export type TakeBytes = (bytes: Uint8Array) => Promise<void> | undefined;
 
 export interface Range {
   /** bytes to skip from the beginning of the `part` in the address */

@@ -5,6 +5,7 @@ import { Failure } from "../../core/failure";
 import { matcher } from "../../core/matcher";
 import { type Text, text } from "../../core/text";
 import { listScreened, screenFacts } from "../masking/screen-rows";
+import { streamBytes } from "../stream-bytes";
 import type { Call } from "./call";
 import { apiCompleteness, apiCoverage, apiOrigin, listOmissions } from "./completeness";
 
@@ -39,12 +40,17 @@ function explainFilter(filter: string, nodes: readonly Node[]): Text | undefined
   return text("A filter has only the wildcards * and ?. The address of a search or count also takes [a-z].");
 }
 
-export async function read({ observer, address, signal, mask, render }: Call, range: Range): Promise<ApiContent> {
+export async function read(
+  { observer, address, signal, frontEnd, mask, render }: Call,
+  range: Range,
+): Promise<ApiContent> {
   if (mask) {
     const what = text("Agents cannot read raw bytes, since they cannot be masked.");
     throw new Failure({ code: "forbidden", what, fix: text("Read the decoded value instead.") });
   }
-  const part = await observer.read(address, range, signal);
+  const part = await (frontEnd.takeBytes
+    ? streamBytes(observer, address, range, frontEnd.takeBytes, signal)
+    : observer.read(address, range, signal));
   const { bytes, begin = 0, total, next, notice, origin } = part;
   const continues = next !== undefined || Math.max(begin, range.offset) + bytes.length < (total ?? 0);
   const rest = notice ? text("Only a part was read: {0}", notice) : text("Only a part was read.");

@@ -1,5 +1,6 @@
 import type { ApiChange, ApiChanges, ApiCount } from "../../api";
 import type { Address, UriParts } from "../../core/address";
+import type { TakeBytes } from "../../core/contract/system";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
 import type { RenderText, Text } from "../../core/text";
@@ -45,6 +46,8 @@ export interface FrontEnd<Link> {
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
   /** Called as soon as it is known that a mark, a comparison or a count reaches its limit. The work continues. */
   readonly onLimit?: (notice: string) => void;
+  /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */
+  readonly takeBytes?: TakeBytes;
   /** true: only profiles with the field `agents` can be reached, and results are masked */
   readonly isAgent?: boolean;
   /** Who reads the failures and gaps, so that `advice.ts` replaces advice that needs a window. Default: "agent" with `isAgent`; otherwise the advice stays. */

@@ -18,6 +18,7 @@ import { dataNodes } from "./client/servers";
 import { Transport } from "./client/transport";
 import { hdfsDiskUsage } from "./disk-usage";
 import { OpenedFiles, readDocument } from "./documents/document";
+import { streamDocument } from "./documents/stream-file";
 import { hdfsEdits } from "./edits/source";
 import { orStandby } from "./health/read/open";
 import { Servlets } from "./health/read/servlets";
@@ -84,6 +85,11 @@ export async function openSession(connection: Connection, context: SessionContex
       const path = requireTarget(address);
       const documentPart = await readDocument(client, opened, path, address.part, range, call(signal));
       return { ...documentPart, source: { name: joinPath(path), role: "value" } };
+    },
+
+    async stream(address, range, take, signal) {
+      if (address.part) return undefined;
+      return streamDocument({ client, timeout: context.timeout(), signal }, requireTarget(address), range, take);
     },
 
     suggest: async (_way, typed, signal) => directory.suggest(root(profile.id, name), typed, call(signal)),

@@ -22,6 +22,16 @@ class Motion {
     this.at = performance.now() + grace;
   }
 
+  /** Stops the clock while the receiver of the bytes is busy, which says nothing about the server. */
+  async waitFor(receiver: Promise<void>): Promise<void> {
+    this.moved(Number.POSITIVE_INFINITY);
+    try {
+      await receiver;
+    } finally {
+      this.moved();
+    }
+  }
+
   /** milliseconds since the last progress */
   get still(): number {
     return performance.now() - this.at;

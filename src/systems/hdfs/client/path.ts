@@ -157,3 +157,8 @@ export function integer(value: unknown): bigint | undefined {
 export function smallInteger(value: unknown): number | undefined {
   return typeof value === "number" && Number.isSafeInteger(value) ? value : undefined;
 }
+
+export const isSame = (now: FileStatus, before: FileStatus): boolean =>
+  now.type === before.type &&
+  now.length === before.length &&
+  (now.type === "directory" || now.modified === before.modified);

@@ -7,7 +7,17 @@ import { type EditKind, invalid, Tally, unusable } from "../../kit/edits";
 import { type Call, startCall } from "../client/call";
 import type { Client, Params } from "../client/client";
 import { contentSummary } from "../client/content-summary";
-import { type FileStatus, integer, type Json, joinPath, member, own, type Path, showPath } from "../client/path";
+import {
+  type FileStatus,
+  integer,
+  isSame,
+  type Json,
+  joinPath,
+  member,
+  own,
+  type Path,
+  showPath,
+} from "../client/path";
 import { parseTarget } from "../tree/target";
 import { asFailure, changeFailure } from "./problems";
 
@@ -191,11 +201,6 @@ export async function changeEach<T extends { readonly target: Target }>(
   tally.change(...changes.map(({ target }) => parentAddress(target)));
   return tally;
 }
-
-export const isSame = (now: FileStatus, before: FileStatus): boolean =>
-  now.type === before.type &&
-  now.length === before.length &&
-  (now.type === "directory" || now.modified === before.modified);
 
 export function parentAddress({ address }: Target): Address {
   const { profile, connection, path } = toParentAddress(address) ?? address;

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { finished } from "node:stream";
 import { Failure } from "../../../core/failure";
 import { size, type Text, text } from "../../../core/text";
 
@@ -17,15 +18,47 @@ export async function readUpTo(
 ): Promise<{ bytes: Buffer; cut: boolean; late?: boolean }> {
   const chunks: Buffer[] = [];
   let length = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    const room = maxBytes - length;
-    if (chunk.length > room) {
-      chunks.push(chunk.subarray(0, room));
-      return { bytes: Buffer.concat(chunks), cut: true };
-    }
+  let isLate = false;
+  await eachChunk(response, (chunk) => {
     chunks.push(chunk);
     length += chunk.length;
-    if (performance.now() >= until) return { bytes: Buffer.concat(chunks), cut: false, late: length < maxBytes };
+    isLate = performance.now() >= until;
+    return length <= maxBytes && !isLate;
+  });
+  const bytes = Buffer.concat(chunks, Math.min(length, maxBytes));
+  return { bytes, cut: length > maxBytes, late: isLate && length < maxBytes };
+}
+
+/**
+ * Passes on the chunks of a body while `take` returns true, and pauses for a promise. It never ends before `take` has.
+ * An async iterator would do the same, at the cost of several ticks and often a copy for each chunk.
+ */
+export async function eachChunk(
+  response: IncomingMessage,
+  take: (chunk: Buffer) => boolean | Promise<boolean>,
+): Promise<void> {
+  let taking: ReturnType<typeof take> | undefined;
+  try {
+    await new Promise<void>((resolve, reject) => {
+      const stop = (error?: unknown) => {
+        response.off("data", onData).pause();
+        if (error) reject(error);
+        else resolve();
+      };
+      const onData = (chunk: Buffer) => {
+        try {
+          taking = take(chunk);
+          if (taking === false) stop();
+          if (typeof taking === "boolean") return;
+          response.pause();
+          taking.then((wantsMore) => (wantsMore ? response.resume() : stop()), stop);
+        } catch (error) {
+          stop(error);
+        }
+      };
+      finished(response.on("data", onData), stop);
+    });
+  } finally {
+    await taking;
   }
-  return { bytes: Buffer.concat(chunks), cut: false };
 }

@@ -102,8 +102,10 @@ export class HttpTransport {
     const server = formatHostPort(destination);
     if (sent) logRequest(outgoing, sent, server, operation);
     return new Promise((resolve, reject) => {
-      outgoing.on("error", reject).once("close", () => reject(hangUp()));
+      const onClose = () => reject(hangUp());
+      outgoing.on("error", reject).once("close", onClose);
       outgoing.once("response", (response) => {
+        outgoing.off("close", onClose);
         // An error after the response was read must not become an uncaught exception.
         response.on("error", () => {});
         const proxy = getForwardProxy(response.socket);

@@ -1,23 +1,14 @@
 import type { Stats } from "node:fs";
 import { type FileHandle, unlink } from "node:fs/promises";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, hasCode, isFailure } from "../../../../core/failure";
-import { count, text, verbatim } from "../../../../core/text";
+import { text, verbatim } from "../../../../core/text";
 import { endsAll } from "../../../kit/edits";
-import { startTransfer } from "../../client/call";
 import { type FileStatus, type Path, showPath } from "../../client/path";
-import { askForData } from "../../client/redirect";
-import type { Message } from "../../client/transport";
-import { assertBytes } from "../../documents/document";
-import { type HdfsEditContext, isSame, statusAt } from "../changes";
+import { assertUnchanged, streamFile } from "../../documents/stream-file";
+import type { HdfsEditContext } from "../changes";
 import { blockLengths, FileSum, isComparable, type RemoteSum, remoteSum, type SumKind } from "./checksum";
 import { diskFailure, finishPart, onDisk, openPart } from "./local-files";
 import { prepareReplacement } from "./local-replacement";
-
-/** maximum number of attempts to continue a download after its connection broke */
-const ATTEMPTS = 4;
-/** milliseconds to wait before the next attempt, more each time */
-const SETTLING = 1_000;
 
 export interface Fetching {
   readonly path: Path;
@@ -69,46 +60,14 @@ async function fetchInto(context: HdfsEditContext, fetching: Fetching, handle: F
   const kind = remote && remote !== "open" && { ...remote, blockSize: Number(status.blockSize ?? 0n) };
   const sum = kind && isComparable(kind, kind) ? new FileSum(kind) : undefined;
   let offset = 0;
-  let full = false;
-  let writing: Promise<void> = Promise.resolve();
-  const sink = (message: Message, moved: () => void): Promise<void> => {
-    writing = write(message, moved);
-    return writing;
-  };
-  const write = async (message: Message, moved: () => void): Promise<void> => {
-    const announced = offset + Number(message.headers["content-length"] ?? 0);
-    for await (const chunk of message as AsyncIterable<Buffer>) {
-      full = true;
-      await writeAll(handle, chunk, offset, fetching.local);
-      full = false;
-      offset += chunk.length;
-      sum?.update(chunk);
-      fetching.received(chunk.length);
-      moved();
-    }
-    const end = Math.max(length, announced);
-    if (offset >= end) return;
-    const what = text("{0}: only {1} of {2} bytes were received.", showPath(path), count(offset), count(end));
-    throw new Failure({ code: "closed", what });
-  };
-  for (let attempt = 1; ; attempt++) {
-    const before = offset;
-    try {
-      await receive(context, path, offset, sink);
-      break;
-    } catch (error) {
-      // The caller gets the error at once, but received bytes may still be on their way to the disk.
-      await writing.catch(() => {});
-      if (full) throw error;
-      const atEnd = offset > 0 && offset >= length;
-      // HDFS refuses offsets beyond the length that it knows, so the rest of a file that is being written cannot be
-      // read again.
-      if (context.signal.aborted || !isBroken(error) || attempt >= ATTEMPTS || atEnd) throw ofOne(error);
-      if (offset > before) attempt = 1;
-      await sleep(SETTLING * attempt, undefined, { signal: context.signal }).catch(() => {});
-      await assertUnchanged(context, fetching);
-    }
-  }
+  await streamFile(context, fetching, async (chunk) => {
+    await writeAll(handle, chunk, offset, fetching.local);
+    offset += chunk.length;
+    sum?.update(chunk);
+    fetching.received(chunk.length);
+  }).catch((error: unknown) => {
+    throw ofOne(error);
+  });
   // If there are more bytes than HDFS has reported and the file is the same, it is being written.
   if (offset > length || remote === "open") return { compared: false, open: true };
   await assertUnchanged(context, fetching);
@@ -142,7 +101,7 @@ async function compareBlocks(
   });
 }
 
-async function writeAll(handle: FileHandle, chunk: Buffer, offset: number, local: string): Promise<void> {
+async function writeAll(handle: FileHandle, chunk: Uint8Array, offset: number, local: string): Promise<void> {
   for (let at = 0; at < chunk.length; ) {
     const { bytesWritten } = await handle.write(chunk, at, chunk.length - at, offset + at).catch(onDisk(local));
     at += bytesWritten;
@@ -162,18 +121,6 @@ const MAX_CONSECUTIVE_FAILURES = 3;
 export const endsDownload = (failure: Failure, row: number): boolean =>
   endsAll(failure) && (row >= MAX_CONSECUTIVE_FAILURES || !(failure instanceof OfOneFile));
 
-const isBroken = (error: unknown): boolean => hasCode(error, "closed") || hasCode(error, "unavailable");
-
-async function assertUnchanged(context: HdfsEditContext, { path, status }: Fetching): Promise<void> {
-  const now = await statusAt(context, path);
-  if (now && isSame(now, status)) return;
-  throw new Failure({
-    code: "changed",
-    what: text("{0} has changed in the meantime.", showPath(path)),
-    fix: text("Download it again when nobody is writing to it."),
-  });
-}
-
 export function downloadFailure(error: unknown, path: Path): Failure {
   const failure = diskFailure(error, showPath(path));
   if (!hasCode(failure, "cancelled")) return failure;
@@ -181,21 +128,5 @@ export function downloadFailure(error: unknown, path: Path): Failure {
     code: "cancelled",
     what: text("The download of {0} was canceled, and the partial file was deleted.", verbatim(showPath(path))),
     cause: failure,
-  });
-}
-
-/** Passes the bytes of a file from `offset` on to `sink`. */
-function receive(
-  { client, timeout, signal }: HdfsEditContext,
-  path: Path,
-  offset: number,
-  sink: (message: Message, moved: () => void) => Promise<void>,
-): Promise<void> {
-  const call = startTransfer(timeout, signal);
-  // Without a length, since a file that is being written has more than HDFS reports.
-  const asked = { method: "GET", operation: "OPEN", path, params: { offset: String(offset) } };
-  return askForData(client, asked, call, async (message, server) => {
-    assertBytes(message, server);
-    await sink(message, () => call.motion.moved());
   });
 }
