@@ -37,6 +37,7 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
   const figures = columns.filter(({ name }) => isFigure(name));
   const words = columns.filter(({ name }) => !isFigure(name));
   const labels = words.filter(({ name, values }) => mostly(values, isFigure) && !values.includes(name));
+  if (figures.length === 0 && labels.length > 0) return "certain";
   const known = words.filter(({ name, values }) => isColumnWord(name) && !mostly(values, isColumnWord));
   if (figures.length > 0) {
     const isPivot =
@@ -50,7 +51,6 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
       (isSeries(figures.map(({ name }) => Number(name))) || figures.some(({ values }) => !values.every(isPeriod)));
     return mayBePivot ? "possible" : "none";
   }
-  if (labels.length > 0) return "certain";
   if (new Set(words.map(({ name }) => name)).size < words.length) return "none";
   if (words.some(({ name, values }) => values.includes(name))) return "none";
   const areIdentifiers = words.every(({ name }) => IDENTIFIER.test(name));
@@ -68,8 +68,10 @@ export function headerEvidence(first: Line, below: readonly Line[]): HeaderEvide
   return isLikely ? "likely" : "possible";
 }
 
-const mostly = (cells: Line, test: (cell: string) => boolean, share = 0.8): boolean =>
-  cells.length > 0 && cells.filter(test).length >= cells.length * share;
+function mostly(cells: Line, test: (cell: string) => boolean, share = 0.8): boolean {
+  let possible = cells.length;
+  return possible > 0 && cells.every((cell) => test(cell) || --possible >= cells.length * share);
+}
 
 const isPeriod = (cell: string): boolean => PERIOD.test(cell);
 const isSeries = ([first = 0, ...others]: readonly number[]): boolean =>

@@ -27,6 +27,7 @@ const IP_ADDRESS = /^(?:[12]?\d?\d\.){3}[12]?\d?\d$/;
 
 export function classifyNumber(cell: string): NumberEvidence {
   if (cell.length > MAX_CELL_LENGTH) return "text";
+  if (/^\d+$/.test(cell)) return "whole";
   // A price or a percentage shows the format, too.
   const written = cell.replace(/[\p{Sc}%]/u, "").trim();
   if (isAmbiguousNumber(written)) return "ambiguous";
@@ -73,10 +74,14 @@ interface NumberColumn {
 const listNumberColumns = (rows: readonly (readonly string[])[]): readonly NumberColumn[] =>
   Array.from({ length: Math.max(0, ...rows.map(({ length }) => length)) }, (_, index) => {
     const cells = rows.map((row) => row[index]?.trim() ?? "").filter((cell) => !isMissing(cell));
-    return { index, cells, kinds: cells.map(classifyNumber) };
-  }).filter(
-    ({ kinds }) => kinds.filter((kind) => kind !== "text").length >= Math.round(kinds.length * MIN_NUMBER_SHARE),
-  );
+    const kinds: NumberEvidence[] = [];
+    let textsLeft = cells.length - Math.round(cells.length * MIN_NUMBER_SHARE);
+    for (const cell of cells) {
+      kinds.push(classifyNumber(cell));
+      if (kinds.at(-1) === "text" && --textsLeft < 0) return [];
+    }
+    return [{ index, cells, kinds }];
+  }).flat();
 
 /** Whether a column has numbers that need this mark, and that do not look like days, lists or versions. */
 function proves({ cells, kinds }: NumberColumn, mark: DecimalMark): boolean {

@@ -141,6 +141,7 @@ export function withoutBreak(record: Buffer, isBlank = isBreak): Buffer {
 
 /** The byte that ends lines: CR only if there is no LF outside quotes, as in Excel's Macintosh format. */
 export function detectLineBreak(sample: Buffer): number {
+  if (!sample.includes(CARRIAGE_RETURN)) return LINE_FEED;
   const unquoted = sample.toString("latin1").replace(/"[^"]*("|$)/g, "");
   return /\r(?!\n)/.test(unquoted) && !unquoted.trimEnd().includes("\n") ? CARRIAGE_RETURN : LINE_FEED;
 }
