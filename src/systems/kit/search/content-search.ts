@@ -108,6 +108,7 @@ export class ContentSearch {
       const content = contents[this.index] as Content;
       // The part's gaps report a row with unread cells.
       if (sink && content.isPart) continue;
+      if (filter.matchesName && content.lacksText?.(filter)) continue;
       const item = new NamedItem(named, content, signal);
       const match = await filter.matches(item);
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;

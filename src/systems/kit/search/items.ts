@@ -30,6 +30,8 @@ export interface Content {
     /** Called only for a hit, since an address takes time to build. */
     locate(): Pick<SearchHit, "address" | "time" | "sequence">;
   };
+  /** Whether its bytes already show that a search for only a text has no match. */
+  lacksText?(filter: SearchFilter): boolean;
   decode(signal: AbortSignal): Promise<DecodedContent>;
 }
 

@@ -1,3 +1,5 @@
+import type { SearchFilter } from "../../../core/contract/search";
+import { listIdEncodings, toBuffer } from "../../../core/stored-forms";
 import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import type { DocumentPart } from "../../../core/contract/document";
@@ -5,11 +7,15 @@ import { gap } from "../../../core/coverage";
 import { text } from "../../../core/text";
 import { detectEncoding } from "../../../decoders/tables/text/encoding";
 import { withoutCutCharacter } from "../document-part";
-import { textPartContent } from "./items";
+import { type Content, textPartContent } from "./items";
 import { PART_BYTES, type Part, type Reading } from "./reading";
 
 /** characters of a part that are searched again with the next one, for a match that spans both */
 const OVERLAP = 16 * 1024;
+/** UTF-8 of this size has more characters than the overlap. */
+const OVERLAP_BYTES = 3 * OVERLAP + 3;
+/** Max bytes of a file for one request. Reads grow to it, so that an early match costs little. */
+const MAX_READ_BYTES = 8 * PART_BYTES;
 /** bytes from which an encoding is detected */
 const SAMPLE_BYTES = 64 * 1024;
 
@@ -29,12 +35,26 @@ export interface Chunk {
 export function documentChunk(reading: Reading, { bytes, next: part }: DocumentPart, at?: string): Chunk {
   if (part === undefined) return { bytes, at };
   const { session, node } = reading;
+  if (node.tabular && /^\d+$/.test(part)) return { bytes, at, next: (signal) => readFileChunks(reading, Number(part), signal) };
   const range = { offset: 0, length: PART_BYTES, decoded: true };
   return {
     bytes,
     at,
     next: async (signal) => documentChunk(reading, await session.read({ ...node.address, part }, range, signal), part),
   };
+}
+
+/** Reads several parts with one request. Each stays a chunk, since a hit opens the part that has it. */
+async function readFileChunks(reading: Reading, offset: number, signal: AbortSignal): Promise<Chunk> {
+  const { session, node } = reading;
+  const length = Math.max(PART_BYTES, Math.min(offset, MAX_READ_BYTES));
+  const read = await session.read({ ...node.address, part: `${offset}` }, { offset: 0, length, decoded: true }, signal);
+  const cut = (from: number): Chunk => {
+    const [to, at] = [from + PART_BYTES, `${offset + from}`];
+    const bytes = read.bytes.subarray(from, to);
+    return to < read.bytes.length ? { bytes, at, next: async () => cut(to) } : documentChunk(reading, { ...read, bytes }, at);
+  };
+  return cut(0);
 }
 
 /**
@@ -53,8 +73,9 @@ export function readText(first: Chunk, encoding?: string): Part {
     const detected = isOther ? detectLegacyEncoding(whole) : undefined;
     if (detected) streams.unshift(new TextStream(detected, streams[0]?.tail));
     rest = all.subarray(whole.length);
+    const isValid = encoding === undefined && streams.length === 1 && !isOther;
     return {
-      contents: streams.map((stream) => textPartContent(stream.push(whole))),
+      contents: streams.map((stream) => (isValid && stream.pushUtf8(toBuffer(whole))) || textPartContent(stream.push(whole))),
       bytes: bytes.length,
       at,
       gaps: isOther && !detected ? [UNKNOWN_ENCODING] : [],
@@ -80,9 +101,51 @@ class TextStream {
     this.decoder = new TextDecoder(encoding);
   }
 
+  /** Takes valid UTF-8 without decoding it. Undefined if it is short, or may begin with a byte order mark. */
+  pushUtf8(bytes: Buffer): Content | undefined {
+    if (!this.tail || bytes.length < OVERLAP_BYTES) return undefined;
+    const content = new Utf8Part(Buffer.from(this.tail), bytes);
+    this.tail = bytes.toString("utf8", bytes.length - OVERLAP_BYTES).slice(-OVERLAP);
+    return content;
+  }
+
   push(bytes: Uint8Array): string {
     const content = this.tail + this.decoder.decode(bytes, { stream: true });
     this.tail = content.slice(-OVERLAP);
     return content;
+  }
+}
+
+/** A part that is decoded only if it may have the searched text. */
+class Utf8Part implements Content {
+  readonly isPart = true;
+  private joined: Buffer | undefined;
+  private decoded: string | undefined;
+
+  constructor(
+    private readonly overlap: Buffer,
+    private readonly own: Buffer,
+  ) {}
+
+  get bytes(): Buffer {
+    this.joined ??= Buffer.concat([this.overlap, this.own]);
+    return this.joined;
+  }
+
+  get text(): string {
+    this.decoded ??= this.bytes.toString();
+    return this.decoded;
+  }
+
+  lacksText({ text: wanted, literal }: SearchFilter): boolean {
+    if (!wanted || !literal) return false;
+    // The literal does not cover these forms.
+    const others = ["\\u", ...listIdEncodings(wanted).map(({ bytes }) => bytes)];
+    const seam = Buffer.concat([this.overlap, this.own.subarray(0, OVERLAP_BYTES)]);
+    return [seam, this.own].every((bytes) => literal.next(bytes, 0) < 0 && !others.some((one) => bytes.includes(one)));
+  }
+
+  async decode() {
+    return { value: this.text };
   }
 }
