@@ -21,6 +21,7 @@ export function withLoggedForms(filter: SearchFilter): SearchFilter {
   if (!respell) return filter;
   return {
     ...filter,
+    literal: undefined,
     async matches(stored) {
       const item = filter.mask ? await filter.mask.maskItem(stored) : stored;
       const result = await filter.matches(item);

@@ -1,3 +1,4 @@
+import { listSearchedDocuments } from "./listing/searched-documents";
 import { type Address, root } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { SearchSource } from "../../core/contract/search";
@@ -74,7 +75,7 @@ export async function openSession(connection: Connection, context: SessionContex
     const query = isQuery(request.filter) ? parseQuery(request.filter) : undefined;
     const deadline = performance.now() + queries.time();
     const { documents, next, gap } = await listings.page(name, query, request, signal);
-    lookup.keep(name, documents, request.brief === true);
+    lookup.keep(name, documents);
     const isEmpty = query && !documents.length && request.cursor === undefined;
     const hint = isEmpty ? await explainEmpty(queries, name, query, deadline, signal) : undefined;
     const nodes = documents.map((listed) => documentNode(parent, fullName(name), listed, uuids));
@@ -168,15 +169,16 @@ export async function openSession(connection: Connection, context: SessionContex
       health.close();
     },
   } satisfies Session;
-  const readListed: Session["read"] = async (address, range, signal) => {
-    const target = requireTarget(address);
-    return documents.read(target, address.part, range, signal, isDocument(target) ? lookup.listed(target) : undefined);
-  };
   const walk = new WalkSearch(
-    { ...session, read: readListed },
+    session,
     {
       name: searchedName,
       counted: "mongodb.document",
+      items(folder, request, signal) {
+        const target = parseTarget(folder);
+        if (!isCollection(target)) return undefined;
+        return listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
+      },
       bulk(folder) {
         const target = parseTarget(folder);
         return isCollection(target) ? readBulkDocuments(queries, target, decoder) : undefined;

@@ -58,9 +58,7 @@ export class BulkCount {
     private readonly maskName?: (name: Uint8Array) => Uint8Array,
   ) {
     this.node = reading.node;
-    // A name may have dots itself.
-    const prefixes = (path: string) => path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."));
-    this.names = new Set([...(sink.paths ?? [])].flatMap(prefixes));
+    this.names = listTopNames([...(sink.paths ?? [])]);
   }
 
   /** Counts the next page. It can be called again after a rejection. */
@@ -123,3 +121,7 @@ export class BulkCount {
     return first ? withProblem(content, first.why) : content;
   }
 }
+
+/** The top-level names that paths may begin with. A name may have dots itself. */
+export const listTopNames = (paths: readonly string[]): ReadonlySet<string> =>
+  new Set(paths.flatMap((path) => path.split(".").map((_, at, parts) => parts.slice(0, at + 1).join("."))));

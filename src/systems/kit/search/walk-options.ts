@@ -1,8 +1,9 @@
+import type { Pass } from "./skipped";
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchedItem } from "../../../core/contract/search";
-import type { Node } from "../../../core/contract/system";
+import type { SearchedItem, SearchFilter } from "../../../core/contract/search";
+import type { Node, Page } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import type { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -25,6 +26,21 @@ export interface ListedValues {
   readonly types: readonly string[];
 }
 
+export interface ItemRequest {
+  readonly cursor: string | undefined;
+  readonly pass: Pass;
+  /** Absent: no item may be ruled out. */
+  readonly filter: SearchFilter | undefined;
+}
+
+/** The items that may match, of a system that sends their contents with their names. */
+export interface ItemPage extends Page {
+  /** One for each node. The names pass does not use them. */
+  readonly contents: readonly PrefetchedCollection[];
+  /** the further items of the page */
+  readonly ruledOut: { readonly count: number; readonly bytes: number };
+}
+
 export interface WalkOptions {
   /** The trace that reading this many contents leaves on the server; undefined if there is none. */
   readonly trace?: (contents: number, isCount: boolean) => Text | undefined;
@@ -44,6 +60,8 @@ export interface WalkOptions {
   readonly counted?: string;
   /** Reads the items of a folder for a count; undefined if the folder is listed by `children`. */
   readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
+  /** Lists the items of a folder for a search; undefined if the folder is listed by `children`. */
+  readonly items?: (folder: Address, request: ItemRequest, signal: AbortSignal) => Promise<ItemPage> | undefined;
   /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
   /**

@@ -24,7 +24,7 @@ import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
 import { withTraceField } from "./trace";
-import { type KeySource, type ListedValues, toItemFacts, type WalkOptions } from "./walk-options";
+import { type ItemPage, type KeySource, type ListedValues, toItemFacts, type WalkOptions } from "./walk-options";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
 const STEP = 1_000;
@@ -52,7 +52,7 @@ interface ListedKeys extends KeyPage, Pick<KeySource, "unreadable">, Partial<Lis
 
 type MaskName = (name: Uint8Array) => Uint8Array;
 
-interface ListedItems extends Page {
+interface ListedItems extends Page, Partial<Omit<ItemPage, keyof Page>> {
   readonly bulk?: BulkCount;
   readonly maskName?: MaskName;
 }
@@ -92,7 +92,7 @@ export class Walk {
   private sink: SearchSink | undefined;
   /** true in a count that needs no contents */
   private isNamesOnly = false;
-  private selection: Pick<SearchRequest, "keys" | "paths"> = {};
+  private selection: Partial<Pick<SearchRequest, "keys" | "paths" | "filter">> = {};
   /** the entries and rows that were searched as items, and the number of keys and files that have them */
   private readonly entries = { count: 0, holders: 0 };
   /** present for an agent */
@@ -238,6 +238,9 @@ export class Walk {
       const reading = { session, node: { address }, isTextSearch: false };
       return { ...buildPage([]), bulk: new BulkCount(reading, sink, await bulk(signal), maskName) };
     }
+    const filter = this.screen || this.selection.filter?.mask ? undefined : this.selection.filter;
+    const items = await this.options.items?.(address, { cursor, pass: this.reads, filter }, signal);
+    if (items) return { ...items, maskName };
     return { ...(await session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal)), maskName };
   }
 
@@ -275,9 +278,16 @@ export class Walk {
   }
 
   /** In the names pass, records the rows whose names match. In the contents pass, queues the other rows for reading. */
-  private takeRows({ nodes, maskName }: ListedItems, { filter, from, sink }: SearchRequest, signal: AbortSignal): void {
+  private takeRows({ nodes, maskName, contents, ruledOut }: ListedItems, { filter, from, sink }: SearchRequest, signal: AbortSignal): void {
     const since = from && "time" in from ? from.time : undefined;
-    for (const node of nodes) {
+    if (ruledOut && this.reads === "names") {
+      this.names += ruledOut.count;
+      this.readable.count += ruledOut.count;
+    } else if (ruledOut) {
+      this.readable.read += ruledOut.count;
+      this.readable.readBytes += ruledOut.bytes;
+    }
+    for (const [at, node] of nodes.entries()) {
       // A prefix is not matched itself: the names below it contain it.
       if (node.address.path.at(-1) === "" || !this.isSelected(node, false)) continue;
       if (sink && node.kind !== (this.options.counted ?? node.kind)) continue;
@@ -291,7 +301,11 @@ export class Walk {
       this.hasFiles ||= node.tabular === true && node.readable;
       if (this.reads === "contents") {
         const known = this.isNamesOnly && !node.tabular ? UNREAD : undefined;
-        if (isContent) this.contents.push(new ContentSearch(this.session, node, name, known));
+        if (!isContent) continue;
+        const content = new ContentSearch(this.session, node, name, known);
+        content.type = contents && node.kind;
+        content.takePrefetched(contents?.[at]);
+        this.contents.push(content);
         continue;
       }
       this.names++;

@@ -45,18 +45,16 @@ export class Documents {
     private readonly decoder: ValueDecoder = UNDECODED,
   ) {}
 
-  /** @param listed the document, if it need not be read again */
   async read(
     target: Target | undefined,
     part: string | undefined,
     range: Range,
     signal: AbortSignal,
-    listed?: FoundDocument,
   ): Promise<DocumentPart> {
     const { decoded = false, lines = false } = range;
     const key = `${decoded} ${lines} ${cacheKey(target?.db, target?.collection, target?.id)}`;
     const known = part || range.offset > 0 ? this.written.get(key) : undefined;
-    const document = known ?? (await this.write(target, range, signal, listed));
+    const document = known ?? (await this.write(target, range, signal));
     const documentPart = partOfBytes(document.bytes, part, range);
     const isWhole = documentPart.bytes.length === document.bytes.length;
     // Only documents with several parts are kept.
@@ -82,11 +80,10 @@ export class Documents {
     target: Target | undefined,
     { decoded, lines: isForDisplay }: Range,
     signal: AbortSignal,
-    listed: FoundDocument | undefined,
   ): Promise<Written> {
     if (isCollection(target)) return { bytes: laidOut(await describe(this.queries, target, signal)), isExact: false };
     if (!isDocument(target)) throw notADocument();
-    const { document, isEditable, warning } = listed ?? (await this.require(target, signal));
+    const { document, isEditable, warning } = await this.require(target, signal);
     const fields = await decodeFields(document, fullName(target), new DocumentDecoder(this.decoder, signal));
     // Programs get plain Extended JSON.
     const uuids = isForDisplay ? this.uuids.annotate(document, fullName(target)) : undefined;

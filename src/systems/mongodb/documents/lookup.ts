@@ -15,8 +15,6 @@ import { digest, type Locator, parseLocator } from "./locator";
 /** Limits of the listed documents that are kept. The oldest ones are dropped first. */
 const MAX_KEPT = 20_000;
 const MAX_KEPT_BYTES = 32 * 1024 * 1024;
-/** milliseconds for which a document that a search has listed by its `_id` counts as current */
-const CURRENT_MS = 5_000;
 /** Max documents that are read for one `_id`. More than one match only in a view or across shards. */
 const MAX_MATCHES = 100;
 
@@ -34,17 +32,11 @@ export class DocumentLookup {
     maxWeight: MAX_KEPT_BYTES,
     weigh: ({ length }) => length,
   });
-  /** the last page of a search, which reads each document right after listing it */
-  private searched = { documents: new Map<string, Buffer>(), until: 0 };
 
   constructor(private readonly queries: Queries) {}
 
-  keep({ db, collection }: CollectionName, documents: readonly ListedDocument[], isSearch: boolean): void {
+  keep({ db, collection }: CollectionName, documents: readonly ListedDocument[]): void {
     const toKey = (name: ListedDocument["name"]) => cacheKey(db, collection, Buffer.from(name));
-    if (isSearch) {
-      const page = new Map(documents.map(({ name, document }) => [toKey(name), document]));
-      this.searched = { documents: page, until: performance.now() + CURRENT_MS };
-    }
     for (const { name, document } of documents) {
       if (!parseLocator(name)) continue;
       // A copy, which does not hold on to the whole response.
@@ -53,10 +45,8 @@ export class DocumentLookup {
   }
 
   /** The document as it was listed, without a request. */
-  listed({ db, collection, id }: DocumentTarget): FoundDocument | undefined {
-    const key = cacheKey(db, collection, id);
-    const { documents, until } = this.searched;
-    const document = this.kept.get(key) ?? (performance.now() < until ? documents.get(key) : undefined);
+  private listed({ db, collection, id }: DocumentTarget): FoundDocument | undefined {
+    const document = this.kept.get(cacheKey(db, collection, id));
     return document && { document, isEditable: false };
   }
 

@@ -59,6 +59,7 @@ export class BatchReader {
     private readonly layout: Layout,
     private readonly query: Buffer | undefined,
     private readonly signal: AbortSignal,
+    private readonly projection?: Fields,
   ) {}
 
   /** @param size the wanted number of documents. Those with one key stay together, so a batch can have more or fewer. */
@@ -169,7 +170,7 @@ export class BatchReader {
   private find(conditions: readonly Fields[], options: Omit<Query, "filter">): Promise<FirstResponse> {
     const all = [...(this.query ? [this.query] : []), ...conditions];
     const filter = encodeDocument(all.length ? { $and: all } : {});
-    return this.queries.find(this.name, { filter, ...options }, this.signal);
+    return this.queries.find(this.name, { filter, projection: this.projection, ...options }, this.signal);
   }
 }
 

@@ -51,22 +51,24 @@ export class Listings {
   async page(
     name: CollectionName,
     query: Buffer | undefined,
-    request: Pick<PageRequest, "cursor" | "limit">,
+    request: Pick<PageRequest, "cursor" | "limit"> & { readonly needsOnlyIds?: boolean },
     signal: AbortSignal,
   ): Promise<ListedPage> {
     const deadline = performance.now() + this.queries.time();
     const layout = await findLayout(this.queries, name, signal);
+    // A locator depends on the whole document.
+    const projection = request.needsOnlyIds && !layout.mayRepeat ? { _id: 1 } : undefined;
     const limit = Math.max(1, Math.min(request.limit, Math.floor(PAGE_BYTES / layout.average)));
     const { size = limit, offset = 0, returned, ...position } = parseCursor(request.cursor);
     const batchKey = (cursor = "") => `${cacheKey(name.db, name.collection, query)} ${cursor} `;
     const cached = this.batches.get(batchKey(request.cursor));
-    const batch = cached ?? (await new BatchReader(this.queries, name, layout, query, signal).read(position, size));
+    const batch = cached ?? (await new BatchReader(this.queries, name, layout, query, signal, projection).read(position, size));
     this.batches.clear(batchKey(request.cursor));
     const begin = findOffset(batch.entries, offset, returned);
     const end = (begin ?? offset) + limit;
     const entries = batch.entries.slice(end - limit, end);
     const isUnique = query && layout.mayRepeat ? await this.checkIds(name, entries, deadline, signal) : undefined;
-    const documents = entries.map((entry) => toListed(entry, layout, isUnique));
+    const documents = entries.map((entry) => new ListedEntry(entry, layout, isUnique));
     const gap = begin === undefined ? REORDERED : batch.gap;
     const last = entries.at(-1);
     if (last && end < batch.entries.length) {
@@ -101,11 +103,27 @@ export class Listings {
   }
 }
 
-function toListed({ document, hasUniqueId, index }: Entry, layout: Layout, isUnique?: (key: string) => boolean) {
-  const key = readKey(document, layout);
-  const name =
-    hasUniqueId && (!isUnique || isUnique(identifyKey(key))) ? idText(key) : formatLocator(key, document, index);
-  return { document, name };
+/** A search needs the names of only a few documents. */
+class ListedEntry implements ListedDocument {
+  readonly document: Buffer;
+  private knownName: ListedDocument["name"] | undefined;
+
+  constructor(
+    private readonly entry: Entry,
+    private readonly layout: Layout,
+    private readonly isUnique?: (key: string) => boolean,
+  ) {
+    this.document = entry.document;
+  }
+
+  get name(): ListedDocument["name"] {
+    if (this.knownName !== undefined) return this.knownName;
+    const { document, hasUniqueId, index } = this.entry;
+    const key = readKey(document, this.layout);
+    const isId = hasUniqueId && (this.isUnique?.(identifyKey(key)) ?? true);
+    this.knownName = isId ? idText(key) : formatLocator(key, document, index);
+    return this.knownName;
+  }
 }
 
 /** Where a page continues in a batch that may have been read again; undefined if its last document is gone. */
