@@ -3,6 +3,7 @@ import { shown } from "../../../core/bytes";
 import type { ItemName, ItemSource, ItemState } from "../../../core/contract/changes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import { gap } from "../../../core/coverage";
+import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type PlacePage, scanPlaces } from "../../kit/changes/scan-places";
 import { UNDECODED } from "../../kit/decoded-value";
@@ -43,6 +44,12 @@ export function mongodbChanges(
       // With `directConnection`, or after an election, the server need not be the primary.
       const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);
       return isTrue(valueAt(hello, "secondary")) ? { ...page, gaps: [...(page.gaps ?? []), SECONDARY] } : page;
+    },
+    async countItems(address, signal) {
+      const target = requireTarget(address);
+      if (isDocument(target) || !isCollection(target)) return undefined;
+      const [statistics] = await queries.statistics(target.db, [target.collection], signal);
+      return isFailure(statistics) ? undefined : statistics?.count;
     },
     async toDocument(address, { value }, signal) {
       const target = requireTarget(address);

@@ -24,7 +24,7 @@ import { readKey } from "../documents/document";
 import { KeyReader } from "../documents/key-reader";
 import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../key-walk";
 import type { RedisLocks } from "../locks/source";
-import { readDatabases } from "../tree/databases";
+import { countKeys, readDatabases } from "../tree/databases";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
 import { describeHidden, KeptKey } from "./kept-key";
 import { KeyBatch } from "./key-batch";
@@ -85,6 +85,14 @@ export class RedisChanges implements ItemSource {
     if (await walk.hasMoved(signal))
       return { ...page, gaps: [...all, gap(KEYS_MOVED)], unlisted: [toScope(address, target)] };
     return { ...page, gaps: all, isAbsent: target.kind === "key" && !isFound };
+  }
+
+  async countItems(address: Address, signal: AbortSignal): Promise<number | undefined> {
+    const target = requireTarget(address);
+    if (target.kind === "database") return countKeys(this.opened, target.db, signal);
+    const known = target.kind === "root" ? await readDatabases(this.opened, signal) : undefined;
+    if (!known || isFailure(known) || known.missing) return undefined;
+    return [...known.facts.values()].reduce((sum, { keys }) => sum + keys, 0);
   }
 
   async toDocument(address: Address, state: KeptState, signal: AbortSignal): Promise<DocumentPart> {
