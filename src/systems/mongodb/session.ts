@@ -1,4 +1,3 @@
-import { listSearchedDocuments } from "./listing/searched-documents";
 import { type Address, root } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { SearchSource } from "../../core/contract/search";
@@ -31,6 +30,7 @@ import { MongodbHealth } from "./health/source";
 import { readBulkDocuments } from "./listing/bulk-documents";
 import { Listings } from "./listing/listings";
 import { explainEmpty, listForms } from "./listing/other-forms";
+import { listSearchedDocuments } from "./listing/searched-documents";
 import { withLoggedForms } from "./search";
 import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, searchedName } from "./tree/documents";
@@ -169,22 +169,19 @@ export async function openSession(connection: Connection, context: SessionContex
       health.close();
     },
   } satisfies Session;
-  const walk = new WalkSearch(
-    session,
-    {
-      name: searchedName,
-      counted: "mongodb.document",
-      items(folder, request, signal) {
-        const target = parseTarget(folder);
-        if (!isCollection(target)) return undefined;
-        return listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
-      },
-      bulk(folder) {
-        const target = parseTarget(folder);
-        return isCollection(target) ? readBulkDocuments(queries, target, decoder) : undefined;
-      },
+  const walk = new WalkSearch(session, {
+    name: searchedName,
+    counted: "mongodb.document",
+    items(folder, request, signal) {
+      const target = parseTarget(folder);
+      if (!isCollection(target)) return undefined;
+      return listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
     },
-  );
+    bulk(folder) {
+      const target = parseTarget(folder);
+      return isCollection(target) ? readBulkDocuments(queries, target, decoder) : undefined;
+    },
+  });
   const search: SearchSource = {
     search: (address, request, signal) =>
       walk.search(address, { ...request, filter: withLoggedForms(request.filter) }, signal),

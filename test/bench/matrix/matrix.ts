@@ -14,7 +14,14 @@ import { listMongodbCells } from "./mongodb/cells";
 import { type CellFigures, race } from "./race";
 import { redisCells } from "./redis/cells";
 
-const FAMILIES: readonly Family[] = [redisCells, kafkaCells, listFileCells, listHdfsCells, listMongodbCells, listChangeCells];
+const FAMILIES: readonly Family[] = [
+  redisCells,
+  kafkaCells,
+  listFileCells,
+  listHdfsCells,
+  listMongodbCells,
+  listChangeCells,
+];
 
 const SMOKE_SCALE = 0.002;
 

@@ -25,7 +25,17 @@ const SCALARS = [
   `BinData(0, "${gzipSync("needle").toString("base64")}")`,
 ];
 const NAMES = ["a", "a", "a", "a", "b", "b", "c", "d", "a.b", "0", "$tag", "base64", "$omitted", "clipped"];
-const TEXTS = ["needle", "needles", "zürich", "12.5", '"a": 7', "c0de01", UUID, `ObjectId('${ID}')`, "2026-03-04 10:30"];
+const TEXTS = [
+  "needle",
+  "needles",
+  "zürich",
+  "12.5",
+  '"a": 7',
+  "c0de01",
+  UUID,
+  `ObjectId('${ID}')`,
+  "2026-03-04 10:30",
+];
 const EXPRESSIONS = ["a = 7", "a > 10", "a.a = 7", "a.b", "not a", `a = "${ID}"`, "a[0] = 7", "a = 1 or key = 7"];
 const QUERIES: readonly SearchQuery[] = [
   {},
@@ -65,7 +75,10 @@ describe("a search of MongoDB's documents without their JSON", () => {
       const general = namedItem(name, contents[0] as Content, NEVER);
       const direct = isPlain(stored) && namedItem(name, new PlainDocument(stored), NEVER);
       if (direct)
-        assert.deepEqual([await direct.decoded("value"), 1, []], [await general.decoded("value"), contents.length, gaps]);
+        assert.deepEqual(
+          [await direct.decoded("value"), 1, []],
+          [await general.decoded("value"), contents.length, gaps],
+        );
       for (const [at, filter] of filters.entries()) {
         const expected = await filter.matches(general);
         const message = `${JSON.stringify(QUERIES[at])} in ${bytes}`;

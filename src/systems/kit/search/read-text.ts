@@ -1,9 +1,9 @@
-import type { SearchFilter } from "../../../core/contract/search";
-import { listIdEncodings, toBuffer } from "../../../core/stored-forms";
 import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
 import type { DocumentPart } from "../../../core/contract/document";
+import type { SearchFilter } from "../../../core/contract/search";
 import { gap } from "../../../core/coverage";
+import { listIdEncodings, toBuffer } from "../../../core/stored-forms";
 import { text } from "../../../core/text";
 import { detectEncoding } from "../../../decoders/tables/text/encoding";
 import { withoutCutCharacter } from "../document-part";
@@ -35,7 +35,8 @@ export interface Chunk {
 export function documentChunk(reading: Reading, { bytes, next: part }: DocumentPart, at?: string): Chunk {
   if (part === undefined) return { bytes, at };
   const { session, node } = reading;
-  if (node.tabular && /^\d+$/.test(part)) return { bytes, at, next: (signal) => readFileChunks(reading, Number(part), signal) };
+  if (node.tabular && /^\d+$/.test(part))
+    return { bytes, at, next: (signal) => readFileChunks(reading, Number(part), signal) };
   const range = { offset: 0, length: PART_BYTES, decoded: true };
   return {
     bytes,
@@ -52,7 +53,9 @@ async function readFileChunks(reading: Reading, offset: number, signal: AbortSig
   const cut = (from: number): Chunk => {
     const [to, at] = [from + PART_BYTES, `${offset + from}`];
     const bytes = read.bytes.subarray(from, to);
-    return to < read.bytes.length ? { bytes, at, next: async () => cut(to) } : documentChunk(reading, { ...read, bytes }, at);
+    return to < read.bytes.length
+      ? { bytes, at, next: async () => cut(to) }
+      : documentChunk(reading, { ...read, bytes }, at);
   };
   return cut(0);
 }
@@ -75,7 +78,9 @@ export function readText(first: Chunk, encoding?: string): Part {
     rest = all.subarray(whole.length);
     const isValid = encoding === undefined && streams.length === 1 && !isOther;
     return {
-      contents: streams.map((stream) => (isValid && stream.pushUtf8(toBuffer(whole))) || textPartContent(stream.push(whole))),
+      contents: streams.map(
+        (stream) => (isValid && stream.pushUtf8(toBuffer(whole))) || textPartContent(stream.push(whole)),
+      ),
       bytes: bytes.length,
       at,
       gaps: isOther && !detected ? [UNKNOWN_ENCODING] : [],

@@ -164,7 +164,11 @@ export function parseGeneratedJson(json: string): Decoded | undefined {
  * Parses a generated JSON document and checks that its binary members decode. Rules apply to the members, not to the
  * JSON that was generated from them.
  */
-export async function decodeDocument(json: string, members: readonly Content[], signal: AbortSignal): Promise<DecodedContent> {
+export async function decodeDocument(
+  json: string,
+  members: readonly Content[],
+  signal: AbortSignal,
+): Promise<DecodedContent> {
   let value: DecodedContent["value"];
   try {
     value = restoreTags(parseJson(json));

@@ -1,4 +1,3 @@
-import type { Pass } from "./skipped";
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
@@ -11,6 +10,7 @@ import type { ByteList } from "../names/byte-list";
 import type { NameTree } from "../names/name-tree";
 import type { ReadBulkPage } from "./bulk-count";
 import type { PrefetchedCollection } from "./reading";
+import type { Pass } from "./skipped";
 
 /** Keys that are listed and read in bulk, without a row for each of them and their namespaces. */
 export interface KeySource {

@@ -278,7 +278,11 @@ export class Walk {
   }
 
   /** In the names pass, records the rows whose names match. In the contents pass, queues the other rows for reading. */
-  private takeRows({ nodes, maskName, contents, ruledOut }: ListedItems, { filter, from, sink }: SearchRequest, signal: AbortSignal): void {
+  private takeRows(
+    { nodes, maskName, contents, ruledOut }: ListedItems,
+    { filter, from, sink }: SearchRequest,
+    signal: AbortSignal,
+  ): void {
     const since = from && "time" in from ? from.time : undefined;
     if (ruledOut && this.reads === "names") {
       this.names += ruledOut.count;

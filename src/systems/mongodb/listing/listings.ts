@@ -62,7 +62,8 @@ export class Listings {
     const { size = limit, offset = 0, returned, ...position } = parseCursor(request.cursor);
     const batchKey = (cursor = "") => `${cacheKey(name.db, name.collection, query)} ${cursor} `;
     const cached = this.batches.get(batchKey(request.cursor));
-    const batch = cached ?? (await new BatchReader(this.queries, name, layout, query, signal, projection).read(position, size));
+    const batch =
+      cached ?? (await new BatchReader(this.queries, name, layout, query, signal, projection).read(position, size));
     this.batches.clear(batchKey(request.cursor));
     const begin = findOffset(batch.entries, offset, returned);
     const end = (begin ?? offset) + limit;

@@ -92,7 +92,9 @@ function parseRows(elements: string[] | StreamEntry[]): Record<string, unknown>[
   const rows = [];
   for (let at = 0; at < texts.length; at += 2) {
     const member = JSON.parse(texts[type === "hash" ? at + 1 : at] as string);
-    rows.push(field ? member : type === "hash" ? { field: texts[at], member } : { member, score: Number(texts[at + 1]) });
+    rows.push(
+      field ? member : type === "hash" ? { field: texts[at], member } : { member, score: Number(texts[at + 1]) },
+    );
   }
   return rows;
 }
