@@ -13,4 +13,15 @@ describe("numbers of 32 bits", () => {
       assert.equal(shortFloat(short), short);
     }
   });
+
+  it("are rounded as toPrecision rounds them", () => {
+    for (let bits = 0x3000_0000; bits < 0x4b00_0000; bits += 0x3000 + (bits % 7)) {
+      const value = -(new Float32Array(Uint32Array.of(bits).buffer)[0] ?? 0);
+      const rounded = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)));
+      assert.equal(
+        shortFloat(value),
+        rounded.find((short) => Math.fround(short) === value),
+      );
+    }
+  });
 });

@@ -1,11 +1,10 @@
 import { inSlices } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
-import { NULL_SLOT, readCell, type TextRanges, type Values, type Vector } from "../../decoders/column-scan";
-import { estimateMemory } from "../../decoders/tables/row-budget";
+import { NULL_SLOT, readCell, type TextRanges, type Vector } from "../../decoders/column-scan";
 import { MAX_RANGES } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
-import { TextMemo } from "../tables/columns/text-memo";
 import { getVector, type TableBatch } from "../tables/read-batches";
+import { Coder, PairCoder } from "./coders";
 import { type MeasuredColumn, Sums } from "./sums";
 
 /** Rows that are counted between two checks of the limits. */
@@ -23,7 +22,7 @@ const CAPACITY = MAX_CODES + STEP_ROWS + 1;
 export class Tally {
   private readonly coders: readonly Coder[];
   /** for each column after the first: the code of the values up to it, by the codes of both parts */
-  private readonly pairs: readonly Map<number, number>[];
+  private readonly pairs: readonly PairCoder[];
   private readonly codes: readonly Int32Array[];
   private readonly counts = new Int32Array(CAPACITY);
   /** by column and combined code, the code of its value */
@@ -43,7 +42,7 @@ export class Tally {
     private readonly measure: MeasuredColumn | undefined,
   ) {
     this.coders = by.map(() => new Coder());
-    this.pairs = by.slice(1).map(() => new Map());
+    this.pairs = by.slice(1).map(() => new PairCoder(CAPACITY));
     this.codes = by.map(() => new Int32Array(STEP_ROWS));
     this.parts = by.map(() => new Int32Array(CAPACITY));
     this.sums = measure === undefined ? undefined : new Sums(CAPACITY, measure);
@@ -151,69 +150,7 @@ export class Tally {
   private combine(length: number): Int32Array {
     const [first = new Int32Array(length), ...others] = this.codes;
     const combined = others.length > 0 ? first.slice() : first;
-    for (const [nth, codes] of others.entries()) {
-      const pairs = this.pairs[nth] as Map<number, number>;
-      for (let index = 0; index < length; index++) {
-        const pair = (combined[index] as number) * CAPACITY + (codes[index] as number);
-        const code = pairs.get(pair) ?? pairs.size;
-        if (code === pairs.size) pairs.set(pair, code);
-        combined[index] = code;
-      }
-    }
+    for (const [nth, codes] of others.entries()) this.pairs[nth]?.encode(combined, codes, length);
     return combined;
-  }
-}
-
-/** Gives the values of a column their codes. That of null is 0. */
-class Coder {
-  /** by code */
-  values: Decoded[] = [null];
-  bytes = 0;
-  private page: Values | undefined;
-  private bySlot = new Int32Array();
-  private texts: TextMemo | undefined;
-  private readonly others = new Map<Decoded, number>();
-
-  encode({ values, slots }: Vector, rows: Int32Array, codes: Int32Array): void {
-    if (values !== this.page) {
-      this.page = values;
-      this.bySlot = new Int32Array(values.count);
-    }
-    const { bySlot } = this;
-    for (let index = 0; index < rows.length; index++) {
-      const at = rows[index] as number;
-      const slot = slots ? (slots[at] as number) : at;
-      codes[index] = slot === NULL_SLOT ? 0 : bySlot[slot] || this.encodeSlot(values, slot);
-    }
-  }
-
-  clear(): void {
-    this.values = [null];
-    this.bytes = 0;
-    this.bySlot.fill(0);
-    this.texts?.clear();
-    this.others.clear();
-  }
-
-  private encodeSlot(values: Values, slot: number): number {
-    const { text } = values;
-    if (text) this.texts ??= new TextMemo();
-    const { texts } = this;
-    const entry = text && texts ? texts.locate(text, slot) : 0;
-    const code = (entry && texts?.numbers[entry]) || this.addValue(values.value(slot) ?? null, entry === 0);
-    if (entry && texts) texts.numbers[entry] = code;
-    this.bySlot[slot] = code;
-    return code;
-  }
-
-  private addValue(value: Decoded, mayBeKnown: boolean): number {
-    if (value === null) return 0;
-    // A map takes -0 for 0, but a group shows the value of its own first row.
-    const isComparable = mayBeKnown && typeof value !== "object" && !Object.is(value, -0);
-    const known = isComparable ? this.others.get(value) : undefined;
-    if (known) return known;
-    if (isComparable) this.others.set(value, this.values.length);
-    this.bytes += estimateMemory(value);
-    return this.values.push(value) - 1;
   }
 }
