@@ -52,8 +52,8 @@ export interface Vector {
   /** for each row its slot in `values`, or `NULL_SLOT`; absent: the slot is the row's position in the batch */
   readonly slots?: Int32Array;
   /**
-   * Of a struct: the requested paths that lead through structs alone, to a scalar or to nothing. If it is set, the cells
-   * in `values` are only true at the requested paths.
+   * The requested paths that lead through structs alone, or through one map, to a scalar or to nothing. If it is set,
+   * the cells in `values` are only true at the requested paths.
    */
   readonly leaves?: ReadonlyMap<string, LeafVector>;
 }

@@ -40,7 +40,8 @@ export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
       matches,
       condition.paths.map(({ column }) => column),
     );
-    return { filter: bothFilters(text, preferLeaves(table, condition, test)), explainAbsentFields };
+    const isAnyAbsent = () => explainAbsentFields?.(false) !== undefined;
+    return { filter: bothFilters(text, preferLeaves(table, condition, test, isAnyAbsent)), explainAbsentFields };
   }
   const byRow: RowFilter = {
     kind: "condition",

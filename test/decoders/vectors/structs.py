@@ -1,7 +1,7 @@
-"""Writes structs.json.br: Parquet files with structs, in Base64. pip install pyarrow; python structs.py"""
+"""Writes structs.json.br: files with structs and maps, in Base64. pip install pyarrow; python structs.py"""
 import base64, datetime, decimal, io, json, random
 from pathlib import Path
-import pyarrow as pa, pyarrow.parquet as pq
+import pyarrow as pa, pyarrow.orc as orc, pyarrow.parquet as pq
 
 random.seed(1)
 TEXT, LONG, TIME, MONEY = pa.string(), pa.int64(), pa.timestamp("us", "UTC"), pa.decimal128(9, 2)
@@ -25,6 +25,8 @@ CURRENT = [
     ("fixed.in", struct(("n", LONG))),
 ]
 OLDER = [("home", struct(("tags", pa.list_(TEXT)), ("geo", TEXT), ("city", TEXT))), ("odd", TEXT)]
+MAPS = [("attrs", pa.map_(TEXT, TEXT)), ("sizes", pa.map_(TEXT, LONG)), ("twice", pa.map_(TEXT, LONG)),
+        ("codes", pa.map_(LONG, TEXT)), ("tags", pa.list_(TEXT))]
 
 
 def draw(field):
@@ -32,14 +34,21 @@ def draw(field):
         return None
     if pa.types.is_struct(field.type):
         return {member.name: draw(member) for member in field.type}
+    if pa.types.is_map(field.type):
+        keys = ["city", "http.status", "n"] if field.type.key_type == TEXT else [0, 1, 7]
+        keys = random.sample(keys, random.randrange(4)) * (2 if field.name == "twice" and random.random() < 0.03 else 1)
+        return [(key, draw(field.type.item_field)) for key in keys]
     return random.choice(VALUES[field.type])
 
 
-def write(fields, rows, **options):
+def write(fields, rows, is_orc=False, **options):
     table = pa.Table.from_pylist([draw(required("", struct(*fields))) for _ in range(rows)], pa.schema(fields))
     file = io.BytesIO()
-    pq.write_table(table, file, row_group_size=150, data_page_size=64, write_batch_size=40, store_schema=False,
-                   write_statistics=False, write_page_checksum=True, **options)
+    if is_orc:
+        orc.write_table(table, file)
+    else:
+        pq.write_table(table, file, row_group_size=150, data_page_size=64, write_batch_size=40, store_schema=False,
+                       write_statistics=False, write_page_checksum=True, **options)
     return base64.b64encode(file.getvalue()).decode()
 
 
@@ -47,5 +56,7 @@ files = {
     "dictionary": write(CURRENT, 260),
     "plain": write(CURRENT, 90, use_dictionary=False, data_page_version="2.0", compression="zstd"),
     "older": write(OLDER, 30),
+    "maps.parquet": write(MAPS, 260),
+    "maps.orc": write(MAPS, 260, is_orc=True),
 }
 Path(__file__).with_name("structs.json.br").write_bytes(pa.compress(json.dumps(files).encode(), "brotli", asbytes=True))

@@ -33,6 +33,9 @@ const LEAVES = [
   ...["home.zip.code", "home.never.city", "home.citty", "fixed.n", "fixed.note", "fixed.in.n", "tier"],
 ];
 const OTHERS = ["home", "home.geo", "home.tags", "home.city.city", "home[].city", "odd.a.b", "odd.any.n"];
+const MAP_LEAVES = ["attrs.city", "attrs.http.status", "attrs.citty", "sizes.n"];
+const MAP_PATHS = [...MAP_LEAVES, ...MAP_LEAVES, "attrs.city.city", "twice.n", "twice.key", "codes.7", "tags[0]"];
+const openMaps = (name: string) => openTable(bytesSource(load(name)), name, NEVER);
 const LAKE_LEAVES = ["place.town", "place.added", "place.spot.zone", "place.spot.deep.at", "fixed.n", "late.n"];
 
 /** A Delta table that has renamed, dropped and added members since its files were written. */
@@ -105,12 +108,14 @@ async function find(table: Table, filter: RowFilter, limit = 999) {
   return found;
 }
 
-describe("the leaves of structs", () => {
+describe("the leaves of structs and maps", () => {
   for (const [name, openAgain, paths] of [
     ["a file", () => open(load("dictionary")), [...LEAVES, ...LEAVES, ...OTHERS]],
     ["a directory with other schemas", openMixed, [...LEAVES, ...LEAVES, ...OTHERS]],
     ["ORC files", () => openTwice("mixed.orc"), [...LEAVES, ...OTHERS]],
     ["Avro files", () => openTwice("mixed.avro"), [...LEAVES, ...OTHERS]],
+    ["Parquet with maps", () => openMaps("maps.parquet"), MAP_PATHS],
+    ["ORC with maps", () => openMaps("maps.orc"), MAP_PATHS],
     ["a lake table", openLake, [...LAKE_LEAVES, ...LAKE_LEAVES, "place.city", "place.spot"]],
   ] as const)
     it(`give the results of the rows in ${name}`, async () => {
@@ -151,6 +156,8 @@ describe("the leaves of structs", () => {
       [await open(load("plain")), LEAVES],
       [await openTwice("mixed.orc"), LEAVES],
       [await openTwice("mixed.avro"), LEAVES],
+      [await openMaps("maps.parquet"), MAP_LEAVES],
+      [await openMaps("maps.orc"), MAP_LEAVES],
       [await openLake(), LAKE_LEAVES],
     ] as const) {
       const paths = names.flatMap((name) => locateCounted(name, listColumnNames(table)) ?? []);

@@ -10,6 +10,7 @@ import {
   type Vector,
   WHOLE_CELL,
 } from "../../column-scan";
+import { findMapLeaves } from "../../map-leaves";
 import { buildAbsentLeaf, ENTRY_NAMES, findLeafText, findMember } from "../../struct-paths";
 import { mayShow, type ScalarKind } from "../../value-letters";
 import { followSlots, type OrcVector } from "./columns";
@@ -67,15 +68,23 @@ export function planScan(
             route === "absent" ? buildAbsentLeaf(count) : followRoute(find(id), route),
           ]),
         );
+      const positions = listPositions(from, from + count + 1);
+      const lookUpKeys = (id: number, keyPaths: readonly string[]) => {
+        const [keys, items] = listItems(vectors.get(id) as OrcVector, positions, ids);
+        return keys && items && findMapLeaves({ keys, items }, keyPaths);
+      };
       return {
         count,
-        vectors: plans.map(({ id, leaves }) => ({ ...toVector(find(id)), leaves: leaves && buildLeaves(id, leaves) })),
+        vectors: plans.map(({ id, leaves, keyPaths }) => ({
+          ...toVector(find(id)),
+          leaves: keyPaths ? lookUpKeys(id, keyPaths) : leaves && buildLeaves(id, leaves),
+        })),
         searched: searched?.map(({ id, column, screen }) => ({
           ...toVector(find(id)),
           column,
           screen: screen && {
             text: screen.text,
-            leaves: listItems(vectors.get(id) as OrcVector, listPositions(from, from + count + 1), screen.ids),
+            leaves: listItems(vectors.get(id) as OrcVector, positions, screen.ids),
           },
         })),
         gaps: [],
@@ -91,7 +100,10 @@ type Route = readonly number[] | "absent";
 type Routes = readonly (readonly [path: string, route: Route])[];
 
 function planColumn(types: readonly OrcType[], id: number, paths: readonly string[]) {
-  if (types[id]?.kind !== "struct") return { id, ids: withInner(types, [id]) };
+  const type = types[id];
+  const isScalarMap = type?.kind === "map" && type.inner.every((inner) => !NESTED.has(types[inner]?.kind));
+  const keyPaths = isScalarMap && paths.some(Boolean) ? paths : undefined;
+  if (type?.kind !== "struct") return { id, ids: withInner(types, [id]), keyPaths };
   const leaves: Routes = paths.flatMap((path) => {
     const route = findRoute(types, id, path);
     return route ? [[path, route] as const] : [];

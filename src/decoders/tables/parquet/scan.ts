@@ -1,7 +1,7 @@
 import type { RowGroup } from "hyparquet";
 import type { Decoded } from "../../../core/decoded";
 import { DecodeError } from "../../budget";
-import type { Batch, ItemVector, ScanRequest, Vector } from "../../column-scan";
+import type { Batch, ScanRequest, Vector } from "../../column-scan";
 import { WHOLE_CELL } from "../../column-scan";
 import { ENTRY_NAMES, findLeafText } from "../../struct-paths";
 import type { ByteSource } from "../../table";
@@ -14,7 +14,7 @@ import { GroupPages, slicePages } from "./group-pages";
 import { interpretField } from "./meaning";
 import { RowGroupReader } from "./row-group";
 import type { Field } from "./schema";
-import { buildVector, type ColumnPlan, isScalar, type LeafSlices, listMembers, planColumn } from "./struct-vector";
+import { buildVector, type ColumnPlan, isScalar, listItems, listMembers, planColumn } from "./struct-vector";
 
 const MAX_BATCH_ROWS = 32_768;
 /** Each column keeps a page and takes requests of its own. The row reader copes better with more. */
@@ -168,12 +168,6 @@ export class ParquetScanner {
 function readCell(column: Pages<unknown> | undefined, row: number): Decoded | undefined {
   const page = column?.page as OpenPage<PageCells> | undefined;
   return page?.content(row - page.first);
-}
-
-function listItems(leaf: Field, { count, findFlat, findList }: LeafSlices): readonly ItemVector[] {
-  if (leaf.repetition === 0) return [findFlat(leaf)];
-  const { rows, from } = findList(leaf);
-  return rows.listItems(from, from + count);
 }
 
 interface SearchPlan extends ColumnPlan {

@@ -1,6 +1,7 @@
 import type { Decoded } from "../../../core/decoded";
 import { Budget } from "../../budget";
-import { type LeafVector, readCell, type Vector } from "../../column-scan";
+import { type ItemVector, type LeafVector, readCell, type Vector } from "../../column-scan";
+import { findMapLeaves } from "../../map-leaves";
 import { buildAbsentLeaf, findMember } from "../../struct-paths";
 import { assemble } from "./assemble";
 import type { Leaf } from "./chunk";
@@ -16,6 +17,8 @@ export interface ColumnPlan {
   readonly stored: readonly Field[];
   /** by requested path */
   readonly leaves: ReadonlyMap<string, Field | "absent">;
+  /** of a map of scalars: the requested paths, which may name its keys */
+  readonly keyPaths?: readonly string[];
 }
 
 /** The rows of a batch in the open pages of its leaves. */
@@ -30,12 +33,16 @@ export const isScalar = ({ shape, repeated }: Field): boolean => shape === "valu
 
 const isStruct = ({ shape, repeated, fields }: Field): boolean => shape === "struct" && !repeated && fields.length > 0;
 
+const isScalarMap = ({ shape, repeated, fields: [entry] }: Field): boolean =>
+  shape === "map" && !repeated && entry?.fields.length === 2 && entry.fields.every(isScalar);
+
 /** The fields inside a field, at all depths. */
 export const listMembers = (field: Field): readonly Field[] =>
   field.fields.flatMap((member) => [member, ...listMembers(member)]);
 
 export function planColumn(whole: Field, paths: readonly string[]): ColumnPlan {
-  if (!isStruct(whole)) return { field: whole, stored: collectLeaves(whole), leaves: new Map() };
+  const keyPaths = isScalarMap(whole) && paths.some(Boolean) ? paths : undefined;
+  if (!isStruct(whole)) return { field: whole, stored: collectLeaves(whole), leaves: new Map(), keyPaths };
   const leaves = new Map<string, Field | "absent">();
   for (const path of paths) {
     const leaf = findLeaf(whole, path);
@@ -57,7 +64,7 @@ const prune = (field: Field, kept: ReadonlySet<unknown>): Field => ({
 });
 
 /** The vector of a column. A nested value is put together only for the rows whose cell is asked for. */
-export function buildVector({ field, leaves }: ColumnPlan, slices: LeafSlices): Vector {
+export function buildVector({ field, leaves, keyPaths }: ColumnPlan, slices: LeafSlices): Vector {
   const { count, findFlat: find } = slices;
   if (isScalar(field)) return find(field);
   const hasLists = collectLeaves(field).some(({ repetition }) => repetition > 0);
@@ -68,10 +75,22 @@ export function buildVector({ field, leaves }: ColumnPlan, slices: LeafSlices): 
   };
   return {
     values: { count, value: hasLists ? compileAssembler(field, slices) : compileReader(field, find).read },
-    leaves: new Map(
-      [...leaves].map(([path, leaf]) => [path, leaf === "absent" ? buildAbsentLeaf(count) : toLeaf(leaf)]),
-    ),
+    leaves: keyPaths
+      ? lookUpKeys(field, keyPaths, slices)
+      : new Map([...leaves].map(([path, leaf]) => [path, leaf === "absent" ? buildAbsentLeaf(count) : toLeaf(leaf)])),
   };
+}
+
+export function listItems(leaf: Field, { count, findFlat, findList }: LeafSlices): readonly ItemVector[] {
+  if (leaf.repetition === 0) return [findFlat(leaf)];
+  const { rows, from } = findList(leaf);
+  return rows.listItems(from, from + count);
+}
+
+/** Undefined if a row continues in another page. */
+function lookUpKeys(map: Field, paths: readonly string[], slices: LeafSlices): Vector["leaves"] {
+  const [keys, items, continued] = collectLeaves(map).flatMap((leaf) => listItems(leaf, slices));
+  return keys && items && !continued ? findMapLeaves({ keys, items }, paths) : undefined;
 }
 
 function compileAssembler(field: Field, { findFlat, findList }: LeafSlices): (at: number) => Decoded {
