@@ -35,6 +35,7 @@ async function run(): Promise<void> {
   const { signal } = stop;
   if (process.argv.includes("count") || process.argv.includes("changes"))
     (await import("./cli/heap-growth")).limitHeapGrowth();
+  else if (process.argv.includes("search")) (await import("./cli/heap-growth")).relaxSmallHeap();
   const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
   await Promise.all([flush(stdout, signal), flush(stderr, signal)]);
   // A library may have left a timer or a socket, so the process does not wait for its event loop.

@@ -1,9 +1,13 @@
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 
 const CHECK_INTERVAL_MS = 20;
+/** More than a search has before it reads. A changed flag would make Node compile its own modules without their cache. */
+const MIN_BUFFER_BYTES = 16 * 1024 * 1024;
 /** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
 const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 const OLD_GROWTH_PERCENT = 30;
+/** Up to this size, the old generation may grow by so much between two collections. */
+const SMALL_HEAP = { bytes: 32 * 1024 * 1024, growthPercent: 400 } as const;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
 const KNOWN_V8 = /^1[23]\./;
 
@@ -23,4 +27,21 @@ export function limitHeapGrowth(): void {
     setFlagsFromString(`--heap-growing-percent=${OLD_GROWTH_PERCENT}`);
   };
   setInterval(check, CHECK_INTERVAL_MS).unref();
+}
+
+/**
+ * Makes V8 collect a small heap later. Buffers count as its growth, so a search that receives many and creates few objects
+ * would collect the whole heap every 25 MB or so, which is a quarter of its time.
+ */
+export function relaxSmallHeap(): void {
+  if (!KNOWN_V8.test(process.versions.v8)) return;
+  let isRelaxed = false;
+  const timer = setInterval(() => {
+    if (!isRelaxed && getHeapStatistics().external_memory < MIN_BUFFER_BYTES) return;
+    const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
+    const isSmall = old.reduce((sum, space) => sum + space.space_used_size, 0) <= SMALL_HEAP.bytes;
+    if (isSmall !== isRelaxed) setFlagsFromString(`--heap-growing-percent=${isSmall ? SMALL_HEAP.growthPercent : 0}`);
+    isRelaxed = isSmall;
+    if (!isSmall) clearInterval(timer);
+  }, CHECK_INTERVAL_MS).unref();
 }
