@@ -25,9 +25,9 @@ const VARIANTS: readonly Partial<TopicShape>[] = [
   { format: "protobuf" },
 ];
 
-/** kcat and grep need a longer topic to run for half a second. */
-export const countRecords = ({ format, records }: TopicShape, operation: Operation): number =>
-  format === "json" && operation === "text" ? (records * 10) / 3 : records;
+/** kcat and grep need a longer topic to run for half a second. In batches of one record, writing it would take many minutes. */
+export const countRecords = ({ format, batch, records }: TopicShape, operation: Operation): number =>
+  format === "json" && batch > 1 && operation === "text" ? (records * 10) / 3 : records;
 
 export const formatShape = ({ format, codec, batch }: TopicShape): string => `kafka.${format}.${codec}.${batch}`;
 
