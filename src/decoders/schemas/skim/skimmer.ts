@@ -138,8 +138,8 @@ const compileProtoSkim: CompileSkim = (schema, paths, probe) => {
     const isFirst = reader.bytes[reader.at] === 0;
     // Apicurio may write the message's name in place of its path.
     if (!isFirst && reader.bytes[reader.at + 1] === 0x0a) return undefined;
-    const path = readMessagePath(reader);
-    return reader.budget.nest(isFirst ? first : find(path), reader, end);
+    if (isFirst) reader.at++;
+    return reader.budget.nest(isFirst ? first : find(readMessagePath(reader)), reader, end);
   };
 };
 

@@ -1,7 +1,7 @@
-import { isUtf8 } from "node:buffer";
 import type { SearchLiteral } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
+import { skipUtf8Character } from "../../../core/utf8-character";
 import type { Reader } from "../../reader";
 import { mayShow, type ScalarKind } from "../../value-letters";
 
@@ -49,13 +49,14 @@ export class TextProbe {
 
 /** Whether bytes are text that JSON shows without escapes, apart from its quotes. */
 export function isVerbatim(bytes: Uint8Array, start: number, end: number): boolean {
-  let bits = 0;
   for (let at = start; at < end; at++) {
     const byte = bytes[at] as number;
-    if (byte < 0x20 || byte === 0x5c) return false;
-    bits |= byte;
+    if ((byte - 0x20) >>> 0 < 0x60 && byte !== 0x5c) continue;
+    if (byte < 0x80) return false;
+    at = skipUtf8Character(bytes, at) - 1;
+    if (at < 0 || at >= end) return false;
   }
-  return bits < 0x80 || isUtf8(bytes.subarray(start, end));
+  return true;
 }
 
 /** Skips a value by decoding it. */

@@ -17,12 +17,22 @@ export class OpenBatch {
   damage: unknown;
   /** the offset of the last intact record, relative to the batch */
   lastDelta = -1;
+  /** the offset after the batch */
+  readonly endOffset: bigint;
 
   constructor(
     readonly batch: RecordBatch,
     readonly outcome: Outcome,
     public bytes: Uint8Array,
-  ) {}
+  ) {
+    this.endOffset = batch.lastOffset + 1n;
+  }
+
+  /** An offset relative to the batch. One beyond it gives the nearer end, which needs no slow conversion. */
+  toDelta(offset: bigint): number {
+    const { firstOffset, lastOffsetDelta } = this.batch;
+    return offset <= firstOffset ? 0 : offset >= this.endOffset ? lastOffsetDelta + 1 : Number(offset - firstOffset);
+  }
 
   /** Locates further records. Returns true at the end of the batch, or of its intact part. */
   locate(cursor: RecordCursor): boolean {

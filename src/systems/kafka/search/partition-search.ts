@@ -59,6 +59,8 @@ export class PartitionSearch implements HitSource {
   taken = 0;
   /** the indexes of the records in the current block that may match, with the next one at the end */
   private readonly candidates: number[] = [];
+  /** the offsets that the range had left when the block was screened, relative to the batch */
+  private readonly wanted = { low: 0, high: 0 };
   private readonly counted: { next: bigint } | undefined;
   private print: PrintRecord | undefined;
   private isStopped = false;
@@ -221,7 +223,7 @@ export class PartitionSearch implements HitSource {
 
   private close(open: OpenBatch): void {
     if (open.damage) this.skipDamage(open);
-    this.pass(open.batch.firstOffset, open.batch.lastOffset + 1n);
+    this.pass(open.batch.firstOffset, open.endOffset);
     this.backlog.open = undefined;
     this.step.memory.open -= open.bytes.length;
     if (this.candidates.length) this.candidates.length = 0;
@@ -236,16 +238,14 @@ export class PartitionSearch implements HitSource {
    * fields suffice. Returns false at the end of the block.
    */
   private findCandidate(open: OpenBatch): boolean {
-    const { candidates, counted, range, screen } = this;
+    const { candidates, counted, wanted, screen } = this;
     if (!candidates.length) this.screenBlock(open);
     if (!candidates.length) return false;
     const { batch, bytes, starts } = open;
-    const { firstOffset } = batch;
     const { cursor } = this.opener;
     const { sink } = this.step.criteria;
-    const low = Number(range.low - firstOffset);
-    const high = Number(range.high - firstOffset);
-    const uncounted = counted ? Number(counted.next - firstOffset) : 0;
+    const { low, high } = wanted;
+    const uncounted = counted ? open.toDelta(counted.next) : 0;
     let lastCounted = -1;
     for (; candidates.length; this.dropCandidate(open)) {
       const { offsetDelta } = cursor.read(bytes, starts[candidates.at(-1) as number] as number);
@@ -253,7 +253,9 @@ export class PartitionSearch implements HitSource {
       if (!screen.projected || offsetDelta < uncounted || !sink?.addProjected?.(screen.projected)) break;
       lastCounted = offsetDelta;
     }
-    if (counted && lastCounted >= 0) counted.next = firstOffset + BigInt(lastCounted + 1);
+    if (counted && lastCounted >= 0)
+      counted.next =
+        lastCounted === batch.lastOffsetDelta ? open.endOffset : batch.firstOffset + BigInt(lastCounted + 1);
     return candidates.length > 0;
   }
 
@@ -268,7 +270,9 @@ export class PartitionSearch implements HitSource {
       if (isNewest) first = high - count;
     }
     this.screen.select(open, first, first + count, candidates);
-    if (!isNewest) candidates.reverse();
+    this.wanted.low = open.toDelta(this.range.low);
+    this.wanted.high = open.toDelta(this.range.high);
+    if (!isNewest && candidates.length > 1) candidates.reverse();
     if (!candidates.length) this.passRecords(open, first, first + count);
   }
 

@@ -1,9 +1,9 @@
-import { isUtf8 } from "node:buffer";
+import { skipUtf8Character } from "../../../core/utf8-character";
 import { isConnectJson, mayBeCutJson } from "../../kit/decoded-value";
 import { SpecialBytes } from "./special-bytes";
 
-/** Shorter parts, and those of smaller blocks, are not worth a call into WebAssembly. */
-const MIN_MARKED = { part: 48, block: 1024 } as const;
+/** Shorter parts are not worth a call into WebAssembly. */
+const MIN_MARKED_BYTES = 48;
 
 /** Recognizes the keys, values and headers in a block of records whose decoding shows no more than their bytes. */
 export class PlainText {
@@ -14,7 +14,7 @@ export class PlainText {
 
   reset(bytes: Uint8Array): void {
     this.bytes = bytes;
-    this.isMarked = bytes.length < MIN_MARKED.block ? false : undefined;
+    this.isMarked = undefined;
   }
 
   /** Whether the bytes are text without control characters, `\u…` escapes or an embedded schema. */
@@ -22,17 +22,22 @@ export class PlainText {
     const { bytes } = this;
     if (end <= start) return true;
     if (bytes[start] === 0) return false;
-    if (end - start >= MIN_MARKED.part) this.isMarked ??= this.special.mark(bytes);
-    let bits = 0;
-    for (let at = this.isMarked ? this.special.find(start, end) : start; at < end; at++) {
+    if (end - start >= MIN_MARKED_BYTES) this.isMarked ??= this.special.mark(bytes);
+    const { isMarked, special } = this;
+    for (let at = isMarked ? special.find(start, end) : start; at < end; ) {
       const byte = bytes[at] as number;
-      if (byte < 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09) return false;
-      if (byte === 0x5c && bytes[at + 1] === 0x75) return false;
-      bits |= byte;
-      if (this.isMarked && byte < 0x80) at = this.special.find(at + 1, end) - 1;
+      if (byte >= 0x80) {
+        at = skipUtf8Character(bytes, at);
+        if (at < 0 || at > end) return false;
+        if (at < end && (bytes[at] as number) >= 0x80) continue;
+      } else {
+        at++;
+        if (byte < 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09) return false;
+        if (byte === 0x5c && bytes[at] === 0x75) return false;
+      }
+      if (isMarked) at = special.find(at, end);
     }
-    if (isConnectJsonAt(bytes, start, end) || mayBeCutJson(bytes, start, end)) return false;
-    return bits < 0x80 || isUtf8(bytes.subarray(start, end));
+    return !isConnectJsonAt(bytes, start, end) && !mayBeCutJson(bytes, start, end);
   }
 }
 

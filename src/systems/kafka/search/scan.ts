@@ -30,6 +30,8 @@ const [MIN_BYTES, MAX_BYTES] = [1024 * 1024, 8 * 1024 * 1024];
 /** For slow connections: a request should take this share of the timeout, but has at least this size. */
 const PART_OF_TIMEOUT = 0.1;
 const SLOW_BYTES = 128 * 1024;
+/** Small batches share one reading of the clock for so many bytes. */
+const UNTIMED_BYTES = 4 * 1024;
 /** number of partitions per request */
 const MAX_PARTITIONS = 500;
 /** estimated size of a record, for partitions with few of them */
@@ -61,6 +63,8 @@ export class Scan implements StepContext {
   private readonly searches = new Map<SearchRange, PartitionSearch>();
   private hasHits = false;
   private searchedBytes = 0;
+  /** So many bytes are searched in any case, at first so that the first page does not depend on the machine's speed. */
+  private untimedBytes = MAX_BYTES;
 
   constructor(
     private readonly cluster: Cluster,
@@ -90,9 +94,12 @@ export class Scan implements StepContext {
     return left.length ? new Map(left.map(({ range, backlog }) => [identifyRange(range), backlog])) : undefined;
   }
 
-  admit({ size, count, control }: RecordBatch): boolean {
-    // The first bytes are searched in any case, so that the first page does not depend on the machine's speed.
-    if (this.memory.open > MAX_BACKLOG_BYTES.open || (this.searchedBytes > MAX_BYTES && this.isLate)) return false;
+  admit({ size, count, control, codec }: RecordBatch): boolean {
+    if (this.memory.open > MAX_BACKLOG_BYTES.open) return false;
+    if (this.searchedBytes > this.untimedBytes) {
+      if (this.isLate) return false;
+      if (codec === "none") this.untimedBytes = this.searchedBytes + UNTIMED_BYTES;
+    }
     this.searchedBytes += size;
     if (!control) this.records += count;
     return true;

@@ -1,39 +1,33 @@
 import { defineKernel } from "../../../core/wasm/kernel";
 
-/** bytes that are classified in one call; their bits follow them in the memory */
-const PART_BYTES = 64 * 1024;
+/** Max bytes that are marked at once; their bits follow them in the memory. */
+const MAX_BYTES = 4 * 1024 * 1024;
 
 const getKernel = defineKernel(
   `(func (param $size i32) (local $at i32) (local $bytes v128)
     (loop $next
       (local.set $bytes (v128.load $at))
-      (i32.store16 (i32.add (i32.shr_u $at 3) ${PART_BYTES})
+      (i32.store16 (i32.add (i32.shr_u $at 3) ${MAX_BYTES})
         ;; As signed numbers, the bytes beyond ASCII are below the space too.
         (i8x16.bitmask (v128.or (i8x16.lt_s $bytes (i8x16.splat 0x20)) (i8x16.eq $bytes (i8x16.splat 0x5c)))))
       (br_if $next (i32.lt_u (local.tee $at (i32.add $at 16)) $size))))`,
-  PART_BYTES + PART_BYTES / 8,
+  MAX_BYTES + MAX_BYTES / 8 + 4,
 );
 
-/** Marks the control characters, backslashes and bytes beyond ASCII in a batch, with one bit for each byte. */
+/**
+ * Marks the control characters, backslashes and bytes beyond ASCII in a block, with one bit for each byte. The marks stay in
+ * the memory of the kernel, so they are invalid after an `await`.
+ */
 export class SpecialBytes {
-  private bits = new Uint8Array();
-  private words = new DataView(this.bits.buffer);
+  private words: DataView = new DataView(new ArrayBuffer(0));
 
-  /** Replaces the marks. Returns false if the runtime cannot compute them. */
+  /** Replaces the marks. Returns false if there are too many bytes, or if the runtime cannot compute them. */
   mark(bytes: Uint8Array): boolean {
-    const kernel = getKernel();
+    const kernel = bytes.length <= MAX_BYTES ? getKernel() : undefined;
     if (!kernel) return false;
-    const needed = (bytes.length >> 3) + 8;
-    if (needed > this.bits.length) {
-      this.bits = new Uint8Array(needed * 2);
-      this.words = new DataView(this.bits.buffer);
-    }
-    for (let at = 0; at < bytes.length; at += PART_BYTES) {
-      const part = bytes.subarray(at, at + PART_BYTES);
-      kernel.memory.set(part);
-      kernel.run(part.length);
-      this.bits.set(kernel.memory.subarray(PART_BYTES, PART_BYTES + ((part.length + 7) >> 3)), at >> 3);
-    }
+    if (!this.words.byteLength) this.words = new DataView(kernel.memory.buffer, MAX_BYTES);
+    kernel.memory.set(bytes);
+    kernel.run(bytes.length);
     return true;
   }
 

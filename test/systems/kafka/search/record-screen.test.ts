@@ -69,7 +69,7 @@ describe("the records that a search stops at", () => {
       assert.ok(batch);
       const filter = compileFilter(wanted);
       const found = candidatesOf(batch, filter);
-      // After a large record, the others are checked with the marks of `SpecialBytes`.
+      // After a long value, even short ones are checked with the marks of `SpecialBytes`.
       const padded = [{ value: Buffer.alloc(1_100, "-") }, ...list].map((one, index) => ({
         ...one,
         offset: BigInt(index),

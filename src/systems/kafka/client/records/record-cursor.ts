@@ -49,7 +49,45 @@ export class RecordCursor {
   /** Moves to the record at `start`, which begins with its length. Throws a `MalformedError` if it is damaged. */
   read(bytes: Uint8Array, start: number): this {
     this.bytes = bytes;
-    this.start = this.at = start;
+    this.start = start;
+    if (!this.locateShort(bytes, start)) this.locate(bytes, start);
+    this.headersAt = this.at;
+    this.mayNameSchema = false;
+    if (this.headerCount !== 0) this.checkHeaders();
+    return this;
+  }
+
+  /** Like `locate`, but faster, for an intact record whose lengths and offset take up to two bytes each. */
+  private locateShort(bytes: Uint8Array, start: number): boolean {
+    const length = peekShortVarint(bytes, start);
+    let at = start + (length & 3);
+    const end = at + (length >> 2);
+    const timeAt = ++at;
+    while (at < timeAt + 4 && (bytes[at] as number) >= 0x80) at++;
+    if (!(length & 3 && end <= bytes.length && (bytes[at++] as number) < 0x80)) return false;
+    this.timeAt = timeAt;
+    this.timeEnd = at;
+    const delta = peekShortVarint(bytes, at);
+    at += delta & 3;
+    const key = peekShortVarint(bytes, at);
+    this.keyAt = at += key & 3;
+    if (key > 0) at += key >> 2;
+    const value = peekShortVarint(bytes, at);
+    this.valueAt = at += value & 3;
+    if (value > 0) at += value >> 2;
+    const headers = peekShortVarint(bytes, at);
+    this.at = at += headers & 3;
+    this.end = end;
+    this.offsetDelta = delta >> 2;
+    this.keyLength = key >> 2;
+    this.valueLength = value >> 2;
+    this.headerCount = headers >> 2;
+    // Nothing moves past a longer number, so `headers` is 0 after any of them.
+    return headers > 0 && at + this.headerCount <= end;
+  }
+
+  private locate(bytes: Uint8Array, start: number): void {
+    this.at = start;
     this.end = bytes.length;
     const length = this.readLength();
     if (length <= 0) throw new MalformedError(`a record of ${length} bytes`);
@@ -64,10 +102,6 @@ export class RecordCursor {
     this.valueLength = this.readLength();
     this.valueAt = this.skip(this.valueLength);
     this.headerCount = this.readLength();
-    this.headersAt = this.at;
-    this.mayNameSchema = false;
-    if (this.headerCount !== 0) this.checkHeaders();
-    return this;
   }
 
   /** Whether a header's value that is not empty passes the test. */
@@ -152,6 +186,18 @@ export class RecordCursor {
     }
     throw new MalformedError(this.at > this.end ? "a record that is cut off" : "a number is too long");
   }
+}
+
+/** A zigzag number times four, plus its size in bytes. 0 if it has more than two, or is cut off. */
+function peekShortVarint(bytes: Uint8Array, at: number): number {
+  let value = bytes[at] as number;
+  let size = 1;
+  if (!(value < 0x80)) {
+    const high = bytes[at + size++] as number;
+    if (!(high < 0x80)) return 0;
+    value += (high << 7) - 0x80;
+  }
+  return (((value >> 1) ^ -(value & 1)) << 2) | size;
 }
 
 const toView = (memory: Uint8Array, at: number, length: number): Uint8Array | null =>
