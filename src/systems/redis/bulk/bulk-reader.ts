@@ -80,9 +80,18 @@ export class BulkReader {
       if (!isRefused) this.accepted.add(name);
       if (isRefused || keys.length === 1) return toReplies(new Array(keys.length).fill(outcome));
     }
+    return this.sendAccepted(command, keys, fields);
+  }
+
+  protected async sendAccepted(
+    command: Command,
+    keys: ByteList,
+    fields?: ByteList,
+    node = this.node,
+  ): Promise<BulkReplies> {
     const pipeline = new KeyPipeline(command, keys, fields);
-    const list = await this.node?.sendForKeys(this.db, pipeline, this.signal);
-    const failures = this.toFailures(pipeline.errors);
+    const list = await node?.sendForKeys(this.db, pipeline, this.signal);
+    const failures = this.toFailures(pipeline.errors, node?.hostPort);
     if (list && ![...new Set(failures.values())].some(redirection)) return { list, failures };
     return toReplies(await this.batch(command, keys.toArray(), fields));
   }
@@ -96,15 +105,15 @@ export class BulkReader {
     return this.deployment.batch(this.db, commands, this.signal);
   }
 
-  private toFailures(errors: ReadonlyMap<number, string>): ReadonlyMap<number, Failure> {
-    const server = text("Redis at {0}", this.node?.hostPort ?? "?");
+  private toFailures(errors: ReadonlyMap<number, string>, hostPort = "?"): ReadonlyMap<number, Failure> {
+    const server = text("Redis at {0}", hostPort);
     const known = new Map<string, Failure>();
     const toFailure = (message: string) => getOrCreate(known, message, () => replyFailure(message, server));
     return new Map([...errors].map(([index, message]) => [index, toFailure(message)]));
   }
 }
 
-function toReplies(outcomes: readonly Outcome[]): BulkReplies {
+export function toReplies(outcomes: readonly Outcome[]): BulkReplies {
   const failures = new Map<number, Failure>();
   const replies = outcomes.map((outcome, index) => {
     if (isFailure(outcome)) failures.set(index, outcome);

@@ -248,17 +248,22 @@ const SLOTS = 16384;
 
 /** The slot of a key: CRC16 (XMODEM) of the key, or of its hash tag `{…}` if that is not empty. */
 export function computeSlot(key: Uint8Array): number {
-  const open = key.indexOf(0x7b);
-  const close = open < 0 ? -1 : key.indexOf(0x7d, open + 1);
+  // For short keys, a loop is faster than a native search.
+  let open = 0;
+  while (open < key.length && key[open] !== 0x7b) open++;
+  const close = open < key.length ? key.indexOf(0x7d, open + 1) : -1;
   return crc16(close > open + 1 ? key.subarray(open + 1, close) : key) % SLOTS;
 }
 
+const CRC_TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte << 8;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1;
+  return crc;
+});
+
 function crc16(bytes: Uint8Array): number {
   let crc = 0;
-  for (const byte of bytes) {
-    crc ^= byte << 8;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1;
-    crc &= 0xffff;
-  }
+  for (let at = 0; at < bytes.length; at++)
+    crc = ((crc << 8) & 0xffff) ^ (CRC_TABLE[(crc >> 8) ^ (bytes[at] as number)] as number);
   return crc;
 }

@@ -14,6 +14,8 @@ export interface Route extends KeyAccess {
   readonly origin: ReadSource | undefined;
   /** identifies the server process that a cursor from this route belongs to; undefined: no need to */
   readonly pin: string | undefined;
+  /** Finds the primary of each key. */
+  locate: Deployment["locate"];
   /** The node that serves the keys of this primary. */
   at(primary: ServerNode): ReadNode;
   /** A route over the same nodes and with the same `origin`, for another scan: each route carries only one cursor. */
@@ -41,6 +43,7 @@ export function primaryReads(deployment: Deployment): Reads {
     pin: undefined,
     nodes: (signal) => deployment.nodes(signal),
     batch: (...request) => deployment.batch(...request),
+    locate: (signal) => deployment.locate(signal),
     at: (primary) => primary,
     fork: () => route,
   };

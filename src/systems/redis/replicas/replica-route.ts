@@ -75,6 +75,10 @@ export class ReplicaRoute implements Route {
     return (await this.context.deployment.nodes(signal)).map((primary) => this.at(primary));
   }
 
+  locate(signal: AbortSignal) {
+    return this.context.deployment.locate(signal);
+  }
+
   at(primary: ServerNode): ReadNode {
     return {
       scan: (_, db, command, signal) =>

@@ -39,10 +39,10 @@ export function searchAlongScans(
     if (key?.kind !== "key") return undefined;
     await beforeOpening(address, opening);
     const route = tree.scanRoute(key.db).fork(undefined);
-    // Only `batch` keeps a cursor on its replica, and gives a node of a cluster its share of the timeout.
-    const isRouted = route instanceof ReplicaRoute || route.mode === "cluster";
+    // Only `batch` keeps a cursor on its replica.
+    const isRouted = route instanceof ReplicaRoute;
     const openBulk = async (signal: AbortSignal) =>
-      new BulkReader(route, isRouted ? undefined : (await route.nodes(signal))[0], key.db, accepted, signal);
+      new BulkReader(route, isRouted ? undefined : (await route.locate(signal))(key.key), key.db, accepted, signal);
     return { key, route, openBulk, decoder, namesOnly: opened.namesOnly };
   }
   const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({

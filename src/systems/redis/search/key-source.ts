@@ -5,6 +5,7 @@ import { keyValue } from "../../kit/names/name-address";
 import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { NO_KEY_FACTS, type WalkOptions } from "../../kit/search/walk-options";
 import { BulkReader } from "../bulk/bulk-reader";
+import { ClusterReader } from "../bulk/cluster-reader";
 import { readShortStrings, readTypes, readValues } from "../bulk/values";
 import type { RedisLocks } from "../locks/source";
 import { isCollection } from "../tree/keys";
@@ -21,7 +22,8 @@ export function keySource(
   const openReader = async (db: number, signal: AbortSignal) => {
     const route = tree.scanRoute(db);
     // In a cluster, a page has the keys of all nodes.
-    const [node] = route.mode === "cluster" ? [] : await route.nodes(signal);
+    if (route.mode === "cluster") return new ClusterReader(route, db, accepted, signal);
+    const [node] = await route.nodes(signal);
     return new BulkReader(route, node, db, accepted, signal);
   };
   return {

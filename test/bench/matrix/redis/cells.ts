@@ -1,4 +1,6 @@
+import assert from "node:assert/strict";
 import { isRecord } from "../../../../src/core/is-record";
+import { joinCluster } from "../../../systems/redis/join-cluster";
 import { ownServer, writer } from "../../../systems/redis/own-server";
 import { bundle } from "../../bundle";
 import type { Cell, Family } from "../cell";
@@ -64,26 +66,36 @@ function toArguments({ url, operation, byEntry, text, command }: PeerTask): read
 
 /** Each type as many small keys and as a few large ones, against a script with ioredis. */
 export const redisCells: Family = ({ folder, scale, onClose }) => {
-  const start = once(async () => {
-    const server = await ownServer(["--appendonly", "no", "--save", ""]);
+  async function startNode(...args: string[]) {
+    const server = await ownServer(["--appendonly", "no", "--save", "", ...args]);
     const client = writer(server);
     onClose(async () => {
       client.disconnect();
       await server.stop();
     });
-    return { server, client, peer: await bundle("test/bench/matrix/redis/peer.ts", folder) };
-  });
+    return { server, client };
+  }
+  const startSingle = once(async () => [await startNode()]);
+  async function startCluster() {
+    const nodes = await Promise.all([1, 2, 3].map(() => startNode("--cluster-enabled", "yes")));
+    await joinCluster(nodes.map(({ server }) => server));
+    return nodes;
+  }
+  const bundlePeer = once(() => bundle("test/bench/matrix/redis/peer.ts", folder));
   /** The server holds one set at a time. */
   let written: KeySet | undefined;
 
-  async function provide(data: KeySet, isLarge: boolean, operation: Operation): Promise<Cell> {
-    const { server, client, peer } = await start();
+  async function provide(data: KeySet, isLarge: boolean, operation: Operation, start = startSingle): Promise<Cell> {
+    const [nodes, peer] = [await start(), await bundlePeer()];
+    const { server, client } = nodes[0] ?? assert.fail();
     const { type, keys, rowsPerKey } = data;
-    if (written !== data) await client.flushall().then(() => writeKeys(client, data));
+    if (written !== data)
+      for (const node of nodes) await node.client.flushall().then(() => writeKeys(node.client, data));
     written = data;
     const hasEntries = type !== "string" && rowsPerKey > 1;
     const task: PeerTask = {
       url: `${server.url}/0`,
+      otherUrls: nodes.slice(1).map((node) => node.server.url),
       type,
       isLarge,
       operation,
@@ -110,5 +122,6 @@ export const redisCells: Family = ({ folder, scale, onClose }) => {
       for (const operation of OPERATIONS)
         cells[`redis.${type}.${size}.${operation}`] = () => provide(data, size === "large", operation);
     }
+  cells["redis.cluster.count"] = () => provide(planKeys("hash", false, scale), false, "count", startCluster);
   return cells;
 };

@@ -46,7 +46,7 @@ function addKey(pipeline: ChainableCommander, type: KeyType, key: string, rows: 
   }
 }
 
-/** Writes the keys `order:0`, `order:1` and so on. */
+/** Writes the keys `order:0`, `order:1` and so on. A node of a cluster takes only its own. */
 export async function writeKeys(client: Redis, { type, keys, rowsPerKey }: KeySet): Promise<void> {
   for (let key = 0; key < keys; ) {
     const pipeline = client.pipeline();
@@ -54,6 +54,6 @@ export async function writeKeys(client: Redis, { type, keys, rowsPerKey }: KeySe
       const own = Array.from({ length: rowsPerKey }, (_, at) => createRow(key * rowsPerKey + at));
       addKey(pipeline, type, `order:${key}`, own);
     }
-    for (const [error] of (await pipeline.exec()) ?? []) if (error) throw error;
+    for (const [error] of (await pipeline.exec()) ?? []) if (error && !error.message.startsWith("MOVED")) throw error;
   }
 }

@@ -5,6 +5,8 @@ import type { KeyType } from "./data";
 
 export interface PeerTask {
   readonly url: string;
+  /** the other primaries of a cluster */
+  readonly otherUrls: readonly string[];
   readonly type: KeyType;
   readonly isLarge: boolean;
   readonly operation: "text" | "condition" | "count" | "print" | "changes";
@@ -20,8 +22,12 @@ type Visit = (key: string, elements: string[] | StreamEntry[]) => void;
 
 const STEP = 1_000;
 const LARGE_STRINGS_AT_ONCE = 8;
-const { url, type, isLarge, operation, byEntry, text, command }: PeerTask = JSON.parse(process.argv[2] ?? "");
-const client = new Redis(url, { protocol: 2, enableReadyCheck: false, disableClientInfo: true });
+const { url, otherUrls, type, isLarge, operation, byEntry, text, command }: PeerTask = JSON.parse(
+  process.argv[2] ?? "",
+);
+const clients = [url, ...otherUrls].map(
+  (one) => new Redis(one, { protocol: 2, enableReadyCheck: false, disableClientInfo: true }),
+);
 const isRecord = type === "hash" && !isLarge;
 const scores = operation === "print" || operation === "changes" ? ["WITHSCORES"] : [];
 const field = operation === "count" ? "tier" : operation === "condition" ? "amount" : undefined;
@@ -33,7 +39,7 @@ function toCommand(key: string): [string, ...string[]] {
   return type === "list" ? ["LRANGE", key, "0", "-1"] : ["ZRANGE", key, "0", "-1", ...scores];
 }
 
-async function readLarge(key: string, visit: Visit): Promise<void> {
+async function readLarge(client: Redis, key: string, visit: Visit): Promise<void> {
   let cursor = "0";
   for (let at = 0; ; at += STEP) {
     let part: string[] | StreamEntry[];
@@ -60,13 +66,17 @@ function print(line: object): void {
 }
 
 async function readAll(visit: Visit): Promise<void> {
+  for (const client of clients) await readNode(client, visit);
+}
+
+async function readNode(client: Redis, visit: Visit): Promise<void> {
   for await (const keys of client.scanStream({ count: STEP }) as AsyncIterable<string[]>) {
     if (type === "string")
       while (keys.length) {
         const own = keys.splice(0, isLarge ? LARGE_STRINGS_AT_ONCE : keys.length);
         for (const [at, value] of (await client.mget(own)).entries()) visit(own[at] as string, [value as string]);
       }
-    else if (isLarge) for (const key of keys) await readLarge(key, visit);
+    else if (isLarge) for (const key of keys) await readLarge(client, key, visit);
     else {
       const pipeline = client.pipeline();
       for (const key of keys) pipeline.call(...toCommand(key));
@@ -145,5 +155,5 @@ const OPERATIONS: Record<PeerTask["operation"], () => Promise<void>> = {
 
 void OPERATIONS[operation]().finally(() => {
   flush();
-  client.disconnect();
+  for (const client of clients) client.disconnect();
 });

@@ -105,6 +105,13 @@ describe("a real Redis cluster", () => {
     assert.deepEqual([names.length, state], [coverage.read, "complete"]);
   });
 
+  async function assertValuesFound(): Promise<void> {
+    const { names } = await searchAll(session.search, below(0, "app:3:"), { expression: "value < 50" });
+    assert.deepEqual(names.toSorted(), ["app:3:13", "app:3:23", "app:3:3", "app:3:33", "app:3:43"]);
+  }
+
+  it("assigns the values of all masters to their keys", assertValuesFound);
+
   it("is recognised, and lists the keys of all masters once", async () => {
     assert.equal(facts(await session.check(NEVER)).Mode, "cluster");
     assert.deepEqual(rowsOf(await allRows(session, ROOT)), ["db0: 3,001 keys"]);
@@ -170,6 +177,7 @@ describe("a real Redis cluster", () => {
     await redisCli(owner, ["MIGRATE", "127.0.0.1", `${other.port}`, "app:3:3", "0", "5000"]);
     const asked = await session.read(keyAt(0, "app:3:3"), { offset: 0, length: 10 }, NEVER);
     assert.equal(Buffer.from(asked.bytes).toString(), "3");
+    await assertValuesFound();
     await session.children(database(0), { limit: 10, refresh: true }, NEVER);
     const page = await firstPage(session, database(0));
     assert.equal(isComplete(page.coverage), false);
