@@ -140,10 +140,18 @@ export function addressFromUriParts(uri: UriParts): Address | undefined {
   };
 }
 
-const RESERVED = /[%?#\s"<>^`{}|]/g;
+const RESERVED = /[%?#\s"<>^`{}|]/;
 
-const percent = (text: string): string =>
-  text.search(RESERVED) < 0 ? text : text.replace(RESERVED, encodeURIComponent);
+/** Text in which `encodeURI` escapes exactly the reserved characters. */
+const URI_TEXT = /^[ -"$->@-Z^-~]*$/;
+const URI_TEXT_RUNS = /[ -"$->@-Z^-~]+|[?#\s]/g;
+
+/** The member of a set may be a whole JSON object, for which a call for each reserved character is slow. */
+function percent(text: string): string {
+  if (!RESERVED.test(text)) return text;
+  if (URI_TEXT.test(text)) return encodeURI(text);
+  return text.replace(URI_TEXT_RUNS, (run) => (run === "?" || run === "#" ? encodeURIComponent(run) : encodeURI(run)));
+}
 
 /** The address as text that `parseAddress` and `Uri.parse` read back; also the stable id of a tree's row. */
 export function formatAddress(address: Address): string {

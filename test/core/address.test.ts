@@ -137,3 +137,16 @@ describe("address", () => {
     assert.equal(addressFromUriParts({ scheme: "file", authority: "", path: "/a", query: "" }), undefined);
   });
 });
+
+describe("the text of an address", () => {
+  it("escapes exactly the reserved characters", () => {
+    for (let code = 0; code <= 0x3000; code++) {
+      const character = String.fromCharCode(code);
+      const escaped = /[%?#\s"<>^`{}|]/.test(character) ? encodeURIComponent(character) : character;
+      assert.equal(
+        formatAddress({ profile: "p", connection: "c", path: [`{${character}}`] }),
+        `cluster://p/c/%7B${escaped}%7D`,
+      );
+    }
+  });
+});

@@ -1,6 +1,5 @@
 import type { Address } from "../address";
 import type { Decoded } from "../decoded";
-import type { StoredJson } from "../json-writer";
 import type { PathSelection } from "../path-pattern";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
@@ -238,8 +237,8 @@ export interface SearchedItem {
   problem(role: "key" | "value"): Text | undefined;
   /** The format and schema that `decoded`, once it has resolved, used for the value; undefined for text and JSON. */
   readonly format?: string;
-  /** The value, if `decoded` would only parse it as JSON. Printing it then needs no parsing. */
-  readStoredJson?(): StoredJson | undefined;
+  /** The value for a `JsonWriter`, with `StoredJson` for what `decoded` would only parse. */
+  readStoredJson?(): object | undefined;
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
 }

@@ -1,4 +1,4 @@
-import { shown } from "../../core/bytes";
+import { showBeginning, shown } from "../../core/bytes";
 import {
   type FieldCondition,
   KEY_FACTS,
@@ -14,7 +14,7 @@ import { mayBeKombuMessage } from "../../core/frameworks/kombu";
 import { splitAtUuid } from "../../core/stored-forms";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
-import { anyValue, type Condition } from "./condition";
+import { allOf, anyValue, type Condition } from "./condition";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
@@ -55,18 +55,19 @@ export function compileQuery(
   const key = query.keyPattern === undefined ? exactKey : keyPatternCondition(query.keyPattern);
   const expression = query.expression?.trim() ? parseExpression(query.expression, timeZone, resolve) : undefined;
   const conditions = [key, expression].filter((condition) => condition !== undefined);
-  const parts: Part[] = [
-    ...(text ? [textPart(text.trim() || text, matchCase)] : []),
-    ...where.map((condition) => fieldPart(condition, matchCase, resolve)),
-  ];
-  const paths = expression?.fields.flatMap(({ inValue }) => (inValue ? [inValue.path] : [])) ?? [];
+  const fieldParts = where.map((condition) => fieldPart(condition, matchCase, resolve));
+  const parts: Part[] = [...(text ? [textPart(text.trim() || text, matchCase)] : []), ...fieldParts];
+  const necessary = allOf([
+    ...(expression ? [expression] : []),
+    ...fieldParts.map(({ field, findIn }) => anyValue(field, (value) => findIn(value) !== undefined)),
+  ]);
+  const paths = necessary.fields.flatMap(({ inValue }) => (inValue ? [inValue.path] : []));
   const filter: SearchFilter = {
     text: text?.trim(),
     key: key?.bytes,
     // The key's literal comes first because it costs least: the other conditions are then checked in few records only.
     literal: [key, ...parts, expression].find((part) => part?.literal)?.literal,
-    projection:
-      expression && paths.length ? { paths, excludes: (value) => expression.holdsFor(value) === false } : undefined,
+    projection: paths.length ? { paths, excludes: (value) => necessary.holdsFor(value) === false } : undefined,
     matchesName: expression || where.length ? undefined : nameFinder(key, text, matchCase),
     async matches(item) {
       let undecided: Undecided | undefined;
@@ -117,7 +118,9 @@ function excerptBeginning(item: SearchedItem): string {
   // One more character shows that there are more, and may be a surrogate pair.
   const length = AROUND + 2;
   const written = item.lazyValue?.writeBeginning(length).slice(0, length);
-  return excerpt(shown(written ?? (item.value ?? item.key ?? new Uint8Array()).subarray(0, 400)));
+  return excerpt(
+    written === undefined ? showBeginning(item.value ?? item.key ?? new Uint8Array(), length) : shown(written),
+  );
 }
 
 const ROLES = ["value", "key"] as const;

@@ -55,9 +55,10 @@ export const unescaped = (text: string): string =>
 export function excerpt(text: string, at = 0, length = 0): string {
   const from = Math.max(0, at - AROUND);
   const to = Math.min(text.length, at + Math.min(length, AROUND * 4) + AROUND);
+  const part = text.slice(from, to);
   // The bounds may fall inside a surrogate pair.
-  const part = text.slice(from, to).replace(/^\p{Cs}|\p{Cs}$/gu, "");
-  return `${from > 0 ? "…" : ""}${shown(part.toWellFormed())}${to < text.length ? "…" : ""}`;
+  const safe = /[^ -~]/.test(part) ? shown(part.replace(/^\p{Cs}|\p{Cs}$/gu, "").toWellFormed()) : part;
+  return `${from > 0 ? "…" : ""}${safe}${to < text.length ? "…" : ""}`;
 }
 
 /** Decodes binary data as text, so that the words in it are found, but never the escapes that show its other bytes. */

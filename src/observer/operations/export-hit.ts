@@ -29,8 +29,14 @@ export function exportHit<Link>(
   if (time !== undefined) result.time = time;
   result.found = exportedMatch(hit);
   if (outcome) result.transaction = outcome === "aborted" ? "aborted" : "open";
-  const facts = item.isEntry ? new Map([...item.facts].filter(([name]) => ENTRY_FACTS.includes(name))) : undefined;
-  if (facts?.size) result.entry = chooseExport(frontEnd)(facts) as ApiHit["entry"];
+  let entry: Record<string, unknown> | undefined;
+  if (item.isEntry)
+    item.facts.forEach((fact, name) => {
+      if (!ENTRY_FACTS.includes(name)) return;
+      entry ??= {};
+      entry[name] = chooseExport(frontEnd)(fact);
+    });
+  if (entry) result.entry = entry as ApiHit["entry"];
   return Object.assign(result, content) as ApiHit<Link>;
 }
 

@@ -5,7 +5,9 @@ import type { SearchedItem, SearchFilter, SearchHit, SearchRequest } from "../..
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
+import { findFieldScreen } from "./field-screen";
 import { type Content, NamedItem, textPartContent } from "./items";
+import { readJsonValue } from "./json-content";
 import { readFile, readRows } from "./read-file";
 import { readPieces, readValue } from "./read-value";
 import {
@@ -109,6 +111,7 @@ export class ContentSearch {
       // The part's gaps report a row with unread cells.
       if (sink && content.isPart) continue;
       if (filter.matchesName && content.lacksText?.(filter)) continue;
+      if (content.plainJson && findFieldScreen(request)?.settleJson(content.plainJson)) continue;
       const item = new NamedItem(named, content, signal);
       const match = await filter.matches(item);
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;
@@ -143,7 +146,8 @@ export class ContentSearch {
   private readFetched(request: SearchRequest): Part | undefined {
     const { filter } = request;
     if (!this.isFetched) return undefined;
-    if (this.prefetched) return readValue(this.toReading(filter), this.prefetched);
+    if (this.prefetched)
+      return readJsonValue(this.prefetched, this.session.decoder) ?? readValue(this.toReading(filter), this.prefetched);
     return this.collection?.readPlain(
       request,
       filter.matchesName !== undefined || this.nameRuledOutBy === filter.literal,
@@ -198,13 +202,17 @@ export const hitAt = (
   { address, modified, tabular }: Reading["node"],
   found: string,
   item: SearchHit["item"],
-): SearchHit => ({
-  address,
-  found,
-  item,
-  ...(modified === undefined ? {} : { time: modified }),
-  ...(tabular && { file: {} }),
-});
+): SearchHit =>
+  // Spreads are slow, and keys need none.
+  modified === undefined && !tabular
+    ? { address, found, item }
+    : {
+        address,
+        found,
+        item,
+        ...(modified === undefined ? {} : { time: modified }),
+        ...(tabular && { file: {} }),
+      };
 
 function locateMatch({ contents, firstRow, at }: Part, index: number): Partial<SearchHit> | undefined {
   if (firstRow !== undefined) return { file: { row: firstRow + index } };

@@ -19,6 +19,8 @@ export interface Content {
   writeBeginning?(length: number): string;
   /** the content as text; absent if it has to be decoded first */
   readonly text?: string;
+  /** Bytes that `decode` would only parse, if they are a valid JSON object. */
+  readonly plainJson?: Uint8Array;
   /** see `SearchedItem.isPart` */
   readonly isPart?: boolean;
   readonly shape?: SearchedItem["shape"];
@@ -30,6 +32,7 @@ export interface Content {
     /** Called only for a hit, since an address takes time to build. */
     locate(): Pick<SearchHit, "address" | "time" | "sequence">;
   };
+  readStoredJson?: SearchedItem["readStoredJson"];
   /** Whether its bytes already show that a search for only a text has no match. */
   lacksText?(filter: SearchFilter): boolean;
   decode(signal: AbortSignal): Promise<DecodedContent>;
@@ -59,6 +62,7 @@ export class NamedItem implements SearchedItem {
   readonly projected: SearchedItem["projected"];
   readonly headers = NO_HEADERS;
   private knownFacts: SearchedItem["facts"] | undefined;
+  private knownKeyText: string | undefined;
   private decoding: Promise<DecodedContent> | undefined;
   private result: DecodedContent | undefined;
 
@@ -95,6 +99,11 @@ export class NamedItem implements SearchedItem {
     return this.named.name;
   }
 
+  private get keyText(): string {
+    this.knownKeyText ??= nameText(this.key);
+    return this.knownKeyText;
+  }
+
   get address(): Address | undefined {
     return this.named.address;
   }
@@ -112,14 +121,18 @@ export class NamedItem implements SearchedItem {
   }
 
   text(role: "key" | "value"): string | undefined {
-    return role === "key" ? nameText(this.key) : this.content.text;
+    return role === "key" ? this.keyText : this.content.text;
   }
 
   async decoded(role: "key" | "value"): Promise<Decoded> {
-    if (role === "key") return nameText(this.key);
+    if (role === "key") return this.keyText;
     this.decoding ??= this.content.decode(this.signal);
     this.result = await this.decoding;
     return this.result.value;
+  }
+
+  readStoredJson(): object | undefined {
+    return this.content.readStoredJson?.();
   }
 
   problem(role: "key" | "value"): Text | undefined {

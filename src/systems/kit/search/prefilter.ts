@@ -5,6 +5,7 @@ import { isBase64Gzip } from "../../../decoders/frameworks/location";
 import { isConnectJson, mayBeCutJson } from "../decoded-value";
 import type { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
+import { mayBePlainJson } from "./json-content";
 
 /** Whether the item at this index can be skipped without running the filter. Indexes must ascend. */
 export type CannotMatch = (index: number) => boolean;
@@ -49,6 +50,17 @@ export function valuesWithout(
     if (mayBeCutJson(values.bytes, values.start(index), values.end(index))) return false;
     return !decoder?.hasRule(new ListedKey(names, index));
   };
+}
+
+/** A listed value, if it passes `mayBePlainJson`. */
+export function findPlainJson(
+  names: ByteList,
+  values: ByteList,
+  index: number,
+  decoder: ValueDecoder,
+): Uint8Array | undefined {
+  const value = values.at(index);
+  return mayBePlainJson(value, new ListedKey(names, index), decoder) ? value : undefined;
 }
 
 /**

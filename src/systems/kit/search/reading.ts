@@ -31,7 +31,10 @@ export type ReadFromPiece = (piece: string, signal: AbortSignal) => Promise<Part
 
 /** A collection that was read together with others. It is decoded only when it is searched. */
 export interface PrefetchedCollection {
-  /** What `read` or `readEntries` would lead to, without their cost. Undefined if it needs a decoder or a mask. */
+  /**
+   * What `read` or `readEntries` would lead to, without their cost. Undefined if it needs a decoder or a mask. Call it
+   * once, since it may count the collection in place of returning it.
+   */
   readPlain(request: SearchRequest, isNameRuledOut: boolean): Part | undefined;
   /** The whole decoded document. Undefined if it has to be read from the server, in pieces. */
   read(signal: AbortSignal): Promise<DocumentPart | undefined>;

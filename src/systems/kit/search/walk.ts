@@ -17,9 +17,10 @@ import { type KeyPage, LONG_NAME } from "../names/name-tree";
 import { buildPage } from "../paging";
 import { BulkCount } from "./bulk-count";
 import { ContentSearch, hitAt } from "./content-search";
+import { findFieldScreen } from "./field-screen";
 import { matchName, NO_CONTENT, namedItem } from "./items";
 import { copyItem, ListedKey } from "./listed-key";
-import { namesWithout, valuesWithout } from "./prefilter";
+import { findPlainJson, namesWithout, valuesWithout } from "./prefilter";
 import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
@@ -337,19 +338,20 @@ export class Walk {
     }
   }
 
-  private takeKeyValues(
-    { top, names, values, types, unreadable }: ListedKeys,
-    { filter, from, to }: SearchRequest,
-  ): void {
+  private takeKeyValues({ top, names, values, types, unreadable }: ListedKeys, request: SearchRequest): void {
+    const { filter, from, to } = request;
+    const { decoder = UNDECODED } = this.session;
+    const screen = from || to ? undefined : findFieldScreen(request);
     const nameLacks = namesWithout(names, filter.literal);
-    const valueLacks = values && valuesWithout(names, values, filter.literal, this.session.decoder);
+    const valueLacks = values && valuesWithout(names, values, filter.literal, decoder);
     for (let at = 0; at < names.length; at++) {
       if (names.size(at) >= LONG_NAME) continue;
       const mayMatchName = !nameLacks(at);
       if (mayMatchName && filter.matchesName && matchName(filter, names.at(at)) !== undefined) continue;
       const length = values?.size(at) ?? 0;
       const isWhole = values !== undefined && length > 0 && length <= SHORT_VALUE_BYTES;
-      if (isWhole && (!mayMatchName || filter.matchesName) && valueLacks?.(at)) {
+      const lacksLiteral = isWhole && (!mayMatchName || filter.matchesName) && valueLacks?.(at);
+      if (lacksLiteral || (isWhole && screen?.settleJson(findPlainJson(names, values, at, decoder)))) {
         this.readable.read++;
         this.readable.readBytes += length;
         continue;

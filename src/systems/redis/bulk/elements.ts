@@ -88,26 +88,46 @@ export type TextEntry = readonly [string, ...string[]];
 /** Max bytes that are converted to one string. That is faster, but each slice keeps all of it in memory. */
 const MAX_SHARED_BYTES = 4096;
 
+const countReplies = (type: CollectionType): number => (type === "hash" || type === "zset" ? 2 : 1);
+
 export function listEntries(type: CollectionType, value: Buffer): TextEntry[] {
+  if (value.length > MAX_SHARED_BYTES)
+    return listEntryStarts(type, value).map((start) => readEntryAt(type, value, start));
   const reader = new ReplyReader(value);
-  const isShared = value.length <= MAX_SHARED_BYTES;
-  if (isShared) reader.convertUpTo(value.length);
-  const width = type === "hash" || type === "zset" ? 2 : 1;
+  reader.convertUpTo(value.length);
   const entries: TextEntry[] = [];
-  for (let left = reader.readArrayLength(); left > 0; left -= width) {
-    if (type === "stream") {
-      if (!isShared) reader.convertUpTo(new ReplyReader(value, reader.at).skip(1));
-      reader.readArrayLength();
-      const entry: [string, ...string[]] = [reader.readLatin1() ?? ""];
-      for (let parts = reader.readArrayLength(); parts > 0; parts--) entry.push(reader.readLatin1() ?? "");
-      entries.push(entry);
-    } else {
-      const first = reader.readLatin1() ?? "";
-      const second = width === 2 ? reader.readLatin1() : undefined;
-      entries.push(second === undefined ? [first] : [first, second]);
-    }
-  }
+  for (let left = reader.readArrayLength(); left > 0; left -= countReplies(type)) entries.push(readEntry(type, reader));
   return entries;
+}
+
+/** The offset of each entry, for a caller that may not need their text. */
+export function listEntryStarts(type: CollectionType, value: Buffer): number[] {
+  const reader = new ReplyReader(value);
+  const width = countReplies(type);
+  const starts: number[] = [];
+  for (let left = reader.readArrayLength(); left > 0; left -= width) {
+    starts.push(reader.at);
+    reader.skip(width);
+  }
+  return starts;
+}
+
+export function readEntryAt(type: CollectionType, value: Buffer, start: number): TextEntry {
+  const reader = new ReplyReader(value, start);
+  if (type === "stream") reader.convertUpTo(new ReplyReader(value, start).skip(1));
+  return readEntry(type, reader);
+}
+
+function readEntry(type: CollectionType, reader: ReplyReader): TextEntry {
+  if (type === "stream") {
+    reader.readArrayLength();
+    const entry: [string, ...string[]] = [reader.readLatin1() ?? ""];
+    for (let parts = reader.readArrayLength(); parts > 0; parts--) entry.push(reader.readLatin1() ?? "");
+    return entry;
+  }
+  const first = reader.readLatin1() ?? "";
+  const second = countReplies(type) === 2 ? reader.readLatin1() : undefined;
+  return second === undefined ? [first] : [first, second];
 }
 
 export const fromLatin1 = (text: string): Buffer => Buffer.from(text, "latin1");

@@ -1,19 +1,22 @@
 import { type Address, child } from "../../../core/address";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { CollectionType } from "../../../core/contract/entries";
-import type { SearchHit, SearchMask } from "../../../core/contract/search";
+import type { SearchHit, SearchMask, SearchRequest } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import { DECODED_MEMBER, type Decoded, decodesToItself, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
+import { findFieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { rawContent } from "../../kit/search/read-value";
-import { fromLatin1, type TextEntry } from "../bulk/elements";
+import { toStoredJson } from "../../kit/stored-json";
+import { fromLatin1, readEntryAt, type TextEntry } from "../bulk/elements";
+import { ReplyReader } from "../bulk/encoding";
 import { NO_BYTES } from "../entries/stored-entry";
 import { maskEntries } from "./mask-entries";
-import { decodePlain, toText } from "./plain-elements";
+import { decodePlain, isAscii, toText } from "./plain-elements";
 
 const TOO_LARGE: Content = {
   bytes: NO_BYTES,
@@ -62,15 +65,32 @@ export class EntryContents {
     return mask ? maskEntries(contents, key, mask, signal) : contents;
   }
 
-  /** Like `build`, for entries that pass `isPlain`. It applies no mask. */
-  buildPlain(entries: readonly TextEntry[], first: number): readonly Content[] {
-    return entries.map((stored, at) => new PlainEntry(this, stored, first + at));
+  /**
+   * Like `build`, for an encoded array that passes `isPlain`. It applies no mask, and leaves out the entries that the
+   * request's `FieldScreen` settles.
+   */
+  buildPlain(value: Buffer, starts: readonly number[], first: number, request: SearchRequest): readonly Content[] {
+    const { type } = this;
+    const screen = type === "stream" ? undefined : findFieldScreen(request);
+    const reader = new ReplyReader(value);
+    const contents: Content[] = [];
+    for (let at = 0; at < starts.length; at++) {
+      const start = starts[at] as number;
+      if (screen && !screen.mayReadEntryFacts) {
+        reader.at = start;
+        if (type === "hash") reader.skip(1);
+        const length = reader.readLength();
+        if (length > 0 && screen.settleJson(value, reader.at, reader.at + length)) continue;
+      }
+      contents.push(new PlainEntry(this, readEntryAt(type, value, start), first + at));
+    }
+    return contents;
   }
 
   locate([name]: TextEntry, position: number): Pick<SearchHit, "address" | "time" | "sequence"> {
     const { type, key } = this;
     this.address ??= child(key.database, key.key);
-    const address = child(this.address, type === "list" ? `${position}` : fromLatin1(name));
+    const address = child(this.address, type === "list" ? `${position}` : isAscii(name) ? name : fromLatin1(name));
     return type === "stream" ? { address, ...parseId(name) } : { address };
   }
 
@@ -150,6 +170,10 @@ class PlainEntry implements Content {
     return this.owner.type === "stream" ? undefined : toText(this.element);
   }
 
+  readStoredJson(): object | undefined {
+    return this.owner.type === "stream" ? undefined : toStoredJson(this.bytes);
+  }
+
   get entry(): this {
     return this;
   }
@@ -164,7 +188,9 @@ class PlainEntry implements Content {
   }
 
   writeBeginning(length: number): string {
-    return toText(this.element.slice(0, 4 * length));
+    const { element } = this;
+    const beginning = element.slice(0, length);
+    return isAscii(beginning) ? beginning : toText(element.slice(0, 4 * length));
   }
 
   async decode(signal: AbortSignal): Promise<DecodedContent> {

@@ -1,9 +1,13 @@
 import type { CollectionType } from "../../../core/contract/entries";
-import { type Decoded, Tagged } from "../../../core/decoded";
+import { type Decoded, decodesToItself, Tagged } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
+import { jsonValue } from "../../../core/plain-value";
+import { MAX_DEPTH } from "../../../decoders/json/layout";
 import { parseJson } from "../../../decoders/values/json";
+import type { FieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
-import type { TextEntry } from "../bulk/elements";
+import { toStoredJson } from "../../kit/stored-json";
+import { fromLatin1, listEntries, type TextEntry } from "../bulk/elements";
 import { listJson, numberJson, objectJson, scoredJson, streamEntryJson } from "../documents/json-text";
 import { decodePlain, toText } from "./plain-elements";
 
@@ -20,8 +24,9 @@ export class PlainDocument implements Content {
 
   private constructor(
     private readonly type: CollectionType,
-    private readonly value: Fields | readonly Decoded[],
+    private readonly value: Fields | Iterable<Decoded>,
     readonly size: number,
+    private readonly stored?: readonly object[],
   ) {}
 
   /** Undefined if an entry needs the decoder. @param entries in the order of the document */
@@ -32,6 +37,22 @@ export class PlainDocument implements Content {
     }
     const items = entries.map((entry) => toItem(type, entry));
     return items.every((item) => item !== undefined) ? new PlainDocument(type, items, size) : undefined;
+  }
+
+  /** Like `of`, for a list or set of JSON objects, which are checked now and parsed on demand. Otherwise undefined. */
+  static ofObjects(type: CollectionType, entries: readonly TextEntry[], size: number): PlainDocument | undefined {
+    if (type === "hash" || type === "stream") return undefined;
+    const stored: object[] = [];
+    for (const entry of entries) {
+      const $json = entry[0].length <= MAX_ELEMENT_BYTES && toStoredJson(fromLatin1(entry[0]));
+      if (!$json) return undefined;
+      stored.push(type === "zset" ? { member: { $json }, score: jsonValue(parseScore(entry)) } : { $json });
+    }
+    return new PlainDocument(type, { [Symbol.iterator]: () => parseItems(type, entries) }, size, stored);
+  }
+
+  readStoredJson(): object | undefined {
+    return this.stored;
   }
 
   get text(): string {
@@ -45,13 +66,13 @@ export class PlainDocument implements Content {
   }
 
   async decode(): Promise<DecodedContent> {
-    return { value: this.value };
+    return { value: this.type === "hash" ? (this.value as Fields) : [...this.value] };
   }
 
   writeBeginning(length: number): string {
     const { type, value } = this;
     if (type === "hash") return `${writeFields(value as Fields, "", length)}\n`;
-    return `${listJson(writeLines(value as readonly Decoded[], length, (item) => writeItem(type, item, length)))}\n`;
+    return `${listJson(writeLines(value as Iterable<Decoded>, length, (item) => writeItem(type, item, length)))}\n`;
   }
 }
 
@@ -72,6 +93,22 @@ function addFields(fields: Map<string, Decoded>, entry: TextEntry, first: number
   return true;
 }
 
+/** The fields of a plain hash that a screen reads. Undefined unless they are simple text, and no other field causes a gap. */
+export function projectHash(value: Buffer, { paths, hasNestedPaths }: FieldScreen): Fields | undefined {
+  if (hasNestedPaths) return undefined;
+  const fields = new Map<string, Decoded>();
+  for (const entry of listEntries("hash", value)) {
+    const name = toText(entry[0]);
+    const element = entry[1] ?? "";
+    // Shorter JSON cannot exceed a limit of the parser.
+    if (RESERVED_NAME.test(name) || (element.length > MAX_DEPTH && toMember(element) === undefined)) return undefined;
+    if (!paths.has(name)) continue;
+    if (!decodesToItself(element)) return undefined;
+    fields.set(name, toText(element));
+  }
+  return fields;
+}
+
 function toItem(type: CollectionType, entry: TextEntry): Decoded | undefined {
   if (type === "stream") {
     const fields = new Map<string, Decoded>();
@@ -81,7 +118,13 @@ function toItem(type: CollectionType, entry: TextEntry): Decoded | undefined {
   }
   const member = toMember(entry[0]);
   if (member === undefined || type !== "zset") return member;
-  return new Map<string, Decoded>().set("member", member).set("score", parseJson(numberJson(entry[1] ?? "")));
+  return new Map<string, Decoded>().set("member", member).set("score", parseScore(entry));
+}
+
+const parseScore = (entry: TextEntry): Decoded => parseJson(numberJson(entry[1] ?? ""));
+
+function* parseItems(type: CollectionType, entries: readonly TextEntry[]): Generator<Decoded> {
+  for (const entry of entries) yield toItem(type, entry) as Decoded;
 }
 
 function writeLines<Item>(items: Iterable<Item>, length: number, write: (item: Item) => string): readonly string[] {

@@ -10,8 +10,9 @@ import { keyValue } from "../../kit/names/name-address";
 import { fromLatin1 } from "../bulk/elements";
 
 const NO_CONTROLS = /^[\t\n\r -~\x80-\xff]*$/;
-/** An element that begins like a number of Kryo, gzip in Base64, a value or session of PHP, or JSON after a space. */
-const ENCODED = /\r\n(?:[\t\n]|H4sI|[asOCE]:\d|[\w.-]{1,100}\|(?:N;|\w:)|[ \r][ \t\n\r]*[[{])/;
+/** An element that begins like a number of Kryo, gzip in Base64, a value of PHP, or JSON after a space. */
+const ENCODED = /\r\n(?:[\t\n]|H4sI|[asOCE]:\d|[ \r][ \t\n\r]*[[{])/;
+const PHP_SESSION = /\r\n[\w.-]{1,100}\|(?:N;|\w:)/;
 /** The names that mark Kafka Connect and kombu, and those that a document has for what it does not show. */
 const MARKED = /(?:"schema|"body_encoding|"base64|"\$omitted|"clipped|decoded\))"/;
 /** What a document has beside the stored bytes. */
@@ -21,6 +22,7 @@ const LAYOUT = Buffer.from("member score id fields value $json");
 export function isPlain(key: Uint8Array, value: Buffer, decoder: ValueDecoder): boolean {
   const text = value.toString("latin1");
   if (!NO_CONTROLS.test(text) || ENCODED.test(text) || MARKED.test(text) || !isUtf8(value)) return false;
+  if (text.includes("|") && PHP_SESSION.test(text)) return false;
   const source = keyValue(key);
   return !decoder.hasRule(source) && !hasPackedFields(source);
 }
@@ -40,8 +42,10 @@ export const lacksLiteral = (value: Buffer, literal: SearchLiteral | undefined):
 
 const NOT_ASCII = /[\x80-\xff]/;
 
+export const isAscii = (element: string): boolean => !NOT_ASCII.test(element);
+
 /** The text of a plain element. */
-export const toText = (element: string): string => (NOT_ASCII.test(element) ? fromLatin1(element).toString() : element);
+export const toText = (element: string): string => (isAscii(element) ? element : fromLatin1(element).toString());
 
 /** What the decoder makes of a plain element. Undefined if that needs the decoder, which reports exceeded limits. */
 export function decodePlain(element: string): Decoded | undefined {

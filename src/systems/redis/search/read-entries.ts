@@ -12,8 +12,9 @@ import {
   type Elements,
   findLastId,
   hasLongFields,
-  listEntries,
+  listEntryStarts,
   readElements,
+  readEntryAt,
   type TextEntry,
 } from "../bulk/elements";
 import { encodeReply } from "../bulk/encoding";
@@ -21,17 +22,13 @@ import { readType } from "../documents/document";
 import { elementsAtOnce, KeyReader } from "../documents/key-reader";
 import { readBatch } from "../entries/batches";
 import { readLongField } from "../entries/document";
-import { digest } from "../entries/target";
 import type { Route } from "../replicas/reads";
 import { isCollection, TYPES } from "../tree/keys";
 import type { KeyTarget } from "../tree/target";
 import { EntryContents } from "./entry-contents";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
+import { SeenNames } from "./seen-names";
 
-/** Max names that are remembered of a scan, which returns entries again if the server shrinks its hash table. */
-const MAX_SEEN = 1_000_000;
-/** Longer names are remembered by their digest. */
-const MAX_SEEN_BYTES = 40;
 /** A mask gets a hash with up to this many fields at once, since one of them may name what another one holds. */
 const MAX_RECORD_FIELDS = 100;
 /** Max bytes of the long fields of one batch, each of which takes a request of its own. */
@@ -100,7 +97,7 @@ class EntryScan {
   private read = 0;
   /** the last entry so far of a list or sorted set. The next batch begins with it, unless the positions have shifted. */
   private last: TextEntry | undefined;
-  private readonly seen = new Set<string>();
+  private readonly seen = new SeenNames();
 
   /** @param total the number of entries at the beginning, if it is known */
   constructor(
@@ -124,30 +121,31 @@ class EntryScan {
     const { value, cursor } = await (isLong
       ? readLongFields(collection, request, signal)
       : readElements(bulk, key, request));
-    const stored = listEntries(type, value);
-    const ids = type === "hash" || type === "set" ? stored.map(identify) : undefined;
-    const entries = ids ? stored.filter((_, at) => !seen.has(ids[at] as string)) : stored;
-    const { filter } = this.getRequest();
-    let built: readonly Content[] = [];
+    const stored = listEntryStarts(type, value);
+    const toEntry = (start: number) => readEntryAt(type, value, start);
+    const unseen = type === "hash" || type === "set" ? seen.selectNew(value, stored) : undefined;
+    const starts = unseen?.starts ?? stored;
+    const search = this.getRequest();
+    let contents: readonly Content[] = [];
     // A mask needs the repeated entry, too: it may name the next one.
-    if (filter.mask || isLong || !isPlain(key, value, collection.decoder))
-      built = await this.contents.build(entries, first, signal);
-    else if (!lacksLiteral(value, findTextLiteral(filter))) built = this.contents.buildPlain(entries, first);
-    const contents = built.slice(repeated);
-    const length = Math.max(0, entries.length - repeated);
-    if (ids && seen.size < MAX_SEEN) for (const id of ids) seen.add(id);
+    if (search.filter.mask || isLong || !isPlain(key, value, collection.decoder))
+      contents = (await this.contents.build(starts.map(toEntry), first, signal)).slice(repeated);
+    else if (!lacksLiteral(value, findTextLiteral(search.filter)))
+      contents = this.contents.buildPlain(value, starts.slice(repeated), this.read, search);
+    const length = Math.max(0, starts.length - repeated);
+    unseen?.remember();
     this.cursor = cursor;
     this.read += length;
-    this.last = type === "list" || type === "zset" ? stored.at(-1) : undefined;
+    this.last = type === "list" || type === "zset" ? stored.slice(-1).map(toEntry)[0] : undefined;
     // What is appended to a list meanwhile could keep the search from ever ending.
     const isEnd = cursor === undefined || (batch.type === "list" && total !== undefined && this.read >= total);
-    const isOff = isEnd && total !== undefined && (this.read < total || (this.read > total && seen.size >= MAX_SEEN));
+    const isOff = isEnd && total !== undefined && (this.read < total || (this.read > total && seen.isFull));
     return {
       contents,
       hasEntries: true,
       ruledOut: length - contents.length,
       bytes: value.length,
-      gaps: isOff || (last && !isSame(last, stored[0])) ? [CHANGED] : [],
+      gaps: isOff || (last && !isSame(last, stored.slice(0, 1).map(toEntry)[0])) ? [CHANGED] : [],
       ...(!isEnd && { next: (inner) => this.next(inner), nextSize: MAX_VALUE_BYTES }),
     };
   }
@@ -173,7 +171,5 @@ async function readLongFields(
   }
   return { value: encodeReply(strings), cursor };
 }
-
-const identify = ([name]: TextEntry): string => (name.length > MAX_SEEN_BYTES ? digest(name) : name);
 
 const isSame = (one: TextEntry, other: TextEntry | undefined): boolean => one[0] === other?.[0] && one[1] === other[1];

@@ -4,13 +4,14 @@ import type { DocumentPart } from "../../../core/contract/document";
 import type { CollectionType } from "../../../core/contract/entries";
 import type { SearchRequest } from "../../../core/contract/search";
 import { keyValue } from "../../kit/names/name-address";
+import { findFieldScreen } from "../../kit/search/field-screen";
 import type { Part, PrefetchedCollection } from "../../kit/search/reading";
-import { countEntries, fromLatin1, listEntries, type TextEntry } from "../bulk/elements";
+import { countEntries, fromLatin1, listEntries, listEntryStarts, type TextEntry } from "../bulk/elements";
 import { listJson, scoredJson } from "../documents/json-text";
 import { KeyReader, MAX_PIECE_LENGTH } from "../documents/key-reader";
 import { writeStreamEntry } from "../documents/stream";
 import { EntryContents } from "./entry-contents";
-import { PlainDocument } from "./plain-document";
+import { PlainDocument, projectHash } from "./plain-document";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
 
 const NO_SERVER = { batch: async () => [] };
@@ -25,19 +26,30 @@ export class SmallCollection implements PrefetchedCollection {
     private readonly decoder: ValueDecoder,
   ) {}
 
-  readPlain({ filter, entries, order }: SearchRequest, isNameRuledOut: boolean): Part | undefined {
+  readPlain(request: SearchRequest, isNameRuledOut: boolean): Part | undefined {
+    const { filter, entries, order } = request;
     const { type, value } = this;
     const bytes = value.length;
     if (filter.mask || !isPlain(this.key, value, this.decoder)) return undefined;
     if ((entries || isNameRuledOut) && lacksLiteral(value, findTextLiteral(filter)))
       return { contents: [], bytes, hasEntries: entries, ruledOut: entries ? countEntries(type, value) : 0 };
-    if (entries) return { contents: this.openEntries().buildPlain(this.listStored(order), 0), bytes, hasEntries: true };
-    const document = filter.text ? undefined : PlainDocument.of(type, this.listShown(), bytes);
+    if (entries) {
+      const starts = this.putInOrder(listEntryStarts(type, value), order);
+      const contents = this.openEntries().buildPlain(value, starts, 0, request);
+      return { contents, bytes, hasEntries: true, ruledOut: starts.length - contents.length };
+    }
+    const screen = type === "hash" ? findFieldScreen(request) : undefined;
+    if (screen?.settle(projectHash(value, screen))) return { contents: [], bytes };
+    if (filter.text) return undefined;
+    const shown = this.listShown();
+    const unparsed = request.sink || filter.projection ? undefined : PlainDocument.ofObjects(type, shown, bytes);
+    const document = unparsed ?? PlainDocument.of(type, shown, bytes);
     return document && { contents: [document], bytes };
   }
 
   async readEntries({ filter, order }: SearchRequest, signal: AbortSignal): Promise<Part> {
-    const contents = await this.openEntries(filter.mask).build(this.listStored(order), 0, signal);
+    const entries = this.putInOrder(listEntries(this.type, this.value), order);
+    const contents = await this.openEntries(filter.mask).build(entries, 0, signal);
     return { contents, bytes: this.value.length, hasEntries: true };
   }
 
@@ -70,8 +82,7 @@ export class SmallCollection implements PrefetchedCollection {
     return new EntryContents({ database: this.database, key: this.key }, this.type, this.decoder, mask);
   }
 
-  private listStored(order: SearchRequest["order"]): readonly TextEntry[] {
-    const entries = listEntries(this.type, this.value);
+  private putInOrder<Entry>(entries: Entry[], order: SearchRequest["order"]): readonly Entry[] {
     return this.type === "stream" && order !== "oldest" ? entries.reverse() : entries;
   }
 

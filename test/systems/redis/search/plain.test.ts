@@ -2,12 +2,18 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
+import type { DocumentPart } from "../../../../src/core/contract/document";
 import type { CollectionType } from "../../../../src/core/contract/entries";
 import type { SearchHit, SearchQuery, SearchRequest } from "../../../../src/core/contract/search";
 import { decodedLine } from "../../../../src/core/decoded-json";
+import { JsonWriter } from "../../../../src/core/json-writer";
+import { jsonValue } from "../../../../src/core/plain-value";
 import { createDecoder } from "../../../../src/decoders/decode";
+import { Counter } from "../../../../src/features/count/counter";
 import { compileFilter } from "../../../../src/features/search/filter";
+import { keyValue } from "../../../../src/systems/kit/names/name-address";
 import { ContentSearch } from "../../../../src/systems/kit/search/content-search";
+import { readJsonValue } from "../../../../src/systems/kit/search/json-content";
 import { encodeReply } from "../../../../src/systems/redis/bulk/encoding";
 import type { Reply } from "../../../../src/systems/redis/client/replies";
 import { SmallCollection } from "../../../../src/systems/redis/search/small-collection";
@@ -23,6 +29,15 @@ const ODD = [
     '{"$a":{"a":"x"}}',
     '{"a":"{\\"b\\":1}"}',
     "😀".repeat(50),
+  ],
+  ...[
+    '{"a":NaN}',
+    '{"a":"\x7f"}',
+    '{"a":"x"} 1',
+    '{"2":1,"1":2}',
+    '{"a.b":5,"score":3}',
+    '{"$reference":1}',
+    '{ "a": [] }',
   ],
   '{"a":1.50,"b":12345678901234567890}',
   '{"schema":{"type":"string"},"payload":"x"}',
@@ -48,22 +63,27 @@ const QUERIES: readonly SearchQuery[] = [
   {},
   ...["café", "score", "$json", '"a": "x"', "a\\r\\nb"].map((text) => ({ text })),
   ...["value = 12 or value.a = x", "value.a.b > 1", "value contains x"].map((expression) => ({ expression })),
+  ...["value.b = x", "not value.b", "score < 1"].map((expression) => ({ expression })),
+  { where: [{ field: "a", equals: "x" }] },
 ];
 
-describe("Redis collections of plain text and JSON", () => {
+const toLine = (value: unknown) => new JsonWriter().write(value).take().toString();
+
+describe("Redis values of plain text and JSON", () => {
   const decoder = createDecoder({});
   const unused = () => assert.fail("The server is not needed.");
   const session = { decoder, children: unused, find: unused, read: unused };
   const [database, key] = [child(root("p", "redis"), "0"), Buffer.from("k")];
 
-  async function search(collection: SmallCollection, request: SearchRequest) {
+  async function search(collection: SmallCollection | DocumentPart, request: SearchRequest, isListed = true) {
     const content = new ContentSearch(session, { address: child(database, key) }, key);
-    content.type = "any";
+    content.type = isListed ? "any" : undefined;
     content.takePrefetched(collection);
     const hits: SearchHit[] = [];
     await content.next(request, NEVER, hits);
     const described = hits.map(async ({ item, ...hit }) => [
       hit,
+      toLine(item.readStoredJson?.() ?? jsonValue(await item.decoded("value"))),
       decodedLine(await item.decoded("value")),
       [item.problem("value"), item.text("value"), item.value, item.facts, item.shape],
     ]);
@@ -91,5 +111,72 @@ describe("Redis collections of plain text and JSON", () => {
           }
       }
       assert.equal(paths.size, 6);
+    });
+
+  const STRINGS = ['{"a":{"b":1},"b":1,"score":1}', ...ODD, ...fc.sample(ELEMENT, { seed: 5, numRuns: 60 })];
+  const toDocument = (value: string) => ({ bytes: Buffer.from(value), source: keyValue(key) });
+
+  it("have the hits and gaps that the decoder gives for a string", async () => {
+    for (const query of QUERIES) {
+      const request = { filter: compileFilter(query), values: true, limit: 100 };
+      for (const value of STRINGS)
+        assert.deepEqual(await search(toDocument(value), request), await search(toDocument(value), request, false));
+    }
+  });
+
+  it("are printed without parsing", () => {
+    const list = new SmallCollection(database, key, "list", encodeReply(['{"a": 1.50}']), decoder);
+    const filter = compileFilter({});
+    const parts = [false, true].map((entries) => list.readPlain({ filter, entries, limit: 1 }, true));
+    assert.deepEqual(
+      [...parts, readJsonValue(toDocument("{}"))].map((part) => toLine(part?.contents[0]?.readStoredJson?.())),
+      ['[{"$json":{"a":1.50}}]', '{"a":1.50}', "{}"],
+    );
+  });
+
+  for (const [type, entries] of [
+    ["string", false],
+    ["hash", false],
+    ["hash", true],
+    ["zset", true],
+  ] as const)
+    it(`are counted by their fields as by the decoder: ${type}${entries ? " entries" : ""}`, async () => {
+      async function count(by: string, isListed: boolean) {
+        const sink = new Counter({ by: [by] }, {});
+        const [add, prepare] = [sink.groups.add.bind(sink.groups), sink.prepare.bind(sink)];
+        const groups: string[] = [];
+        let parsed = 0;
+        sink.groups.add = (values) => {
+          groups.push(decodedLine(values));
+          return add(values);
+        };
+        sink.prepare = (item) => {
+          parsed++;
+          return prepare(item);
+        };
+        const results = [];
+        for (const value of STRINGS)
+          for (const pairs of [
+            [["a", value]],
+            [[value, "1"]],
+            [
+              ["a", "x"],
+              ["z", value],
+            ],
+          ] as const) {
+            const stored =
+              type === "string"
+                ? toDocument(value)
+                : new SmallCollection(database, key, type, encodeReply(REPLIES[type](pairs)), decoder);
+            const result = await search(stored, { filter: sink.filter, sink, entries, limit: 1 }, isListed);
+            results.push([pairs, result, groups.splice(0).sort()]);
+          }
+        return { results, parsed };
+      }
+      for (const by of ["a", "a.b", "score"]) {
+        const [fast, general] = [await count(by, true), await count(by, false)];
+        assert.deepEqual(fast.results, general.results);
+        if (by === "a") assert.ok(fast.parsed < general.parsed);
+      }
     });
 });
