@@ -15,11 +15,15 @@ import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
 
 /** Counts the items at an address, or at the default locations of a profile, by the values of their fields. */
-export function count(call: Call, input: CountInput): Promise<ApiCount> {
+export async function count(call: Call, input: CountInput): Promise<ApiCount> {
   const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
-  return runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
+  const result = await runQuery<ApiCount>(call, input, { hasRows: true, countMatches: ({ total }) => total }, (query) =>
     countQuery(call, query, input, endsAt),
   );
+  const { takeGroups } = call.frontEnd;
+  if (!takeGroups || !result.groups.length) return result;
+  await takeGroups(result.groups);
+  return { ...result, groups: [] };
 }
 
 async function countQuery(
@@ -54,7 +58,8 @@ async function countQuery(
     origin ??= counted.origin;
     hint ??= counted.hint;
   }
-  const { takeGroups } = frontEnd;
+  // A count of 0 may be followed by another attempt, so the only group is not passed on yet.
+  const takeGroups = by.length ? frontEnd.takeGroups : undefined;
   const exportGroup = (group: Group) => ({ ...group, values: group.values.map(chooseExport(frontEnd)) });
   const { groups, total, distinct, gaps } = await (takeGroups
     ? counter.groups.stream(minCount, limit, (some) => takeGroups(some.map(exportGroup)), signal)
