@@ -97,6 +97,9 @@ function drawCase({ schema, value, means, paths }: Sample) {
   const query: fc.Arbitrary<SearchQuery> = fc.oneof(
     { weight: 2, arbitrary: fc.record({ text: word }) },
     fc.tuple(fc.constantFrom("", "not "), path, test).map((parts) => ({ expression: parts.join("") })),
+    fc
+      .oneof(fc.record({ field: path, equals: word }), fc.record({ field: path, contains: word }))
+      .map((one) => ({ where: [one] })),
     fc.constant({}),
   );
   return fc.record({
@@ -111,7 +114,7 @@ describe("the shortcuts of a Kafka search", () => {
   for (const [format, samples] of Object.entries(SAMPLES))
     it(`give the hits, groups and gaps of decoding each record in ${format}`, async () => {
       /** the records that the filter was spared */
-      const spared = { text: 0, expression: 0, count: 0 };
+      const spared = { text: 0, expression: 0, where: 0, count: 0 };
       const property = fc.asyncProperty(fc.oneof(...samples.map(drawCase)), async ({ schema, values, query, path }) => {
         const registered = { ...schema, id: 7, subjects: [{ subject: "t-value", version: 1 }], references: new Map() };
         const registry: SchemaRegistry = { schema: async () => registered };
@@ -123,7 +126,7 @@ describe("the shortcuts of a Kafka search", () => {
             ),
           ],
         });
-        const kind = query.text ? "text" : query.expression ? "expression" : "count";
+        const kind = query.text ? "text" : query.expression ? "expression" : query.where ? "where" : "count";
         const run = async (isFast: boolean, counter?: Counter) => {
           const compiled = counter?.filter ?? compileFilter(query);
           const filter: SearchFilter = {
@@ -141,8 +144,8 @@ describe("the shortcuts of a Kafka search", () => {
             order: "oldest",
             limit: 99,
           });
-          // The literal of an expression also rules out invalid JSON, which decoding leaves undecided.
-          const gaps = format === "JSON" && query.expression && compiled.literal ? [] : last.coverage.gaps;
+          // The literal of a condition also rules out invalid JSON, which decoding leaves undecided.
+          const gaps = format === "JSON" && !query.text && compiled.literal ? [] : last.coverage.gaps;
           return [hits, gaps, compiled.explainAbsentFields?.(false), await counter?.groups.list(1, 99, NEVER)];
         };
         const count = (isFast: boolean) => run(isFast, new Counter({ by: [path] }, query));
