@@ -210,7 +210,8 @@ export class JsonWriter {
     this.length += count;
   }
 
-  private writeText(text: string): void {
+  /** Writes finished JSON. */
+  writeText(text: string): void {
     const maxBytes = text.length > MAX_LOOPED_LENGTH ? Buffer.byteLength(text) : 3 * text.length;
     this.length += this.reserve(maxBytes).write(text, this.length);
   }

@@ -22,6 +22,7 @@ import type {
   Suggestion,
   TakeBytes,
 } from "../core/contract/system";
+import type { ExportSource } from "../core/contract/transfer";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
 import { type Text, text } from "../core/text";
@@ -176,6 +177,12 @@ export class Sessions {
   /** Identifies the source of records that are sent again; undefined if the connection has no records. */
   recordOrigin(address: Address, signal: AbortSignal): Promise<RecordOrigin | undefined> {
     return this.pool.run(address, signal, async (session) => session.edits?.origin);
+  }
+
+  exportSource(address: Address, signal: AbortSignal): Promise<ExportSource> {
+    return this.pool.run(address, signal, async ({ exports }) =>
+      required(exports, text("Only Redis keys, Kafka records and MongoDB documents can be exported.")),
+    );
   }
 
   withChanges<T>(

@@ -2,6 +2,7 @@ import type { Address } from "../address";
 import type { Failure } from "../failure";
 import type { Text } from "../text";
 import type { SchemaRegistry } from "./decoding";
+import type { ImportInput, ImportOptions, RestoreInput } from "./transfer";
 
 /**
  * The declaration of an edit, which is known before a session is open. Its palette command, its entry in the rows' menu
@@ -50,6 +51,10 @@ export interface EditSource {
    * equals `loaded`.
    */
   write?(address: Address, content: Uint8Array, loaded: Uint8Array, signal: AbortSignal): Promise<EditPlan>;
+  /** Checks the whole input, and plans to write its items to a place. A failure names the first bad line. */
+  import?(target: Address, input: ImportInput, options: ImportOptions, signal: AbortSignal): Promise<EditPlan>;
+  /** Plans to return to a checkpoint. `sideEffects` list what cannot be taken back. */
+  restore?(input: RestoreInput, signal: AbortSignal): Promise<EditPlan>;
   /** Plans to send records again. They may come from another connection. */
   send?(records: readonly SentRecord[], to: SendTarget, signal: AbortSignal): Promise<EditPlan>;
   /** The `origin` of records that were read from this connection; present together with `send`. */

@@ -18,6 +18,7 @@ import type { CodeNames } from "./names";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
+import type { ExportSource } from "./transfer";
 import type { UsageSource } from "./usage";
 
 /**
@@ -247,6 +248,8 @@ export interface Session {
   readonly entries?: EntrySource;
   /** decodes its values, including those of `readValue` */
   readonly decoder?: ValueDecoder;
+  /** reads items for exports, copies and checkpoints */
+  readonly exports?: ExportSource;
   /** edits; in a read-only profile, all but those that only read are refused */
   readonly edits?: EditSource;
   close(): Promise<void>;

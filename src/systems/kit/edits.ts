@@ -15,6 +15,7 @@ import type {
   ValuePreview,
 } from "../../core/contract/edit";
 import type { Access } from "../../core/contract/system";
+import type { ImportInput, ImportOptions, RestoreInput } from "../../core/contract/transfer";
 import { TimeSlice } from "../../core/deadline";
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../core/failure";
 import { type Argument, count, type Text, text } from "../../core/text";
@@ -85,6 +86,13 @@ export interface EditSourceOptions<Context> {
     content: Uint8Array,
     loaded: Uint8Array,
   ) => Promise<EditDraft<Context>>;
+  readonly import?: (
+    context: Context,
+    target: Address,
+    input: ImportInput,
+    options: ImportOptions,
+  ) => Promise<EditDraft<Context>>;
+  readonly restore?: (context: Context, input: RestoreInput) => Promise<EditDraft<Context>>;
   /** Plans to send records again, if the system has records. */
   readonly send?: (context: Context, records: readonly SentRecord[], to: SendTarget) => Promise<EditDraft<Context>>;
   /** Provides the template and the validation for edits with `inEditor`. */
@@ -104,6 +112,7 @@ export interface EditUse {
 
 export function editSource<Context>(options: EditSourceOptions<Context>): EditSource {
   const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, send, editor } = options;
+  const { import: draftImport, restore } = options;
 
   const find = (id: string) => {
     const reads = edits.some((edit) => edit.id === id && edit.reads === true);
@@ -144,7 +153,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     return toPlan({ ...draft, writes, sideEffects: [...warnings, ...draft.sideEffects] }, reads);
   };
 
-  /** Plans a change that has no form: saving a document, or sending records again. */
+  /** Plans a change that has no form, such as saving a document. */
   const planChange = async (signal: AbortSignal, plan: Planner) => {
     assertMayEdit(access, system);
     return checkedPlan(false, signal, plan);
@@ -170,6 +179,11 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
       write: (address, content, loaded, signal) =>
         planChange(signal, (context) => save(context, address, content, loaded)),
     }),
+    ...(draftImport && {
+      import: (target, input, chosen, signal) =>
+        planChange(signal, (context) => draftImport(context, target, input, chosen)),
+    }),
+    ...(restore && { restore: (input, signal) => planChange(signal, (context) => restore(context, input)) }),
     ...(send && {
       send: (records, to, signal) => planChange(signal, (context) => send(context, records, to)),
     }),

@@ -1,0 +1,56 @@
+import type { Address } from "../../core/address";
+import type { AppliedEdit, EditPlan, EditSource } from "../../core/contract/edit";
+import type { Connection } from "../../core/contract/system";
+import { Failure, isFailure } from "../../core/failure";
+import { text, verbatim } from "../../core/text";
+import type { Sessions } from "../sessions";
+
+/** Plans a change where the profile allows it. Planning has no deadline as a whole, since it may read a large file. */
+export async function planEdit(
+  sessions: Sessions,
+  at: Address,
+  signal: AbortSignal,
+  plan: (source: EditSource) => Promise<EditPlan>,
+): Promise<EditPlan> {
+  const connection = requireEditable(sessions, at);
+  const source = await sessions.withEdits(at, signal, async (edits) => edits);
+  return guardPlan(sessions, at, connection, await plan(source));
+}
+
+export function requireEditable(sessions: Sessions, at: Address): Connection {
+  const connection = sessions.connection(at);
+  if (connection?.profile.access === "edit") return connection;
+  throw observeOnly(connection?.profile.name ?? at.profile);
+}
+
+/** A plan that applies only to the connection that it was made for, which may change while the confirmation is open. */
+export function guardPlan(sessions: Sessions, at: Address, planned: Connection, plan: EditPlan): EditPlan {
+  return {
+    ...plan,
+    async apply(progress, signal) {
+      if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
+      const outcome = await plan.apply(progress, signal).catch((error: unknown) => unconfirmedOutcome(error, at));
+      return outcome.rest ? { ...outcome, rest: guardPlan(sessions, at, planned, outcome.rest) } : outcome;
+    },
+  };
+}
+
+/** A change that may have been made is reported and refreshes the views, even if the user cancelled it. */
+function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
+  if (!isFailure(error) || !error.unconfirmed) throw error;
+  return { done: [], failed: [error], left: [], changed: [at] };
+}
+
+const profileChanged = (profile: string): Failure =>
+  new Failure({
+    code: "changed",
+    what: text("The profile {0} has changed in the meantime, so nothing was done.", verbatim(profile)),
+    fix: text("Try again with the changed profile."),
+  });
+
+const observeOnly = (profile: string): Failure =>
+  new Failure({
+    code: "forbidden",
+    what: text("The profile {0} is read-only.", verbatim(profile)),
+    fix: text("Run “Allow Editing…” from the Command Palette to make changes."),
+  });

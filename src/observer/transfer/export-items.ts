@@ -1,0 +1,99 @@
+import type { Address } from "../../core/address";
+import type { Coverage, Gap } from "../../core/contract/coverage";
+import type { EditStep } from "../../core/contract/edit";
+import type { SearchHit, SearchRequest } from "../../core/contract/search";
+import type { ExportRequest } from "../../core/contract/transfer";
+import { addCoverage, coverageOf, gapText, mergeGaps } from "../../core/coverage";
+import { throwIfAborted } from "../../core/deadline";
+import { Failure } from "../../core/failure";
+import { JsonWriter } from "../../core/json-writer";
+import { inEnglish, plural, type Text, text } from "../../core/text";
+import type { Observer } from "../observer";
+import { buildHeader, buildTrailer, STOPPED_TRAILER } from "./envelope";
+
+/** Items of one connection. */
+export interface Selection extends ExportRequest {
+  readonly places: readonly [Address, ...Address[]];
+  /** If set, the items are all matches of this search in `places`. */
+  readonly search?: Pick<SearchRequest, "filter" | "from" | "to" | "partitions" | "keys" | "format">;
+  /** true: the user has accepted what `findTrace` says */
+  readonly allowTrace?: boolean;
+}
+
+export interface ExportOutput {
+  /** Resolves when it can take more. */
+  write(bytes: Uint8Array): Promise<void>;
+  readonly progress?: (step: EditStep) => void;
+}
+
+const HITS_AT_ONCE = 2_000;
+const MAX_LISTED_GAPS = 100;
+
+/** The trace that an export would leave, unless the connection allows it. */
+export async function findTrace(observer: Observer, place: Address, signal: AbortSignal): Promise<Text | undefined> {
+  return observer.allowsTrace(place) ? undefined : (await observer.exportSource(place, signal)).trace?.(place, signal);
+}
+
+/** Writes an export. If it rejects, it has written nothing, or a last line with which no import accepts the file. */
+export async function exportItems(
+  observer: Observer,
+  selection: Selection,
+  { write, progress }: ExportOutput,
+  signal: AbortSignal,
+): Promise<Coverage> {
+  const { places, search, isCheckpoint, allowTrace } = selection;
+  const source = await observer.exportSource(places[0], signal);
+  const why = allowTrace ? undefined : await findTrace(observer, places[0], signal);
+  if (why) throw new Failure({ code: "forbidden", what: text("Nothing was exported."), why });
+  const searchGaps: Gap[] = [];
+  const hits = search ? findHits(observer, places, search, searchGaps, signal) : selection.hits;
+  const writer = new JsonWriter();
+  writer.writeLine(buildHeader(observer.connection(places[0])?.system ?? "", isCheckpoint));
+  let coverage: Coverage | undefined;
+  try {
+    for await (const { lines, items, of, gaps = [] } of source.read({ places, hits, isCheckpoint }, signal)) {
+      for (const line of lines)
+        if (typeof line === "string") writer.writeText(`${line}\n`);
+        else writer.writeLine(line);
+      coverage = addCoverage(coverage ?? coverageOf(0), { read: items, gaps });
+      await write(writer.take());
+      throwIfAborted(signal);
+      const { read } = coverage;
+      progress?.({
+        text: plural(read, "Exported 1 item", "Exported {0} items"),
+        fraction: of ? Math.min(1, read / of) : undefined,
+      });
+    }
+  } catch (error) {
+    writer.writeLine(STOPPED_TRAILER);
+    if (coverage) await write(writer.take()).catch(() => {});
+    throw error;
+  }
+  const all = { read: coverage?.read ?? 0, gaps: mergeGaps([...(coverage?.gaps ?? []), ...searchGaps]) };
+  writer.writeLine(buildTrailer(all.read, all.gaps.slice(0, MAX_LISTED_GAPS).map(gapText).map(inEnglish)));
+  await write(writer.take());
+  return all;
+}
+
+/** @param gaps gets those of the search */
+async function* findHits(
+  observer: Observer,
+  places: readonly Address[],
+  search: NonNullable<Selection["search"]>,
+  gaps: Gap[],
+  signal: AbortSignal,
+): AsyncGenerator<readonly SearchHit[]> {
+  const request = { ...search, order: "oldest", limit: HITS_AT_ONCE, allowTrace: true } as const;
+  for (const place of places)
+    for (let cursor: string | undefined, readAtPause = -1; ; ) {
+      const step = await observer.searchStep(place, { ...request, cursor }, signal);
+      yield step.hits;
+      ({ cursor } = step);
+      // A search that pauses at its budget goes on, and one that makes no progress does not.
+      const isStuck = step.state !== "searching" && step.coverage.read === readAtPause;
+      if (step.state !== "searching") readAtPause = step.coverage.read;
+      if (cursor !== undefined && !isStuck) continue;
+      gaps.push(...step.coverage.gaps);
+      break;
+    }
+}
