@@ -1,5 +1,7 @@
 import { parseArgs } from "node:util";
 import * as v from "valibot";
+import { SCHEME } from "../core/address";
+import type { ImportOptions } from "../core/contract/transfer";
 import { withoutLogin } from "../core/known-secrets";
 import { findNearestName } from "../core/nearest-name";
 import type { IgnoreEntry } from "../features/rules/policy";
@@ -34,6 +36,12 @@ export interface Invocation {
   readonly sampleMs?: number;
   /** what follows `--`, for `changes` */
   readonly program: readonly string[];
+  readonly import?: ImportArguments;
+}
+
+export interface ImportArguments extends ImportOptions {
+  readonly file: string;
+  readonly isConfirmed: boolean;
 }
 
 type FlagType = "boolean" | "number" | "array" | "string";
@@ -50,6 +58,10 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
   system: "string",
   timeout: "string",
   for: "string",
+  yes: "boolean",
+  replace: "boolean",
+  newTimestamps: "boolean",
+  resumeAt: "string",
 };
 
 /** Options that refer to the state of a process: its marks, its comparisons and its cache. */
@@ -60,7 +72,8 @@ export const toFlag = (option: string): string => `--${option.replace(/[A-Z]/g, 
 /** The flags of a command by the API's spelling, with the types of the operations' inputs. */
 export function listFlags(command: CommandName): ReadonlyMap<string, FlagType> {
   const { operations, flags } = COMMANDS[command];
-  const listed = Object.keys(flags).map((flag) => flag.split(" ")[0]);
+  const listed = Object.keys(flags).map((flag) => `--${flag.split(" ")[0]}`);
+  const isListed = ([name]: readonly [string, FlagType]) => listed.includes(toFlag(name));
   const inputs = operations.flatMap((operation) =>
     Object.entries(OPERATIONS[operation].input)
       .filter(([name]) => !WITHOUT_FLAG.includes(`${operation}.${name}`))
@@ -69,7 +82,11 @@ export function listFlags(command: CommandName): ReadonlyMap<string, FlagType> {
         return [name, type === "boolean" || type === "number" || type === "array" ? type : "string"];
       }),
   );
-  return new Map([...inputs, ...Object.entries(OWN_FLAGS).filter(([name]) => listed.includes(name))]);
+  // An export takes only the conditions of a search.
+  return new Map([
+    ...(command === "export" ? inputs.filter(isListed) : inputs),
+    ...Object.entries(OWN_FLAGS).filter(isListed),
+  ]);
 }
 
 export const getDefaultLimit = (operation: OperationName): number =>
@@ -116,6 +133,15 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     timeoutMs: timeout === undefined ? undefined : parseTimeSpan("--timeout", timeout, { ms: 600_000, text: "10m" }),
     sampleMs: sample === undefined ? undefined : parseTimeSpan("--for", sample, { ms: 86_400_000, text: "24h" }),
     program,
+    ...(command === "import" && {
+      import: {
+        file: operands[1] ?? "",
+        isConfirmed: parsed.yes === true,
+        replace: parsed.replace === true,
+        newTimestamps: parsed.newTimestamps === true,
+        resumeAt: given.get("resumeAt")?.[0],
+      },
+    }),
   };
 }
 
@@ -191,6 +217,12 @@ function checkOperands(
   const example = `Example: cluster-observer ${COMMANDS[command].examples[0]}`;
   if (command === "mcp") {
     if (operands.length) throw new UsageError(`mcp takes no address. ${example}`);
+  } else if (command === "import") {
+    if (operands.length !== 2) throw new UsageError(`import takes an address and a file. ${example}`);
+    if (!operands[0]?.trim().startsWith(`${SCHEME}://`))
+      throw new UsageError(
+        `import writes only to a profile with "access": "edit", never to a connection string. ${example}`,
+      );
   } else if (command === "changes" && !program[0]) throw new UsageError(`changes needs a command after --. ${example}`);
   else if (operands.length > 1)
     throw new UsageError(

@@ -1,7 +1,7 @@
 import type { OperationName } from "../observer/operations/operations";
 
 export interface Command {
-  /** the operations whose inputs are its flags; the first one gives its result */
+  /** the operations whose inputs are its flags */
   readonly operations: readonly OperationName[];
   readonly operands: string;
   readonly summary: string;
@@ -10,12 +10,16 @@ export interface Command {
   readonly examples: readonly string[];
 }
 
-const COMMON = {
-  json: "print the API's result, with exact numbers",
-  jsonl: "print one row for each line",
+const CONNECTION = {
   "profiles FILE": "the list of profiles, or a settings.json that has it",
   "system NAME": "the system of a connection string that fits several",
   "timeout DURATION": "for each call to a server; default 10s",
+};
+
+const COMMON = {
+  json: "print the API's result, with exact numbers",
+  jsonl: "print one row for each line",
+  ...CONNECTION,
 };
 
 const TRACE = { "allow-trace": "read values even where that resets their idle time" };
@@ -27,19 +31,19 @@ const limit = (rows: string, fallback: number) => ({
   "limit N|all": `max ${rows}; default ${fallback}, and all with --jsonl`,
 });
 
-const QUERY = {
+const CONDITIONS = {
   "text TEXT": "find this in names, keys, values and headers",
   "match-case": "compare text case-sensitively",
   "where FIELD=VALUE": "the field equals the value; FIELD~TEXT: it contains the text",
   "key KEY": "the exact key; in Redis and Memcached also a pattern",
-  entries: "the items are the entries of collections, or the rows of files",
-  ...FORMAT,
   "expression EXPR": "such as 'value.total > 100 and not headers.test'",
   "from POSITION": "2026-03-04T10:30, today, 10m (ago), offset:1042, group:NAME",
   "to POSITION": "the end of the range, exclusive",
   "time-zone ZONE": "of times without an offset; default: this machine's",
   ...TRACE,
 };
+
+const QUERY = { ...CONDITIONS, entries: "the items are the entries of collections, or the rows of files", ...FORMAT };
 
 const TABLE = {
   list: {
@@ -184,6 +188,33 @@ const TABLE = {
     examples: [
       "changes cluster://local --profiles profiles.json --allow-trace --check -- npm test",
       "changes redis://localhost/0 --allow-trace --limit all -- node checkout.js",
+    ],
+  },
+  export: {
+    operations: ["search"],
+    operands: "ADDRESS",
+    summary: "Print keys, records or documents without loss, for import",
+    flags: { ...CONDITIONS, ...CONNECTION },
+    examples: [
+      "export redis://localhost/0/cart:/ --allow-trace > carts.jsonl",
+      "export kafka://localhost:9092/orders --where value.status=FAILED --from 1h > failed.jsonl",
+    ],
+  },
+  import: {
+    operations: [],
+    operands: "ADDRESS FILE",
+    summary: "Write an export, or a file of another tool, to a profile that allows edits",
+    flags: {
+      yes: "write; without it, only print the plan",
+      replace: "replace existing keys and documents instead of skipping them",
+      "new-timestamps": "give records the time of the import",
+      "resume-at POSITION": "continue records where the report of a stopped import says",
+      "profiles FILE": CONNECTION["profiles FILE"],
+      "timeout DURATION": CONNECTION["timeout DURATION"],
+    },
+    examples: [
+      "import cluster://dev/redis/0 carts.jsonl --profiles profiles.json --yes",
+      "import cluster://dev/kafka/topics/orders failed.jsonl --profiles profiles.json",
     ],
   },
   mcp: {

@@ -18,7 +18,7 @@ function describeProgram(): readonly string[] {
   const commands = Object.entries(COMMANDS);
   return [
     "Usage: cluster-observer COMMAND ADDRESS [FLAGS]",
-    "Reads HDFS, Redis, Kafka, ZooKeeper, RabbitMQ, Memcached, MongoDB and Cassandra. It changes nothing.",
+    "Reads HDFS, Redis, Kafka, ZooKeeper, RabbitMQ, Memcached, MongoDB and Cassandra. Only import writes.",
     formatColumns(
       "Commands",
       commands.map(([name, { summary }]) => [name, summary]),

@@ -38,6 +38,8 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
       ...target.frontEnd,
       lineOutput: printsAll ? createLineOutput(io, terminal, progress) : undefined,
     };
+    if (invocation.command === "export" || invocation.import)
+      return await new (await import("./transfer")).Transfer(target, io, terminal, progress).run(invocation);
     return await new Execution(invocation, { ...target, frontEnd }, io, terminal, progress).run();
   } catch (error) {
     progress.clear();

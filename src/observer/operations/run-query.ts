@@ -98,7 +98,7 @@ function withKeyPattern(query: Query, keyPattern: string, others: SearchQuery): 
 }
 
 /** The query with `key`, or a condition that the key equals a text, as a pattern; undefined if it has no wildcard. */
-function readKeyAsPattern(query: Query): Query | undefined {
+export function readKeyAsPattern(query: Query): Query | undefined {
   const { key, where = [], ...others } = query.conditions;
   if (key !== undefined)
     return typeof key === "string" && hasWildcard(key) ? withKeyPattern(query, key, { ...others, where }) : undefined;
@@ -120,7 +120,11 @@ function readTextAsPattern(query: Query, hasKeys: boolean): Query | undefined {
 }
 
 /** Whether a key has exactly this name. It reads only names. */
-async function hasKey({ observer, signal }: Call, locations: readonly Address[], key: string): Promise<boolean> {
+export async function hasKey(
+  { observer, signal }: Pick<Call, "observer" | "signal">,
+  locations: readonly Address[],
+  key: string,
+): Promise<boolean> {
   const request = { filter: compileFilter({ key }), allowTrace: false };
   const steps = locations.map(
     (location): LocationStep =>

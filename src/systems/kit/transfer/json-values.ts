@@ -37,7 +37,7 @@ class ValueReader {
   }
 
   end(): readonly InputLine[] {
-    const { number } = this.open ?? this;
+    const number = this.open?.number ?? this.number;
     const values = this.push(Buffer.from("\n"));
     if (!this.open && ["start", "values", "end"].includes(this.state)) return values;
     throw badLine(this.input, number, text("The file ends before its JSON does."));
