@@ -1,9 +1,14 @@
 import type { Address } from "../../core/address";
-import type { AppliedEdit, EditPlan, EditSource } from "../../core/contract/edit";
+import type { AppliedEdit, EditPlan, EditSource, EditStep } from "../../core/contract/edit";
 import type { Connection } from "../../core/contract/system";
 import { Failure, isFailure } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
 import type { Sessions } from "../sessions";
+
+/** Work that reports its progress and can be cancelled. */
+export type LongTask<T> = (progress: (step: EditStep) => void, signal: AbortSignal) => Promise<T>;
+
+export type Planner = LongTask<EditPlan>;
 
 /** Plans a change where the profile allows it. Planning has no deadline as a whole, since it may read a large file. */
 export async function planEdit(
@@ -41,7 +46,7 @@ function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
   return { done: [], failed: [error], left: [], changed: [at] };
 }
 
-const profileChanged = (profile: string): Failure =>
+export const profileChanged = (profile: string): Failure =>
   new Failure({
     code: "changed",
     what: text("The profile {0} has changed in the meantime, so nothing was done.", verbatim(profile)),

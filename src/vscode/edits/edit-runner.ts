@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { l10n, window } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import type {
@@ -11,26 +10,31 @@ import type {
   SendTarget,
   SentRecord,
 } from "../../core/contract/edit";
-import type { Connection } from "../../core/contract/system";
 import { planLines } from "../../core/edit-plan";
-import { Failure, isFailure } from "../../core/failure";
+import { Failure } from "../../core/failure";
+import { groupBy } from "../../core/group-by";
 import { type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, formatSummary } from "../../observer/edits/outcome";
+import { guardPlan, type Planner, profileChanged, requireEditable } from "../../observer/edits/plan-edit";
 import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { toUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { type Action, inform, report, withProgress } from "../notifications";
+import { type Action, inform, report } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
 import { ensureEditable } from "./allow-editing";
 import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";
+import { withSteps, withStepsIfSlow } from "./step-progress";
 import { WindowAsker } from "./window-asker";
 
 const MAX_KEPT_FORMS = 10;
+
+/** Names a change in the log and in notifications. */
+export type EditAction = Pick<Edit, "id" | "title" | "reads">;
 
 /** Runs every edit: asks for its inputs, plans, confirms, applies, reports the outcome and refreshes the views. */
 export class EditRunner {
@@ -58,7 +62,7 @@ export class EditRunner {
         .catch((error: unknown) => report(error, this.services.log));
       return;
     }
-    this.connection(first, edit);
+    if (!edit.reads) requireEditable(this.services.observer, first);
     if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
     const title = formatTitle(edit);
     const inputs = ownSource
@@ -71,10 +75,11 @@ export class EditRunner {
     try {
       const answers = await askAll(inputs, new WindowAsker(title, this.services.documents), given, kept);
       if (!answers) return;
-      const connection = this.connection(first, edit);
-      const source = ownSource ?? (await this.ask(first, async (edits) => edits));
-      const plan = await withProgressIfSlow(title, (signal) => source.plan(edit.id, targets, answers, signal));
-      const outcome = await this.perform(edit, first, connection, plan, kept.size ? correct : undefined);
+      const plan = await this.plan(edit, first, async (_progress, signal) => {
+        const source = ownSource ?? (await this.ask(first, async (edits) => edits));
+        return source.plan(edit.id, targets, answers, signal);
+      });
+      const outcome = await this.perform(edit, first, plan, kept.size ? correct : undefined);
       if (outcome?.failed.length === 0 && outcome.left.length === 0) kept.clear();
     } catch (error) {
       if (kept.size === 0) throw error;
@@ -84,10 +89,10 @@ export class EditRunner {
 
   /** Saves a document. Rejects with a `Failure`, also if it was saved only in part. @returns false if it was not confirmed */
   async write(address: Address, content: Uint8Array, loaded: Uint8Array): Promise<boolean> {
-    const connection = this.connection(address, SAVING);
+    const connection = requireEditable(this.services.observer, address);
     const plan = await this.ask(address, async (source, signal) => source.write?.(address, content, loaded, signal));
     if (!plan) throw new Failure({ code: "unsupported", what: text("This connection cannot be edited.") });
-    const outcome = await this.perform(SAVING, address, connection, plan);
+    const outcome = await this.perform(SAVING, address, guardPlan(this.services.observer, address, connection, plan));
     const [failure] = outcome?.failed ?? [];
     if (failure) throw failure;
     return outcome !== undefined;
@@ -95,59 +100,78 @@ export class EditRunner {
 
   /** Sends records again, also those of another connection. @param at the connection that gets them */
   async send(at: Address, records: readonly SentRecord[], to: SendTarget): Promise<void> {
-    const connection = this.connection(at, SENDING);
-    const source = await this.ask(at, async (edits) => edits);
-    const plan = await withProgressIfSlow(formatTitle(SENDING), async (signal) => source.send?.(records, to, signal));
-    if (!plan) throw new Failure({ code: "unsupported", what: text("This connection does not accept records.") });
-    await this.perform(SENDING, at, connection, plan);
+    await this.runPlan(SENDING, at, async (_progress, signal) => {
+      const plan = await (await this.ask(at, async (edits) => edits)).send?.(records, to, signal);
+      if (!plan) throw new Failure({ code: "unsupported", what: text("This connection does not accept records.") });
+      return plan;
+    });
   }
 
   /**
-   * @param planned the connection that the plan is about
-   * @returns the outcome; undefined if it was not confirmed
+   * Plans, confirms, applies and reports any change. It does not end while “Continue…” is offered, so the caller can
+   * afterwards remove the files that the plan reads.
+   * @param at the connection that is changed, or a profile if the plan changes several and guards each itself
+   * @returns the last outcome; undefined if the plan was not confirmed
    */
+  async runPlan(edit: EditAction, at: Address, planner: Planner): Promise<EditOutcome | undefined> {
+    const outcome = await this.apply(edit, at, await this.plan(edit, at, planner));
+    if (!outcome) return undefined;
+    const following = this.followUp(edit, at, outcome);
+    return outcome.rest ? following : outcome;
+  }
+
+  private async plan(edit: EditAction, at: Address, planner: Planner): Promise<EditPlan> {
+    const { observer } = this.services;
+    const connection = edit.reads || !at.connection ? undefined : requireEditable(observer, at);
+    const plan = await withStepsIfSlow(l10n.t("{0}: planning", formatTitle(edit)), planner);
+    return connection ? guardPlan(observer, at, connection, plan) : plan;
+  }
+
+  /** Does not wait for the notification, which may never be answered. */
   private async perform(
-    edit: Edit,
+    edit: EditAction,
     at: Address,
-    planned: Connection,
     plan: EditPlan,
     correct?: Action,
   ): Promise<EditOutcome | undefined> {
-    if ((plan.asks || !edit.reads) && !(await this.confirmed(edit, at, plan))) return undefined;
-    // The profile and its server may have changed while the confirmation was open.
-    const connection = this.connection(at, edit);
-    const { profile, name } = connection;
-    if (!edit.reads && connection !== planned) throw profileChanged(profile.name);
-    const outcome = await withProgress(formatTitle(edit), (signal, progress) => {
-      let done = 0;
-      return plan
-        .apply(({ text: message, fraction }) => {
-          const increment = fraction === undefined ? undefined : Math.max(0, fraction * 100 - done);
-          done += increment ?? 0;
-          progress.report({ message: escapeMarkup(localize(message)), increment });
-        }, signal)
-        .catch((error: unknown) => unconfirmedOutcome(error, at));
-    });
-    const { done, failed, left } = outcome;
-    const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
-    this.services.log.info(`${profile.id}/${name}: ${edit.id}: ${figures}`);
-    this.refreshViews(at, outcome);
-    const { rest, result } = outcome;
-    if (result) await this.reports.show(localize(result.title), result.text);
-    const resume = rest && { title: l10n.t("Continue…"), run: () => this.perform(edit, at, connection, rest) };
-    // Repeating an edit that may have been applied could write twice.
-    const isUntouched = done.length === 0 && !failed.some(({ unconfirmed }) => unconfirmed);
-    void this.tell(edit, outcome, resume ?? (isUntouched ? correct : undefined)).catch((error: unknown) =>
-      report(error, this.services.log),
-    );
+    const outcome = await this.apply(edit, at, plan);
+    if (outcome) void this.followUp(edit, at, outcome, correct);
     return outcome;
   }
 
-  private async confirmed(edit: Edit, at: Address, plan: EditPlan): Promise<boolean> {
-    const connection = this.connection(at, edit);
-    const profile = this.services.profiles.byId(connection.profile.id);
-    if (!profile) throw observeOnly(connection.profile.name);
-    const where = verbatim(`${profile.name} › ${connectionLabel(connection)}`);
+  /** @returns undefined if the plan was not confirmed */
+  private async apply(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
+    if ((plan.asks || !edit.reads) && !(await this.confirmed(edit, at, plan))) return undefined;
+    const outcome = await withSteps(formatTitle(edit), (progress, signal) => plan.apply(progress, signal));
+    const { done, failed, left, result } = outcome;
+    const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
+    this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
+    this.refreshViews(outcome);
+    if (result) await this.reports.show(localize(result.title), result.text);
+    return outcome;
+  }
+
+  /** Reports an outcome, and applies its rest if the user continues. Never rejects. @returns the last outcome */
+  private async followUp(edit: EditAction, at: Address, outcome: AppliedEdit, correct?: Action): Promise<EditOutcome> {
+    const { done, failed, rest } = outcome;
+    // Repeating an edit that may have been applied could write twice.
+    const isUntouched = done.length === 0 && !failed.some(({ unconfirmed }) => unconfirmed);
+    const next = rest ? l10n.t("Continue…") : isUntouched ? correct?.title : undefined;
+    try {
+      if (!(await this.tell(edit, outcome, next))) return outcome;
+      if (rest) return (await this.runPlan(edit, at, async () => rest)) ?? outcome;
+      await correct?.run();
+    } catch (error) {
+      void report(error, this.services.log);
+    }
+    return outcome;
+  }
+
+  private async confirmed(edit: EditAction, at: Address, plan: EditPlan): Promise<boolean> {
+    const connection = this.services.observer.connection(at);
+    const profile = this.services.profiles.byId(at.profile);
+    if (!profile) throw profileChanged(at.profile);
+    const where = verbatim(connection ? `${profile.name} › ${connectionLabel(connection)}` : profile.name);
     if (plan.review && !(await this.reviewed(plan.question, where, plan.review))) return false;
     return confirmEdit({
       // Reading changes nothing, so it needs no production warning.
@@ -173,77 +197,40 @@ export class EditRunner {
     return chosen === go;
   }
 
-  private async tell(edit: Edit, outcome: AppliedEdit, next?: Action): Promise<void> {
+  /** @returns whether the button `next` was pressed */
+  private async tell(edit: EditAction, outcome: AppliedEdit, next?: string): Promise<boolean> {
     const summary = formatSummary(outcome, localize);
     if (!outcome.failed.length && !outcome.left.length) {
-      if (summary) await inform(summary);
-      return;
+      if (summary) void inform(summary);
+      return false;
     }
     const all = l10n.t("Show All");
-    const chosen = await window.showErrorMessage(escapeMarkup(summary), all, ...(next ? [next.title] : []));
-    if (next && chosen === next.title) await next.run();
-    if (chosen === all) await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
+    const chosen = await window.showErrorMessage(escapeMarkup(summary), all, ...(next ? [next] : []));
+    if (chosen !== all) return chosen !== undefined;
+    await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
+    // Any button closes the notification, and reading the report must not cost the way to continue.
+    return outcome.rest ? this.tell(edit, outcome, next) : false;
   }
 
-  private refreshViews(at: Address, { changed, reveal }: EditOutcome): void {
-    const view = this.findView(at);
-    view?.tree.showEdited(changed);
+  private refreshViews({ changed, reveal }: EditOutcome): void {
+    for (const [view, own] of groupBy(changed, (address) => this.findView(address))) view?.tree.showEdited(own);
     for (const address of changed) this.services.documents.refresh(toUri(address));
     // A failure to reveal the new row is not a failure of the edit.
-    if (reveal) void view?.reveal(reveal, new AbortController().signal).catch(() => {});
+    if (reveal)
+      void this.findView(reveal)
+        ?.reveal(reveal, new AbortController().signal)
+        .catch(() => {});
   }
 
   private ask<T>(at: Address, call: (source: EditSource, signal: AbortSignal) => Promise<T>): Promise<T> {
     return this.services.observer.withEdits(at, new AbortController().signal, call);
   }
-
-  /** The connection, where its profile allows the edit. */
-  private connection(at: Address, { reads }: Edit): Connection {
-    const connection = this.services.observer.connection(at);
-    if (connection && (reads || connection.profile.access === "edit")) return connection;
-    throw observeOnly(connection?.profile.name ?? at.profile);
-  }
 }
 
-/** A change that may have been made is reported and refreshes the views, even if the user cancelled it. */
-function unconfirmedOutcome(error: unknown, at: Address): AppliedEdit {
-  if (!isFailure(error) || !error.unconfirmed) throw error;
-  return { done: [], failed: [error], left: [], changed: [at] };
-}
-
-export const formatTitle = ({ title }: Edit): string => localize(title).replace(/…$/, "");
+export const formatTitle = ({ title }: EditAction): string => localize(title).replace(/…$/, "");
 
 /** The edit behind the editor's own “Save”, which no system lists. */
-const SAVING: Edit = { id: "save", title: text("Save"), on: [], group: "change" };
+const SAVING: EditAction = { id: "save", title: text("Save") };
 
 /** Records are sent from the Search panel. */
-const SENDING: Edit = { id: "send", title: text("Send Again"), on: [], group: "create" };
-
-const profileChanged = (profile: string): Failure =>
-  new Failure({
-    code: "changed",
-    what: text("The profile {0} has changed in the meantime, so nothing was done.", verbatim(profile)),
-    fix: text("Try again with the changed profile."),
-  });
-
-const observeOnly = (profile: string): Failure =>
-  new Failure({
-    code: "forbidden",
-    what: text("The profile {0} is read-only.", verbatim(profile)),
-    fix: text("Run “Allow Editing…” from the Command Palette to make changes."),
-  });
-
-/** milliseconds after which progress is shown, with a way to cancel */
-const PROGRESS_DELAY = 700;
-
-/** Shows cancellable progress if planning takes long: the number of calls depends on what is to be changed. */
-async function withProgressIfSlow<T>(title: string, plan: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  const stop = new AbortController();
-  const planning = plan(stop.signal);
-  const waiting = sleep(PROGRESS_DELAY, "long" as const, { ref: false });
-  if ((await Promise.race([planning.then(() => "quick" as const), waiting])) === "quick") return planning;
-  return withProgress(l10n.t("{0}: planning", title), (signal) => {
-    signal.addEventListener("abort", () => stop.abort());
-    return planning;
-  });
-}
+const SENDING: EditAction = { id: "send", title: text("Send Again") };
