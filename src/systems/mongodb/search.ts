@@ -17,11 +17,14 @@ type Respell = (json: string) => string;
  */
 export function withLoggedForms(filter: SearchFilter): SearchFilter {
   const wanted = filter.text;
-  const respell = wanted && (compileCall(wanted) ?? compileTime(wanted) ?? compileUuidPart(wanted));
+  if (!wanted) return filter;
+  const logged = compileCall(wanted) ?? compileTime(wanted);
+  const respell = logged ?? compileUuidPart(wanted);
   if (!respell) return filter;
   return {
     ...filter,
-    literal: undefined,
+    // A document with a legacy UUID is not plain, so the literal never rules it out.
+    literal: logged ? undefined : filter.literal,
     async matches(stored) {
       const item = filter.mask ? await filter.mask.maskItem(stored) : stored;
       const result = await filter.matches(item);
