@@ -6,6 +6,8 @@ const MIN_BUFFER_BYTES = 16 * 1024 * 1024;
 /** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
 const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 const OLD_GROWTH_PERCENT = 30;
+/** From this size on, with the buffers, the garbage of that growth would take the process above 400 MB. */
+const LARGE_HEAP = { bytes: 160 * 1024 * 1024, growthPercent: 10 } as const;
 /** Up to this size, the old generation may grow by so much between two collections. */
 const SMALL_HEAP = { bytes: 32 * 1024 * 1024, growthPercent: 400 } as const;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
@@ -18,13 +20,17 @@ const KNOWN_V8 = /^1[23]\./;
 export function limitHeapGrowth(): void {
   if (!KNOWN_V8.test(process.versions.v8)) return;
   let isLimited = false;
+  let percent = OLD_GROWTH_PERCENT;
   const check = (): void => {
     const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
     const isLarge = young > MAX_YOUNG_BYTES;
-    if (isLarge === isLimited) return;
+    const { used_heap_size: objects, external_memory: buffers } = getHeapStatistics();
+    const next = objects + buffers > LARGE_HEAP.bytes ? LARGE_HEAP.growthPercent : percent;
+    if (isLarge === isLimited && next === percent) return;
+    percent = next;
     isLimited = isLarge;
     setFlagsFromString(`--semi-space-growth-factor=${isLarge ? 1 : 2}`);
-    setFlagsFromString(`--heap-growing-percent=${OLD_GROWTH_PERCENT}`);
+    setFlagsFromString(`--heap-growing-percent=${percent}`);
   };
   setInterval(check, CHECK_INTERVAL_MS).unref();
 }
