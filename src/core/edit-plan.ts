@@ -1,5 +1,5 @@
 import { clip } from "./bytes";
-import type { EditPlan, Loss } from "./contract/edit";
+import type { EditOutcome, EditPlan, Loss } from "./contract/edit";
 import { plural, type Text, text } from "./text";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
@@ -12,6 +12,15 @@ export function knownLoss(...what: readonly Text[]): Loss {
 
 /** @param why a full sentence that says why the amount is unknown */
 export const unknownLoss = (what: Text, why: Text): Loss => ({ kind: "unknown", what, why });
+
+export const NO_OUTCOME: EditOutcome = { done: [], failed: [], left: [], changed: [] };
+
+export const joinOutcomes = (outcomes: readonly EditOutcome[]): EditOutcome => ({
+  done: outcomes.flatMap(({ done }) => done),
+  failed: outcomes.flatMap(({ failed }) => failed),
+  left: outcomes.flatMap(({ left }) => left),
+  changed: outcomes.flatMap(({ changed }) => changed),
+});
 
 /** Limits of the values that a confirmation shows, since a modal dialog does not scroll on every platform. */
 const MAX_PREVIEW_CHARACTERS = 300;

@@ -34,6 +34,8 @@ export const settings = {
   hidden: (): readonly string[] => workspace.getConfiguration(SECTION).get<string[]>("search.hide", []),
   /** the profiles and places that are marked before a debug session */
   markOnDebug: (): readonly string[] => readEntries(MARK_ON_DEBUG),
+  /** true: a run first saves a checkpoint of its places, unless there is one */
+  checkpointBeforeFirstRun: (): boolean => read<boolean>("changes.checkpointBeforeFirstRun", false),
   /** the places that the Changes panel leaves out */
   excludedPlaces: (): readonly string[] => readEntries(EXCLUDED_PLACES),
   of: <T extends string | number | boolean>(system: string, name: string, fallback: T): T =>

@@ -86,4 +86,6 @@ export interface RestoreInput {
   readonly saved: ImportInput;
   /** The state that is kept for undoing the restore. Nothing may be replaced or deleted that it lacks. */
   readonly current: ImportInput;
+  /** For logs. true: a group that had nothing to read at the checkpoint goes past the newer records, instead of back. */
+  readonly skipsNewRecords?: boolean;
 }
