@@ -27,6 +27,8 @@ const LOOKS = {
     "SENTINEL SLAVES",
   ],
   keys: [
+    "DUMP",
+    "EXISTS",
     "MEMORY USAGE",
     "OBJECT ENCODING",
     "OBJECT FREQ",

@@ -244,7 +244,7 @@ function endpointsInNodes(reply: Reply): readonly Reply[] {
 }
 
 /** Number of slots in a cluster. */
-const SLOTS = 16384;
+export const SLOTS = 16384;
 
 /** The slot of a key: CRC16 (XMODEM) of the key, or of its hash tag `{…}` if that is not empty. */
 export function computeSlot(key: Uint8Array): number {

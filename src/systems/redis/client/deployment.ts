@@ -81,6 +81,16 @@ export class ServerNode {
     return servers < 2 ? send(signal) : this.briefly(signal, send);
   }
 
+  /** Like `sendMixed`, but never repeats the commands. The pipeline keeps the responses that arrive before a failure. */
+  async sendOnce(db: number, pipeline: MixedPipeline, signal: AbortSignal): Promise<void> {
+    let sending: Promise<unknown> | undefined;
+    const send = (client: Client) => {
+      sending ??= client.sendMixed(pipeline, signal);
+      return sending;
+    };
+    await this.noting(signal, () => this.using(db, signal, send));
+  }
+
   /** Like `batch`, with a share of the timeout. */
   batchBriefly(db: number, commands: readonly Command[], signal: AbortSignal): Promise<readonly Outcome[]> {
     return this.briefly(signal, (inner) => this.batch(db, commands, inner));

@@ -47,10 +47,11 @@ export class MixedPipeline {
   constructor(
     readonly commands: readonly TextCommand[],
     private readonly budget: ByteBudget,
+    private readonly encoding: "utf8" | "latin1" = "utf8",
   ) {}
 
   request(): Buffer {
-    return encodeCommands(this.commands);
+    return encodeCommands(this.commands, this.encoding);
   }
 
   /** Takes the next bytes, and returns the responses once all have arrived. */
@@ -154,12 +155,12 @@ function parseInteger(bytes: Buffer, start: number, end: number): number {
 }
 
 /** Nearly all requests are ASCII, where a length needs no counting. */
-function encodeCommands(commands: readonly TextCommand[], isAscii = true): Buffer {
+function encodeCommands(commands: readonly TextCommand[], encoding: BufferEncoding, isAscii = true): Buffer {
   let request = "";
   for (const command of commands) {
     request += `*${command.length}\r\n`;
     for (const part of command) request += `$${isAscii ? part.length : Buffer.byteLength(part)}\r\n${part}\r\n`;
   }
-  const bytes = Buffer.from(request);
-  return isAscii && bytes.length !== request.length ? encodeCommands(commands, false) : bytes;
+  const bytes = Buffer.from(request, encoding);
+  return isAscii && bytes.length !== request.length ? encodeCommands(commands, encoding, false) : bytes;
 }

@@ -1,6 +1,7 @@
 import type { AllowedRequests } from "../../../core/contract/system";
 import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
+import { KEY_WRITES, TEMPORARY_WRITES } from "../transfer/permit";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
 const EDITS_ALONE = [
@@ -128,6 +129,8 @@ export const allowed: readonly AllowedRequests[] = [
   { when: "to listen to a channel, on request", names: ["PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"] },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
   { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
+  { when: `in an import or a restore ${MAY_EDIT}`, names: KEY_WRITES },
+  { when: `in an import or a restore, about a temporary key ${MAY_EDIT}`, names: TEMPORARY_WRITES },
   { when: `in a change of a lock ${MAY_EDIT}`, names: [...LOCK_CHANGES, ...TRANSACTION] },
   {
     when: `in a transaction that changes a lock, which is the watched key ${MAY_EDIT}`,

@@ -81,7 +81,7 @@ function hashNames(value: Buffer, starts: readonly number[]): Int32Array {
   return hashes;
 }
 
-function mix(bits: number): number {
+export function mix(bits: number): number {
   const product = Math.imul(bits ^ (bits >>> 16), 0x2c1b3c6d);
   return product ^ (product >>> 15);
 }

@@ -1,0 +1,61 @@
+// A server that evicts confirms every write, and deletes other keys for it.
+import { isFailure, orFailure } from "../../../core/failure";
+import { plural, size, type Text, text } from "../../../core/text";
+import type { Opened } from "../client/connect";
+import { infoIn } from "../client/replies";
+
+/** A key takes about this much memory beside its content, and a collection up to several times its bytes. */
+const [KEY_OVERHEAD, MARGIN] = [100, 4];
+
+/** A section of INFO for each primary; empty where it cannot be read. */
+async function readInfo({ deployment, home }: Opened, section: string, signal: AbortSignal) {
+  const nodes = await deployment.nodes(signal);
+  return Promise.all(
+    nodes.map(async (node) => {
+      const info = await node.call(home, ["INFO", section], signal).catch(orFailure(signal));
+      return { hostPort: node.hostPort, facts: infoIn(isFailure(info) ? "" : info) };
+    }),
+  );
+}
+
+/** The plan's warnings if this much data may not fit. All keys may belong to one node. */
+export async function warnOfEviction(
+  opened: Opened,
+  keys: number,
+  bytes: number,
+  signal: AbortSignal,
+): Promise<Text[]> {
+  if (keys === 0) return [];
+  const needed = bytes + keys * KEY_OVERHEAD;
+  const nodes = await readInfo(opened, "memory", signal);
+  const warnings = nodes.flatMap(({ hostPort, facts }) => {
+    const limit = Number(facts.get("maxmemory"));
+    const free = Math.max(0, limit - Number(facts.get("used_memory")));
+    if (!limit || free > MARGIN * needed) return [];
+    const policy = facts.get("maxmemory_policy") ?? "?";
+    const room = text("Redis at {0} has {1} free for about {2} of data.", hostPort, size(free), size(needed));
+    return policy === "noeviction"
+      ? text("{0} When it is full, it refuses the writes of all clients.", room)
+      : text("{0} When it is full, it evicts keys, also existing ones ({1}).", room, policy);
+  });
+  if (nodes.every(({ facts }) => facts.has("maxmemory"))) return warnings;
+  return [...warnings, text("The server does not report its memory limit, so it may evict keys to make room.")];
+}
+
+/** Returns a function that reports the evictions since this call, also after a stop. */
+export async function watchEvictions(opened: Opened, signal: AbortSignal): Promise<() => Promise<readonly Text[]>> {
+  const countEvicted = async (inner: AbortSignal) =>
+    (await readInfo(opened, "stats", inner)).reduce((sum, { facts }) => sum + Number(facts.get("evicted_keys")), 0);
+  const before = await countEvicted(signal);
+  return async () => {
+    const evicted = (await countEvicted(new AbortController().signal).catch(() => before)) - before;
+    if (!(evicted > 0)) return [];
+    return [
+      plural(
+        evicted,
+        "The server evicted 1 key meanwhile, which may be a new or an existing one.",
+        "The server evicted {0} keys meanwhile, which may be new or existing ones.",
+      ),
+    ];
+  };
+}

@@ -1,0 +1,59 @@
+import type { EditPlan } from "../../../core/contract/edit";
+import { plural, text } from "../../../core/text";
+import { showName } from "./byte-text";
+
+export type KeyAction = "add" | "replace" | "skip" | "delete";
+
+/** Max names of each action in the list to review. */
+const MAX_LISTED = 1_000;
+const SIGNS: Readonly<Record<KeyAction, string>> = { delete: "-", replace: "~", add: "+", skip: "=" };
+
+/** Counts what an import or a restore will do, and words it. */
+export class KeyPlan {
+  readonly counts: Record<KeyAction, number> = { add: 0, replace: 0, skip: 0, delete: 0 };
+  readonly databases = new Set<number>();
+  private readonly names: Record<KeyAction, string[]> = { add: [], replace: [], skip: [], delete: [] };
+
+  get written(): number {
+    return this.counts.add + this.counts.replace;
+  }
+
+  get total(): number {
+    return this.written + this.counts.skip + this.counts.delete;
+  }
+
+  /** @param key one character for each byte */
+  add(action: KeyAction, db: number, key: string): void {
+    this.databases.add(db);
+    if (this.counts[action]++ < MAX_LISTED) this.names[action].push(`${db}/${showName(key)}`);
+  }
+
+  describe(): Pick<EditPlan, "destroys" | "detail" | "review"> {
+    const { counts, names } = this;
+    const { add, replace, skip, delete: remove } = counts;
+    const [loss, ...losses] = [
+      replace > 0 &&
+        plural(
+          replace,
+          "Replaces 1 existing key: {1}.",
+          "Replaces {0} existing keys, such as {1}.",
+          names.replace[0] ?? "",
+        ),
+      remove > 0 &&
+        plural(remove, "Deletes 1 new key: {1}.", "Deletes {0} new keys, such as {1}.", names.delete[0] ?? ""),
+    ].filter((line) => line !== false);
+    const detail = [
+      add > 0 && plural(add, "Adds 1 key.", "Adds {0} keys."),
+      skip > 0 && plural(skip, "Skips 1 key that already exists.", "Skips {0} keys that already exist."),
+    ].filter((line) => line !== false);
+    const lines = (Object.keys(SIGNS) as KeyAction[]).flatMap((action) =>
+      [...names[action], ...(counts[action] > MAX_LISTED ? ["…"] : [])].map((name) => `${SIGNS[action]} ${name}`),
+    );
+    const title = text("Keys (- deleted, ~ replaced, + added, = skipped)");
+    return {
+      destroys: loss ? { kind: "known", what: [loss, ...losses] } : { kind: "nothing" },
+      detail,
+      review: lines.length ? { title, text: lines.join("\n") } : undefined,
+    };
+  }
+}

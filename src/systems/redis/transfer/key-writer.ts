@@ -1,0 +1,203 @@
+import { setImmediate } from "node:timers/promises";
+import { Failure, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
+import { text } from "../../../core/text";
+import { endsAll } from "../../kit/edits";
+import type { Deployment } from "../client/deployment";
+import type { TextCommand } from "../client/mixed-pipeline";
+import { isCommandRefused, isLost } from "../client/refusals";
+import { serverMessage } from "../client/replies";
+import { sendPipeline } from "./pipeline";
+import { createTemporaryNames } from "./temporary-names";
+import { WriteReport } from "./write-report";
+
+/** After this time, the server removes what an interrupted import has left behind. */
+const TEMPORARY_TTL_MS = "3600000";
+
+/** A key to write. Its name, like all arguments, has one character for each byte. */
+export interface KeyWrite {
+  readonly db: number;
+  readonly key: string;
+  /** false: it is skipped if it exists, also if it has appeared since the plan */
+  readonly replaces: boolean;
+  /** milliseconds since 1970 by this machine's clock, so that the server's clock does not matter */
+  readonly expiresAt?: number;
+}
+
+/** A value that is built under a temporary name. */
+export interface KeyDraft {
+  readonly write: KeyWrite;
+  readonly name: string;
+  commands: number;
+  unanswered: number;
+  state: "building" | "built" | "ended";
+}
+
+type Take = (response: unknown) => void;
+
+/**
+ * Writes whole keys in pipelines. A key changes in one step, by SET or by RENAME once all of its parts are confirmed, so
+ * that it always has either its old or its new value.
+ */
+export class KeyWriter {
+  readonly report = new WriteReport();
+  /** A stop waits for the pipeline under way, until its deadline at most, so that the report is exact. */
+  private readonly signal = new AbortController().signal;
+  private readonly toTemporary: (key: string) => string;
+  /** Drafts whose temporary key may exist. */
+  private readonly drafts = new Set<KeyDraft>();
+  private queues = new Map<number, { readonly commands: TextCommand[]; readonly takers: Take[] }>();
+  private underWay: Promise<void> | undefined;
+  private mayPersist = false;
+
+  constructor(private readonly deployment: Deployment) {
+    this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
+  }
+
+  set(write: KeyWrite, value: string): void {
+    const command: [string, ...string[]] = ["SET", write.key, value];
+    if (!write.replaces) command.push("NX");
+    if (write.expiresAt !== undefined) command.push("PX", formatTimeLeft(write.expiresAt));
+    this.queue(write.db, command, (response) => this.settle(write, response, response === null));
+  }
+
+  remove(db: number, key: string): void {
+    this.unlink(db, key, (response) => {
+      if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
+      else this.report.deleted++;
+    });
+  }
+
+  begin(write: KeyWrite): KeyDraft {
+    const draft: KeyDraft = { write, name: this.toTemporary(write.key), commands: 0, unanswered: 0, state: "building" };
+    this.drafts.add(draft);
+    // If PERSIST were refused later, the RENAME behind it would give the key the temporary TTL.
+    if (write.expiresAt === undefined && !this.mayPersist)
+      this.queueStep(draft, ["PERSIST", draft.name], () => {
+        this.mayPersist = true;
+      });
+    return draft;
+  }
+
+  /** Adds a command for `draft.name`. The first one must create the key. */
+  build(draft: KeyDraft, command: TextCommand): void {
+    this.queueStep(draft, command);
+    if (draft.commands++ === 0) this.queueStep(draft, ["PEXPIRE", draft.name, TEMPORARY_TTL_MS]);
+  }
+
+  /** Renames the draft as soon as its commands are confirmed. */
+  commit(draft: KeyDraft): void {
+    if (draft.state !== "building") return;
+    draft.state = "built";
+    // A key that was evicted halfway, and created again by the next command, has no TTL.
+    if (draft.commands > 1 || draft.unanswered === 0)
+      this.queueStep(draft, ["PTTL", draft.name], (ttl) => Number(ttl) < 0 && this.abandon(draft, vanished()));
+  }
+
+  /** Sends what is queued, and returns while the server works on it. Rejects if further writes would fail. */
+  async flush(): Promise<void> {
+    await this.underWay;
+    if (this.report.stoppedBy) throw this.report.stoppedBy;
+    this.underWay = this.send();
+    this.underWay.catch(() => {});
+    await setImmediate();
+  }
+
+  async finish(): Promise<void> {
+    do await this.flush().then(() => this.underWay);
+    while (this.queues.size > 0);
+  }
+
+  /** Drops what has not been sent, and removes the temporary keys. */
+  async close(): Promise<void> {
+    await this.underWay;
+    this.queues.clear();
+    for (const draft of this.drafts) this.discard(draft);
+    while (this.queues.size > 0) await this.send();
+    this.report.hasLeftovers = this.drafts.size > 0;
+  }
+
+  private async send(): Promise<void> {
+    const { queues, deployment, signal } = this;
+    this.queues = new Map();
+    for (const [db, { commands, takers }] of queues) {
+      const responses = await sendPipeline(deployment, db, commands, signal).catch(orFailure(signal));
+      for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
+    }
+  }
+
+  private queue(db: number, command: TextCommand, take: Take): void {
+    const { commands, takers } = getOrCreate(this.queues, db, createQueue);
+    commands.push(command);
+    takers.push(take);
+  }
+
+  private queueStep(draft: KeyDraft, command: TextCommand, take?: Take): void {
+    if (draft.state === "ended") return;
+    draft.unanswered++;
+    this.queue(draft.write.db, command, (response) => {
+      if (isFailure(response)) this.abandon(draft, response);
+      else take?.(response);
+      if (--draft.unanswered === 0 && draft.state === "built") this.rename(draft);
+    });
+  }
+
+  private rename(draft: KeyDraft): void {
+    const { name, write } = draft;
+    const { db, key, replaces, expiresAt } = write;
+    let refusal: Failure | undefined;
+    const expiry: TextCommand =
+      expiresAt === undefined ? ["PERSIST", name] : ["PEXPIRE", name, formatTimeLeft(expiresAt)];
+    this.queue(db, expiry, (response) => {
+      if (isFailure(response)) refusal = response;
+    });
+    this.queue(db, [replaces ? "RENAME" : "RENAMENX", name, key], (response) => {
+      const isTaken = !replaces && !isFailure(response) && Number(response) === 0;
+      if (isTaken || isFailure(response)) this.discard(draft);
+      else this.drafts.delete(draft);
+      if (isFailure(response) && /no such key/i.test(serverMessage(response))) {
+        if (expiresAt !== undefined && expiresAt <= Date.now()) this.report.expired++;
+        else this.fail(key, vanished());
+      } else if (refusal && !isFailure(response) && !isTaken) this.fail(key, refusal, true);
+      else this.settle(write, response, isTaken);
+    });
+  }
+
+  private settle({ key, replaces }: KeyWrite, response: unknown, isTaken: boolean): void {
+    if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
+    else if (isTaken) this.report.skipped++;
+    else if (replaces) this.report.replaced++;
+    else this.report.added++;
+  }
+
+  private abandon(draft: KeyDraft, failure: Failure): void {
+    if (draft.state === "ended") return;
+    this.fail(draft.write.key, failure);
+    this.discard(draft);
+  }
+
+  private discard(draft: KeyDraft): void {
+    draft.state = "ended";
+    this.unlink(draft.write.db, draft.name, (response) => isFailure(response) || this.drafts.delete(draft));
+  }
+
+  private unlink(db: number, key: string, take: Take): void {
+    this.queue(db, ["UNLINK", key], (response) => {
+      if (isFailure(response) && isCommandRefused(response)) this.queue(db, ["DEL", key], take);
+      else take(response);
+    });
+  }
+
+  private fail(key: string, failure: Failure, isUnconfirmed = false): void {
+    this.report.fail(key, failure, isUnconfirmed);
+    if (endsAll(failure) || isLost(failure) || this.report.isHopeless) this.report.stoppedBy ??= failure;
+  }
+}
+
+const createQueue = () => ({ commands: [], takers: [] });
+
+/** At least 1: with less, the server refuses the command or deletes the key. */
+export const formatTimeLeft = (expiresAt: number): string => `${Math.max(1, expiresAt - Date.now())}`;
+
+const vanished = (): Failure =>
+  new Failure({ code: "changed", what: text("The new value was evicted or expired before it was complete.") });

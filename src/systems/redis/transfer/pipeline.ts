@@ -1,0 +1,64 @@
+import { isFailure, orFailure } from "../../../core/failure";
+import { getOrCreate, groupBy } from "../../../core/group-by";
+import { text } from "../../../core/text";
+import { fromLatin1 } from "../bulk/elements";
+import { MAX_REPLY_BYTES } from "../client/client";
+import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
+import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
+import { redirection, replyFailure } from "../client/replies";
+import { findKeyArgument } from "./permit";
+
+/**
+ * Sends commands whose arguments have one character for each byte to the nodes of their keys. None runs twice.
+ * A response is a `Failure` if the server refused it or its node was lost. Otherwise, `Number` or `String` reads it.
+ */
+export async function sendPipeline(
+  deployment: Deployment,
+  db: number,
+  commands: readonly TextCommand[],
+  signal: AbortSignal,
+): Promise<readonly unknown[]> {
+  if (commands.length === 0) return [];
+  const locate = await deployment.locate(signal);
+  const findNode = (at: number) => locate(toKey(commands[at] as TextCommand));
+  if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, signal);
+  const responses = new Array<unknown>(commands.length).fill(null);
+  const send = async (indexes: readonly number[], ask: (own: TextCommand[]) => Promise<readonly unknown[]>) => {
+    const own = await ask(indexes.map((at) => commands[at] as TextCommand));
+    for (const [at, index] of indexes.entries()) responses[index] = own[at];
+  };
+  const shards = [...groupBy(commands.keys(), findNode)];
+  await Promise.all(shards.map(([node, indexes]) => send(indexes, (own) => sendToNode(node, db, own, signal))));
+  const moved = [...commands.keys()].filter((at) => redirection(responses[at]));
+  const follow = (own: TextCommand[]) =>
+    deployment.batch(db, own.map(toKeyCommand), signal).catch(failAll(own, signal));
+  if (moved.length) await send(moved, follow);
+  return responses;
+}
+
+async function sendToNode(node: ServerNode, db: number, commands: readonly TextCommand[], signal: AbortSignal) {
+  const pipeline = new MixedPipeline(commands, { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES }, "latin1");
+  const lost = await node.sendOnce(db, pipeline, signal).catch(orFailure(signal));
+  const { responses, error } = pipeline;
+  if (isFailure(lost)) while (responses.length < commands.length) responses.push(lost);
+  // The connection was busy, so nothing was sent.
+  if (responses.length === 0) {
+    const plain = commands.map((command) => toKeyCommand(command).command);
+    return node.batch(db, plain, signal).catch(failAll(commands, signal));
+  }
+  if (!error) return responses;
+  const known = new Map<string, unknown>();
+  const explain = ({ message }: ErrorResponse) =>
+    getOrCreate(known, message, () => replyFailure(message, text("Redis at {0}", node.hostPort)));
+  return responses.map((response) => (response instanceof ErrorResponse ? explain(response) : response));
+}
+
+const failAll = (commands: readonly TextCommand[], signal: AbortSignal) => (error: unknown) =>
+  new Array<unknown>(commands.length).fill(orFailure(signal)(error));
+
+const toKey = (command: TextCommand): Buffer => fromLatin1(findKeyArgument(command) ?? "");
+
+const toKeyCommand = (command: TextCommand): KeyCommand => ({
+  key: toKey(command),
+  command: [command[0], ...command.slice(1).map(fromLatin1)],
+});

@@ -1,0 +1,91 @@
+import type { EditOutcome } from "../../../core/contract/edit";
+import { Failure, formatReason } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
+import { plural, type Text, text } from "../../../core/text";
+import { isKeyDenied } from "../client/refusals";
+import { showName } from "./byte-text";
+import { TEMPORARY_MARK } from "./permit";
+
+/** The number of failed keys after which no more are tried. */
+const MAX_FAILED = 10_000;
+
+interface FailedKeys {
+  readonly first: string;
+  readonly failure: Failure;
+  readonly isUnconfirmed: boolean;
+  keys: number;
+}
+
+/** Counts keys by what the server has confirmed. */
+export class WriteReport {
+  added = 0;
+  replaced = 0;
+  deleted = 0;
+  skipped = 0;
+  expired = 0;
+  hasLeftovers = false;
+  /** The failure, already counted, after which nothing more is written. */
+  stoppedBy: Failure | undefined;
+  private failed = 0;
+  private readonly failures = new Map<string, FailedKeys>();
+
+  get settled(): number {
+    return this.added + this.replaced + this.deleted + this.skipped + this.expired + this.failed;
+  }
+
+  get isHopeless(): boolean {
+    return this.failed >= MAX_FAILED;
+  }
+
+  fail(key: string, failure: Failure, isUnconfirmed: boolean): void {
+    this.failed++;
+    // Messages may differ only in a key's name or a slot.
+    const reason = isKeyDenied(failure) ? failure.code : failure.message.replace(/\d+/g, "");
+    getOrCreate(this.failures, `${isUnconfirmed} ${reason}`, () => ({ first: key, failure, isUnconfirmed, keys: 0 }))
+      .keys++;
+  }
+
+  /** @param advice how to go on, if some of the `total` keys are not written */
+  describe(total: number, advice: Text): Omit<EditOutcome, "changed"> {
+    const { added, replaced, deleted, skipped, expired, failed } = this;
+    const rest = total - this.settled;
+    const done = [
+      added + replaced + deleted + failed === 0 && text("No key was changed."),
+      added > 0 && plural(added, "1 key was added.", "{0} keys were added."),
+      replaced > 0 && plural(replaced, "1 key was replaced.", "{0} keys were replaced."),
+      deleted > 0 && plural(deleted, "1 key was deleted.", "{0} keys were deleted."),
+      skipped > 0 && plural(skipped, "1 existing key was skipped.", "{0} existing keys were skipped."),
+      expired > 0 &&
+        plural(expired, "1 key expired before it was written.", "{0} keys expired before they were written."),
+    ];
+    const left = [
+      rest > 0 && plural(rest, "1 key was not reached.", "{0} keys were not reached."),
+      rest + failed > 0 && advice,
+      this.hasLeftovers &&
+        text("Temporary keys that match {0} may remain. Delete any that outlast an hour.", `*${TEMPORARY_MARK}*`),
+    ];
+    return {
+      done: done.filter((line) => line !== false),
+      failed: [...this.failures.values()].map(toFailure),
+      left: left.filter((line) => line !== false),
+    };
+  }
+}
+
+function toFailure({ first, failure, isUnconfirmed, keys }: FailedKeys): Failure {
+  const name = showName(first);
+  return new Failure({
+    code: failure.code,
+    what: isUnconfirmed
+      ? plural(keys, "The key {1} may have been changed.", "{0} keys may have been changed, such as {1}.", name)
+      : plural(keys, "The key {1} was not changed.", "{0} keys were not changed, such as {1}.", name),
+    why: formatReason(failure),
+    fix: isKeyDenied(failure)
+      ? text(
+          "Your user needs write access to the key, and to temporary names such as {0}.",
+          `${name}${TEMPORARY_MARK}*`,
+        )
+      : failure.fix,
+    unconfirmed: isUnconfirmed,
+  });
+}
