@@ -11,7 +11,7 @@ import { count, size, type Text, text, time } from "../../../core/text";
 import { plainText, searchedValue, UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { joined } from "../../kit/recent-cache";
-import { namedItem } from "../../kit/search/items";
+import { NamedItem } from "../../kit/search/items";
 import { registerMessage } from "./message-documents";
 import { MAX_BYTES, MAX_MESSAGES, type Message, MessageLog } from "./message-log";
 import { Subscription } from "./subscription";
@@ -145,8 +145,8 @@ export class ChannelSearch implements SearchSource {
     const plain = plainText(value, source, this.decoder);
     // Refers to the message, which keeps its document available as long as the hit exists.
     const decode = (signal: AbortSignal) => searchedValue(message.value, plain, source, this.decoder, signal);
-    const item = namedItem(channel, { bytes: value, text: plain, decode }, NEVER);
-    return Object.assign(item, { facts: new Map([["time", new Date(message.time).toISOString()]]) });
+    const facts = new Map([["time", new Date(message.time).toISOString()]]);
+    return new NamedItem({ name: channel, facts }, { bytes: value, text: plain, decode }, NEVER);
   }
 }
 

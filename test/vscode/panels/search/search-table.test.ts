@@ -6,7 +6,7 @@ import { english } from "../../../../src/core/text";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";
 import { wordsFinder } from "../../../../src/features/search/words";
 import { exportedHits } from "../../../../src/observer/exports/hit-export";
-import { namedItem, textContent } from "../../../../src/systems/kit/search/items";
+import { NamedItem, namedItem, textContent } from "../../../../src/systems/kit/search/items";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { LocationsSnapshot } from "../../../../src/vscode/panels/search/panel-search";
@@ -24,7 +24,7 @@ function record(offset: number, value = "{}", time = 0): SearchHit {
     ["partition", 2],
     ["offset", BigInt(offset)],
   ]);
-  const item = Object.assign(namedItem(Buffer.from("k"), textContent(value), NEVER), { facts });
+  const item = new NamedItem({ name: Buffer.from("k"), facts }, textContent(value), NEVER);
   return { address: at("topics", "orders", "2", `${offset}`), time, found: value, item };
 }
 
