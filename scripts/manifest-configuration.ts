@@ -217,6 +217,10 @@ export function configuration(): Entry {
       { type: "array", items: { type: "string" }, default: [], markdownDescription: "%setting.changes.markOnDebug%" },
     ],
     [
+      "changes.checkpointBeforeFirstRun",
+      { type: "boolean", default: false, markdownDescription: "%setting.changes.checkpointBeforeFirstRun%" },
+    ],
+    [
       "changes.exclude",
       { type: "array", items: { type: "string" }, default: [], markdownDescription: "%setting.changes.exclude%" },
     ],

@@ -10,7 +10,7 @@ export const submenus = (): Entry[] => [
   { id: MORE, label: "%submenu.more%" },
 ];
 
-const COPIES = ["copyValue", "copyName", "copyAddress", "copyLink"];
+const COPIES = ["copyValue", "copyName", "copyAddress", "copyLink", "copyTo"];
 
 /** The commands that every crowded row has in “More”. Here and below, a command is named without its system. */
 const RARE = [
@@ -24,6 +24,8 @@ const RARE = [
   "refreshNode",
   "replaceValue",
   "uploadFolder",
+  "exportItems",
+  "importItems",
 ];
 
 /** The rows with too many commands, as patterns for the start of `contextValue`, and what else they have in “More”. */
@@ -45,6 +47,7 @@ const CROWDED: Readonly<Record<string, readonly string[]>> = {
   "node hdfs\\.(directory|file) ": ["move", "setPermission", "setReplication"],
   "node kafka\\.topic ": ["open", "changeConfig", "addPartitions"],
   "node kafka\\.(partition|group) ": [],
+  "node redis\\.(database|namespace) ": [],
   "node redis\\.key\\b(?!.* locks:edit)": ["showLocksOfRow", "watchLock", "unwatchLock"],
   // The commands of a lock take the places of the ordinary edits.
   "node redis\\.key .*locks:edit": ["editKey", "rename", "setTtl", "watchLock", "unwatchLock"],

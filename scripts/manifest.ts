@@ -11,6 +11,7 @@ import { systems } from "../src/systems/index";
 import { findPaletteAlias } from "../src/vscode/commands/palette-aliases";
 import { SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
+import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { withAllowed } from "./allowed-table";
 import { withButtonCommands } from "./manifest-buttons";
 import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
@@ -74,6 +75,10 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   markAndAsk: undefined,
   showChanges: "diff",
   clearMark: undefined,
+  saveCheckpoint: undefined,
+  restoreCheckpoint: undefined,
+  restoreAndRunAgain: undefined,
+  deleteCheckpoints: undefined,
   compare: undefined,
   ...Object.fromEntries(Object.keys(SEARCH_JOBS).map((id) => [id, undefined])),
   ...FEATURE_COMMANDS,
@@ -165,6 +170,7 @@ function commands(): Entry[] {
     ...Object.entries({ ...COMMANDS, ...ROW_COMMANDS }).map(([id, icon]) => command(id, icon)),
     ...SHORTCUTS.map(({ id, rows }) => command(id, rows?.icon, `%shortcut.${id}%`)),
     ...perSystem,
+    ...TRANSFERS.map(({ system, id }) => command(`${system}.${id}`, undefined, `%command.${id}%`)),
   ];
 }
 
@@ -388,14 +394,21 @@ function editItems(system: System): Entry[] {
     );
     return `${rowOfSystem(system)} && viewItem =~ /^(${rows.join("|")})${mark}/`;
   };
+  const editable = " (.* )?editable\\b";
   const items = edits.map(({ id, on: kinds, reads, group }, index) =>
-    item(
-      `${system.id}.${id}`,
-      on(kinds, reads ? "\\b" : " (.* )?editable\\b"),
-      `7_${GROUPS.indexOf(group)}${group}@${index}`,
-    ),
+    item(`${system.id}.${id}`, on(kinds, reads ? "\\b" : editable), `7_${GROUPS.indexOf(group)}${group}@${index}`),
   );
-  const changed = [...new Set(edits.flatMap((edit) => (edit.reads ? [] : edit.on)))];
+  const transfers = TRANSFERS.filter((one) => one.system === system.id);
+  for (const [index, { id, on: kinds }] of transfers.entries())
+    items.push(
+      item(
+        `${system.id}.${id}`,
+        on(kinds, id === "importItems" ? editable : "\\b"),
+        `7_2transfer@${edits.length + index}`,
+      ),
+    );
+  const changes = [...edits.filter(({ reads }) => !reads), ...transfers.filter(({ id }) => id === "importItems")];
+  const changed = [...new Set(changes.flatMap((change) => change.on))];
   if (changed.length) items.push(item("allowEditing", `${on(changed, "\\b")} && ${IS_READ_ONLY}`, "7_9allow@1"));
   return items;
 }

@@ -34,6 +34,7 @@ import { registerRuns } from "./vscode/runs/runs";
 import { SentView } from "./vscode/sent-view";
 import { createServices } from "./vscode/services";
 import { LIVE_TREES, SECTION } from "./vscode/settings";
+import { transferCommands } from "./vscode/transfer/transfer-commands";
 import { registerBadges } from "./vscode/tree/badge-decorations";
 import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
 import { expandFirstViews } from "./vscode/tree/first-views";
@@ -117,6 +118,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...linkCommands(services, showAddress),
       ...codeLinkCommands(services, openAddress),
       ...editCommands(views, services, editor),
+      ...transferCommands(views, { services, editor }),
       ...keyCommands(views, editor),
       ...drafts.commands(),
       ...Object.assign({}, ...views.map(titleCommands)),

@@ -73,10 +73,23 @@ describe("package.json", () => {
     );
     const jobs = {
       "Cluster Observer": ["count", "group by", "duplicates", "export", "diff"],
-      Kafka: ["replay", "purge", "truncate", "reset offsets", "rewind", "delete", "create topic", "publish"],
-      Redis: ["flush", "clear cache", "purge", "expire", "ttl", "rename", "delete"],
+      Kafka: [
+        "replay",
+        "purge",
+        "truncate",
+        "reset offsets",
+        "rewind",
+        "delete",
+        "create topic",
+        "publish",
+        "export",
+        "import",
+        "copy to",
+      ],
+      Redis: ["flush", "clear cache", "purge", "expire", "ttl", "rename", "delete", "export", "import", "copy to"],
+      MongoDB: ["export", "import", "copy to"],
       Memcached: ["flush", "expire"],
-      HDFS: ["upload", "mkdir", "download", "export", "rename", "delete"],
+      HDFS: ["upload", "mkdir", "download", "export", "rename", "delete", "copy to"],
       RabbitMQ: ["purge", "replay"],
     };
     for (const [system, typed] of Object.entries(jobs)) {

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import manifest from "../package.json";
 import { systems } from "../src/systems/index";
+import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { filesEnding } from "./support/files";
 
 interface MenuEntry {
@@ -103,7 +104,8 @@ function assertShort(row: MenuRow): void {
 describe("the menu of a row", () => {
   for (const { id, title, offers, edits = [] } of systems) {
     it(`has at most ten entries in ${title}, with either the edits or “Allow Editing…”`, () => {
-      const changes = edits.filter(({ reads }) => !reads);
+      const imports = TRANSFERS.filter((one) => one.system === id && one.id === "importItems");
+      const changes = [...edits.filter(({ reads }) => !reads), ...imports];
       const listEdits = (row: MenuRow) =>
         listCommands(row).filter((one) => one === "allowEditing" || changes.some((edit) => one === `${id}.${edit.id}`));
       for (const readOnly of listRows(id)) {
@@ -130,6 +132,22 @@ describe("the menu of a row", () => {
       assert.ok(listEntries({ view, viewItem: "profile user" }).includes("allowEditing"));
       assert.ok(!listEntries({ view, viewItem: "profile user editable" }).includes("allowEditing"));
     }
+  });
+
+  it("offers to export and copy in any profile, and to import only where it may edit", () => {
+    const list = (kind: string, mark = "") =>
+      listCommands({ view: PREFIX + kind.split(".")[0], viewItem: `node ${kind} expandable${mark}` })
+        .flatMap((id) => /(exportItems|importItems|copyTo)$/.exec(id)?.[0] ?? [])
+        .sort();
+    for (const kind of ["redis.database", "kafka.topic", "mongodb.collection"]) {
+      assert.deepEqual(list(kind), ["copyTo", "exportItems"], kind);
+      assert.deepEqual(list(kind, " editable"), ["copyTo", "exportItems", "importItems"], kind);
+    }
+    for (const kind of ["redis.namespace", "redis.key", "kafka.partition", "kafka.record", "mongodb.document"])
+      assert.deepEqual(list(kind, " editable"), ["copyTo", "exportItems"], kind);
+    for (const kind of ["hdfs.file", "hdfs.directory"]) assert.deepEqual(list(kind), ["copyTo"], kind);
+    for (const kind of ["kafka.topics", "redis.channel", "memcached.key"])
+      assert.deepEqual(list(kind, " editable"), [], kind);
   });
 
   it("offers to disconnect only while connected", () => {

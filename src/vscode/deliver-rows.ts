@@ -19,7 +19,7 @@ export const deliverRows = (
   to === "copy" ? copyRows(records, format) : exportRows(records, format, fileName(`${records.prefix ?? ""} ${title}`));
 
 /** A title and the current time, without characters that a file system may refuse. */
-function fileName(title: string): string {
+export function fileName(title: string): string {
   const name = title.replace(/[^\p{L}\p{N}._-]+/gu, "-").replace(/^[-.]+|[-.]+$/g, "");
   return `${name.toLowerCase()}-${new Date().toISOString().slice(0, 19).replaceAll(":", "")}Z`;
 }

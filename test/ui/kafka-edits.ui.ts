@@ -82,6 +82,7 @@ describe("edits of Kafka in the workbench", () => {
       "Find in Workspace",
       "Select for Compare",
       "Refresh",
+      "Export Losslessly…",
     ]);
     await view.collapse("looks");
   });

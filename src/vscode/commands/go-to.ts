@@ -94,11 +94,11 @@ interface LocationItem extends QuickPickItem {
 
 /**
  * Asks for a name below a connection and suggests existing ones. If nothing has that name, the box stays open with what was
- * typed. Resolves with the address of something that exists, or with undefined when the user cancels.
+ * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels.
  */
 export function askAddress(
   observer: Observer,
-  way: GoTo,
+  way: GoTo & { readonly mayBeNew?: boolean },
   top: Address,
   title: string,
   value = "",
@@ -155,7 +155,7 @@ export function askAddress(
       const signal = restart();
       box.busy = true;
       try {
-        const exists = address.path.length === 0 || (await observer.find(address, signal));
+        const exists = way.mayBeNew || address.path.length === 0 || (await observer.find(address, signal));
         if (signal.aborted) return;
         if (exists) {
           resolve(address);

@@ -13,7 +13,7 @@ import type {
 import { planLines } from "../../core/edit-plan";
 import { Failure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
-import { type Text, text, verbatim } from "../../core/text";
+import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, formatSummary } from "../../observer/edits/outcome";
 import { guardPlan, type Planner, profileChanged, requireEditable } from "../../observer/edits/plan-edit";
@@ -120,6 +120,14 @@ export class EditRunner {
     return outcome.rest ? following : outcome;
   }
 
+  /** Applies and reports a plan that the caller has guarded and the user has confirmed. */
+  async applyConfirmed(title: Text, at: Address, plan: EditPlan): Promise<EditOutcome> {
+    const edit = { id: inEnglish(title), title };
+    const outcome = await this.execute(edit, at, plan);
+    void this.followUp(edit, at, outcome);
+    return outcome;
+  }
+
   private async plan(edit: EditAction, at: Address, planner: Planner): Promise<EditPlan> {
     const { observer } = this.services;
     const connection = edit.reads || !at.connection ? undefined : requireEditable(observer, at);
@@ -142,6 +150,10 @@ export class EditRunner {
   /** @returns undefined if the plan was not confirmed */
   private async apply(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
     if ((plan.asks || !edit.reads) && !(await this.confirmed(edit, at, plan))) return undefined;
+    return this.execute(edit, at, plan);
+  }
+
+  private async execute(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit> {
     const outcome = await withSteps(formatTitle(edit), (progress, signal) => plan.apply(progress, signal));
     const { done, failed, left, result } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;

@@ -11,7 +11,7 @@ function rowKind(row: Row): string | undefined {
   return row.type === "node" ? row.node.kind : undefined;
 }
 
-export const fits = (edit: Edit, row: Row): boolean => edit.on.includes(rowKind(row) ?? "");
+export const fits = (edit: Pick<Edit, "on">, row: Row): boolean => edit.on.includes(rowKind(row) ?? "");
 
 /**
  * The rows that a key acts on: a selection of several rows, otherwise the focused row. Ctrl+click leaves the focus on
@@ -52,7 +52,11 @@ export function findKeyEdit(
  * the selection. Empty if the edit does not apply to any of them.
  * @throws a failure "invalid" if the edit applies only to some of them
  */
-export function selectTargets(edit: Edit, clicked: Row | undefined, selected: readonly Row[]): readonly Address[] {
+export function selectTargets(
+  edit: Pick<Edit, "on" | "many">,
+  clicked: Row | undefined,
+  selected: readonly Row[],
+): readonly Address[] {
   const meant = clicked && !selected.includes(clicked) ? [clicked] : selected;
   const fitting = meant.filter((row) => fits(edit, row));
   const [first] = fitting;

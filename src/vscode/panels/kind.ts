@@ -53,8 +53,8 @@ export interface PanelKind<S> {
    * @param snapshot the one that the panel shows, since the user's decision is based on it
    */
   act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
-  /** Runs one of `allActions` on these rows. */
-  actOnAll?(action: string, rows: readonly string[], snapshot: S): Promise<void>;
+  /** Runs one of `allActions` on these rows. @param open the row whose details are shown */
+  actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
   /** Asks which places to search. undefined: nothing has changed */
   chooseLocations?(connection: Address, locations: readonly string[]): Promise<readonly string[] | undefined>;
   /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */

@@ -207,7 +207,8 @@ export class PanelController<S> {
 
   private actOnAll(action: string, rows: readonly string[]): void {
     const { snapshot } = this.state;
-    if (snapshot !== undefined) this.host.attempt(async () => this.kind.actOnAll?.(action, rows, snapshot));
+    if (snapshot !== undefined)
+      this.host.attempt(async () => this.kind.actOnAll?.(action, rows, snapshot, this.choices.open));
   }
 
   private deliver(to: "copy" | "export", format: "csv" | "json", rows: readonly string[]): void {

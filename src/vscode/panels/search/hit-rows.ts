@@ -108,7 +108,9 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed" },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],
-    ...(mayEdit ? { allActions: [{ ...send, label: write.say(text("Send All Again…")) }] } : {}),
+    ...(mayEdit && snapshot?.hits.some(({ item }) => item.facts.has("offset"))
+      ? { allActions: [{ ...send, label: write.say(text("Send All Again…")) }] }
+      : {}),
     noRows: write.say(explainNoRows(snapshot)),
   };
 }

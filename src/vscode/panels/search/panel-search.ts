@@ -1,7 +1,13 @@
 import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
 import type { ReadSource } from "../../../core/contract/read-source";
-import type { SearchFilter, SearchHit, SearchPosition, Subscriber } from "../../../core/contract/search";
+import {
+  hasConditions,
+  type SearchFilter,
+  type SearchHit,
+  type SearchPosition,
+  type Subscriber,
+} from "../../../core/contract/search";
 import { Failure, isFailure, unexpected } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
@@ -16,6 +22,7 @@ import { explainWildcards } from "../../../features/search/wildcards";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
 import { buildRangeHint, checkCountedRange } from "../../../observer/search/ranges";
 import type { Sessions } from "../../../observer/sessions";
+import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
 import type { Choices, Position, Query } from "../../../webview/panel/protocol";
 import { staysPaused } from "../../../webview/panel/search/choices";
@@ -38,6 +45,8 @@ export interface LocationsSnapshot {
   readonly hint?: Text;
   /** present if groups are shown; then there are no hits */
   readonly count?: CountSnapshot;
+  /** All matches in one of the locations, also those that are not loaded. */
+  readonly selectMatches?: (location: Address) => Selection;
 }
 
 interface SearchLocation {
@@ -67,6 +76,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private readonly traceAllowed = new Set<string>();
   private filter: SearchFilter | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
+  private selectMatches: LocationsSnapshot["selectMatches"];
   private hidden: () => number = () => 0;
   /** The count with its searches. It is kept, paused, while the rows of one of its groups are shown. */
   private counted:
@@ -120,13 +130,25 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   /** @param before searches of the same range, whose hits stay if they still match */
   private findRows(query: Query, before: readonly SearchLocation[]): void {
     const { count } = query;
-    const all = compileFilter(pickConditions(query));
-    const { filter, hidden } = hiding(count?.group ? narrowToGroup(all, count.by, count.group.id) : all, this.rules());
+    const rules = this.rules();
+    const compile = () => {
+      const all = compileFilter(pickConditions(query));
+      return hiding(count?.group ? narrowToGroup(all, count.by, count.group.id) : all, rules);
+    };
+    const { filter, hidden } = compile();
     this.filter = filter;
     this.hidden = hidden;
     this.readAt = Date.now();
     const plan = { filter, ...buildPlan(query) };
     this.range = plan;
+    const { from, to, partitions } = plan;
+    const isNarrowed = hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions;
+    this.selectMatches = (location) => ({
+      places: [location],
+      // A filter counts what it hides, so the panel's own is not shared.
+      search: isNarrowed ? { filter: compile().filter, from, to, partitions } : undefined,
+      allowTrace: this.traceAllowed.has(connectionKey(location)),
+    });
     this.locations = this.beginAll(query, () => plan);
     for (const { address, search } of this.locations) {
       const known = before.find((location) => formatAddress(location.address) === formatAddress(address));
@@ -311,6 +333,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
           entries: withHits.every((address) => this.hasEntries(address)),
         }),
       count,
+      selectMatches: count ? undefined : this.selectMatches,
     };
     const isLive = locations.some(({ live }) => live);
     const atRest = locations.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";

@@ -34,6 +34,7 @@ import { openMatch } from "./open-match";
 import { type LocationsSnapshot, PanelSearch } from "./panel-search";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain } from "./send";
+import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
 export type OpenSearch = (address: Address, wanted?: string) => void;
@@ -128,10 +129,14 @@ function searchPanel(
     title: text("Search"),
     titleAt,
     perAddress: true,
-    frame: (reader, address, snapshot) => ({
-      ...searchFrame(reader, mayEdit(), snapshot),
-      ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
-    }),
+    frame(reader, address, snapshot) {
+      const { allActions = [], ...frame } = searchFrame(reader, mayEdit(), snapshot);
+      return {
+        ...frame,
+        ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
+        allActions: [...allActions, ...listTransfers(services.observer, snapshot)],
+      };
+    },
     subscribe: (address, options) =>
       new PanelSearch(services.observer, address, settings.hidden, {
         ...options,
@@ -165,7 +170,10 @@ function searchPanel(
       else if (action === "resend") await editAndResend(context, hit);
       else if (action === "hide") await hide();
     },
-    actOnAll: (_, ids, { hits }) => sendAgain(context, chosenBy(ids, hits, hitId)),
+    actOnAll: (action, listed, snapshot, open) =>
+      isTransfer(action)
+        ? transferMatches(context, action, snapshot, { listed, open })
+        : sendAgain(context, chosenBy(listed, snapshot.hits, hitId)),
   };
 
   function offerAt(location: Address) {

@@ -1,0 +1,110 @@
+import { l10n, window } from "vscode";
+import { type Address, shownPath } from "../../../core/address";
+import { clip } from "../../../core/bytes";
+import type { SearchHit } from "../../../core/contract/search";
+import { chosenBy } from "../../../core/group-by";
+import { plural, text } from "../../../core/text";
+import { hitId } from "../../../features/search/running-search";
+import type { Observer } from "../../../observer/observer";
+import type { Selection } from "../../../observer/transfer/export-items";
+import { findSystem } from "../../../systems/index";
+import type { Action } from "../../../webview/panel/protocol";
+import { pickOne } from "../../commands/command";
+import { escapeMarkup } from "../../escape-markup";
+import { localize } from "../../localize";
+import { formatPlace } from "../../transfer/questions";
+import { canExport } from "../../transfer/transfer-rows";
+import { type TransferHost, Transfers } from "../../transfer/transfers";
+import type { LocationsSnapshot } from "./panel-search";
+
+const ACTIONS = {
+  exportItems: { title: text("Export Losslessly…"), icon: "export" },
+  copyTo: { title: text("Copy To…"), icon: "copy" },
+};
+
+export const isTransfer = (action: string): action is keyof typeof ACTIONS => Object.hasOwn(ACTIONS, action);
+
+/** The entries of the panel's “…” menu. */
+export function listTransfers(observer: Observer, snapshot: LocationsSnapshot | undefined): Action[] {
+  if (!snapshot?.locations.some(({ address }) => hasItems(observer, address))) return [];
+  return Object.entries(ACTIONS).map(([id, { title, icon }]) => ({ id, label: localize(title), icon }));
+}
+
+/** Whether the matches in a place are whole, stored items, unlike the entries of a key and the messages of a channel. */
+function hasItems(observer: Observer, place: Address): boolean {
+  const system = findSystem(observer.connection(place)?.system ?? "");
+  const { hasEntries, hasTimes, follows } = system?.offers?.search ?? {};
+  return canExport(system?.id) && !hasEntries?.(place) && (hasTimes || !follows?.(place));
+}
+
+/** The IDs of the rows that the panel lists, and of the one whose details are open. */
+interface ShownRows {
+  readonly listed: readonly string[];
+  readonly open?: string;
+}
+
+/** Exports or copies the matches of one location: all, the listed ones, or some of them. */
+export async function transferMatches(
+  host: TransferHost,
+  action: keyof typeof ACTIONS,
+  { locations, selectMatches }: LocationsSnapshot,
+  { listed, open }: ShownRows,
+): Promise<void> {
+  const { observer } = host.services;
+  const title = localize(ACTIONS[action].title).replace(/…$/, "");
+  const items = locations
+    .filter(({ address }) => hasItems(observer, address))
+    .map(({ address, hits }) => ({
+      label: escapeMarkup(formatPlace(observer, address)),
+      description: localize(plural(hits.length, "1 result", "{0} results")),
+      address,
+      hits,
+    }));
+  const location =
+    locations.length > 1 ? await pickOne(items, { title, placeHolder: l10n.t("Select a location") }) : items[0];
+  if (!location || !selectMatches) return;
+  const selection = await askMatches(
+    title,
+    selectMatches(location.address),
+    chosenBy(listed, location.hits, hitId),
+    open,
+  );
+  if (selection) await new Transfers(host, observer.connection(location.address)?.system ?? "")[action](selection);
+}
+
+async function askMatches(
+  title: string,
+  all: Selection,
+  listed: readonly SearchHit[],
+  open?: string,
+): Promise<Selection | undefined> {
+  const everything = {
+    label: l10n.t("All Matches"),
+    detail: l10n.t("Searches the whole range again, without a limit."),
+  };
+  const loaded = {
+    label: l10n.t("Listed Results"),
+    description: localize(plural(listed.length, "1 result", "{0} results")),
+  };
+  const some = { label: l10n.t("Select Results…") };
+  const chosen = await pickOne(listed.length ? [everything, loaded, some] : [everything], { title });
+  if (chosen === everything) return all;
+  const hits = chosen && (chosen === some ? await pickHits(title, listed, open) : listed);
+  return hits?.length ? { ...all, search: undefined, hits: inLogOrder(hits) } : undefined;
+}
+
+async function pickHits(title: string, hits: readonly SearchHit[], open?: string): Promise<SearchHit[] | undefined> {
+  const items = hits.map((hit) => ({
+    label: escapeMarkup(shownPath(hit.address.path.slice(1))),
+    description: escapeMarkup(clip(hit.found, 200)),
+    picked: hitId(hit) === open,
+    hit,
+  }));
+  const options = { title, canPickMany: true, matchOnDescription: true, ignoreFocusOut: true } as const;
+  return (await window.showQuickPick(items, options))?.map(({ hit }) => hit);
+}
+
+/** The panel may list the newest record first. */
+async function* inLogOrder(hits: readonly SearchHit[]): AsyncGenerator<readonly SearchHit[]> {
+  yield [...hits].sort(({ sequence: one = 0n }, { sequence: other = 0n }) => Number(one - other));
+}

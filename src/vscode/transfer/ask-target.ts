@@ -1,0 +1,92 @@
+import { l10n, window } from "vscode";
+import { type Address, child, root, shownPath } from "../../core/address";
+import { halfWidth } from "../../core/input/punctuation";
+import { type Text, text } from "../../core/text";
+import type { Observer } from "../../observer/observer";
+import { findSystem } from "../../systems/index";
+import { askAddress, formatPromptTitle } from "../commands/go-to";
+import { localize } from "../localize";
+
+/** What items are written to. */
+interface TargetKind {
+  readonly help: Text;
+  readonly placeholder: string;
+  /** the segments of its path; absent: any number */
+  readonly depth?: number;
+  /** true: the first write creates it */
+  readonly mayBeNew?: boolean;
+  /** The text for the target that contains a path. */
+  format(path: readonly string[]): string;
+}
+
+const TARGETS: Readonly<Record<string, TargetKind>> = {
+  redis: {
+    help: text("The number of the target database"),
+    placeholder: "0",
+    depth: 1,
+    format: (path) => shownPath(path.slice(0, 1)),
+  },
+  kafka: {
+    help: text("The target topic, which must exist"),
+    placeholder: "orders",
+    depth: 2,
+    format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
+  },
+  mongodb: {
+    help: text("The target collection, which may be new: database.collection"),
+    placeholder: "shop.orders",
+    depth: 2,
+    mayBeNew: true,
+    format: (path) => (path.length ? `${shownPath(path.slice(0, 1))}.${shownPath(path.slice(1, 2))}` : ""),
+  },
+  hdfs: {
+    help: text("The target directory, which must exist"),
+    placeholder: "/user/hadoop",
+    format: (path) => `/${shownPath(path.slice(0, -1))}`,
+  },
+};
+
+/**
+ * Asks for a database, topic, collection or directory, unless `at` is one.
+ * @param like the place whose name is suggested
+ */
+export async function askTarget(
+  observer: Observer,
+  command: Text,
+  at: Address,
+  like = at,
+): Promise<Address | undefined> {
+  const { system = "", values } = observer.connection(at) ?? {};
+  const [goTo] = findSystem(system)?.goTo ?? [];
+  const kind = TARGETS[system];
+  if (!goTo || !kind) return undefined;
+  const { help, placeholder, depth, mayBeNew, format } = kind;
+  if (at.path.length === depth) return at;
+  const top = root(at.profile, at.connection);
+  const title = formatPromptTitle(command, top);
+  if (system === "redis") {
+    // Any key shows the database of the URL. If that is not 0, it is the one that the target's programs use.
+    const key = goTo.parse("key", top, values);
+    const own = "path" in key ? format(key.path) : placeholder;
+    return askDatabase(top, title, help, (own === "0" && format(like.path)) || own);
+  }
+  const parse = (typed: string): Address | Text => {
+    const parsed = goTo.parse(typed, top, values);
+    return "path" in parsed && depth && parsed.path.length !== depth ? text("must look like {0}", placeholder) : parsed;
+  };
+  return askAddress(observer, { ...goTo, help, placeholder, parse, mayBeNew }, top, title, format(like.path));
+}
+
+/** The number is typed, since a server lists only the databases that have keys. */
+async function askDatabase(top: Address, title: string, help: Text, value: string): Promise<Address | undefined> {
+  const parse = (typed: string) => /^(?:db)?0*(\d{1,9})$/i.exec(halfWidth(typed).trim())?.[1];
+  const typed = await window.showInputBox({
+    title,
+    value,
+    prompt: localize(help),
+    ignoreFocusOut: true,
+    validateInput: (input) => (parse(input) ? undefined : l10n.t("Enter a number, such as 0.")),
+  });
+  const number = parse(typed ?? "");
+  return number ? child(top, number) : undefined;
+}

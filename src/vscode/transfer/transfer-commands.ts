@@ -1,0 +1,22 @@
+import type { Command } from "../commands/command";
+import { selectTargets } from "../edits/targets";
+import type { ClusterView } from "../tree/cluster-view";
+import { isRow, type Row } from "../tree/rows";
+import { TRANSFERS } from "./transfer-rows";
+import type { TransferHost } from "./transfers";
+
+/** “Export Losslessly…”, “Import…” and “Copy To…” of each system. From the palette, they ask for a place. */
+export function transferCommands(views: readonly ClusterView[], host: TransferHost): Record<string, Command> {
+  const commands = TRANSFERS.map(({ system, id, on }): [string, Command] => [
+    `${system}.${id}`,
+    async (row?: Row, rows?: readonly Row[]) => {
+      const selected = rows?.filter(isRow) ?? [];
+      const places = selectTargets({ on, many: id !== "importItems" }, row, selected);
+      const meant = row && selected.includes(row) ? selected : [row];
+      const hasChildren = meant.some((one) => one?.type === "node" && one.node.expandable);
+      const filter = hasChildren ? views.find((view) => view.system.id === system)?.tree.filter : undefined;
+      await new (await import("./transfers")).Transfers(host, system).run(id, places, filter);
+    },
+  ]);
+  return Object.fromEntries(commands);
+}

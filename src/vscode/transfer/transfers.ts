@@ -1,0 +1,154 @@
+import { commands, l10n, type Uri, window, workspace } from "vscode";
+import { type Address, findCommonPlace, shownPath } from "../../core/address";
+import type { Coverage } from "../../core/contract/coverage";
+import { isComplete, warningLines } from "../../core/coverage";
+import { plural, type Text, text } from "../../core/text";
+import type { Planner } from "../../observer/edits/plan-edit";
+import type { Observer } from "../../observer/observer";
+import { withCopyPlan } from "../../observer/transfer/copy-items";
+import { exportToFile } from "../../observer/transfer/export-file";
+import type { Selection } from "../../observer/transfer/export-items";
+import { openImportFile } from "../../observer/transfer/import-file";
+import { planImport } from "../../observer/transfer/plan-import";
+import { findSystem, labelPath } from "../../systems/index";
+import { askPlace } from "../commands/ask-place";
+import { fileName } from "../deliver-rows";
+import { pickEditableConnection } from "../edits/allow-editing";
+import type { EditAction, EditRunner } from "../edits/edit-runner";
+import { withStepsIfSlow } from "../edits/step-progress";
+import { escapeMarkup } from "../escape-markup";
+import { formatFile, suggestFile, toDiskPath } from "../file-locations";
+import { localize } from "../localize";
+import { confirm, inform } from "../notifications";
+import type { Services } from "../services";
+import { askTarget } from "./ask-target";
+import { askAboutTrace, askOptions, formatPlace } from "./questions";
+import type { TransferCommand } from "./transfer-rows";
+
+export interface TransferHost {
+  readonly services: Services;
+  readonly editor: Pick<EditRunner, "runPlan">;
+}
+
+const EXPORT_TITLE = text("Export Losslessly");
+const COPY_TITLE = text("Copy To");
+const IMPORTING: EditAction = { id: "importItems", title: text("Import") };
+const COPYING: EditAction = { id: "copyTo", title: text("Copy") };
+
+/** The steps of exporting, importing and copying the items of one system. */
+export class Transfers {
+  private readonly observer: Observer;
+
+  constructor(
+    private readonly host: TransferHost,
+    private readonly system: string,
+  ) {
+    this.observer = host.services.observer;
+  }
+
+  /** @param filter of the view, if it may hide a part of the places */
+  async run(command: TransferCommand, [given, ...others]: readonly Address[], filter?: string): Promise<void> {
+    if (command === "importItems") return this.importItems(given);
+    const first =
+      given ?? (await askPlace(this.observer, command === "copyTo" ? COPY_TITLE : EXPORT_TITLE, [this.system]));
+    if (first && (!filter || (await confirmUnfiltered(filter)))) await this[command]({ places: [first, ...others] });
+  }
+
+  async exportItems(wanted: Selection): Promise<void> {
+    const { observer } = this;
+    const selection = await askAboutTrace(observer, wanted);
+    if (!selection) return;
+    const place = findCommon(selection);
+    const name = shownPath(labelPath(observer.connection(place), place.path)).slice(0, MAX_NAME_LENGTH);
+    const title = localize(EXPORT_TITLE);
+    const file = await window.showSaveDialog({
+      title,
+      defaultUri: suggestFile(`${fileName(`${place.connection} ${name}`)}.jsonl`),
+      filters: { "JSON Lines": ["jsonl"] },
+    });
+    if (!file) return;
+    const coverage = await withStepsIfSlow(title, (progress, signal) =>
+      exportToFile(observer, selection, toDiskPath(file), progress, signal),
+    );
+    await reportExport(file, coverage);
+  }
+
+  async copyTo(wanted: Selection): Promise<void> {
+    const { observer, system } = this;
+    const connection = await this.askConnection(COPY_TITLE, wanted.places[0]);
+    const target = connection && (await askTarget(observer, COPY_TITLE, connection, wanted.places[0]));
+    const options = target && (await askOptions(system, l10n.t("Copy to {0}", formatPlace(observer, target))));
+    if (!target || !options) return;
+    const source = text("Source: {0}", formatPlace(observer, findCommon(wanted)));
+    const run = async (planner: Planner): Promise<void> => {
+      await this.host.editor.runPlan(COPYING, target, async (progress, signal) => {
+        const plan = await planner(progress, signal);
+        return { ...plan, detail: [...plan.detail, source] };
+      });
+    };
+    const selection = await askAboutTrace(observer, wanted);
+    if (selection) await withCopyPlan(observer, selection, target, options, run);
+  }
+
+  private async importItems(given: Address | undefined): Promise<void> {
+    const { observer } = this;
+    const at = given ?? (await this.askConnection(IMPORTING.title));
+    const target = at && (await askTarget(observer, IMPORTING.title, at));
+    if (!target) return;
+    const title = l10n.t("Import into {0}", formatPlace(observer, target));
+    const [file] = (await window.showOpenDialog({ title, openLabel: localize(IMPORTING.title) })) ?? [];
+    if (!file) return;
+    const path = toDiskPath(file);
+    const options = await askOptions(this.system, title);
+    if (!options || !(await saveIfEdited(file))) return;
+    await this.host.editor.runPlan(IMPORTING, target, async (progress, signal) => {
+      const onRead = (fraction: number) => progress({ text: text("Checking the items…"), fraction });
+      return planImport(observer, target, await openImportFile(path, signal, { onRead }), options, signal);
+    });
+  }
+
+  /** @param source its own connection is listed last */
+  private askConnection(title: Text, source?: Address): Promise<Address | undefined> {
+    const own = source && this.observer.connection(source);
+    const list = () =>
+      this.observer
+        .connections()
+        .filter(({ system }) => system === this.system)
+        .sort((one, other) => Number(one === own) - Number(other === own));
+    const none = l10n.t("No profile has a connection to {0} yet.", findSystem(this.system)?.title ?? this.system);
+    return pickEditableConnection(this.host.services.profiles, list, { title: localize(title), none });
+  }
+}
+
+/** Characters of a place in a file's name, which may have 255 bytes. */
+const MAX_NAME_LENGTH = 40;
+
+const findCommon = ({ places }: Selection): Address =>
+  places.reduce((common, place) => findCommonPlace(common, place) ?? common);
+
+const confirmUnfiltered = (filter: string): Promise<boolean> =>
+  confirm(
+    l10n.t("Include the items that the filter “{0}” hides?", filter),
+    l10n.t("Everything below the selected rows is read. To take only some items, select their rows."),
+    l10n.t("Include All"),
+  );
+
+/** An import reads the disk, and would miss the changes in an editor. Returns false if they stay unsaved. */
+async function saveIfEdited(file: Uri): Promise<boolean> {
+  const edited = workspace.textDocuments.find(({ uri, isDirty }) => isDirty && uri.toString() === file.toString());
+  if (!edited) return true;
+  return (
+    (await confirm(l10n.t("Save {0} before importing it?", formatFile(file)), "", l10n.t("Save"))) && edited.save()
+  );
+}
+
+async function reportExport(file: Uri, coverage: Coverage): Promise<void> {
+  const done = plural(coverage.read, "Exported 1 item to {1}.", "Exported {0} items to {1}.", formatFile(file));
+  const warning = [text("The export is incomplete."), done, ...warningLines(coverage)].map(localize).join(" ");
+  const open = l10n.t("Open");
+  const chosen = await (isComplete(coverage)
+    ? inform(localize(done), open)
+    : window.showWarningMessage(escapeMarkup(warning), open));
+  // `showTextDocument` refuses files above 50 MB.
+  if (chosen) await commands.executeCommand("vscode.open", file);
+}
