@@ -15,7 +15,6 @@ export const CHECKOUT_PLACES = [
 
 /** kafkajs sets a negative timeout, of which Node warns. */
 const NODE_OPTIONS = ["--no-warnings"];
-const RESET = "Reset checkout";
 
 const LAUNCH = {
   version: "0.2.0",
@@ -26,7 +25,6 @@ const LAUNCH = {
       request: "launch",
       program: "${workspaceFolder}/checkout/service.js",
       runtimeArgs: NODE_OPTIONS,
-      preLaunchTask: RESET,
       skipFiles: ["<node_internals>/**", "**/node_modules/**"],
       sourceMaps: false,
       // The Debug Console would take half of the room of the Changes panel.
@@ -35,16 +33,16 @@ const LAUNCH = {
   ],
 };
 
-const buildTask = (label: string, file: string) => ({
-  label,
+const TASK = {
+  label: "Run checkout",
   type: "process",
   command: "node",
-  args: [...NODE_OPTIONS, `\${workspaceFolder}/checkout/${file}`],
+  args: [...NODE_OPTIONS, "${workspaceFolder}/checkout/service.js"],
   problemMatcher: [],
   presentation: { reveal: "silent", close: true },
-});
+};
 
-const TASKS = { version: "2.0.0", tasks: [buildTask(RESET, "reset.js"), buildTask("Run checkout", "service.js")] };
+const TASKS = { version: "2.0.0", tasks: [TASK] };
 
 /** Adds the example service to a workspace. Files that exist stay, since the user corrects them; the addresses are renewed. */
 export function writeCheckout(workspace: string, { redis, kafka, hdfs }: Servers): void {
@@ -65,8 +63,8 @@ export function writeCheckout(workspace: string, { redis, kafka, hdfs }: Servers
   }
 }
 
-export async function runCheckout(workspace: string, file: "reset.js" | "service.js"): Promise<void> {
-  await promisify(execFile)(process.execPath, [...NODE_OPTIONS, join(workspace, "checkout", file)]);
+export async function runCheckout(workspace: string): Promise<void> {
+  await promisify(execFile)(process.execPath, [...NODE_OPTIONS, join(workspace, "checkout", "service.js")]);
 }
 
 const writeJson = (file: string, content: unknown): void =>

@@ -99,7 +99,7 @@ async function begun(
 }
 
 /** Fills a server unless the file `done` exists. */
-export async function once(
+async function once(
   name: string,
   done: string,
   fill: () => Promise<void>,

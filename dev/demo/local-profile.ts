@@ -11,6 +11,7 @@ import { REPLICATED } from "./replicated";
 const SETTING = "clusterObserver.profiles";
 const NAME = "local";
 const MARK_ON_DEBUG = "clusterObserver.changes.markOnDebug";
+const FIRST_CHECKPOINT = "clusterObserver.changes.checkpointBeforeFirstRun";
 const EXAMPLE_PLACES = CHECKOUT_PLACES.map((place) => `${NAME}/${place}`);
 
 /** The profile of the local cluster, as written to the settings. */
@@ -70,11 +71,11 @@ function writeProfile(
   return undefined;
 }
 
-/** Makes F5 show the changes of the example service, in its workspace only. */
+/** Makes F5 save a checkpoint and show the changes of the example service, in its workspace only. */
 export function writeExamplePlaces(workspaceFile: string): void {
   const settings = readSettings(workspaceFile);
   if (settings && !(MARK_ON_DEBUG in settings))
-    writeSettingsFile(workspaceFile, { ...settings, [MARK_ON_DEBUG]: EXAMPLE_PLACES });
+    writeSettingsFile(workspaceFile, { ...settings, [MARK_ON_DEBUG]: EXAMPLE_PLACES, [FIRST_CHECKPOINT]: true });
 }
 
 /** Version 0.3.0 wrote the example's places to the user's settings, where they applied to every folder. */

@@ -7,7 +7,7 @@ import { DAY, HOUR, numbers, type Order, pick } from "./catalogue";
 
 /** Writes the tutorial's file to HDFS, and a day of the shop's logs with realistic owners and permissions. */
 export async function fillHdfs(server: HdfsServer, orders: readonly Order[], now: number): Promise<void> {
-  const hdfs = new Writer(server);
+  const hdfs = new HdfsWriter(server);
   const user = DEFAULT_USER;
   await hdfs.folder(`/user/${user}/test`, user);
   await hdfs.file(`/user/${user}/test/test.txt`, "hello world\n", { owner: user });
@@ -50,7 +50,7 @@ export async function fillHdfs(server: HdfsServer, orders: readonly Order[], now
 }
 
 /** The shop's warehouse, as Spark leaves it: see warehouse/write.py. */
-async function copyFolder(hdfs: Writer, from: string, to: string): Promise<void> {
+async function copyFolder(hdfs: HdfsWriter, from: string, to: string): Promise<void> {
   await hdfs.folder(to, "etl", "analytics");
   for (const entry of readdirSync(from, { withFileTypes: true })) {
     const [file, target] = [join(from, entry.name), `${to}/${entry.name}`];
@@ -103,7 +103,7 @@ interface FileFacts {
 }
 
 /** Writes as the superuser over REST. */
-class Writer {
+export class HdfsWriter {
   constructor(private readonly server: HdfsServer) {}
 
   async folder(path: string, owner: string, group = owner, permission = "755"): Promise<void> {

@@ -82,6 +82,9 @@ export const MACHINE_ID_FILE = "machine-id";
 /** In the global storage folder: the saved drafts of edits, each named by the SHA-256 of its uri. */
 export const DRAFTS_FOLDER = "drafts";
 
+/** In the global storage folder: a folder for each checkpoint, as `observer/checkpoints/checkpoint.ts` declares it. */
+export const CHECKPOINTS_FOLDER = "checkpoints";
+
 /** In the global storage folder: starts the MCP server. Users have its path in the configuration of their agents. */
 export const LAUNCHER_FILES = { posix: "cluster-observer", windows: "cluster-observer.cjs" } as const;
 

@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fillCheckout } from "../../dev/demo/checkout-data";
 import { CHECKOUT_PLACES, runCheckout, writeCheckout } from "../../dev/demo/checkout-workspace";
 import { localProfile } from "../../dev/demo/local-profile";
 import { LIBS } from "../../dev/servers/folders";
 import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
-import { servers } from "../../dev/servers/shared";
+import { type Servers, servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
 import { CurrentMark } from "../../src/observer/changes/current-mark";
 import { takeMark } from "../../src/observer/changes/take-mark";
@@ -28,15 +29,16 @@ const CORRECTIONS: readonly (readonly [string, string])[] = [
 ];
 
 describe("the example service of npm start", () => {
+  let shop: Servers;
   let workspace: string;
   let observer: StandaloneObserver;
   let mcp: McpSession;
 
   /** Does what F5 does. */
   async function runAndCompare() {
-    await runCheckout(workspace, "reset.js");
+    await fillCheckout(shop);
     const { id } = await observer.api.mark("cluster://local", { allowTrace: true });
-    await runCheckout(workspace, "service.js");
+    await runCheckout(workspace);
     return observer.api.changes(id);
   }
 
@@ -48,8 +50,9 @@ describe("the example service of npm start", () => {
     workspace = mkdtempSync(join(tmpdir(), "co-checkout-"));
     const { kafka, hdfs } = servers();
     const redis = await startRedis({ libs: LIBS, dir: join(workspace, "redis"), port: await freePort() });
-    writeCheckout(workspace, { redis, kafka, hdfs });
-    const profile = { ...localProfile({ redis, kafka, hdfs }), search: CHECKOUT_PLACES };
+    shop = { redis, kafka, hdfs };
+    writeCheckout(workspace, shop);
+    const profile = { ...localProfile(shop), search: CHECKOUT_PLACES };
     observer = openObserver({ profiles: [profile], timeoutMs: 120_000 });
     mcp = await startMcp([{ ...profile, agents: true }]);
   });
@@ -62,13 +65,13 @@ describe("the example service of npm start", () => {
   });
 
   it("shows an agent its four bugs in four calls, also after the leftovers of a previous run", async () => {
-    await runCheckout(workspace, "reset.js");
-    await runCheckout(workspace, "service.js");
-    await runCheckout(workspace, "reset.js");
+    await fillCheckout(shop);
+    await runCheckout(workspace);
+    await fillCheckout(shop);
     const [connection] = pickLines<{ uri: string }>(await ask("list", {}), "connection");
     const address = connection?.uri.replace(/\/[^/]+$/, "");
     const [mark] = pickLines<{ id: string }>(await ask("mark", { address, allowTrace: true }), "result");
-    await runCheckout(workspace, "service.js");
+    await runCheckout(workspace);
     const lines = await ask("changes", { id: mark?.id });
     const findings = pickLines<{ rule: string; text: string; count: number; uris: string[] }>(lines, "finding");
     // Of 30 carts, 3 are express, 3 declined and 5 from guests. The 21st stalls 3 more, among them a declined one.
@@ -110,8 +113,8 @@ describe("the example service of npm start", () => {
       (await current.compare({ isRestarted }))?.findings.map(({ rule }) => rule);
     try {
       await current.take((_, signal) => takeMark(own, [topic], { allowTrace: () => false }, signal));
-      await runCheckout(workspace, "service.js");
-      await runCheckout(workspace, "service.js");
+      await runCheckout(workspace);
+      await runCheckout(workspace);
       assert.deepEqual([await listRules(), await listRules(true), await listRules()], [["duplicate-record"], [], []]);
     } finally {
       await own.dispose();

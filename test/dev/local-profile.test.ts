@@ -59,7 +59,10 @@ describe("the local profile in the settings", () => {
     writeExamplePlaces(settings);
     assert.ok(read()[name].includes("local/redis/2"));
     removeExamplePlaces(settings);
-    assert.deepEqual(Object.keys(read()), ["clusterObserver.profiles"]);
+    assert.deepEqual(Object.keys(read()), [
+      "clusterObserver.profiles",
+      "clusterObserver.changes.checkpointBeforeFirstRun",
+    ]);
     writeFileSync(settings, JSON.stringify({ [name]: ["mine"] }));
     writeExamplePlaces(settings);
     removeExamplePlaces(settings);

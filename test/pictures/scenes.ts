@@ -1,3 +1,4 @@
+import { fillCheckout } from "../../dev/demo/checkout-data";
 import { runCheckout } from "../../dev/demo/checkout-workspace";
 import { HealthPanel } from "../ui/health-panel";
 import { LagPanel } from "../ui/lag-panel";
@@ -137,15 +138,15 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.dialog("Cancel");
   },
 
-  async changes(workbench, { workspace }) {
+  async changes(workbench, { servers, workspace }) {
     const { frame } = new SearchPanel(workbench);
     await hideSidebar(workbench);
-    await runCheckout(workspace, "reset.js");
+    await fillCheckout(servers);
     await run(workbench, "Show Changes");
     await frame.getByRole("heading").first().waitFor();
     await run(workbench, "Mark Now", "dev");
     await frame.getByRole("heading", { name: /^Marked$/ }).waitFor();
-    await runCheckout(workspace, "service.js");
+    await runCheckout(workspace);
     await frame.getByRole("button", { name: "Show Changes", exact: true }).first().click();
     await frame.getByRole("heading", { name: /5 findings/ }).waitFor();
     await frame.getByText("Checking the rules").waitFor({ state: "hidden" });

@@ -1,6 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { runCheckout, writeCheckout } from "../../dev/demo/checkout-workspace";
+import { fillCheckout } from "../../dev/demo/checkout-data";
+import { writeCheckout } from "../../dev/demo/checkout-workspace";
 import { fillExamples, startLiveExamples } from "../../dev/demo/examples";
 import { startCluster } from "../../dev/servers/cluster";
 import { LIBS } from "../../dev/servers/folders";
@@ -23,7 +24,7 @@ export async function startShop(dir: string): Promise<Shop> {
   const workspace = join(dir, "shop");
   mkdirSync(workspace, { recursive: true });
   writeCheckout(workspace, servers);
-  await runCheckout(workspace, "reset.js");
+  await fillCheckout(servers);
   return { servers, workspace };
 }
 

@@ -4,13 +4,16 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Redis } from "ioredis";
 import { Kafka, logLevel } from "kafkajs";
+import { fillCheckout } from "../../dev/demo/checkout-data";
 import { CHECKOUT_PLACES, runCheckout, writeCheckout } from "../../dev/demo/checkout-workspace";
 import { localProfile } from "../../dev/demo/local-profile";
 import { LIBS } from "../../dev/servers/folders";
+import { kafkaClient } from "../../dev/servers/kafka-client";
 import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
-import { servers } from "../../dev/servers/shared";
+import { type Servers, servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -19,6 +22,7 @@ import { SearchPanel } from "./search-panel";
 /** The shared windows have no debugger. */
 describe("F5 with the example service", () => {
   const { kafka, hdfs } = servers();
+  let shop: Servers;
   let folder: string;
   let service: string;
   let dir: string;
@@ -35,10 +39,28 @@ describe("F5 with the example service", () => {
   async function markAndRun(button: string): Promise<void> {
     await panel.button(button).click();
     await heading(/^Marked$/);
-    await runCheckout(folder, "service.js");
+    await runCheckout(folder);
     await panel.button("Show Changes").click();
     await heading(/findings/);
     await isChecked();
+  }
+
+  async function restore(): Promise<void> {
+    await workbench.runCommand("Notifications: Clear All Notifications");
+    await workbench.runCommand("Cluster Observer: Restore Checkpoint…");
+    await workbench.quickInput.asks("Restore Checkpoint");
+    await workbench.quickInput.widget.getByText("Checkpoint of").click();
+    await workbench.dialog("Skip New Records…");
+    await workbench.dialog("Restore");
+    await workbench.notification("The offsets of checkout were reset");
+    await workbench.runCommand("Notifications: Clear All Notifications");
+  }
+
+  async function readCommits(): Promise<readonly string[] | undefined> {
+    const admin = kafkaClient(kafka.brokers).admin();
+    await admin.connect();
+    const [topic] = await admin.fetchOffsets({ groupId: "checkout" }).finally(() => admin.disconnect());
+    return topic?.partitions.sort((one, other) => one.partition - other.partition).map(({ offset }) => offset);
   }
 
   before(async () => {
@@ -46,16 +68,17 @@ describe("F5 with the example service", () => {
     folder = join(dir, "shop");
     service = join(folder, "checkout", "service.js");
     const redis = await startRedis({ libs: LIBS, dir, port: await freePort() });
-    writeCheckout(folder, { redis, kafka, hdfs });
+    shop = { redis, kafka, hdfs };
+    writeCheckout(folder, shop);
     // As in a new project: nothing resets the servers, and the Debug Console opens.
     const launch = { name: "service", type: "node", request: "launch", program: service, sourceMaps: false };
     writeFileSync(join(folder, ".vscode", "launch.json"), JSON.stringify({ configurations: [launch] }));
-    await runCheckout(folder, "reset.js");
-    const profile = { ...localProfile({ redis, kafka, hdfs }), search: CHECKOUT_PLACES };
+    await fillCheckout(shop);
+    const profile = { ...localProfile(shop), search: CHECKOUT_PLACES };
     workbench = await openWorkbench({
       folder,
       builtIn: ["ms-vscode.js-debug"],
-      settings: { "clusterObserver.profiles": [profile] },
+      settings: { "clusterObserver.profiles": [profile], "clusterObserver.changes.checkpointBeforeFirstRun": true },
       viewport: { width: 1440, height: 900 },
     });
     panel = new SearchPanel(workbench);
@@ -88,8 +111,33 @@ describe("F5 with the example service", () => {
     await workbench.picture("runs-first");
   });
 
+  it("restores the checkpoint of the first run with one confirmation, and runs again", async () => {
+    const redis = new Redis({ port: shop.redis.port, db: 2 });
+    try {
+      const revenue = await redis.hgetall("checkout:revenue");
+      const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
+      await redis.set("left-over", "1");
+      await panel.button("Restore and Run Again").click();
+      await workbench.dismiss("is read-only", "Allow Editing…");
+      await workbench.dialog("Allow Editing");
+      assert.match(await workbench.dialog("Read New Records…"), /other people.*start after up to 30 records/s);
+      assert.match(await workbench.dialog("Skip New Records…"), /will read up to 30 records/);
+      await workbench.picture("runs-restore");
+      await workbench.dialog("Restore and Run");
+      // Each run adds 10 orders to each partition, and must get as far as the first one.
+      await eventually(async () => assert.deepEqual(await readCommits(), commits));
+      await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
+      await heading(/change/);
+      await isChecked();
+      assert.deepEqual([await redis.hgetall("checkout:revenue"), await redis.get("left-over")], [revenue, null]);
+      await workbench.picture("runs-restored");
+    } finally {
+      redis.disconnect();
+    }
+  });
+
   it("has room for 14 rows with their whole names, beside an editor and above the Debug Console", async () => {
-    await runCheckout(folder, "reset.js");
+    await restore();
     await markAndRun("Mark Again");
     await workbench.picture("runs-again");
     await workbench.page.locator(".part.panel .repl").waitFor();
@@ -133,7 +181,7 @@ describe("F5 with the example service", () => {
 
   it("says which are gone, and shows an excluded topic again", async () => {
     writeFileSync(service, readFileSync(service, "utf8").replace("`chekout:", "`checkout:"));
-    await runCheckout(folder, "reset.js");
+    await restore();
     await markAndRun("Mark Again");
     await finding(/gone.*chekout:/);
     await panel.frame.getByRole("button", { name: /^\d+ excluded$/ }).click();
@@ -152,5 +200,33 @@ describe("F5 with the example service", () => {
       .dblclick();
     await workbench.page.locator(".monaco-diff-editor .view-line", { hasText: "K-1001,C-2001,12" }).first().waitFor();
     await workbench.picture("runs-file");
+  });
+
+  it("saves a checkpoint by hand, and runs a task again", async () => {
+    await restore();
+    await workbench.runCommand("Cluster Observer: Save Checkpoint");
+    await workbench.notification("Saved a checkpoint of local › redis/2");
+    await workbench.runCommand("Cluster Observer: Clear Mark");
+    await workbench.runCommand("Cluster Observer: Run Task and Show Changes…", "Run checkout");
+    await heading(/findings/);
+    const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
+    await panel.button("Restore and Run Again").click();
+    await workbench.dialog("Show List");
+    await workbench.quickInput.asks("Restore the checkpoint");
+    await workbench.picture("runs-list");
+    await workbench.quickInput.pick("Continue…");
+    await workbench.dialog("Restore and Run");
+    await eventually(async () => assert.deepEqual(await readCommits(), commits));
+    await heading(/findings/);
+  });
+
+  it("deletes both checkpoints and the undo copies of five restores", async () => {
+    const { widget } = workbench.quickInput;
+    await workbench.runCommand("Cluster Observer: Delete Checkpoints…");
+    await workbench.quickInput.asks("Delete Checkpoints");
+    await widget.getByRole("checkbox", { name: "Toggle all checkboxes" }).click();
+    await workbench.picture("runs-checkpoints");
+    await widget.getByRole("button", { name: "OK" }).click();
+    assert.match(await workbench.dialog("Delete"), /Delete 7 checkpoints/);
   });
 });

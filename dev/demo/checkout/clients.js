@@ -1,4 +1,4 @@
-// The clients that the service and its reset share. `npm start` writes the addresses to servers.json.
+// The clients of the service. `npm start` writes the addresses to servers.json.
 const { once } = require("node:events");
 const { request } = require("node:http");
 const { text } = require("node:stream/consumers");

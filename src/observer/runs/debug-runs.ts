@@ -56,6 +56,10 @@ export class DebugRuns {
     private readonly clock: Clock,
   ) {}
 
+  get isRunning(): boolean {
+    return this.sessions.size > 0;
+  }
+
   /** Resolves when the program may start. */
   beforeLaunch(): Promise<void> {
     const now = this.clock.now();

@@ -1,29 +1,25 @@
 import { l10n, workspace } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { MARK_OFFERED_KEY } from "../../connections/stored";
-import { type Address, root } from "../../core/address";
-import { isFailure } from "../../core/failure";
-import { checkConsent, readRunPlace } from "../../observer/runs/run-places";
+import { root } from "../../core/address";
+import { checkConsent } from "../../observer/runs/run-places";
 import { pickEnvironment } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
-import { confirmDone, explain, inform, report, withProgress } from "../notifications";
-import type { Services } from "../services";
-import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
+import { inform, report, withProgress } from "../notifications";
+import { MARK_ON_DEBUG, SECTION, saveProjectSetting } from "../settings";
 import type { RunHost } from "./run-host";
+import { listRunPlaces } from "./setting-places";
 
-/**
- * The places of the setting that may be marked. The others get a brief message and no error, since a project's settings
- * may name a profile that only some of its developers have.
- */
-export function listRunPlaces({ observer, log }: Services): readonly Address[] {
-  return settings.markOnDebug().flatMap((entry) => {
-    const place = readRunPlace(observer, entry);
-    if (!isFailure(place)) return place;
-    const message = l10n.t("Not marked: {0}", explain(place));
-    log.warn(message);
-    confirmDone(message);
-    return [];
-  });
+/** A failure is reported, and does not prevent the run. */
+export async function saveFirstCheckpoint(
+  { services, changes }: RunHost,
+  places = listRunPlaces(services),
+): Promise<void> {
+  try {
+    await (await changes.loadCheckpoints()).saveFirst(places);
+  } catch (error) {
+    void report(error, services.log);
+  }
 }
 
 /** Never waits for the user. Resolves with false if no mark was taken. */

@@ -6,26 +6,36 @@ import { pickOne, pickProfile } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
 import { inform } from "../notifications";
 import type { Services } from "../services";
-import { listRunPlaces } from "./debug-mark";
+import { settings } from "../settings";
+import { saveFirstCheckpoint } from "./debug-mark";
 import type { RunHost } from "./run-host";
+import { listRunPlaces } from "./setting-places";
 
 /**
  * Marks, runs a task, and shows the changes when it ends in any way.
  * @param name of the task, from a keybinding; otherwise the user picks one
  */
-export async function runTaskAndShowChanges({ services, changes }: RunHost, name: unknown): Promise<void> {
+export async function runTaskAndShowChanges(host: RunHost, name: unknown): Promise<void> {
   const task = await chooseTask(typeof name === "string" ? name : undefined);
-  if (!task) return;
+  if (task) await runMarked(host, task);
+}
+
+/** @param chosen the places that the user picked for the previous run */
+async function runMarked(host: RunHost, task: Task, chosen?: readonly Address[]): Promise<void> {
+  const { services, changes } = host;
+  const isRunning = () => tasks.taskExecutions.some((execution) => isSameTask(execution.task, task));
   // VS Code would ask whether to restart it, and no event says what the user chose.
-  if (tasks.taskExecutions.some((execution) => isSameTask(execution.task, task))) {
+  if (isRunning()) {
     const what = text("The task “{0}” is already running.", formatLabel(task));
     throw new Failure({ code: "invalid", what, fix: text("Stop it first, or use Mark Now and Show Changes.") });
   }
   const listed = listRunPlaces(services);
-  const places = listed.length ? listed : await chooseProfile(services);
+  const places = listed.length ? listed : (chosen ?? (await chooseProfile(services)));
   if (places.length === 0) return;
+  if (settings.checkpointBeforeFirstRun()) await saveFirstCheckpoint(host, places);
   const editorMark = await changes.load();
   if (!(await editorMark.markNow(places, { isSilent: true, isFromSetting: listed.length > 0 }))) return;
+  changes.lastRun = { isRunning, start: () => runMarked(host, task, editorMark.chosenPlaces) };
   if (task.isBackground)
     void inform(l10n.t("This task keeps running. To see its changes so far, click the mark in the status bar."));
   await runToEnd(task);

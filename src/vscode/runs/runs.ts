@@ -6,6 +6,7 @@ import { DebugRuns } from "../../observer/runs/debug-runs";
 import { register } from "../commands/command";
 import { report } from "../notifications";
 import { settings } from "../settings";
+import { DebugLaunches } from "./last-run";
 import type { RunHost } from "./run-host";
 
 /** Connects the window's mark with the debugger, tasks and the status bar. What marks is loaded on first use. */
@@ -39,6 +40,16 @@ export function registerRuns(host: RunHost): Disposable[] {
         offering = undefined;
       });
   };
+  let launches: DebugLaunches | undefined;
+  const rememberLaunch = (session: DebugSession): void => {
+    if (!runs.isRunning) launches = undefined;
+    // Attaching again would not start the program.
+    if (session.configuration.request === "launch") {
+      launches ??= new DebugLaunches(() => runs.isRunning);
+      launches.add(session);
+    }
+    changes.lastRun = launches;
+  };
   return [
     runs,
     debug.registerDebugConfigurationProvider("*", {
@@ -51,12 +62,18 @@ export function registerRuns(host: RunHost): Disposable[] {
       },
       // Called after the preLaunchTask, so that what a build or a reset writes is no change.
       async resolveDebugConfigurationWithSubstitutedVariables(_, configuration) {
+        if (isOn() && settings.checkpointBeforeFirstRun() && !runs.isRunning)
+          await (await loadMarking()).saveFirstCheckpoint(host);
         await runs.beforeLaunch();
         return configuration;
       },
     }),
     debug.registerDebugAdapterTrackerFactory("*", {
-      createDebugAdapterTracker: (session) => (isOn() ? trackSession(runs, session) : undefined),
+      createDebugAdapterTracker: (session) => {
+        if (!isOn()) return undefined;
+        if (!session.parentSession) rememberLaunch(session);
+        return trackSession(runs, session);
+      },
     }),
     debug.onDidTerminateDebugSession(({ id }) => runs.ended(id)),
     ...register(services, {

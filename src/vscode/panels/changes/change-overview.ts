@@ -10,17 +10,10 @@ import { type ChangeGroup, countMade, type GroupedReport } from "../../../featur
 import { describeChecked } from "../../../features/changes/judge";
 import { listShownGaps, type MarkState } from "../../../observer/changes/current-mark";
 import type { Mark } from "../../../observer/changes/mark";
+import { formatPlace, formatPlaces } from "../../../observer/changes/place-names";
 import type { Overview, Sentence } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import {
-  formatCounts,
-  formatGroupName,
-  formatLocation,
-  formatPlace,
-  spellCounts,
-  toGroupId,
-  toPlaceId,
-} from "./change-texts";
+import { formatCounts, formatGroupName, formatLocation, spellCounts, toGroupId, toPlaceId } from "./change-texts";
 import { buildFindingLines, MAX_FINDINGS } from "./finding-lines";
 import type { Selected } from "./selection";
 
@@ -68,10 +61,15 @@ export function buildIntroduction({ phase, mark }: ShownState, write: TableWrite
     );
     return build(note, "mark", text("Mark Now"));
   }
-  const marked = text("{0} was marked at {1}.", formatMarked(mark), time(mark.takenAt));
+  const marked = text("{0} was marked at {1}.", formatPlaces(mark.locations), time(mark.takenAt));
   if (phase !== "marked") return build(marked, "stop", text("Stop"));
   const ready = build(joinSentences(marked, text("Now run your program.")), "compare", text("Show Changes"));
-  return { ...ready, links: buildLinks({ phase }, write) };
+  const save = {
+    id: "saveCheckpoint",
+    label: write.say(text("Save Checkpoint")),
+    title: write.say(text("Saves these places, so that you can restore them after the run.")),
+  };
+  return { ...ready, links: [...(buildLinks({ phase }, write) ?? []), save] };
 }
 
 export function buildOverview(state: ShownState, selected: Selected, write: TableWriter): Overview {
@@ -84,11 +82,11 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     mark &&
     text(
       "Changes in {0} by anyone since {1}. What was undone in between is not seen.",
-      formatMarked(mark),
+      formatPlaces(mark.locations),
       time(mark.takenAt),
     );
   return {
-    note: mark ? formatMarked(mark) : "",
+    note: mark ? formatPlaces(mark.locations) : "",
     help: note && write.say(note),
     links: buildLinks(state, write),
     findings: report ? buildFindingLines(report, selected, write) : [],
@@ -185,11 +183,3 @@ export function buildWarnings(state: ShownState, grouped: GroupedReport | undefi
       .map((problem) => ({ text: write.say(problem) })),
   ];
 }
-
-/** `local › redis/2, kafka/topics/orders` */
-const formatMarked = ({ locations }: Pick<Mark, "locations">): string =>
-  locations
-    .map(
-      (place, at) => (place.profile === locations[at - 1]?.profile ? "" : `${place.profile} › `) + formatPlace(place),
-    )
-    .join(", ");

@@ -1,7 +1,7 @@
 // How the panel names groups and changes, and describes their values in one line.
 
 import { hash } from "node:crypto";
-import { type Address, formatAddress, shownPath } from "../../../core/address";
+import { type Address, formatAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { ItemState } from "../../../core/contract/changes";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
@@ -59,9 +59,6 @@ export function dropSharedStart(names: readonly string[]): readonly string[] {
   const from = end - (/[\p{L}\p{N}]{0,6}$/u.exec(first.slice(0, end))?.[0].length ?? 0);
   return names.map((name) => `…${name.slice(from).toWellFormed()}`);
 }
-
-/** `redis/2/lock:` */
-export const formatPlace = ({ connection, path }: Address): string => shownPath([connection, ...path.filter(Boolean)]);
 
 /** `redis › db2` */
 export const formatLocation = ({ address, name }: Change): string =>

@@ -1,8 +1,10 @@
 import { type Disposable, type Uri, window } from "vscode";
 import type { Address } from "../../../core/address";
 import type { MarkState } from "../../../observer/changes/current-mark";
+import type { EditorCheckpoints } from "../../checkpoints/editor-checkpoints";
 import { register, type Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
+import type { LastRun } from "../../runs/last-run";
 import { SECTION } from "../../settings";
 import type { FeatureHost } from "../context";
 import type { EditorMark } from "./editor-mark";
@@ -11,6 +13,8 @@ const NO_MARK: MarkState = { phase: "none" };
 
 /** Stands in for the window's mark, and loads it on first use. Reading its state loads nothing. */
 export class ChangesLoader {
+  lastRun?: LastRun;
+  private checkpoints?: Promise<EditorCheckpoints>;
   private loading?: Promise<EditorMark>;
   private loaded?: EditorMark;
 
@@ -29,16 +33,30 @@ export class ChangesLoader {
   start(): Disposable[] {
     return [
       ...register(this.host.services, {
-        markNow: async (target?: Target | Uri) => (await this.load()).markTarget(target),
+        markNow: async (target?: Target | Uri) => {
+          this.lastRun = undefined;
+          await (await this.load()).markTarget(target);
+        },
         markAndAsk: async (target?: Target | Uri) => (await this.load()).markTarget(target, true),
         showChanges: async (target?: Target | Uri) => (await this.load()).showTarget(target),
         clearMark: () => this.loaded?.clear(),
+        saveCheckpoint: async () => (await this.loadCheckpoints()).save(),
+        restoreCheckpoint: async () => (await this.loadCheckpoints()).restore(),
+        deleteCheckpoints: async () => (await this.loadCheckpoints()).delete(),
+        restoreAndRunAgain: async () => (await this.loadCheckpoints()).restoreAndRun(this.lastRun),
       }),
       window.registerWebviewPanelSerializer(`${SECTION}.changes`, {
         deserializeWebviewPanel: async (panel, state) => (await this.load()).restore(panel, state),
       }),
       { dispose: () => this.loaded?.dispose() },
     ];
+  }
+
+  loadCheckpoints(): Promise<EditorCheckpoints> {
+    this.checkpoints ??= import("../../checkpoints/editor-checkpoints").then(
+      async ({ EditorCheckpoints }) => new EditorCheckpoints(this.host, this.reports, await this.load()),
+    );
+    return this.checkpoints;
   }
 
   load(): Promise<EditorMark> {

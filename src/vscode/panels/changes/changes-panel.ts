@@ -45,6 +45,7 @@ export interface ChangesHost<M extends ShownMark> {
   mark(): Promise<void>;
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;
+  runCommand(name: "saveCheckpoint" | "restoreAndRunAgain"): Promise<void>;
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
   ignoreFinding(finding: Finding): Promise<void>;
@@ -168,6 +169,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const { host, view } = this;
     if (action === "mark") return host.mark();
     if (action === "compare") return host.refresh();
+    if (action === "saveCheckpoint" || action === "restoreAndRunAgain") return host.runCommand(action);
     if (action === "stop") return host.current.stop();
     if (action === "places") return host.changePlaces();
     if (action === "include") return host.includePlace();

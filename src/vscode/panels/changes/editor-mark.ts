@@ -1,4 +1,14 @@
-import { DebugStackFrame, type Disposable, debug, l10n, type Uri, type WebviewPanel, window, workspace } from "vscode";
+import {
+  commands,
+  DebugStackFrame,
+  type Disposable,
+  debug,
+  l10n,
+  type Uri,
+  type WebviewPanel,
+  window,
+  workspace,
+} from "vscode";
 import { type Address, root } from "../../../core/address";
 import { coverageWarning } from "../../../core/coverage";
 import { isFailure } from "../../../core/failure";
@@ -16,6 +26,7 @@ import { escapeMarkup } from "../../escape-markup";
 import { findInWorkspace } from "../../links/find-in-workspace";
 import { localize } from "../../localize";
 import { confirmDone, report } from "../../notifications";
+import { listRunPlaces } from "../../runs/setting-places";
 import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../settings";
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
@@ -82,6 +93,7 @@ export class EditorMark implements Disposable {
       refresh: () =>
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),
       narrow: (choices) => this.panels.show(PANEL, choices),
+      runCommand: async (name) => commands.executeCommand(`${SECTION}.${name}`),
       findInWorkspace,
       ignoreFinding,
       excludePlace,
@@ -160,6 +172,23 @@ export class EditorMark implements Disposable {
     await this.showFailureInPanel(this.showChanges());
   }
 
+  /** What the user has marked; undefined if the places are those of the setting. */
+  get chosenPlaces(): readonly Address[] | undefined {
+    return this.isFromSetting ? undefined : this.addresses;
+  }
+
+  allowsTrace(place: Address): boolean {
+    return this.traces.findAnswer(place) === true;
+  }
+
+  /** Marks the last places again, or else those of the setting, and shows that in the panel. */
+  markAndShow(): Promise<void> {
+    const listed = this.addresses ? [] : listRunPlaces(this.host.services);
+    if (listed.length) [this.addresses, this.isFromSetting] = [listed, true];
+    this.panels.show(PANEL, SHOW_ALL);
+    return this.showFailureInPanel(this.markAgain());
+  }
+
   clear(): void {
     [this.addresses, this.isFromSetting] = [undefined, false];
     this.current.clear();
@@ -187,7 +216,7 @@ export class EditorMark implements Disposable {
   private async changePlaces(): Promise<void> {
     const { observer } = this.host.services;
     const { addresses = [], isFromSetting = false } = this;
-    const places = await pickMarkedPlaces(observer, this.listLocations(addresses), isFromSetting);
+    const places = await pickMarkedPlaces(observer, this.listLocations(addresses), isFromSetting ? "runs" : "mark");
     if (!places) return;
     if (!isFromSetting) {
       if (places.length) await this.markNow(places, { isSilent: true });

@@ -9,15 +9,15 @@ import { askLocation } from "../../commands/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../settings";
 
-/** @param isAutomatic true: the places are for runs, which never mark a production profile */
+/** Runs and checkpoints never use a production profile. */
 export async function pickMarkedPlaces(
   observer: Observer,
   chosen: readonly Address[],
-  isAutomatic: boolean,
+  purpose: "mark" | "runs" | "checkpoint",
 ): Promise<readonly Address[] | undefined> {
   const connections = observer
     .connections()
-    .filter(({ profile }) => !isAutomatic || !observer.profiles.byId(profile.id)?.production);
+    .filter(({ profile }) => purpose === "mark" || !observer.profiles.byId(profile.id)?.production);
   const ticked = new Set(chosen.map(formatPlaceEntry));
   const all = new Map([...chosen, ...connections.map(connectionAddress)].map((one) => [formatPlaceEntry(one), one]));
   const items = [...all].map(([entry, place]) => ({
@@ -29,8 +29,12 @@ export async function pickMarkedPlaces(
   const another = { label: l10n.t("Add Place…") };
   const picked = await window.showQuickPick<QuickPickItem & { readonly place?: Address }>([...items, another], {
     canPickMany: true,
-    title: l10n.t("Marked Places"),
-    placeHolder: isAutomatic ? l10n.t("Select what to mark before each run") : l10n.t("Select what to mark now"),
+    title: purpose === "checkpoint" ? l10n.t("Save Checkpoint") : l10n.t("Marked Places"),
+    placeHolder: {
+      mark: l10n.t("Select what to mark now"),
+      runs: l10n.t("Select what to mark before each run"),
+      checkpoint: l10n.t("Select what to save"),
+    }[purpose],
     ignoreFocusOut: true,
   });
   const places = picked?.flatMap(({ place }) => place ?? []);
@@ -38,7 +42,7 @@ export async function pickMarkedPlaces(
   const none = l10n.t("No profile has a connection to mark.");
   const connection = await pickConnection(() => connections, { title: another.label, none });
   const added = connection && (await askLocation(observer, connection, text("Add Place…")));
-  return pickMarkedPlaces(observer, [...(places ?? []), ...(added ? [added] : [])], isAutomatic);
+  return pickMarkedPlaces(observer, [...(places ?? []), ...(added ? [added] : [])], purpose);
 }
 
 /** The last write of the setting. A second click must wait for it, or it would overwrite the first. */

@@ -85,7 +85,7 @@ export class TraceQuestions {
     return chosen === undefined ? undefined : chosen === buttons[0];
   }
 
-  private findAnswer(location: Address): boolean | undefined {
+  findAnswer(location: Address): boolean | undefined {
     const { observer, profiles } = this.host.services;
     return (
       observer.allowsTrace(location) ||

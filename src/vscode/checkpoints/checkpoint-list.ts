@@ -1,0 +1,65 @@
+import { l10n, type QuickPickItem, window } from "vscode";
+import { age, plural, size, text, time, verbatim } from "../../core/text";
+import { formatPlaces } from "../../observer/changes/place-names";
+import { type Checkpoint, isPartial, listPlaces } from "../../observer/checkpoints/checkpoint";
+import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
+import { pickOne } from "../commands/command";
+import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
+import { confirm, inform } from "../notifications";
+
+const sayNone = (): string => l10n.t("There is no checkpoint. Choose “Save Checkpoint” before you run your program.");
+
+/** Undo copies come last: they are always newer, and Enter should take the checkpoint. */
+export async function pickCheckpoint(store: CheckpointStore, placeHolder: string): Promise<Checkpoint | undefined> {
+  const rank = (one: Checkpoint) => (store.isOwn(one) ? 0 : 2) + Number(one.isUndo);
+  const items = (await store.list()).checkpoints
+    .toSorted((one, other) => rank(one) - rank(other))
+    .map((checkpoint) => ({ ...toItem(store, checkpoint), checkpoint }));
+  if (items.length === 0) void inform(sayNone());
+  return (await pickOne(items, { title: l10n.t("Restore Checkpoint"), placeHolder, matchOnDetail: true }))?.checkpoint;
+}
+
+export async function deleteCheckpoints(store: CheckpointStore): Promise<void> {
+  const { checkpoints, unreadable } = await store.list();
+  const items = [
+    ...checkpoints.map((one) => ({ ...toItem(store, one), folder: one.folder })),
+    ...unreadable.map((folder) => ({
+      label: l10n.t("Damaged, or from a newer version"),
+      detail: escapeMarkup(folder),
+      folder,
+    })),
+  ];
+  if (items.length === 0) return void inform(sayNone());
+  const picked = await window.showQuickPick(items, {
+    title: l10n.t("Delete Checkpoints"),
+    canPickMany: true,
+    ignoreFocusOut: true,
+  });
+  if (!picked?.length) return;
+  const question = localize(plural(picked.length, "Delete 1 checkpoint?", "Delete {0} checkpoints?"));
+  if (!(await confirm(question, l10n.t("This cannot be undone. The servers are not changed."), l10n.t("Delete"))))
+    return;
+  for (const { folder } of picked) await store.delete(folder);
+}
+
+/** `47 items · 6.1 KB` */
+export function formatAmount({ parts }: Checkpoint): string {
+  const sum = (figure: "items" | "bytes") => parts.reduce((total, part) => total + part[figure], 0);
+  return localize(text("{0} · {1}", plural(sum("items"), "1 item", "{0} items"), size(sum("bytes"))));
+}
+
+function toItem(store: CheckpointStore, checkpoint: Checkpoint): QuickPickItem {
+  const { savedAt, isUndo, workspace } = checkpoint;
+  const facts = [
+    age(savedAt),
+    verbatim(formatAmount(checkpoint)),
+    ...(isPartial(checkpoint) ? [text("partial")] : []),
+    ...(store.isOwn(checkpoint) ? [] : [text("from the workspace “{0}”", workspace.name)]),
+  ];
+  return {
+    label: localize(isUndo ? text("Undo copy of {0}", time(savedAt)) : text("Checkpoint of {0}", time(savedAt))),
+    description: escapeMarkup(facts.map(localize).join(" · ")),
+    detail: escapeMarkup(formatPlaces(listPlaces(checkpoint))),
+  };
+}

@@ -1,0 +1,41 @@
+import { type DebugConfiguration, type DebugSession, debug, workspace } from "vscode";
+
+/** The program that the window's mark was taken for. */
+export interface LastRun {
+  isRunning(): boolean;
+  /** Starts it again, which takes a new mark. */
+  start(): Promise<void>;
+}
+
+/** The topmost debug sessions of a run: one, or the members of a compound. */
+export class DebugLaunches implements LastRun {
+  private readonly sessions = new Map<string, DebugSession>();
+
+  constructor(readonly isRunning: () => boolean) {}
+
+  add(session: DebugSession): void {
+    this.sessions.set(`${session.workspaceFolder?.uri} ${session.configuration.name}`, session);
+  }
+
+  async start(): Promise<void> {
+    await Promise.all(
+      [...this.sessions.values()].map((session) =>
+        debug.startDebugging(session.workspaceFolder, chooseConfiguration(session), {
+          noDebug: session.configuration.noDebug,
+        }),
+      ),
+    );
+  }
+}
+
+/** Variables of the active editor, which is now the Changes panel. */
+const EDITOR_VARIABLE = /\$\{(?:file|relativeFile|lineNumber|columnNumber|selectedText)/;
+
+/** Prefers the entry of launch.json, which the user may have corrected since. */
+function chooseConfiguration({ workspaceFolder, configuration }: DebugSession): DebugConfiguration {
+  const all = workspace
+    .getConfiguration("launch", workspaceFolder)
+    .get<readonly DebugConfiguration[]>("configurations");
+  const written = all?.find(({ name }) => name === configuration.name);
+  return written && !EDITOR_VARIABLE.test(JSON.stringify(written)) ? written : configuration;
+}
