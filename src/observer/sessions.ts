@@ -7,6 +7,7 @@ import type { DiskUsageSource } from "../core/contract/disk-usage";
 import type { DocumentPart } from "../core/contract/document";
 import type { EditSource, RecordOrigin } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
+import type { FileCopySource } from "../core/contract/file-copy";
 import type { JobQueueSource } from "../core/contract/job-queues";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
@@ -182,6 +183,12 @@ export class Sessions {
   exportSource(address: Address, signal: AbortSignal): Promise<ExportSource> {
     return this.pool.run(address, signal, async ({ exports }) =>
       required(exports, text("Only Redis keys, Kafka records and MongoDB documents can be exported.")),
+    );
+  }
+
+  fileCopySource(address: Address, signal: AbortSignal): Promise<FileCopySource> {
+    return this.pool.run(address, signal, async ({ fileCopy }) =>
+      required(fileCopy, text("Files can only be copied between HDFS connections.")),
     );
   }
 

@@ -9,6 +9,7 @@ import type { DiskUsageSource } from "./disk-usage";
 import type { DocumentPart } from "./document";
 import type { Edit, EditSource } from "./edit";
 import type { EntrySource } from "./entries";
+import type { FileCopySource } from "./file-copy";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
 import type { LagKind, LagSource, LagTarget } from "./lag";
@@ -250,6 +251,7 @@ export interface Session {
   readonly decoder?: ValueDecoder;
   /** reads items for exports, copies and checkpoints */
   readonly exports?: ExportSource;
+  readonly fileCopy?: FileCopySource;
   /** edits; in a read-only profile, all but those that only read are refused */
   readonly edits?: EditSource;
   close(): Promise<void>;

@@ -23,6 +23,7 @@ import { hdfsEdits } from "./edits/source";
 import { orStandby } from "./health/read/open";
 import { Servlets } from "./health/read/servlets";
 import { HdfsHealth } from "./health/source";
+import { hdfsExports, hdfsFileCopy } from "./transfer/source";
 import { Directory } from "./tree/directory";
 import { buildNode, describeCluster, describePath, describeRights } from "./tree/nodes";
 import { hdfsProbe } from "./tree/probe";
@@ -49,10 +50,13 @@ export async function openSession(connection: Connection, context: SessionContex
   const check = async (signal: AbortSignal) => describeCluster(client, call(signal));
   const forget = (path: Path) => directory.forget(path);
   const servlets = new Servlets(client, context);
+  const editOptions = { client, access: profile.access, timeout: context.timeout, transport, forget };
 
   const session = {
     decoder: context.decoder?.(),
-    edits: hdfsEdits({ client, access: profile.access, timeout: context.timeout, transport, forget }),
+    edits: hdfsEdits(editOptions),
+    exports: hdfsExports(editOptions),
+    fileCopy: hdfsFileCopy(editOptions),
     changes: hdfsChanges(client, call),
     diskUsage: hdfsDiskUsage(client, lister, call),
     health: new HdfsHealth(servlets, endpoints, root(profile.id, name)),

@@ -15,7 +15,7 @@ export class Files {
   }
 
   set(
-    operation: "SETPERMISSION" | "SETOWNER" | "SETREPLICATION" | "SETXATTR" | "SETACL" | "SETTIMES",
+    operation: "RENAME" | "SETPERMISSION" | "SETOWNER" | "SETREPLICATION" | "SETXATTR" | "SETACL" | "SETTIMES",
     path: Path,
     params: Record<string, string>,
   ) {

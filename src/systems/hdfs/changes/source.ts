@@ -52,7 +52,7 @@ export const hdfsChanges = (client: Client, startCall: (signal: AbortSignal) => 
   },
 });
 
-class DirectoryWalk implements TreeWalk {
+export class DirectoryWalk implements TreeWalk {
   private readonly lister: Lister;
   private readonly pending: { readonly directory: Address; readonly after?: ListingCursor }[] = [];
   private newestFiles: { readonly address: Address; readonly status: FileStatus }[] = [];
@@ -62,12 +62,18 @@ class DirectoryWalk implements TreeWalk {
     private readonly client: Client,
     private readonly top: Address,
     private readonly startCall: (signal: AbortSignal) => Call,
+    private readonly onEntry?: (address: Address, status: FileStatus) => void,
   ) {
     this.lister = new Lister(client);
   }
 
+  /** true if only the check for open files is left */
+  get isListed(): boolean {
+    return this.pending.length === 0;
+  }
+
   get isDone(): boolean {
-    return this.pending.length === 0 && this.newestFiles.length === 0;
+    return this.isListed && this.newestFiles.length === 0;
   }
 
   readPage(signal: AbortSignal): Promise<ItemPage> {
@@ -114,6 +120,7 @@ class DirectoryWalk implements TreeWalk {
   }
 
   private visit(address: Address, status: FileStatus): ScannedItem {
+    this.onEntry?.(address, status);
     if (status.type === "directory") this.pending.push({ directory: address });
     if (status.type === "file") this.newestFiles.push({ address, status });
     return { address, modifiedAt: status.modified, ...toItemState(status) };

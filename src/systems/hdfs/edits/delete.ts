@@ -99,13 +99,13 @@ function movedWords([first, ...others]: readonly Path[]): readonly Text[] {
     : [text("The trash already had an entry with this name, so this one was saved there as {0}.", showPath(first))];
 }
 
-async function trashPathFor(context: HdfsEditContext, { path }: Target): Promise<Path> {
+export async function trashPathFor(context: HdfsEditContext, { path }: Target): Promise<Path> {
   const trashPath = await findTrashPath(context, path);
   if (trashPath) return trashPath;
   throw invalid(text("{0} is in the trash or contains it: it can only be deleted permanently.", showPath(path)));
 }
 
-const keptWords = ({ state, interval }: Trash): Text =>
+export const keptWords = ({ state, interval }: Trash): Text =>
   state === "on"
     ? text("HDFS keeps it there for {0} or longer.", duration(interval * 60_000))
     : state === "off"

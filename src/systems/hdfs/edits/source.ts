@@ -29,12 +29,13 @@ const KINDS: Readonly<Record<string, HdfsEditKind>> = {
   delete: deletion,
 };
 
-export const hdfsEdits = (options: HdfsEditOptions): EditSource =>
+export const hdfsEdits = (options: HdfsEditOptions, kinds = KINDS): EditSource =>
   editSource({
     system: "HDFS",
     access: options.access,
     edits: EDITS_OF_HDFS,
-    kinds: KINDS,
+    kinds,
+    restore: async (context, input) => (await import("../transfer/restore")).draftRestore(context, input),
     withContext: (use, signal, run) => withEditContext(options, use, signal, run),
     forget(changed) {
       for (const address of changed) {

@@ -49,6 +49,6 @@ function typedPath(typed: string): string {
 }
 
 /** `.`, `..` and slashes within a name would lead to another file without an error. */
-function isComponent(name: string): boolean {
+export function isComponent(name: string): boolean {
   return name !== "" && name !== "." && name !== ".." && !/[/\0]/.test(name) && name.isWellFormed();
 }

@@ -96,7 +96,7 @@ async function openEntries(context: HdfsEditContext, path: Path, plan: DownloadP
   }
 }
 
-async function listEntries(context: HdfsEditContext, path: Path): Promise<readonly Entry[]> {
+export async function listEntries(context: HdfsEditContext, path: Path): Promise<readonly Entry[]> {
   const lister = new Lister(context.client);
   const entries: Entry[] = [];
   for (;;) {

@@ -1,6 +1,5 @@
-import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { SourceContent } from "../../../../core/contract/file-copy";
 import { Failure, hasCode, isFailure } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
 import { startTransfer } from "../../client/call";
@@ -14,7 +13,6 @@ import { buildBody } from "../../client/upload-body";
 import { type HdfsEditContext, remove, statusAt, uncancelled } from "../changes";
 import { explainChange } from "../problems";
 import { FileSum, isComparable, remoteSum, type SumKind } from "./checksum";
-import { diskFailure, onDisk } from "./local-files";
 
 /** maximum number of attempts to continue an upload after its connection broke */
 const ATTEMPTS = 4;
@@ -29,6 +27,7 @@ const NEW_FILE = { overwrite: "false", createparent: "false", permission: "644",
 
 export interface Sending {
   readonly source: string;
+  readonly content: SourceContent;
   /** the final path */
   readonly to: Path;
   /** the temporary path during the upload */
@@ -54,15 +53,16 @@ export interface SentFile {
  */
 export async function sendFile(context: HdfsEditContext, sending: Sending): Promise<SentFile> {
   try {
-    const size = await sendAll(context, sending);
-    return await compare(context, sending, size);
+    await sendAll(context, sending);
+    await sending.content.assertUnchanged();
+    return await compare(context, sending);
   } catch (error) {
     throw await deletePart(context, sending.part, sendFailure(error, sending.to));
   }
 }
 
-async function sendAll(context: HdfsEditContext, sending: Sending): Promise<number> {
-  const { size, mtimeMs } = await stat(sending.source).catch(onDisk(sending.source));
+async function sendAll(context: HdfsEditContext, sending: Sending): Promise<void> {
+  const { size } = sending.content;
   let arrived = 0;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -79,9 +79,6 @@ async function sendAll(context: HdfsEditContext, sending: Sending): Promise<numb
       arrived = there;
     }
   }
-  const now = await stat(sending.source).catch(onDisk(sending.source));
-  if (now.size === size && now.mtimeMs === mtimeMs) return size;
-  throw changedHere(sending.source);
 }
 
 function sendFailure(error: unknown, to: Path): Failure {
@@ -103,7 +100,7 @@ function isBroken(error: unknown): boolean {
 
 async function sendFrom(context: HdfsEditContext, sending: Sending, offset: number, size: number): Promise<void> {
   const { client, timeout, signal } = context;
-  const { part: path, source } = sending;
+  const { part: path, content } = sending;
   const asked =
     offset === 0
       ? { method: "PUT", operation: "CREATE", path, params: { ...NEW_FILE, ...sending.params } }
@@ -114,7 +111,7 @@ async function sendFrom(context: HdfsEditContext, sending: Sending, offset: numb
   let sent = 0;
   const body = buildBody(
     size - offset,
-    () => readFrom(source, offset, size),
+    () => content.read(offset),
     (bytes) => {
       sent += bytes;
       sending.sent(bytes);
@@ -129,23 +126,8 @@ async function sendFrom(context: HdfsEditContext, sending: Sending, offset: numb
   }
 }
 
-/** The bytes of a file from `begin` to `end`. Fails if the file has become shorter. */
-async function* readFrom(source: string, begin: number, end: number): AsyncGenerator<Buffer> {
-  if (begin === end) return;
-  let length = 0;
-  try {
-    const stream = createReadStream(source, { start: begin, end: end - 1, highWaterMark: 256 * 1024 });
-    for await (const chunk of stream as AsyncIterable<Buffer>) {
-      length += chunk.length;
-      yield chunk;
-    }
-  } catch (error) {
-    throw diskFailure(error, source);
-  }
-  if (length < end - begin) throw changedHere(source);
-}
-
-async function compare(context: HdfsEditContext, { source, part, sum }: Sending, size: number): Promise<SentFile> {
+async function compare(context: HdfsEditContext, { source, content, part, sum }: Sending): Promise<SentFile> {
+  const { size } = content;
   const status = await statusAt(context, part);
   if (!status || status.length !== BigInt(size)) {
     throw new Failure({
@@ -163,8 +145,9 @@ async function compare(context: HdfsEditContext, { source, part, sum }: Sending,
   const kind = sum && { ...sum, blockSize: Number(status.blockSize ?? 0n) };
   const remote = kind && (await remoteSum(context, part, status));
   if (!remote || remote === "open" || !isComparable(remote, kind)) return { status, compared: false };
+  if (remote.md5 === content.checksum) return { status, compared: true };
   const own = new FileSum(kind);
-  for await (const chunk of readFrom(source, 0, size)) {
+  for await (const chunk of content.read(0)) {
     context.signal.throwIfAborted();
     own.update(chunk);
   }
@@ -172,19 +155,12 @@ async function compare(context: HdfsEditContext, { source, part, sum }: Sending,
   throw new Failure({
     code: "changed",
     what: text(
-      "{0} was corrupted during the upload: its checksum in HDFS does not match the local file.",
+      "{0} was corrupted during the upload: its checksum in HDFS does not match the source.",
       verbatim(source),
     ),
     fix: text("Upload it again; if it happens again, check this machine's disk and memory."),
   });
 }
-
-const changedHere = (source: string): Failure =>
-  new Failure({
-    code: "changed",
-    what: text("{0} changed during the upload.", verbatim(source)),
-    fix: text("Upload it again when nobody is writing to it."),
-  });
 
 /** milliseconds within which a DataNode may still create the file of a broken upload */
 const LATE = 500;

@@ -21,7 +21,7 @@ interface Uploaded {
 /** Uploads a file under a temporary name, and renames it. An old file is never deleted before that has succeeded. */
 export async function uploadOne(
   context: HdfsEditContext,
-  { source, to, replaces, trashPath }: UploadFile,
+  { source, open, to, replaces, trashPath }: UploadFile,
   sum: SumKind | undefined,
   sent: (bytes: number) => void,
 ): Promise<Uploaded> {
@@ -31,7 +31,8 @@ export async function uploadOne(
   const name = partName(to.at(-1) ?? "");
   const part = to.with(-1, name);
   const params = replaces && replacementParams(replaces);
-  const { status, compared } = await sendFile(context, { source, to, part, params, sum, sent });
+  const content = await open(context.signal);
+  const { status, compared } = await sendFile(context, { source, content, to, part, params, sum, sent });
   // The upload is complete, so the last steps are not cancelled any more.
   const finishing = uncancelled(context);
   let backup: Path | undefined;

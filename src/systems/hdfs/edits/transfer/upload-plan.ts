@@ -1,15 +1,16 @@
 import { lstat, readdir, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
+import type { SourceFile, SourceTree } from "../../../../core/contract/file-copy";
 import { Failure } from "../../../../core/failure";
 import { text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { type FileStatus, type Path, showPath } from "../../client/path";
 import { type HdfsEditContext, nameProblem, pathKey, statusAt } from "../changes";
 import { findTrashPath, readTrashSettings } from "../trash";
+import { openLocalFile } from "./local-content";
 import { assertNotTooMany, diskFailure, onDisk } from "./local-files";
 
-export interface UploadFile {
-  readonly source: string;
+export interface UploadFile extends SourceFile {
   /** path in HDFS */
   readonly to: Path;
   /** the existing file */
@@ -30,11 +31,16 @@ export interface UploadPlan {
 }
 
 /** Looks up all targets. Rejects if a file would replace a directory, or the other way round. */
-export async function planUpload(context: HdfsEditContext, directory: Path, local: LocalTree): Promise<UploadPlan> {
+export async function planUpload(
+  context: HdfsEditContext,
+  directory: Path,
+  tree: SourceTree,
+  replace = true,
+): Promise<UploadPlan> {
   const missing: Path[] = [];
   const absent = new Set<string>();
   const isBelowAbsent = (path: Path) => absent.has(pathKey(path.slice(0, -1)));
-  for (const relative of local.directories) {
+  for (const relative of tree.directories) {
     const path = [...directory, ...relative];
     const status = isBelowAbsent(path) ? undefined : await statusAt(context, path);
     if (status && status.type !== "directory")
@@ -45,45 +51,30 @@ export async function planUpload(context: HdfsEditContext, directory: Path, loca
   }
   const trash = await readTrashSettings(context);
   const files: UploadFile[] = [];
-  for (const { source, to: relative } of local.files) {
+  for (const { source, size, open, to: relative } of tree.files) {
     const to = [...directory, ...relative];
     const status = isBelowAbsent(to) ? undefined : await statusAt(context, to);
     if (status && status.type !== "file")
       throw invalid(
         text("{0} is a directory and cannot be replaced with the file {1}.", showPath(to), verbatim(source)),
       );
+    if (status && !replace) continue;
     const trashPath = status && trash.state === "on" ? await findTrashPath(context, to) : undefined;
-    files.push({ source, to, replaces: status, trashPath });
+    files.push({ source, size, open, to, replaces: status, trashPath });
   }
   return {
     files,
     replaced: files.filter(({ replaces }) => replaces),
     missing,
-    leftOut: local.leftOut,
-    bytes: local.files.reduce((sum, { size }) => sum + size, 0),
-    tops: [...new Set([...local.directories, ...local.files.map(({ to }) => to)].map(([top = ""]) => top))],
+    leftOut: tree.leftOut,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+    tops: [...new Set([...tree.directories, ...tree.files.map(({ to }) => to)].map(([top = ""]) => top))],
   };
 }
 
-interface LocalFile {
-  readonly source: string;
-  /** path below the target directory */
-  readonly to: Path;
-  /** size in bytes when the upload was planned */
-  readonly size: number;
-}
-
-interface LocalTree {
-  readonly files: LocalFile[];
-  /** each before its subdirectories */
-  readonly directories: Path[];
-  /** skipped links, sockets and devices */
-  readonly leftOut: string[];
-}
-
 /** Lists the chosen files, and folders with their content. */
-export async function readLocal(chosen: readonly string[], signal: AbortSignal): Promise<LocalTree> {
-  const tree: LocalTree = { files: [], directories: [], leftOut: [] };
+export async function readLocal(chosen: readonly string[], signal: AbortSignal): Promise<SourceTree> {
+  const tree: SourceTree = { files: [], directories: [], leftOut: [] };
   const seen = new Set<string>();
   for (const source of chosen) {
     const name = basename(source);
@@ -93,7 +84,7 @@ export async function readLocal(chosen: readonly string[], signal: AbortSignal):
       // A chosen link is followed; links inside folders are not.
       const status = await stat(source);
       if (status.isDirectory()) await readFolder(source, [good(name, source)], tree, signal);
-      else if (status.isFile()) tree.files.push({ source, to: [good(name, source)], size: status.size });
+      else if (status.isFile()) tree.files.push(toSourceFile(source, [good(name, source)], status.size));
       else tree.leftOut.push(source);
     } catch (error) {
       throw diskFailure(error, source);
@@ -102,18 +93,25 @@ export async function readLocal(chosen: readonly string[], signal: AbortSignal):
   return tree;
 }
 
-async function readFolder(folder: string, to: Path, tree: LocalTree, signal: AbortSignal): Promise<void> {
+async function readFolder(folder: string, to: Path, tree: SourceTree, signal: AbortSignal): Promise<void> {
   signal.throwIfAborted();
   tree.directories.push(to);
   for (const entry of await readdir(folder, { withFileTypes: true }).catch(onDisk(folder))) {
     const source = join(folder, entry.name);
     if (entry.isDirectory()) await readFolder(source, [...to, good(entry.name, source)], tree, signal);
     else if (entry.isFile())
-      tree.files.push({ source, to: [...to, good(entry.name, source)], size: (await lstat(source)).size });
+      tree.files.push(toSourceFile(source, [...to, good(entry.name, source)], (await lstat(source)).size));
     else tree.leftOut.push(source);
     assertNotTooMany(tree.files.length + tree.directories.length);
   }
 }
+
+const toSourceFile = (source: string, to: Path, size: number): SourceFile => ({
+  source,
+  to,
+  size,
+  open: () => openLocalFile(source),
+});
 
 function good(name: string, source: string): string {
   const problem = nameProblem(name);

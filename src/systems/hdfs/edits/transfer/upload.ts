@@ -2,15 +2,39 @@ import { child } from "../../../../core/address";
 import type { EditInput } from "../../../../core/contract/edit";
 import { portion, quantity } from "../../../../core/quantity";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
-import { endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
+import { type EditDraft, endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
-import { type HdfsEditContext, type HdfsEditKind, isWithin, makeDirectory, requireDirectory } from "../changes";
+import {
+  type HdfsEditContext,
+  type HdfsEditKind,
+  isWithin,
+  makeDirectory,
+  requireDirectory,
+  type Target,
+} from "../changes";
 import { tableAdditionEffects, tableRemovalEffects } from "../dependents";
 import { asFailure } from "../problems";
 import { comparedWords, newSumKind } from "./checksum";
 import { uploadLoss, uploadSideEffects } from "./upload-effects";
 import { uploadOne } from "./upload-one";
 import { planUpload, readLocal, type UploadPlan } from "./upload-plan";
+
+/** The messages in which an upload and a copy differ. */
+export interface UploadWords {
+  readonly review: Text;
+  doing(path: string, nth: Text, all: Text): Text;
+  doneOne(path: string): Text;
+  done(files: Text, directory: string): Text;
+  left(files: Text): Text;
+}
+
+const UPLOADING: UploadWords = {
+  review: text("Items to upload"),
+  doing: (...args) => text("Uploading {0} ({1} of {2})", ...args),
+  doneOne: (path) => text("{0} was uploaded.", path),
+  done: (...args) => text("Uploaded {0} to {1}.", ...args),
+  left: (files) => text("Did not upload {0}.", files),
+};
 
 /** Uploads files, and folders if they are dropped. */
 export const fileUpload: HdfsEditKind = upload({
@@ -37,56 +61,63 @@ function upload(input: EditInput): HdfsEditKind {
       const chosen = typeof answer === "string" ? [answer] : answer instanceof Uint8Array ? [] : (answer ?? []);
       if (chosen.length === 0) throw invalid(text("No file was selected."));
       const local = await readLocal(chosen, context.signal);
-      const plan = await planUpload(context, target.path, local);
-      const shown = showPath(target.path);
-      const lines = formatReview(plan);
-      return {
-        question: formatQuestion(plan, shown),
-        destroys: uploadLoss(plan),
-        sideEffects: [
-          ...(await tableRemovalEffects(
-            context,
-            plan.replaced.map(({ to }) => to),
-          )),
-          ...(await tableAdditionEffects(
-            context,
-            plan.files.filter(({ replaces }) => !replaces).map(({ to }) => to),
-          )),
-          ...(await uploadSideEffects(context, plan)),
-        ],
-        writes: [],
-        detail: formatDetail(plan),
-        button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
-        review: reviewList(text("Items to upload"), lines),
-        async run(now, progress) {
-          const tally = new Tally();
-          const meter = new Meter(progress, plan.bytes);
-          const sum = await newSumKind(now);
-          let compared = 0;
-          tally.change(target.address);
-          const { count: made, blocked } = await makeMissing(now, plan, tally);
-          const files = plan.files.filter(({ to }) => !blocked.some((above) => isWithin(to, above)));
-          await tally.each(
-            files,
-            now.signal,
-            async (file, index) => {
-              const words = () =>
-                text("Uploading {0} ({1} of {2})", showPath(file.to), count(index + 1), count(files.length));
-              const arrived = await uploadOne(now, file, sum, (bytes) => meter.add(bytes, words));
-              if (arrived.compared) compared++;
-              if (arrived.cleanupFailure) tally.fail(arrived.cleanupFailure);
-            },
-            (error, { to }) => asFailure(error, to),
-            (rest) => text("Did not upload {0}.", portion(rest.length, plan.files.length, "files")),
-          );
-          const [top] = plan.tops;
-          const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
-          return tally.outcome(
-            [...doneWords(plan, tally.succeeded, compared, made, shown), ...skippedText(plan.leftOut)],
-            reveal,
-          );
+      return draftUpload(context, target, await planUpload(context, target.path, local), UPLOADING);
+    },
+  };
+}
+
+export async function draftUpload(
+  context: HdfsEditContext,
+  target: Target,
+  plan: UploadPlan,
+  words: UploadWords,
+): Promise<EditDraft<HdfsEditContext>> {
+  const shown = showPath(target.path);
+  const lines = formatReview(plan);
+  return {
+    question: formatQuestion(plan, shown),
+    destroys: uploadLoss(plan),
+    sideEffects: [
+      ...(await tableRemovalEffects(
+        context,
+        plan.replaced.map(({ to }) => to),
+      )),
+      ...(await tableAdditionEffects(
+        context,
+        plan.files.filter(({ replaces }) => !replaces).map(({ to }) => to),
+      )),
+      ...(await uploadSideEffects(context, plan)),
+    ],
+    writes: [],
+    detail: formatDetail(plan),
+    button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
+    review: reviewList(words.review, lines),
+    async run(now, progress) {
+      const tally = new Tally();
+      const meter = new Meter(progress, plan.bytes);
+      const sum = await newSumKind(now);
+      let compared = 0;
+      tally.change(target.address);
+      const { count: made, blocked } = await makeMissing(now, plan, tally, words);
+      const files = plan.files.filter(({ to }) => !blocked.some((above) => isWithin(to, above)));
+      await tally.each(
+        files,
+        now.signal,
+        async (file, index) => {
+          const describe = () => words.doing(showPath(file.to), count(index + 1), count(files.length));
+          const arrived = await uploadOne(now, file, sum, (bytes) => meter.add(bytes, describe));
+          if (arrived.compared) compared++;
+          if (arrived.cleanupFailure) tally.fail(arrived.cleanupFailure);
         },
-      };
+        (error, { to }) => asFailure(error, to),
+        (rest) => words.left(portion(rest.length, plan.files.length, "files")),
+      );
+      const [top] = plan.tops;
+      const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
+      return tally.outcome(
+        [...doneWords(plan, tally.succeeded, compared, made, shown, words), ...skippedText(plan.leftOut)],
+        reveal,
+      );
     },
   };
 }
@@ -135,6 +166,7 @@ function doneWords(
   compared: number,
   made: number,
   shown: string,
+  words: UploadWords,
 ): readonly Text[] {
   // Created directories are only mentioned if something failed.
   const directories =
@@ -145,9 +177,7 @@ function doneWords(
   const [only] = files;
   const name: Path | undefined = files.length === 1 ? only?.to : undefined;
   return [
-    name
-      ? text("{0} was uploaded.", showPath(name))
-      : text("Uploaded {0} to {1}.", portion(done, files.length, "files"), shown),
+    name ? words.doneOne(showPath(name)) : words.done(portion(done, files.length, "files"), shown),
     ...directories,
     comparedWords(compared, done),
   ];
@@ -158,7 +188,12 @@ interface MadeDirectories {
   readonly blocked: readonly Path[];
 }
 
-async function makeMissing(context: HdfsEditContext, plan: UploadPlan, tally: Tally): Promise<MadeDirectories> {
+async function makeMissing(
+  context: HdfsEditContext,
+  plan: UploadPlan,
+  tally: Tally,
+  words: UploadWords,
+): Promise<MadeDirectories> {
   const blocked: Path[] = [];
   let made = 0;
   for (const [index, path] of plan.missing.entries()) {
@@ -173,7 +208,7 @@ async function makeMissing(context: HdfsEditContext, plan: UploadPlan, tally: Ta
       if (!endsAll(failure)) continue;
       const rest = plan.missing.length - index - 1;
       if (rest) tally.leave(plural(rest, "1 directory was not created.", "{0} directories were not created."));
-      if (plan.files.length) tally.leave(text("Did not upload {0}.", quantity(plan.files.length, "files")));
+      if (plan.files.length) tally.leave(words.left(quantity(plan.files.length, "files")));
       return { count: made, blocked: [[]] };
     }
   }

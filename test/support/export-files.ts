@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { EditPlan } from "../../src/core/contract/edit";
+import type { ImportInput } from "../../src/core/contract/transfer";
+import { planEdit } from "../../src/observer/edits/plan-edit";
+import type { Observer } from "../../src/observer/observer";
+import { exportToFile } from "../../src/observer/transfer/export-file";
+import type { Selection } from "../../src/observer/transfer/export-items";
+import { openImportFile } from "../../src/observer/transfer/import-file";
+import { NEVER } from "./session";
+
+export const applyPlan = async (plan: EditPlan | Promise<EditPlan>) => (await plan).apply(() => {}, NEVER);
+
+/** Exports and other inputs, in a folder that is deleted after the suite. */
+export function useExportFiles(getObserver: () => Observer) {
+  let folder: string;
+  let files = 0;
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), "export-files-"));
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  async function create(write: (path: string) => Promise<unknown>): Promise<ImportInput> {
+    const path = join(folder, `${files++}.jsonl`);
+    await write(path);
+    return openImportFile(path, NEVER);
+  }
+  const save = (selection: Selection) =>
+    create((path) => exportToFile(getObserver(), selection, path, undefined, NEVER));
+
+  return {
+    save,
+    toInput: (content: string | Buffer) => create((path) => writeFile(path, content)),
+    async planRestore(places: Selection["places"], saved: ImportInput): Promise<EditPlan> {
+      const current = await save({ places, isCheckpoint: true });
+      return planEdit(
+        getObserver(),
+        places[0],
+        NEVER,
+        (edits) => edits.restore?.({ places, saved, current }, NEVER) ?? assert.fail(),
+      );
+    },
+  };
+}

@@ -1,0 +1,155 @@
+// @needs hdfs
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { join } from "node:path";
+import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
+import { servers } from "../../../dev/servers/shared";
+import { child, root } from "../../../src/core/address";
+import type { Observer } from "../../../src/observer/observer";
+import { createPlainObserver } from "../../../src/observer/plain-host";
+import { planFileCopy } from "../../../src/observer/transfer/copy-files";
+import { openImportFile } from "../../../src/observer/transfer/import-file";
+import { CutProxy } from "../../support/cut-proxy";
+import { planned, told } from "../../support/editor";
+import { applyPlan, useExportFiles } from "../../support/export-files";
+import { NEVER } from "../../support/session";
+import { NameNodeProxy } from "./edits/name-node-proxy";
+import { Files } from "./files";
+
+describe("checkpoints and copies of a real HDFS", () => {
+  const TOP = `transfer-${randomUUID()}`;
+  let files: Files;
+  let observer: Observer;
+  let cut: CutProxy;
+  let spoiler: NameNodeProxy;
+  const { save, planRestore } = useExportFiles(() => observer);
+  const path = (name: string) => [TOP, ...name.split("/")];
+  const at = (name: string, profile = "edit") => child(root(profile, "hdfs"), ...path(name));
+  const write = (name: string, content = name, params = {}) => files.write(path(name), Buffer.from(content), params);
+  const names = (name: string) => files.names(...path(name));
+  const content = (name: string) => files.content(...path(name));
+  const move = (from: string, to: string) => files.set("RENAME", path(from), { destination: `/${TOP}/${to}` });
+  const trash = ["user", SUPERUSER, ".Trash", "Current", TOP];
+
+  before(async () => {
+    const { url } = servers().hdfs;
+    files = new Files(servers().hdfs);
+    cut = await new CutProxy(Number(new URL(url).port)).start();
+    spoiler = await new NameNodeProxy(url).start();
+    const profile = (name: string, access: string, more = {}) => ({
+      name,
+      access,
+      connections: [{ system: "hdfs", url, user: SUPERUSER, ...more }],
+    });
+    const profiles = [
+      profile("edit", "edit"),
+      profile("read", "observe"),
+      profile("guest", "observe", { user: "guest" }),
+      profile("cut", "edit", { url: `http://127.0.0.1:${cut.port}` }),
+      profile("spoilt", "edit", { url: spoiler.url }),
+    ];
+    observer = createPlainObserver({ profiles, timeoutMs: 120_000 });
+  });
+
+  after(async () => {
+    await observer.dispose();
+    await Promise.all([cut.stop(), spoiler.stop(), files.remove(TOP), files.remove(...trash)]);
+  });
+
+  it("points to the download instead of exporting files", async () => {
+    await assert.rejects(save({ places: [at("any")] }), { code: "unsupported", message: /Download/ });
+  });
+
+  it("trashes new files, keeps old ones wherever they are, and lists what it cannot take back", async () => {
+    for (const name of ["r/same", "r/renamed", "r/replaced", "r/deleted", "outside"]) await write(name);
+    const saved = await save({
+      places: [at("r", "read"), at("r/same", "read"), at("later", "read")],
+      isCheckpoint: true,
+    });
+    assert.equal(saved.summary?.items, 5);
+    for (const name of ["r/new 中%", "r/mixed/new", "later/deep/new", "r/replaced"]) await write(name, "run");
+    await move("r/renamed", "r/mixed/old");
+    await move("outside", "r/inside");
+    await files.remove(...path("r/deleted"));
+    const plan = await planRestore([at("r"), at("later")], saved);
+    const lasting = ["replaced", "deleted", "renamed", "inside", "mixed/old"].map((name) => `≠ /${TOP}/r/${name}`);
+    assert.deepEqual(plan.review?.text.split("\n").slice(3), lasting);
+    assert.deepEqual(told(await applyPlan(plan)), ["Moved 3 files and 2 directories (9 B) to the trash."]);
+    assert.deepEqual([await names("r"), await names("r/mixed")], [["inside", "mixed", "replaced", "same"], ["old"]]);
+    assert.equal(await files.content(...trash, "later", "deep", "new"), "run");
+  });
+
+  it("keeps what has changed since the plan, and everything if the checkpoint has a gap", async () => {
+    await write("g/private/old");
+    await files.set("SETPERMISSION", path("g/private"), { permission: "700" });
+    const partial = await save({ places: [at("g", "guest")], isCheckpoint: true });
+    const saved = await save({ places: [at("g")], isCheckpoint: true });
+    await files.mkdir(...path("g/new/deep"));
+    assert.match(planned(await planRestore([at("g")], partial)), /Nothing is deleted.*Keeps 3 entries that may be new/);
+    const plan = await planRestore([at("g")], saved);
+    await move("g/private/old", "g/new/deep/old");
+    assert.match(told(await applyPlan(plan)).join(), /new has changed in the meantime/);
+    assert.deepEqual(await names("g/new/deep"), ["old"]);
+  });
+
+  it("reads a stored checkpoint", async () => {
+    const saved = await openImportFile(join(__dirname, "checkpoint.jsonl"), NEVER);
+    const plan = await planRestore([child(root("edit", "hdfs"), "stored-checkpoint")], saved);
+    assert.match(planned(plan), /Cannot bring back .*2 entries.*\/stored-checkpoint\/part-0/);
+  });
+
+  it("loses no file, wherever a restore is cut", async () => {
+    await cut.atEachStep(async (arm, step) => {
+      const place = at(`c${step}`, "cut");
+      await files.mkdir(...path(`c${step}`));
+      const saved = await save({ places: [place], isCheckpoint: true });
+      await write(`c${step}/new`, "");
+      const plan = await planRestore([place], saved);
+      arm();
+      const { done, failed } = await applyPlan(plan);
+      if ((await names(`c${step}`)).length) return assert.deepEqual([done.length, failed.length], [0, 1]);
+      assert.deepEqual(await files.names(...trash, `c${step}`), ["new"]);
+      assert.ok(done.length || failed[0]?.unconfirmed);
+    });
+  });
+
+  it("copies directories from a read-only profile, and skips or replaces existing files", async () => {
+    const large = Array.from({ length: 500_000 }, (_, index) => index).join();
+    await write("from/d/large", large, { blocksize: "1048576" });
+    await write("from/d/sub/中 %41", "");
+    await files.mkdir(...path("from/d/empty"));
+    await write("from/d/both", "new");
+    await write("to/d/both", "old");
+    const plan = await planFileCopy(observer, [at("from/d", "read")], at("to"), {}, NEVER);
+    assert.match(planned(plan), /^Copy 2 files.*Nothing is deleted.*Skips 1 existing file/);
+    assert.deepEqual(told(await applyPlan(plan)), [
+      `Copied 2 files to /${TOP}/to.`,
+      "The checksums match.",
+      "Skipped 1 existing file.",
+    ]);
+    assert.deepEqual([await names("to/d"), await names("to/d/sub")], [["both", "empty", "large", "sub"], ["中 %41"]]);
+    assert.deepEqual([(await content("to/d/large")) === large, await content("to/d/both")], [true, "old"]);
+    await applyPlan(planFileCopy(observer, [at("from/d/both", "read")], at("to/d"), { replace: true }, NEVER));
+    assert.equal(await content("to/d/both"), "new");
+    await assert.rejects(planFileCopy(observer, [at("from/d")], at("to", "read"), {}, NEVER), { code: "forbidden" });
+    for (const target of ["from", "from/d/sub"])
+      await assert.rejects(planFileCopy(observer, [at("from/d")], at(target), {}, NEVER), /itself/);
+  });
+
+  it("keeps the old file if either end fails, the source changes, or the copy is stopped", async () => {
+    await write("source/f", "x".repeat(4_000_000), { permission: "600" });
+    await write("target/f", "old");
+    const plan = (from: string, to = "edit") =>
+      planFileCopy(observer, [at("source/f", from)], at("target", to), { replace: true }, NEVER);
+    assert.match(told(await applyPlan(plan("guest"))).join(), /^Could not read .*source\/f at the source/);
+    spoiler.spoil = (request) => (/^PUT RENAME \S+\.part /.test(request) ? "refuse" : undefined);
+    assert.equal((await applyPlan(plan("read", "spoilt"))).failed.length, 1);
+    const stop = new AbortController();
+    assert.equal((await (await plan("read")).apply(() => stop.abort(), stop.signal)).failed[0]?.code, "cancelled");
+    const outdated = await plan("read");
+    await write("source/f", "other");
+    assert.equal((await applyPlan(outdated)).failed[0]?.code, "changed");
+    assert.equal(await content("target/f"), "old");
+  });
+});
