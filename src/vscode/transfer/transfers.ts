@@ -5,6 +5,7 @@ import { isComplete, warningLines } from "../../core/coverage";
 import { plural, type Text, text } from "../../core/text";
 import type { Planner } from "../../observer/edits/plan-edit";
 import type { Observer } from "../../observer/observer";
+import { planFileCopy } from "../../observer/transfer/copy-files";
 import { withCopyPlan } from "../../observer/transfer/copy-items";
 import { exportToFile } from "../../observer/transfer/export-file";
 import type { Selection } from "../../observer/transfer/export-items";
@@ -23,7 +24,7 @@ import { confirm, inform } from "../notifications";
 import type { Services } from "../services";
 import { askTarget } from "./ask-target";
 import { askAboutTrace, askOptions, formatPlace } from "./questions";
-import type { TransferCommand } from "./transfer-rows";
+import { canExport, type TransferCommand } from "./transfer-rows";
 
 export interface TransferHost {
   readonly services: Services;
@@ -86,6 +87,8 @@ export class Transfers {
         return { ...plan, detail: [...plan.detail, source] };
       });
     };
+    if (!canExport(system))
+      return run((_progress, signal) => planFileCopy(observer, wanted.places, target, options, signal));
     const selection = await askAboutTrace(observer, wanted);
     if (selection) await withCopyPlan(observer, selection, target, options, run);
   }

@@ -72,7 +72,7 @@ export async function transferMatches(
   if (selection) await new Transfers(host, observer.connection(location.address)?.system ?? "")[action](selection);
 }
 
-async function askMatches(
+export async function askMatches(
   title: string,
   all: Selection,
   listed: readonly SearchHit[],
@@ -90,7 +90,7 @@ async function askMatches(
   const chosen = await pickOne(listed.length ? [everything, loaded, some] : [everything], { title });
   if (chosen === everything) return all;
   const hits = chosen && (chosen === some ? await pickHits(title, listed, open) : listed);
-  return hits?.length ? { ...all, search: undefined, hits: inLogOrder(hits) } : undefined;
+  return hits?.length ? { ...all, search: undefined, hits: toPages(hits) } : undefined;
 }
 
 async function pickHits(title: string, hits: readonly SearchHit[], open?: string): Promise<SearchHit[] | undefined> {
@@ -104,7 +104,9 @@ async function pickHits(title: string, hits: readonly SearchHit[], open?: string
   return (await window.showQuickPick(items, options))?.map(({ hit }) => hit);
 }
 
-/** The panel may list the newest record first. */
-async function* inLogOrder(hits: readonly SearchHit[]): AsyncGenerator<readonly SearchHit[]> {
-  yield [...hits].sort(({ sequence: one = 0n }, { sequence: other = 0n }) => Number(one - other));
-}
+/** Can be read again, as after a corrected target. */
+const toPages = (hits: readonly SearchHit[]): AsyncIterable<readonly SearchHit[]> => ({
+  async *[Symbol.asyncIterator]() {
+    yield hits;
+  },
+});
