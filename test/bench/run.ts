@@ -30,6 +30,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   changes: () => import("./changes/changes"),
   live: () => import("./live/live"),
   matrix: () => import("./matrix/matrix"),
+  transfer: () => import("./transfer/transfer"),
   cli: () => import("./cli"),
 };
 

@@ -25,6 +25,7 @@ import { describeReport, readReport } from "./reports/document";
 import { reportAt, reportNode, withReports } from "./reports/rows";
 import { searchAlongScans } from "./search/along-scans";
 import { keySource } from "./search/key-source";
+import { redisExports } from "./transfer/source";
 import { probeLevels } from "./tree/probe";
 import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
@@ -61,6 +62,7 @@ export async function openSession(connection: Connection, context: SessionContex
       decoder,
     ),
     edits: redisEdits(tree, decoder),
+    exports: redisExports(opened, locks),
     entries: {
       async read(address, request, signal) {
         await beforeOpening(address, signal);

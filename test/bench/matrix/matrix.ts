@@ -38,7 +38,11 @@ function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
  * Crosses the operations with the kinds of data, each against a peer with the same result.
  * `--scale=0.1` changes the number of items, and `--rounds=1` that of rounds.
  */
-export async function run({ smoke, parts }: BenchOptions, defaultScale = smoke ? SMOKE_SCALE : 1): Promise<object> {
+export async function run(
+  { smoke, parts }: BenchOptions,
+  defaultScale = smoke ? SMOKE_SCALE : 1,
+  all = FAMILIES,
+): Promise<object> {
   const { values } = parseArgs({ options: { scale: { type: "string" }, rounds: { type: "string" } }, strict: false });
   const scale = Number(values.scale ?? defaultScale);
   const rounds = Number(values.rounds ?? (smoke ? 1 : 3));
@@ -55,7 +59,7 @@ export async function run({ smoke, parts }: BenchOptions, defaultScale = smoke ?
   };
   const cells: Record<string, CellFigures> = {};
   try {
-    const families = FAMILIES.map((listCells) => listCells(context));
+    const families = all.map((listCells) => listCells(context));
     const names = families.flatMap((family) => Object.keys(family));
     const unknown = parts?.find((part) => !names.some((name) => selects(part, name)));
     if (unknown !== undefined) throw new Error(`There is no cell "${unknown}". Choose from: ${names.join(", ")}`);

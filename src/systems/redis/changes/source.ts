@@ -19,12 +19,11 @@ import { describeIdleReset } from "../../kit/search/trace";
 import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
-import { refusalText } from "../client/refusals";
 import { readKey } from "../documents/document";
 import { KeyReader } from "../documents/key-reader";
 import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../key-walk";
 import type { RedisLocks } from "../locks/source";
-import { countKeys, readDatabases } from "../tree/databases";
+import { countKeys, findUsedDatabases, readDatabases } from "../tree/databases";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
 import { describeHidden, KeptKey } from "./kept-key";
 import { KeyBatch } from "./key-batch";
@@ -33,8 +32,6 @@ import { KeyBatch } from "./key-batch";
 const [PAGE_KEYS, LISTING_MS, LONG_NAMES_BYTES] = [8_000, 200, 1024 * 1024];
 /** Number of deferred keys in one batch. */
 const DEFERRED_AT_ONCE = 128;
-/** Number of databases that a server has by default. */
-const USUAL_DATABASES = 16;
 /** More than the document of any kept value. */
 const WHOLE = { offset: 0, length: 16 * 1024 * 1024 };
 
@@ -105,18 +102,15 @@ export class RedisChanges implements ItemSource {
   }
 
   private async begin(target: RedisTarget, signal: AbortSignal): Promise<{ position: Position; gaps: readonly Gap[] }> {
-    const { deployment, home } = this.opened;
+    const { deployment } = this.opened;
     if (target.kind === "key") {
       const { hostPort } = (await deployment.locate(signal))(target.key);
       return { position: { walk: { parts: [[target.db, hostPort]] }, deferred: [], isFound: false }, gaps: [] };
     }
-    const known = target.kind === "root" ? await readDatabases(this.opened, signal) : undefined;
-    const usual = deployment.mode === "cluster" ? [0] : Array.from({ length: USUAL_DATABASES }, (_, db) => db);
-    const others = isFailure(known) ? usual : (known?.facts.keys() ?? []);
-    const databases = target.kind === "root" ? [home, ...others].sort((a, b) => a - b) : [target.db];
+    const { databases, gaps } = await findUsedDatabases(this.opened, target, signal);
     return {
       position: { walk: await planWalk(deployment, databases, signal), deferred: [], isFound: false },
-      gaps: isFailure(known) ? [gap(text("Other databases may hold keys, too: {0}.", refusalText("INFO", known)))] : [],
+      gaps,
     };
   }
 

@@ -93,7 +93,7 @@ export function correctsEntriesRead(identity: Identity): boolean {
   return identity.product === "Redis" && (isFrom(identity, 8, 2) || Number(patch) >= 11);
 }
 
-function isFrom({ version }: Identity, major: number, minor: number): boolean {
+export function isFrom({ version }: Identity, major: number, minor: number): boolean {
   const [first = 0, second = 0] = (version ?? "").split(".").map(Number);
   return first > major || (first === major && second >= minor);
 }

@@ -1,14 +1,15 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditSource } from "../../../core/contract/edit";
 import { hasCode } from "../../../core/failure";
-import { editSource } from "../../kit/edits";
-import { allowLooking } from "../allowed";
+import { type EditSourceOptions, editSource } from "../../kit/edits";
+import { allowLooking, type Permit } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
 import { parseEntry } from "../entries/target";
+import { allowImports } from "../transfer/permit";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseTarget } from "../tree/target";
 import { renaming, ttlChange } from "./change-key";
-import type { RedisEditKind } from "./context";
+import type { RedisEditContext, RedisEditKind } from "./context";
 import { deletion, deletionByPattern } from "./delete";
 import { entryAddition } from "./entry/add";
 import { entryChange, saveEntryPlan } from "./entry/change";
@@ -36,9 +37,27 @@ const KINDS: Readonly<Record<string, RedisEditKind>> = {
  * where the profile allows editing may these send changes.
  */
 export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource {
+  // Imports have a permit of their own.
+  const transfers = editSource<RedisEditContext>({
+    ...buildOptions(tree, decoder, () => allowImports),
+    import: async (...request) => (await import("../transfer/import")).draftImport(...request),
+    restore: async (...request) => (await import("../transfer/restore")).draftRestore(...request),
+  });
+  return {
+    ...editSource(buildOptions(tree, decoder, allowEdits)),
+    import: transfers.import,
+    restore: transfers.restore,
+  };
+}
+
+function buildOptions(
+  tree: RedisTree,
+  decoder: ValueDecoder | undefined,
+  createPermit: () => Permit,
+): EditSourceOptions<RedisEditContext> {
   const { opened, reads, connection, context } = tree;
   const { access } = connection.profile;
-  return editSource({
+  return {
     system: "Redis",
     access,
     decoder,
@@ -48,7 +67,7 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
       const readNames = (db: number) => tree.knownNames(db, {}, signal);
       const runWith = (opened: Opened) =>
         run({ opened, mayTouch: tree.mayTouch, delimiter: tree.delimiter(), readNames, signal });
-      const permits = () => (access === "edit" ? allowEdits() : allowLooking);
+      const permits = () => (access === "edit" ? createPermit() : allowLooking);
       try {
         if (step === "plan") return await runWith(opened);
         // Also after a failure, which may have changed something.
@@ -67,5 +86,5 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
     },
     save: (context, address, ...contents) =>
       (parseEntry(address) ? saveEntryPlan : savePlan)(context, address, ...contents),
-  });
+  };
 }

@@ -6,11 +6,12 @@ import { sendPipeline } from "./pipeline";
 
 /** For each key, whether it exists, or why the user may not access it. This does not count as a use of the keys. */
 export async function findExisting(
-  { opened: { deployment }, signal }: RedisEditContext,
+  { opened: { deployment, identity }, signal }: RedisEditContext,
   db: number,
   keys: readonly string[],
 ): Promise<readonly (boolean | Failure)[]> {
-  if (deployment.mode !== "cluster" && keys.length > 1) {
+  // Neither a cluster nor a proxy, which has no INFO, takes keys of several servers in one command.
+  if (identity.tells && deployment.mode !== "cluster" && keys.length > 1) {
     // Mostly, all or none exist.
     const [found] = await sendPipeline(deployment, db, [["EXISTS", ...keys]], signal);
     if (isLost(found)) throw found;

@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import { endsAll } from "../../kit/edits";
 import type { Deployment } from "../client/deployment";
 import type { TextCommand } from "../client/mixed-pipeline";
-import { isCommandRefused, isLost } from "../client/refusals";
+import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
 import { sendPipeline } from "./pipeline";
 import { createTemporaryNames } from "./temporary-names";
@@ -178,7 +178,9 @@ export class KeyWriter {
 
   private discard(draft: KeyDraft): void {
     draft.state = "ended";
-    this.unlink(draft.write.db, draft.name, (response) => isFailure(response) || this.drafts.delete(draft));
+    this.unlink(draft.write.db, draft.name, (response) => {
+      if (!isFailure(response) || isKeyDenied(response)) this.drafts.delete(draft);
+    });
   }
 
   private unlink(db: number, key: string, take: Take): void {

@@ -1,4 +1,5 @@
 import { assertAllowed, type Permit } from "../allowed";
+import { FILE_WRITES } from "../command-files/names";
 
 /** Part of each name under which an import builds a value. */
 export const TEMPORARY_MARK = ":cluster-observer-import:";
@@ -11,6 +12,7 @@ export const TEMPORARY_WRITES: ReadonlySet<string> = new Set([
   ...["APPEND", "HPEXPIRE", "HSET", "JSON.SET", "RESTORE", "RPUSH", "SADD", "ZADD"],
   ...["XADD", "XCLAIM", "XDEL", "XGROUP", "XNACK", "XSETID", "XTRIM"],
   ...["PERSIST", "PEXPIRE", "RENAME", "RENAMENX"],
+  ...FILE_WRITES,
 ]);
 
 export const findKeyArgument = <T>(command: readonly T[]): T | undefined => command[command[0] === "XGROUP" ? 2 : 1];

@@ -10,6 +10,7 @@ import type { Routed } from "../client/connect";
 import type { KeyAccess } from "../client/deployment";
 import { isRefusal, refusalText } from "../client/refusals";
 import { infoIn, numberIn, type Reply } from "../client/replies";
+import type { RedisTarget } from "./target";
 
 export interface DatabaseFacts {
   readonly keys: number;
@@ -148,5 +149,23 @@ function describeGap(known: Databases | Failure): Gap | undefined {
   return {
     state: "final",
     why: text("Keys are not counted on nodes that did not respond: {0}.", count(known.missing)),
+  };
+}
+
+/** Number of databases that a server has by default. */
+const USUAL_DATABASES = 16;
+
+/** The databases that may have keys of a target. If INFO is refused, they are guessed, and some may not exist. */
+export async function findUsedDatabases(
+  opened: Routed,
+  target: RedisTarget,
+  signal: AbortSignal,
+): Promise<{ readonly databases: readonly number[]; readonly gaps: readonly Gap[] }> {
+  if (target.kind !== "root") return { databases: [target.db], gaps: [] };
+  const known = await readDatabases(opened, signal);
+  const usual = opened.deployment.mode === "cluster" ? [0] : new Array(USUAL_DATABASES).keys();
+  return {
+    databases: [opened.home, ...(isFailure(known) ? usual : known.facts.keys())].sort((a, b) => a - b),
+    gaps: isFailure(known) ? [gap(text("Other databases may hold keys, too: {0}.", refusalText("INFO", known)))] : [],
   };
 }

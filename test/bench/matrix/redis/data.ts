@@ -31,7 +31,7 @@ export function createRow(id: number) {
 
 type Row = ReturnType<typeof createRow>;
 
-const toFields = (row: Row) => Object.entries({ ...row, home: JSON.stringify(row.home) }).flat() as string[];
+export const toFields = (row: Row) => Object.entries({ ...row, home: JSON.stringify(row.home) }).flat() as string[];
 
 function addKey(pipeline: ChainableCommander, type: KeyType, key: string, rows: readonly Row[]): void {
   const isRecord = rows.length === 1;

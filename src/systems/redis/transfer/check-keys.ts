@@ -1,0 +1,78 @@
+import type { ImportInput } from "../../../core/contract/transfer";
+import { type Text, text } from "../../../core/text";
+import { badLine } from "../../kit/transfer/lines";
+import type { RedisEditContext } from "../edits/context";
+import { showName } from "./byte-text";
+import { warnOfEviction } from "./eviction";
+import { KeyIndex } from "./key-index";
+import type { KeyLine } from "./key-line";
+import { type KeyAction, KeyPlan } from "./key-plan";
+import { readKeyLines } from "./read-key-lines";
+import { FeatureNeeds } from "./target-features";
+
+/** undefined: the key is left out without mention */
+export type LineAction = Exclude<KeyAction, "delete"> | undefined;
+
+export interface KeyRules {
+  findDatabase(line: KeyLine): number;
+  /** Decides on keys by their first lines. */
+  decide(lines: readonly KeyLine[]): Promise<readonly LineAction[]>;
+}
+
+export interface CheckedKeys extends Pick<KeyRules, "findDatabase"> {
+  readonly input: ImportInput;
+  /** One for each key, in the order of the file. */
+  readonly actions: readonly LineAction[];
+  readonly plan: KeyPlan;
+  readonly warnings: readonly Text[];
+  readonly hasTtls: boolean;
+}
+
+/** Checks a whole input, and decides what happens to each key. */
+export async function checkKeys(
+  context: RedisEditContext,
+  input: ImportInput,
+  { findDatabase, decide }: KeyRules,
+): Promise<CheckedKeys> {
+  const { opened, signal } = context;
+  const [lineNumbers, plan, needs] = [new KeyIndex(), new KeyPlan(), new FeatureNeeds()];
+  const actions: LineAction[] = [];
+  let action: LineAction;
+  const record = (lines: readonly KeyLine[], decided: readonly LineAction[]) => {
+    let next = 0;
+    for (const line of lines) {
+      const db = findDatabase(line);
+      if (line.isFirst) {
+        const earlier = lineNumbers.add(db, line.key, line.number);
+        if (earlier)
+          throw badLine(
+            input,
+            line.number,
+            text("The key {0} is already in line {1}.", showName(line.key), `${earlier}`),
+          );
+        action = decided[next++];
+      }
+      if (line.discard) action = undefined;
+      if (action && action !== "skip") needs.add(line);
+      if (line.more) continue;
+      actions.push(action);
+      if (action) plan.add(action, db, line.key);
+    }
+  };
+  // The server works on one page while the next is parsed.
+  let deciding: Promise<void> | undefined;
+  try {
+    for await (const lines of readKeyLines(input, signal)) {
+      await deciding;
+      deciding = decide(lines.filter(({ isFirst }) => isFirst)).then((decided) => record(lines, decided));
+      deciding.catch(() => {});
+    }
+  } finally {
+    await deciding;
+  }
+  const warnings = [
+    ...(await needs.check(context, input)),
+    ...(await warnOfEviction(opened, plan.written, needs.bytes, signal)),
+  ];
+  return { input, findDatabase, actions, plan, warnings, hasTtls: needs.hasTtls };
+}

@@ -1,0 +1,141 @@
+import { chunks } from "../../../core/chunks";
+import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
+import { gap } from "../../../core/coverage";
+import { hasCode } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { keyNotFound } from "../../kit/keys/not-found";
+import { ByteList } from "../../kit/names/byte-list";
+import { BulkReader } from "../bulk/bulk-reader";
+import type { Opened } from "../client/connect";
+import type { ServerNode } from "../client/deployment";
+import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../key-walk";
+import type { RedisLocks } from "../locks/source";
+import { countKeys, findUsedDatabases } from "../tree/databases";
+import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
+import { exportBatch } from "./export-batch";
+import { exportKey } from "./export-key";
+import { ExportScope } from "./export-scope";
+import { KeyIndex } from "./key-index";
+
+/** A batch lists keys until it has this many, this many bytes of names, or for this many milliseconds. */
+const [BATCH_KEYS, BATCH_BYTES, LISTING_MS] = [1_000, 1024 * 1024, 200];
+
+/** One export: finds the keys of its places or hits, and has each read once. */
+export class KeyExport {
+  /** SCAN may repeat keys, places may overlap, and a key may have several hits. */
+  private readonly seen = new KeyIndex();
+  private readonly accepted = new Set<string>();
+  private readonly targets: readonly RedisTarget[];
+  private readonly namesDatabases: boolean;
+
+  constructor(
+    private readonly opened: Opened,
+    private readonly locks: Pick<RedisLocks, "beforeReading">,
+    private readonly request: ExportRequest,
+    private readonly startedAt: number,
+    private readonly signal: AbortSignal,
+  ) {
+    this.targets = request.places.map(requireTarget);
+    const databases = new Set(this.targets.map((target) => (target.kind === "root" ? undefined : target.db)));
+    this.namesDatabases = request.isCheckpoint === true || databases.size > 1 || databases.has(undefined);
+  }
+
+  async *read(): AsyncGenerator<ExportPage> {
+    const { hits, isCheckpoint } = this.request;
+    if (hits) {
+      // The hit of an entry stands for its key.
+      for await (const page of hits)
+        yield* this.readNamed(
+          page.map(({ address }) => requireTarget({ ...address, path: address.path.slice(0, 2) })),
+          false,
+        );
+      return;
+    }
+    yield* this.readNamed(this.targets, !isCheckpoint);
+    for (const target of this.targets) if (target.kind !== "key") yield* this.readPlace(target);
+  }
+
+  private async *readNamed(targets: readonly RedisTarget[], mustExist: boolean): AsyncGenerator<ExportPage> {
+    const locate = await this.opened.deployment.locate(this.signal);
+    const named = targets.filter((target) => target.kind === "key");
+    for (const [db, inDatabase] of groupBy(named, (target) => target.db))
+      for (const [node, keys] of groupBy(
+        inDatabase.map(({ key }) => key),
+        locate,
+      ))
+        for (const batch of chunks(keys, BATCH_KEYS)) {
+          const scope = this.openScope(node, db);
+          yield* this.readBatches(scope, [ByteList.of(batch)]);
+          const missing = mustExist ? scope.missing.map(keyNotFound) : [];
+          if (missing.length === targets.length) throw missing[0];
+          if (missing.length) yield { lines: [], items: 0, gaps: missing.map(({ what }) => gap(what)) };
+        }
+  }
+
+  private async *readPlace(target: Exclude<RedisTarget, KeyTarget>): AsyncGenerator<ExportPage> {
+    const { opened, signal } = this;
+    const { databases, gaps } = await findUsedDatabases(opened, target, signal);
+    const isCounted = target.kind === "database" && this.targets.length === 1;
+    const of = isCounted ? await countKeys(opened, target.db, signal) : undefined;
+    const walk = new KeyWalk(opened.deployment, await planWalk(opened.deployment, databases, signal), {
+      pattern: target.kind === "namespace" ? toPrefixPattern(target.prefix) : undefined,
+      // No node may be left out, so each gets the whole timeout.
+      send: ({ node, db }, command, inner) => node.scan(1, db, command, inner),
+    });
+    while (!walk.isDone) {
+      const scope = this.openScope((await walk.findPart(signal)).node, walk.db);
+      const first = await this.listBatch(walk, scope).catch((error: unknown) => {
+        // Without INFO, the databases are guessed.
+        if (gaps.length === 0 || !hasCode(error, "notFound")) throw error;
+      });
+      if (first)
+        for await (const page of this.readBatches(scope, [first, await this.listBatch(walk, scope)]))
+          yield { ...page, of };
+      if (!first || walk.isPartListed) walk.nextPart();
+    }
+    yield { lines: [], items: 0, of, gaps: (await walk.hasMoved(signal)) ? [...gaps, gap(KEYS_MOVED)] : gaps };
+  }
+
+  private async listBatch(walk: KeyWalk, scope: ExportScope): Promise<ByteList> {
+    const lists: ByteList[] = [];
+    const endsAt = performance.now() + LISTING_MS;
+    for (let keys = 0, bytes = 0; !walk.isPartListed && keys < BATCH_KEYS && bytes < BATCH_BYTES; ) {
+      const { items, tooLong } = await walk.scan(this.signal);
+      if (tooLong) scope.skip(tooLong);
+      lists.push(items);
+      keys += items.length;
+      bytes += items.bytes.length;
+      if (performance.now() > endsAt) break;
+    }
+    return ByteList.concat(lists);
+  }
+
+  /** With two batches, the server works on one while the other is formatted: see `BulkReader.inTurn`. */
+  private async *readBatches(scope: ExportScope, listed: readonly ByteList[]): AsyncGenerator<ExportPage> {
+    const { db } = scope.bulk;
+    let batches = listed.map((keys) => this.selectNew(db, keys));
+    for (const keys of batches) await this.locks.beforeReading(this.opened, db, keys, this.signal);
+    while (batches.length) {
+      const results = await Promise.all(batches.map((keys) => exportBatch(scope, keys)));
+      for (const { lines, alone } of results) {
+        // A small export is likely to be committed, where the order of SCAN would make a needless diff.
+        yield scope.toPage(lines.length < BATCH_KEYS ? lines.sort() : lines, lines.length);
+        for (const key of alone) yield* exportKey(scope, key);
+      }
+      batches = results.map(({ deferred }) => deferred).filter(({ length }) => length > 0);
+    }
+  }
+
+  private selectNew(db: number, keys: ByteList): ByteList {
+    const fresh = new ByteList(keys.bytes);
+    const names = keys.bytes.toString("latin1");
+    for (let at = 0; at < keys.length; at++)
+      if (!this.seen.add(db, names.slice(keys.start(at), keys.end(at)))) fresh.push(keys.start(at), keys.end(at));
+    return fresh;
+  }
+
+  private openScope(node: ServerNode, db: number): ExportScope {
+    const bulk = new BulkReader(this.opened.deployment, node, db, this.accepted, this.signal);
+    return new ExportScope(this.opened, bulk, this.namesDatabases ? db : undefined, this.startedAt);
+  }
+}

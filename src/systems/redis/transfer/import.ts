@@ -1,0 +1,97 @@
+import { type Address, child } from "../../../core/address";
+import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
+import { formatReason, isFailure } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { plural, text } from "../../../core/text";
+import { type EditDraft, invalid } from "../../kit/edits";
+import { badLine } from "../../kit/transfer/lines";
+import { type RedisEditContext, resolveSpace } from "../edits/context";
+import { checkKeys, type KeyRules, type LineAction } from "./check-keys";
+import { findExisting } from "./existing-keys";
+import type { KeyLine } from "./key-line";
+import { runWrites } from "./run-writes";
+import { writeLines } from "./write-lines";
+
+export async function draftImport(
+  context: RedisEditContext,
+  target: Address,
+  input: ImportInput,
+  options: ImportOptions,
+): Promise<EditDraft<RedisEditContext>> {
+  if (options.resumeAt !== undefined || options.newTimestamps)
+    throw invalid(
+      text("Only Kafka records have a position to resume at, or timestamps."),
+      text("To continue an import of keys, run it again."),
+    );
+  if (!input.summary && !(await hasKeyLines(input, context.signal)))
+    return (await import("../command-files/plan")).planCommandFile(context, target, input, options);
+  const { db, prefix } = resolveSpace([target], context);
+  const findDatabase = target.path.length ? requireOneDatabase(input, db) : (line: KeyLine) => line.db ?? db;
+  const decide = async (lines: readonly KeyLine[]) => {
+    const actions = new Array<LineAction>(lines.length).fill("add");
+    const lineAt = (at: number) => lines[at] as KeyLine;
+    for (const [own, indexes] of groupBy(lines.keys(), (at) => findDatabase(lineAt(at)))) {
+      const found = await findExisting(
+        context,
+        own,
+        indexes.map((at) => lineAt(at).key),
+      );
+      indexes.forEach((index, at) => {
+        const exists = found[at];
+        if (isFailure(exists)) throw badLine(input, lineAt(index).number, formatReason(exists));
+        if (exists) actions[index] = options.replace ? "replace" : "skip";
+      });
+    }
+    return actions;
+  };
+  const keys = await checkKeys(context, input, { findDatabase, decide });
+  const { plan } = keys;
+  const databases = plan.databases.size ? [...plan.databases] : [db];
+  const ttlsFrom = options.copiedFrom && input.summary?.exportedAt;
+  const described = plan.describe();
+  const notes = [
+    keys.hasTtls && (ttlsFrom ? text("Keys expire when their originals do.") : text("TTLs count from the import.")),
+    prefix !== undefined && text("Keys keep their names: the selected prefix is not added."),
+  ];
+  const place = databases.map((number) => `db${number}`).join(", ");
+  return {
+    ...described,
+    question: options.copiedFrom
+      ? plural(plan.written, "Copy 1 key to {1}?", "Copy {0} keys to {1}?", place)
+      : plural(plan.written, "Import 1 key into {1}?", "Import {0} keys into {1}?", place),
+    detail: [...described.detail, ...notes.filter((note) => note !== false)],
+    sideEffects: keys.warnings,
+    writes: [],
+    button: options.copiedFrom ? text("Copy") : text("Import"),
+    run: (applying, progress) =>
+      runWrites(
+        applying,
+        {
+          total: plan.total,
+          changed: databases.map((number) => child({ ...target, path: [] }, `${number}`)),
+          advice: text("No key is half written. To continue, run it again with the same options."),
+          feed: (writer, flush) => writeLines(applying, keys, writer, flush, ttlsFrom),
+        },
+        progress,
+      ),
+  };
+}
+
+/** Whether a file begins with the line of a key, as one does that was written by hand or cut from an export. */
+async function hasKeyLines(input: ImportInput, signal: AbortSignal): Promise<boolean> {
+  for await (const chunk of input.readChunks(signal)) return /^\s*\{[^\r\n]*"key"\s*:/.test(chunk.toString("latin1"));
+  return false;
+}
+
+/** Merging databases would mix keys that only share their names. */
+function requireOneDatabase(input: ImportInput, db: number): KeyRules["findDatabase"] {
+  let first: number | undefined;
+  return (line) => {
+    first ??= line.db;
+    if (line.db === undefined || line.db === first) return db;
+    throw invalid(
+      text("{0} has keys of several databases.", input.name),
+      text("Choose the connection as the target, so that each key keeps its database."),
+    );
+  };
+}

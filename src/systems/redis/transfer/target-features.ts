@@ -1,0 +1,81 @@
+import type { ImportInput } from "../../../core/contract/transfer";
+import { isFailure } from "../../../core/failure";
+import { plural, type Text, text } from "../../../core/text";
+import { badLine } from "../../kit/transfer/lines";
+import { fromLatin1 } from "../bulk/elements";
+import { type Identity, isFrom, knowsFieldTtls } from "../client/identity";
+import { refusalText } from "../client/refusals";
+import type { RedisEditContext } from "../edits/context";
+import type { KeyLine } from "./key-line";
+import { TEMPORARY_MARK } from "./permit";
+
+export type TargetFeatures = ReturnType<typeof listFeatures>;
+
+/** What a server can store. One that hides its version is asked for everything, so that nothing is lost silently. */
+export function listFeatures(identity: Identity) {
+  const isUnknown = identity.version === undefined;
+  return {
+    hasFieldTtls: isUnknown || knowsFieldTtls(identity),
+    hasIdleConsumers: isUnknown || isFrom(identity, 6, 2),
+    hasStreamCounters: isUnknown || isFrom(identity, 7, 0),
+    hasReleasedEntries: isUnknown || (identity.product === "Redis" && isFrom(identity, 8, 8)),
+  };
+}
+
+/** Collects what the lines to be written need from the server. */
+export class FeatureNeeds {
+  bytes = 0;
+  hasTtls = false;
+  private fieldTtls = 0;
+  private dumps = 0;
+  private hasConsumers = false;
+  private hasReleased = false;
+  private json: KeyLine | undefined;
+
+  add(line: KeyLine): void {
+    this.bytes += line.bytes.length;
+    this.hasTtls ||= line.ttlMs !== undefined || line.fieldTtls !== undefined;
+    this.fieldTtls += line.fieldTtls?.size ?? 0;
+    if (line.type === "json") this.json ??= line;
+    if (line.type === "dump" && line.isFirst) this.dumps++;
+    if (line.type !== "stream") return;
+    this.hasConsumers ||= line.stream?.groups.some(({ consumers }) => consumers.length > 0) ?? false;
+    this.hasReleased ||= line.entries.some(({ pending }) => pending.some(({ consumer }) => consumer === null));
+  }
+
+  /** Rejects if the server lacks a type. Returns what it cannot keep of the others. */
+  async check(
+    { opened: { deployment, identity, home }, signal }: RedisEditContext,
+    input: ImportInput,
+  ): Promise<readonly Text[]> {
+    const { json, fieldTtls, dumps } = this;
+    if (json) {
+      const key = fromLatin1(json.key + TEMPORARY_MARK);
+      const [probe] = await deployment.batch(home, [{ key, command: ["JSON.GET", key] }], signal);
+      if (isFailure(probe) && probe.code === "unsupported")
+        throw badLine(input, json.number, text("It is a JSON key, but {0}.", refusalText("JSON.SET", probe)));
+    }
+    const { hasFieldTtls, hasIdleConsumers, hasReleasedEntries } = listFeatures(identity);
+    return [
+      fieldTtls > 0 &&
+        !hasFieldTtls &&
+        plural(
+          fieldTtls,
+          "1 hash field loses its TTL, which needs Redis 7.4 or Valkey 9.",
+          "{0} hash fields lose their TTLs, which need Redis 7.4 or Valkey 9.",
+        ),
+      dumps > 0 &&
+        plural(
+          dumps,
+          "1 key is in the DUMP format, which an older or different server refuses.",
+          "{0} keys are in the DUMP format, which an older or different server refuses.",
+        ),
+      this.hasConsumers &&
+        !hasIdleConsumers &&
+        text("Consumers without pending entries are left out, since they need Redis 6.2."),
+      this.hasReleased &&
+        !hasReleasedEntries &&
+        text("Entries that XNACK has released go to a consumer with an empty name."),
+    ].filter((line) => line !== false);
+  }
+}

@@ -1,0 +1,97 @@
+import type { RedisEditContext } from "../edits/context";
+import type { CheckedKeys } from "./check-keys";
+import type { KeyLine } from "./key-line";
+import { formatTimeLeft, type KeyDraft, type KeyWriter } from "./key-writer";
+import { readKeyLines } from "./read-key-lines";
+import { StreamBuilder } from "./stream-builder";
+import { listFeatures, type TargetFeatures } from "./target-features";
+
+const ADDITIONS = { hash: "HSET", list: "RPUSH", set: "SADD", zset: "ZADD" } as const;
+/** The server blocks other clients while a command runs. An even number keeps pairs together. */
+const MAX_ARGUMENTS = 2_000;
+
+/** @param ttlsFrom the moment from which TTLs count; absent: when each key is written */
+export async function writeLines(
+  { opened, signal }: RedisEditContext,
+  keys: CheckedKeys,
+  writer: KeyWriter,
+  flush: () => Promise<void>,
+  ttlsFrom?: number,
+): Promise<void> {
+  const features = listFeatures(opened.identity);
+  let index = 0;
+  let builder: ValueBuilder | undefined;
+  for await (const lines of readKeyLines(keys.input, signal)) {
+    const now = Date.now();
+    for (const line of lines) {
+      if (line.isFirst) {
+        builder = undefined;
+        const action = keys.actions[index++];
+        if (action === "skip") writer.report.skipped++;
+        if (action !== "add" && action !== "replace") continue;
+        const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;
+        const write = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
+        if (expiresAt !== undefined && expiresAt <= now) writer.report.expired++;
+        else if (line.type === "string" && !line.more) writer.set(write, line.items[0] ?? "");
+        else builder = new ValueBuilder(writer, writer.begin(write), features, ttlsFrom ?? now);
+      }
+      builder?.add(line);
+    }
+    await flush();
+  }
+}
+
+/** Turns the lines of one key into commands for its draft. */
+class ValueBuilder {
+  private stream: StreamBuilder | undefined;
+
+  constructor(
+    private readonly writer: KeyWriter,
+    private readonly draft: KeyDraft,
+    private readonly features: TargetFeatures,
+    private readonly ttlsFrom: number,
+  ) {}
+
+  add(line: KeyLine): void {
+    const { writer, draft } = this;
+    const { type, items, more } = line;
+    if (type === "stream") this.addEntries(line);
+    else if (type === "string") writer.build(draft, [line.isFirst ? "SET" : "APPEND", draft.name, ...items]);
+    else if (line.fieldTtls) this.addExpiringFields(items, line.fieldTtls);
+    else if (type !== "json" && type !== "dump") this.addElements(ADDITIONS[type], items);
+    else if (!more)
+      writer.build(
+        draft,
+        type === "json" ? ["JSON.SET", draft.name, "$", ...items] : ["RESTORE", draft.name, "0", ...items],
+      );
+    if (more) return;
+    if (draft.commands) writer.commit(draft);
+    else writer.report.expired++;
+  }
+
+  private addEntries({ stream, entries, more }: KeyLine): void {
+    const { writer, draft, features } = this;
+    if (stream)
+      this.stream = new StreamBuilder(draft.name, stream, features, (command) => writer.build(draft, command));
+    for (const entry of entries) this.stream?.add(entry);
+    if (!more) this.stream?.end();
+  }
+
+  private addElements(command: string, items: readonly string[]): void {
+    for (let at = 0; at < items.length; at += MAX_ARGUMENTS)
+      this.writer.build(this.draft, [command, this.draft.name, ...items.slice(at, at + MAX_ARGUMENTS)]);
+  }
+
+  private addExpiringFields(items: readonly string[], ttls: ReadonlyMap<number, number>): void {
+    const { writer, draft, ttlsFrom } = this;
+    const elapsed = Date.now() - ttlsFrom;
+    const isAlive = (at: number) => (ttls.get(at - (at % 2)) ?? Number.POSITIVE_INFINITY) > elapsed;
+    this.addElements(
+      "HSET",
+      items.filter((_, at) => isAlive(at)),
+    );
+    for (const [at, ttl] of this.features.hasFieldTtls ? ttls : [])
+      if (isAlive(at))
+        writer.build(draft, ["HPEXPIRE", draft.name, formatTimeLeft(ttlsFrom + ttl), "FIELDS", "1", items[at] ?? ""]);
+  }
+}

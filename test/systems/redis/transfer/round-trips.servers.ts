@@ -1,0 +1,122 @@
+// @needs own:redis python conda?
+
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import type { Redis } from "ioredis";
+import { fetchFromConda } from "../../../../dev/servers/conda";
+import { LIBS } from "../../../../dev/servers/folders";
+import { valkeyProgram } from "../../../../dev/servers/valkey";
+import { planned } from "../../../support/editor";
+import { joinCluster } from "../join-cluster";
+import { type OwnServer, ownServer, writer } from "../own-server";
+import { writeSeededKeys } from "./seeded-keys";
+import { takeSnapshot } from "./snapshot";
+import { apply, at, Transfers } from "./transfers";
+
+describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => {
+  const started: { server: OwnServer; client: Redis }[] = [];
+  let seven: Redis, eight: Redis, valkey: Redis;
+  let nodes: readonly Redis[];
+  let transfers: Transfers;
+
+  async function start(program?: string, ...args: string[]) {
+    const server = await ownServer(args, "transfer", program);
+    const node = { server, client: writer(server) };
+    started.push(node);
+    return node;
+  }
+
+  before(async () => {
+    const folder = await fetchFromConda(LIBS, { name: "redis-server", version: "8.8" });
+    const [a, b, c] = [
+      await start(),
+      await start(join(folder, "bin", "redis-server")),
+      await start(await valkeyProgram()),
+    ];
+    const shards = await Promise.all([1, 2, 3].map(() => start(undefined, "--cluster-enabled", "yes")));
+    const { url } = await joinCluster(shards.map(({ server }) => server));
+    [seven, eight, valkey, nodes] = [a.client, b.client, c.client, shards.map(({ client }) => client)];
+    transfers = new Transfers({
+      seven: { url: a.server.url },
+      eight: { url: b.server.url },
+      valkey: { url: c.server.url },
+      cluster: { url },
+    });
+  });
+  beforeEach(() => Promise.all(started.map(({ client }) => client.flushall())));
+  after(async () => {
+    await transfers?.close();
+    for (const { client } of started) client.disconnect();
+    await Promise.all(started.map(({ server }) => server.stop()));
+  });
+
+  const planMove = async (from: string, to: string) =>
+    transfers.plan(at(to, "0"), await transfers.export(at(from, "0")), { replace: true });
+  const move = async (from: string, to: string) => apply(await planMove(from, to));
+
+  it("stay the same at each station", async () => {
+    await writeSeededKeys(seven);
+    const original = await takeSnapshot(seven);
+    let from = "seven";
+    for (const [to, clients] of Object.entries({ eight: [eight], valkey: [valkey], cluster: nodes, seven: [seven] })) {
+      assert.equal(await move(from, to), `158 keys were ${to === "seven" ? "replaced" : "added"}.`);
+      const copy = await takeSnapshot(...clients);
+      for (const key of Object.keys({ ...original, ...copy })) assert.deepEqual(copy[key], original[key]);
+      from = to;
+    }
+  });
+
+  it("keep the TTLs of fields, or say that they cannot", async () => {
+    for (const [key, length] of Object.entries({ small: 3, large: 1_200 })) {
+      await eight.hset(key, ...Array.from({ length }, (_, field) => [field, "v"]).flat());
+      await eight.call("HEXPIRE", key, 86_400, "FIELDS", 1, "1");
+    }
+    await move("eight", "valkey");
+    await eight.flushall();
+    await move("valkey", "eight");
+    for (const key of ["small", "large"]) {
+      const [lasting, expiring = 0] = (await eight.call("HTTL", key, "FIELDS", 2, "0", "1")) as number[];
+      assert.deepEqual([lasting, Math.round(expiring / 3_600), await eight.ttl(key)], [-1, 24, -1]);
+    }
+    const [command] = (await seven.call("COMMAND", "INFO", "HPEXPIRE")) as unknown[];
+    const plan = await planMove("eight", "seven");
+    assert.equal(planned(plan).includes("2 hash fields lose their TTLs"), command === null);
+    assert.equal(await apply(plan), "2 keys were added.");
+  });
+
+  it("keep entries that XNACK has released", async () => {
+    for (const id of ["1-0", "2-0", "3-0"]) await eight.xadd("jobs", id, "a", "b");
+    await eight.xgroup("CREATE", "jobs", "g", "0");
+    await eight.xreadgroup("GROUP", "g", "c", "STREAMS", "jobs", ">");
+    await eight.call("XNACK", "jobs", "g", "FAIL", "IDS", 1, "2-0");
+    await eight.call("XNACK", "jobs", "g", "FATAL", "IDS", 1, "3-0");
+    const original = await takeSnapshot(eight);
+    assert.equal(await move("eight", "eight"), "1 key was replaced.");
+    assert.deepEqual(await takeSnapshot(eight), original);
+    assert.match(planned(await planMove("eight", "valkey")), /XNACK/);
+  });
+
+  it("use DUMP for a vector set, which another server refuses without losing its value", async () => {
+    await eight.call("VADD", "vectors", "VALUES", 2, 1, 2, "item", "SETATTR", '{"a":1}');
+    await eight.set("plain", "1");
+    assert.equal(await move("eight", "eight"), "2 keys were replaced.");
+    assert.equal(await eight.call("VGETATTR", "vectors", "item"), '{"a":1}');
+    await valkey.set("vectors", "old");
+    const plan = await planMove("eight", "valkey");
+    assert.match(planned(plan), /1 key is in the DUMP format/);
+    assert.match(await apply(plan), /^1 key was added. The key vectors was not changed.*DUMP payload/);
+    assert.deepEqual([await valkey.get("vectors"), await valkey.dbsize()], ["old", 2]);
+  });
+
+  it("are refused if the target lacks their database or their type", async () => {
+    const first = '{"key":"a","type":"string","value":""}\n';
+    await assert.rejects(
+      transfers.plan(at("cluster"), `${first}{"db":3,"key":"b","type":"string","value":""}`),
+      /no database/,
+    );
+    await assert.rejects(
+      transfers.plan(at("valkey"), `${first}{"key":"b","type":"json","value":"1"}`),
+      /Line 2 .* JSON.SET/,
+    );
+  });
+});
