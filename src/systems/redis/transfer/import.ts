@@ -1,15 +1,15 @@
-import { type Address, child } from "../../../core/address";
+import type { Address } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { plural, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { badLine } from "../../kit/transfer/lines";
 import { type RedisEditContext, resolveSpace } from "../edits/context";
 import { checkKeys, type KeyRules, type LineAction } from "./check-keys";
 import { findExisting } from "./existing-keys";
+import { toImportDraft } from "./import-draft";
 import type { KeyLine } from "./key-line";
-import { runWrites } from "./run-writes";
 import { writeLines } from "./write-lines";
 
 export async function draftImport(
@@ -25,7 +25,7 @@ export async function draftImport(
     );
   if (!input.summary && !(await hasKeyLines(input, context.signal)))
     return (await import("../command-files/plan")).planCommandFile(context, target, input, options);
-  const { db, prefix } = resolveSpace([target], context);
+  const { db } = resolveSpace([target], context);
   const findDatabase = target.path.length ? requireOneDatabase(input, db) : (line: KeyLine) => line.db ?? db;
   const decide = async (lines: readonly KeyLine[]) => {
     const actions = new Array<LineAction>(lines.length).fill("add");
@@ -45,36 +45,15 @@ export async function draftImport(
     return actions;
   };
   const keys = await checkKeys(context, input, { findDatabase, decide });
-  const { plan } = keys;
-  const databases = plan.databases.size ? [...plan.databases] : [db];
   const ttlsFrom = options.copiedFrom && input.summary?.exportedAt;
-  const described = plan.describe();
-  const notes = [
-    keys.hasTtls && (ttlsFrom ? text("Keys expire when their originals do.") : text("TTLs count from the import.")),
-    prefix !== undefined && text("Keys keep their names: the selected prefix is not added."),
-  ];
-  const place = databases.map((number) => `db${number}`).join(", ");
-  return {
-    ...described,
-    question: options.copiedFrom
-      ? plural(plan.written, "Copy 1 key to {1}?", "Copy {0} keys to {1}?", place)
-      : plural(plan.written, "Import 1 key into {1}?", "Import {0} keys into {1}?", place),
-    detail: [...described.detail, ...notes.filter((note) => note !== false)],
-    sideEffects: keys.warnings,
-    writes: [],
-    button: options.copiedFrom ? text("Copy") : text("Import"),
-    run: (applying, progress) =>
-      runWrites(
-        applying,
-        {
-          total: plan.total,
-          changed: databases.map((number) => child({ ...target, path: [] }, `${number}`)),
-          advice: text("No key is half written. To continue, run it again with the same options."),
-          feed: (writer, flush) => writeLines(applying, keys, writer, flush, ttlsFrom),
-        },
-        progress,
-      ),
-  };
+  const ttlRule = ttlsFrom ? text("Keys expire when their originals do.") : text("TTLs count from the import.");
+  return toImportDraft(context, target, {
+    plan: keys.plan,
+    warnings: keys.warnings,
+    notes: keys.hasTtls ? [ttlRule] : [],
+    isCopy: options.copiedFrom !== undefined,
+    feed: (applying, writer, flush) => writeLines(applying, keys, writer, flush, ttlsFrom),
+  });
 }
 
 /** Whether a file begins with the line of a key, as one does that was written by hand or cut from an export. */

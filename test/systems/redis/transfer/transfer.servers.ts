@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Redis } from "ioredis";
 import { compileFilter } from "../../../../src/features/search/filter";
+import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
 import { CutProxy } from "../../../support/cut-proxy";
 import { planned, told } from "../../../support/editor";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -66,7 +67,7 @@ describe("moving Redis keys", () => {
     it("has each key of its places or matches once, also in a read-only profile", async () => {
       await client.mset("a*:1", "needle", "a*:2", "", "ab:1", "x");
       await client.hset("h", "f", "needle", "g", "needle");
-      const [db, prefix] = [at("reader", "0"), at("reader", "0", "a*:", "")];
+      const [db, prefix] = [at("reader", "0"), namespaceAt(at("reader", "0"), "a*:")];
       const places = [prefix, at("reader", "0", "a*:1"), at("reader", "0", "h")] as const;
       assert.deepEqual(listKeys(await transfers.export(db, { places })), ["a*:1", "a*:2", "h"]);
       const search = { filter: compileFilter({ text: "needle" }) };
@@ -158,7 +159,7 @@ describe("moving Redis keys", () => {
       const content = toLines(string("a"), list("b"), string("c"), list("d"));
       const [skipping, replacing] = [await transfers.plan(DB, content), await transfers.plan(DB, content, REPLACE)];
       assert.match(planned(skipping), /^Import 2 keys into db0\?.* Adds 2 keys. Skips 2 keys/);
-      assert.match(planned(replacing), /Replaces 2 existing keys, such as a/);
+      assert.match(planned(replacing), /Replaces 2 existing keys, such as 0\/a/);
       await client.mset("c", "other", "d", "other");
       assert.equal(await apply(skipping), "No key was changed. 4 existing keys were skipped.");
       assert.equal(await apply(replacing), "2 keys were replaced. 2 existing keys were skipped.");
@@ -279,7 +280,7 @@ describe("moving Redis keys", () => {
   });
 
   describe("a restore", () => {
-    const PLACE = at("main", "0", "app:", "");
+    const PLACE = namespaceAt(DB, "app:");
 
     it("reverts values, TTLs and groups, and deletes only the new keys that it has saved", async () => {
       await client.mset("app:same", "1", "app:changed", "1", "app:deleted", "1", "app:lasting", "1");
