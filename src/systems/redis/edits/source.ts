@@ -40,8 +40,8 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
   // Imports have a permit of their own.
   const transfers = editSource<RedisEditContext>({
     ...buildOptions(tree, decoder, () => allowImports),
-    import: async (...request) => (await import("../transfer/import")).draftImport(...request),
-    restore: async (...request) => (await import("../transfer/restore")).draftRestore(...request),
+    import: async (...request) => (await import("../transfer/import-keys")).draftImport(...request),
+    restore: async (...request) => (await import("../transfer/restore-keys")).draftRestore(...request),
   });
   return {
     ...editSource(buildOptions(tree, decoder, allowEdits)),

@@ -9,7 +9,7 @@ export const redisExports = (opened: Opened, locks: Pick<RedisLocks, "beforeRead
   async *read(request, signal) {
     // The moment of the export's first line, from which its TTLs count.
     const startedAt = Date.now();
-    const { KeyExport } = await import("./export");
+    const { KeyExport } = await import("./key-export");
     yield* new KeyExport(opened, locks, request, startedAt, signal).read();
   },
 });
