@@ -146,7 +146,7 @@ describe("the menu of a row", () => {
     for (const kind of ["redis.namespace", "redis.key", "kafka.partition", "kafka.record", "mongodb.document"])
       assert.deepEqual(list(kind, " editable"), ["copyTo", "exportItems"], kind);
     for (const kind of ["hdfs.file", "hdfs.directory"]) assert.deepEqual(list(kind), ["copyTo"], kind);
-    for (const kind of ["kafka.topics", "redis.channel", "memcached.key"])
+    for (const kind of ["kafka.group", "redis.channel", "memcached.key"])
       assert.deepEqual(list(kind, " editable"), [], kind);
   });
 

@@ -4,6 +4,7 @@ import { halfWidth } from "../../core/input/punctuation";
 import { type Text, text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
+import { pickOne } from "../commands/command";
 import { askAddress, formatPromptTitle } from "../commands/go-to";
 import { localize } from "../localize";
 
@@ -11,8 +12,10 @@ import { localize } from "../localize";
 interface TargetKind {
   readonly help: Text;
   readonly placeholder: string;
-  /** the segments of its path; absent: any number */
+  /** the number of segments in its path; absent: any number */
   readonly depth?: number;
+  /** The choices for items that may come from several such places: each keeps its own, or all go to one. */
+  readonly choices?: { readonly one: Text; readonly own: Text; readonly detail?: Text };
   /** true: the first write creates it */
   readonly mayBeNew?: boolean;
   /** The text for the target that contains a path. */
@@ -24,20 +27,31 @@ const TARGETS: Readonly<Record<string, TargetKind>> = {
     help: text("The number of the target database"),
     placeholder: "0",
     depth: 1,
+    choices: {
+      one: text("One Database…"),
+      own: text("Keep the Database Numbers"),
+      detail: text("An export of a single database goes to that of the connection's URL."),
+    },
     format: (path) => shownPath(path.slice(0, 1)),
   },
   kafka: {
     help: text("The target topic, which must exist"),
     placeholder: "orders",
     depth: 2,
+    choices: { one: text("One Topic…"), own: text("Keep the Topic Names") },
     format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
   },
   mongodb: {
-    help: text("The target collection, which may be new: database.collection"),
+    help: text("The target collection or database, which may be new"),
     placeholder: "shop.orders",
     depth: 2,
+    choices: { one: text("One Collection or Database…"), own: text("Keep the Collection Names") },
     mayBeNew: true,
-    format: (path) => (path.length ? `${shownPath(path.slice(0, 1))}.${shownPath(path.slice(1, 2))}` : ""),
+    format: (path) =>
+      path
+        .slice(0, 2)
+        .map((name) => shownPath([name]))
+        .join("."),
   },
   hdfs: {
     help: text("The target directory, which must exist"),
@@ -48,7 +62,7 @@ const TARGETS: Readonly<Record<string, TargetKind>> = {
 
 /**
  * Asks for a database, topic, collection or directory, unless `at` is one.
- * @param like the place whose name is suggested
+ * @param like the source, whose name is suggested
  */
 export async function askTarget(
   observer: Observer,
@@ -60,10 +74,15 @@ export async function askTarget(
   const [goTo] = findSystem(system)?.goTo ?? [];
   const kind = TARGETS[system];
   if (!goTo || !kind) return undefined;
-  const { help, placeholder, depth, mayBeNew, format } = kind;
-  if (at.path.length === depth) return at;
+  const { help, placeholder, depth = 0, choices, mayBeNew, format } = kind;
+  if (depth && at.path.length === depth) return at;
   const top = root(at.profile, at.connection);
   const title = formatPromptTitle(command, top);
+  if (choices && (like.path.length < depth || !format(like.path))) {
+    const own = { label: localize(choices.own), detail: choices.detail && localize(choices.detail) };
+    const chosen = await pickOne([{ label: localize(choices.one) }, own], { title });
+    if (!chosen || chosen === own) return chosen && at;
+  }
   if (system === "redis") {
     // Any key shows the database of the URL. If that is not 0, it is the one that the target's programs use.
     const key = goTo.parse("key", top, values);
@@ -72,7 +91,7 @@ export async function askTarget(
   }
   const parse = (typed: string): Address | Text => {
     const parsed = goTo.parse(typed, top, values);
-    return "path" in parsed && depth && parsed.path.length !== depth ? text("must look like {0}", placeholder) : parsed;
+    return "path" in parsed && depth && parsed.path.length > depth ? text("must look like {0}", placeholder) : parsed;
   };
   return askAddress(observer, { ...goTo, help, placeholder, parse, mayBeNew }, top, title, format(like.path));
 }

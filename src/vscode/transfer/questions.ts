@@ -47,7 +47,7 @@ export async function askOptions(system: string, title: string): Promise<ImportO
             options: {},
           },
           {
-            label: l10n.t("Use the Current Time"),
+            label: l10n.t("Use New Timestamps"),
             detail: l10n.t("Retention counts from now."),
             options: { newTimestamps: true },
           },

@@ -17,10 +17,10 @@ const declare = (system: string, sources: readonly string[], targets: readonly s
 /** The commands that move data, and their rows. Empty databases and new collections have no row, so their parent imports. */
 export const TRANSFERS: readonly TransferRows[] = [
   ...declare("redis", ["redis.database", "redis.namespace", "redis.key"], ["connection", "redis.database"]),
-  ...declare("kafka", ["kafka.topic", "kafka.partition", "kafka.record"], ["kafka.topic"]),
+  ...declare("kafka", ["kafka.topic", "kafka.partition", "kafka.record"], ["kafka.topics", "kafka.topic"]),
   ...declare(
     "mongodb",
-    ["mongodb.collection", "mongodb.view", "mongodb.document"],
+    ["mongodb.database", "mongodb.collection", "mongodb.view", "mongodb.document"],
     ["connection", "mongodb.database", "mongodb.collection"],
   ),
   { system: "hdfs", id: "copyTo", on: ["hdfs.directory", "hdfs.file"] },

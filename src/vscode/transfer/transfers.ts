@@ -1,7 +1,8 @@
 import { commands, l10n, type Uri, window, workspace } from "vscode";
-import { type Address, findCommonPlace, shownPath } from "../../core/address";
+import { type Address, containsAddress, findCommonPlace, shownPath } from "../../core/address";
 import type { Coverage } from "../../core/contract/coverage";
 import { isComplete, warningLines } from "../../core/coverage";
+import { Failure } from "../../core/failure";
 import { plural, type Text, text } from "../../core/text";
 import type { Planner } from "../../observer/edits/plan-edit";
 import type { Observer } from "../../observer/observer";
@@ -77,7 +78,16 @@ export class Transfers {
   async copyTo(wanted: Selection): Promise<void> {
     const { observer, system } = this;
     const connection = await this.askConnection(COPY_TITLE, wanted.places[0]);
-    const target = connection && (await askTarget(observer, COPY_TITLE, connection, wanted.places[0]));
+    const areFiles = !canExport(system);
+    const like = areFiles ? wanted.places[0] : findCommon(wanted);
+    const target = connection && (await askTarget(observer, COPY_TITLE, connection, like));
+    // That would double records, or overwrite keys and documents with older values.
+    if (target && !areFiles && wanted.places.every((place) => containsAddress(target, place)))
+      throw new Failure({
+        code: "invalid",
+        what: text("The items are already in {0}.", formatPlace(observer, target)),
+        fix: text("Choose another target. Only the profiles that allow editing are offered."),
+      });
     const options = target && (await askOptions(system, l10n.t("Copy to {0}", formatPlace(observer, target))));
     if (!target || !options) return;
     const source = text("Source: {0}", formatPlace(observer, findCommon(wanted)));
@@ -87,8 +97,7 @@ export class Transfers {
         return { ...plan, detail: [...plan.detail, source] };
       });
     };
-    if (!canExport(system))
-      return run((_progress, signal) => planFileCopy(observer, wanted.places, target, options, signal));
+    if (areFiles) return run((_progress, signal) => planFileCopy(observer, wanted.places, target, options, signal));
     const selection = await askAboutTrace(observer, wanted);
     if (selection) await withCopyPlan(observer, selection, target, options, run);
   }
