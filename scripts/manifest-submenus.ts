@@ -54,7 +54,7 @@ const CROWDED: Readonly<Record<string, readonly string[]>> = {
   "node memcached\\.key ": [],
   "node zookeeper\\.znode ": [],
   "node rabbitmq\\.queue ": [],
-  "node mongodb\\.collection ": [],
+  "node mongodb\\.(database|collection) ": [],
   "node cassandra\\.table ": [],
 };
 
