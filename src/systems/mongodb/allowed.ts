@@ -78,28 +78,28 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["serverStatus", { fields: ["locks", "metrics", "tcmalloc", "wiredTiger"] }],
 ]);
 
-/** Commands that change one document. */
+/** Commands whose statements each change one document. */
 const EDITING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   [
     "delete",
     {
-      fields: ["deletes", "maxTimeMS", "writeConcern"],
-      accepts: (command) => isOne(command, "deletes", (one) => numberIn(valueAt(one, "limit")) === 1),
+      fields: ["deletes", "ordered", "maxTimeMS", "writeConcern"],
+      accepts: (command) => acceptsAll(command, "deletes", (one) => numberIn(valueAt(one, "limit")) === 1),
     },
   ],
   [
     "insert",
     {
-      fields: ["documents", "maxTimeMS", "writeConcern"],
-      accepts: (command) => isOne(command, "documents", () => true),
+      fields: ["documents", "ordered", "maxTimeMS", "writeConcern"],
+      accepts: (command) => acceptsAll(command, "documents", () => true),
     },
   ],
   [
     "update",
     {
-      fields: ["updates", "maxTimeMS", "writeConcern"],
+      fields: ["updates", "ordered", "maxTimeMS", "writeConcern"],
       accepts: (command) =>
-        isOne(
+        acceptsAll(
           command,
           "updates",
           (one) => ["multi", "upsert"].every((field) => !isTrue(valueAt(one, field))) && replaces(one),
@@ -110,9 +110,9 @@ const EDITING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
 
 const numberAt = (command: Buffer, field: string): number => numberIn(valueAt(command, field)) ?? 0;
 
-function isOne(command: Buffer, field: string, accepts: (statement: Buffer) => boolean): boolean {
-  const [statement, other] = documentsIn(valueAt(command, field));
-  return statement !== undefined && other === undefined && accepts(statement);
+function acceptsAll(command: Buffer, field: string, accepts: (statement: Buffer) => boolean): boolean {
+  const statements = documentsIn(valueAt(command, field));
+  return statements.length > 0 && statements.every(accepts);
 }
 
 /** Whether an update replaces the whole document, instead of using operators, which begin with `$`. */

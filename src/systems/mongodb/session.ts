@@ -86,7 +86,14 @@ export async function openSession(connection: Connection, context: SessionContex
     decoder,
     health,
     changes: mongodbChanges(primaryQueries, location.db, decoder),
-    edits: mongodbEdits(queries, profile.access, options, decoder),
+    edits: mongodbEdits(queries, primaryQueries, profile.access, options, decoder),
+    exports: {
+      async *read(request, signal) {
+        const { DocumentExport } = await import("./transfer/export-documents");
+        const own = (request.isCheckpoint ? primaryQueries : queries).withDeadlines();
+        yield* new DocumentExport({ queries: own, signal }, request, location.db).read();
+      },
+    },
     probe: mongodbProbe(queries),
     async children(parent, request, signal) {
       const { db, collection, id } = requireTarget(parent);

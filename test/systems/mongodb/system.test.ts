@@ -114,16 +114,16 @@ describe("what is sent to MongoDB", () => {
     });
   });
 
-  it("changes one document at a time, as a whole, and only in an edit", () => {
+  it("changes one document per statement, as a whole, and only in an edit", () => {
     const change = (written: string) => allowEdits(parseDocument(written));
     const fine = [
-      "{insert: 'c', documents: [{}]}",
+      "{insert: 'c', documents: [{}, {}], ordered: false}",
       "{delete: 'c', deletes: [{q: {}, limit: 1}]}",
       "{update: 'c', updates: [{q: {}, u: {_id: 1}}]}",
     ];
     for (const written of fine) assert.ok(change(written));
     const others = [
-      "{insert: 'c', documents: [{}, {}]}",
+      "{delete: 'c', deletes: [{q: {}, limit: 1}, {q: {}, limit: 0}]}",
       "{delete: 'c', deletes: [{q: {}, limit: 0}]}",
       "{update: 'c', updates: [{q: {}, u: {$set: {a: 1}}}]}",
       "{update: 'c', updates: [{q: {}, u: {a: 1}, multi: true}]}",

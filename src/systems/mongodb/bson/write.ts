@@ -87,9 +87,21 @@ export class Output {
   }
 
   add({ type, bytes }: BsonValue): number {
-    this.reserve(bytes.length);
-    this.length += bytes.copy(this.bytes, this.length);
+    this.addRange(bytes, 0, bytes.length);
     return type;
+  }
+
+  /** Copies short ranges in a loop, since a native call costs more. */
+  addRange(source: Buffer, from: number, to: number): void {
+    this.reserve(to - from);
+    const { bytes, length } = this;
+    if (to - from > 64) source.copy(bytes, length, from, to);
+    else for (let at = from, end = length; at < to; at++) bytes[end++] = source[at] as number;
+    this.length += to - from;
+  }
+
+  clear(): void {
+    this.length = 0;
   }
 
   addByte(byte: number): void {

@@ -62,7 +62,12 @@ export async function scanDocument(
 }
 
 /** Only an existing collection has an index on `_id`. */
-const exists = async (queries: Queries, { db, collection }: CollectionName, { kind }: Layout, signal: AbortSignal) =>
+export const exists = async (
+  queries: Queries,
+  { db, collection }: CollectionName,
+  { kind }: Layout,
+  signal: AbortSignal,
+) =>
   kind === "indexed" || (await queries.collections(db, signal)).some(({ name }) => !Buffer.compare(name, collection));
 
 function toItem(address: Address, document: Buffer, rules: readonly ExpiryRule[]): ScannedItem {

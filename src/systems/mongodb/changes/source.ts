@@ -1,6 +1,7 @@
 import { type Address, segmentBytes } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName, ItemSource, ItemState } from "../../../core/contract/changes";
+import type { Gap } from "../../../core/contract/coverage";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import { gap } from "../../../core/coverage";
 import { isFailure } from "../../../core/failure";
@@ -41,9 +42,7 @@ export function mongodbChanges(
       if (cursor === undefined) queries.forget();
       const page = await scanPlaces(address, cursor, (place, inner) => readPlace(place, inner, signal), signal);
       if (page.cursor !== undefined) return page;
-      // With `directConnection`, or after an election, the server need not be the primary.
-      const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);
-      return isTrue(valueAt(hello, "secondary")) ? { ...page, gaps: [...(page.gaps ?? []), SECONDARY] } : page;
+      return { ...page, gaps: [...(page.gaps ?? []), ...(await findSecondaryGaps(queries, signal))] };
     },
     async countItems(address, signal) {
       const target = requireTarget(address);
@@ -60,6 +59,12 @@ export function mongodbChanges(
     nameItem,
     describeChange,
   };
+}
+
+/** With `directConnection`, or after an election, the server need not be the primary. */
+export async function findSecondaryGaps(queries: Queries, signal: AbortSignal): Promise<readonly Gap[]> {
+  const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);
+  return isTrue(valueAt(hello, "secondary")) ? [SECONDARY] : [];
 }
 
 function nameItem({ path }: Address): ItemName {

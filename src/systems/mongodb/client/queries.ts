@@ -1,8 +1,9 @@
 import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
+import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { text, verbatim } from "../../../core/text";
 import { joined, RecentCache } from "../../kit/recent-cache";
 import { PLAIN_STATISTICS, STATISTICS } from "../allowed";
 import { type BsonValue, documentIn, documentsIn, isTrue, numberIn, stringIn, textIn, valueAt } from "../bson/elements";
@@ -85,6 +86,18 @@ export class Queries {
     private readonly client: CommandRunner,
     private readonly timeout: () => number,
   ) {}
+
+  /** Queries with empty caches and a deadline for each request, for long work that has none as a whole. */
+  withDeadlines(): Queries {
+    const { client, timeout, isFerretDb1 } = this;
+    const what = verbatim("MongoDB");
+    const runner: CommandRunner = {
+      ask: (db, command, signal) => withDeadline(what, timeout(), signal, (until) => client.ask(db, command, until)),
+      askAll: (db, commands, signal) =>
+        withDeadline(what, timeout(), signal, (until) => client.askAll(db, commands, until)),
+    };
+    return Object.assign(new Queries(runner, timeout), { isFerretDb1 });
+  }
 
   /**
    * @param named the database of the URL: users who may not list databases see at least this one

@@ -61,11 +61,15 @@ export async function assertSame(context: MongodbEditContext, target: DocumentTa
   if (!now?.equals(document)) throw changedMeanwhile(target);
 }
 
+/** An expression for the whole stored document. MongoDB 4.2 fails if $$ROOT is compared by $eq itself. */
+export const equalsDocument = (document: Buffer): Fields => ({
+  $eq: [{ $cmp: ["$$ROOT", { $literal: document }] }, 0],
+});
+
 /** The document on condition that it is still the same as a whole. The server compares and changes in one step. */
 export function unchanged(document: Buffer): Fields {
   const id = valueAt(document, "_id");
-  // MongoDB 4.2 fails if $$ROOT is compared by $eq itself.
-  const isEqual = { $eq: [{ $cmp: ["$$ROOT", { $literal: document }] }, 0] };
+  const isEqual = equalsDocument(document);
   // A collection's collation may ignore case, but its index finds an _id with text only under that collation.
   const strings = id?.type === TYPE.string || id?.type === TYPE.document ? sameStrings(document) : undefined;
   return {

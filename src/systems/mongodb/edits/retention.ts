@@ -69,31 +69,47 @@ export async function expiryEffects(
   const indexes = await context.queries.indexes(target, context.signal).catch(orNothing).catch(orDenied);
   if (indexes === "denied")
     return [text("Your user is not authorized to check whether a TTL index deletes this document.")];
-  const rules = (indexes ?? []).flatMap((options) => {
-    const key = documentIn(valueAt(options, "key"));
-    const [field] = key ? readElements(key) : [];
-    return field && !valueAt(options, "clustered") ? [{ options, path: childPath("", field.name) }] : [];
-  });
-  const info = await collectionInfo(context, target);
-  const options = info === "denied" ? undefined : documentIn(valueAt(info, "options"));
-  if (options) rules.push({ options, path: textIn(valueAt(options, "timeseries", "timeField")) || "_id" });
-  return rules.flatMap(({ options, path }) => {
-    const [seconds, date] = [numberIn(valueAt(options, "expireAfterSeconds")), dates.get(path)];
-    if (seconds === undefined || date === undefined) return [];
+  return listTtlRules(indexes ?? [], await collectionInfo(context, target)).flatMap(({ path, seconds, isPartial }) => {
+    const date = dates.get(path);
+    if (date === undefined) return [];
     const expiry = new Date(date + seconds * 1_000);
     const when =
       date + seconds * 1_000 <= Date.now()
         ? text("it has already expired")
         : text("it expires at {0}", expiry.toJSON() ?? "∞");
     // A change of any field can make a document match a partial index.
-    if (valueAt(options, "partialFilterExpression"))
+    if (isPartial)
       return [text("The TTL on {0} deletes this document if it matches the index's filter: {1}.", path, when)];
     return date === oldDates?.get(path) ? [] : [text("The TTL on {0} deletes this document: {1}.", path, when)];
   });
 }
 
+/** The server deletes a document this many seconds after the date at a path. */
+export interface TtlRule {
+  readonly path: string;
+  readonly seconds: number;
+  /** true: only if the document matches the filter of the index */
+  readonly isPartial: boolean;
+}
+
+export function listTtlRules(indexes: readonly Buffer[], info: CollectionInfo): readonly TtlRule[] {
+  const rules = indexes.flatMap((options) => {
+    const key = documentIn(valueAt(options, "key"));
+    const [field] = key ? readElements(key) : [];
+    return field && !valueAt(options, "clustered") ? [{ options, path: childPath("", field.name) }] : [];
+  });
+  const options = info === "denied" ? undefined : documentIn(valueAt(info, "options"));
+  if (options) rules.push({ options, path: textIn(valueAt(options, "timeseries", "timeField")) || "_id" });
+  return rules.flatMap(({ options, path }) => {
+    const seconds = numberIn(valueAt(options, "expireAfterSeconds"));
+    return seconds === undefined
+      ? []
+      : { path, seconds, isPartial: valueAt(options, "partialFilterExpression") !== undefined };
+  });
+}
+
 /** By path. Of the dates in an array, a TTL index uses the earliest. */
-function earliestDates(document: Buffer): ReadonlyMap<string, number> {
+export function earliestDates(document: Buffer): ReadonlyMap<string, number> {
   const dates = new Map<string, number>();
   visitValues(document, ({ type, bytes }, path) => {
     if (type === TYPE.date)

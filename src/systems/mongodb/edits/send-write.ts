@@ -36,7 +36,7 @@ export async function sendWrite(context: MongodbEditContext, target: DocumentTar
   });
 }
 
-function writeFailure(error: unknown, name: string): Failure {
+export function writeFailure(error: unknown, name: string): Failure {
   if (!(error instanceof ServerFailure)) return unsure(error, name);
   const { code, what, fix, serverCode } = error;
   const why = withoutDocument(error.why);

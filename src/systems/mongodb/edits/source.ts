@@ -1,14 +1,12 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
-import { withDeadline } from "../../../core/deadline";
-import { verbatim } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { editSource } from "../../kit/edits";
 import { allowEdits, allowLooking } from "../allowed";
 import { Client, type ClientOptions } from "../client/client";
-import { type CommandRunner, Queries } from "../client/queries";
-import type { MongodbEditKind } from "./changes";
+import { Queries } from "../client/queries";
+import type { MongodbEditContext, MongodbEditKind } from "./changes";
 import { deletion } from "./delete";
 import { insertion } from "./insert";
 import { EDITS_OF_MONGODB } from "./list";
@@ -20,10 +18,13 @@ const KINDS: Readonly<Record<string, MongodbEditKind>> = { insertDocument: inser
 /** Planning uses the session's own connections. Applying opens another one, to the primary, which alone may send changes. */
 export function mongodbEdits(
   looking: Queries,
+  primary: Queries,
   access: Access,
   options: Omit<ClientOptions, "permit" | "writes">,
   decoder: ValueDecoder = UNDECODED,
 ): EditSource {
+  // An import or a restore plans for long, and must not decide by a secondary that is behind.
+  const atPrimary = (context: MongodbEditContext) => ({ ...context, queries: primary.withDeadlines() });
   return editSource({
     system: "MongoDB",
     access,
@@ -36,21 +37,15 @@ export function mongodbEdits(
       const permit = access === "edit" ? allowEdits : allowLooking;
       const client = new Client({ ...options, permit, writes: true });
       try {
-        return await run({ ...context, queries: new Queries(withDeadlines(client, options.timeout), options.timeout) });
+        return await run({ ...context, queries: new Queries(client, options.timeout).withDeadlines() });
       } finally {
         client.close();
       }
     },
     save: savePlan,
+    import: async (context, ...input) =>
+      (await import("../transfer/import-documents")).draftImport(atPrimary(context), ...input),
+    restore: async (context, input) =>
+      (await import("../transfer/restore-documents")).draftRestore(atPrimary(context), input),
   });
-}
-
-/** Applying has no overall deadline, so each request needs its own. */
-function withDeadlines(client: Client, timeout: () => number): CommandRunner {
-  const what = verbatim("MongoDB");
-  return {
-    ask: (db, command, signal) => withDeadline(what, timeout(), signal, (until) => client.ask(db, command, until)),
-    askAll: (db, commands, signal) =>
-      withDeadline(what, timeout(), signal, (until) => client.askAll(db, commands, until)),
-  };
 }

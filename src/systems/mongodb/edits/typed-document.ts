@@ -11,9 +11,9 @@ import { type CollectionTarget, fullName } from "../tree/target";
 import type { MongodbEditContext } from "./changes";
 import { childPath, nameList, visitValues } from "./fields";
 
-const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;
+export const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;
 const MAX_BINARY_PREVIEWS = 3;
-const DBREF_FIELDS = ["$ref", "$id", "$db"];
+export const DBREF_FIELDS = ["$ref", "$id", "$db"];
 
 export function parseContent(content: Uint8Array): ParsedDocument {
   const input = utf8(content);

@@ -1,0 +1,141 @@
+import { type Address, containsAddress, shownPath } from "../../../core/address";
+import { chunks } from "../../../core/chunks";
+import type { Gap } from "../../../core/contract/coverage";
+import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
+import { gap, placeGap } from "../../../core/coverage";
+import { formatReason, isFailure, nothingAt } from "../../../core/failure";
+import { groupBy } from "../../../core/group-by";
+import { text } from "../../../core/text";
+import { DigestMap } from "../../kit/transfer/digest-map";
+import { findOutermostPlaces } from "../../kit/transfer/outermost-places";
+import { listCollections, listDatabases } from "../changes/places";
+import { exists } from "../changes/scan-documents";
+import { findSecondaryGaps } from "../changes/source";
+import { type CollectionName, cacheKey } from "../client/queries";
+import { identifyKey, parseId } from "../documents/id";
+import { DocumentLookup } from "../documents/lookup";
+import type { Position } from "../listing/batches";
+import { readBulkBatch } from "../listing/bulk-documents";
+import { isCollection, isDocument, requireTarget } from "../tree/target";
+import { findStored, type ReadContext } from "./find-stored";
+import { LineWriter } from "./lines";
+import { BATCH } from "./read-documents";
+
+const PARTLY_LISTED = gap(
+  text("Your user may not list all databases or collections. Only those that it may read are exported."),
+);
+const GONE = text("They were selected, but no longer exist.");
+
+type Pages = AsyncGenerator<ExportPage>;
+
+/** One export. Like a listing, it leaves no cursor open, and so is no snapshot of one moment. */
+export class DocumentExport {
+  /** @param urlDatabase the database that the URL names */
+  constructor(
+    private readonly context: ReadContext,
+    private readonly request: ExportRequest,
+    private readonly urlDatabase: string | undefined,
+  ) {}
+
+  async *read(): Pages {
+    const { queries, signal } = this.context;
+    const { hits, isCheckpoint } = this.request;
+    const places = findOutermostPlaces(this.request.places);
+    if (hits) {
+      const seen = new DigestMap();
+      const isWanted = (address: Address) =>
+        places.some((place) => containsAddress(place, address)) && !seen.set(address.path.join("/"), 1);
+      for await (const page of hits) yield* this.readSelected(page.map(({ address }) => address).filter(isWanted));
+      return;
+    }
+    for (const place of places) if (!isDocument(requireTarget(place))) yield* this.readPlace(place, true);
+    yield* this.readSelected(places);
+    if (isCheckpoint) yield toGapPage(...(await findSecondaryGaps(queries, signal)));
+  }
+
+  private async *readPlace(place: Address, isTop: boolean): Pages {
+    const { queries, signal } = this.context;
+    const target = requireTarget(place);
+    if (isCollection(target)) return yield* this.readCollection(place, target, isTop);
+    const listing = await (target.db
+      ? listCollections(queries, place, target.db, signal)
+      : listDatabases(queries, place, this.urlDatabase, signal));
+    if (listing.isAbsent && isTop && !this.request.isCheckpoint) throw nothingAt(place);
+    if (listing.gaps?.length) yield toGapPage(PARTLY_LISTED);
+    for (const inner of listing.places ?? [])
+      try {
+        yield* this.readPlace(inner, false);
+      } catch (error) {
+        if (!isFailure(error) || error.code !== "denied") throw error;
+        yield toGapPage(placeGap(inner, text("{0}: {1}", shownPath(inner.path), formatReason(error))));
+      }
+  }
+
+  private async *readCollection(place: Address, name: CollectionName, isTop: boolean): Pages {
+    const { queries, signal } = this.context;
+    const [statistics] = await queries.statistics(name.db, [name.collection], signal);
+    const of = isTop && this.request.places.length === 1 && !isFailure(statistics) ? statistics?.count : undefined;
+    let size: number | undefined;
+    for (let position: Position | undefined = {}; position; ) {
+      const batch = await readBulkBatch(queries, name, position, size, signal);
+      const isEmpty = size === undefined && !batch.entries.length;
+      if (isEmpty && isTop && !this.request.isCheckpoint && !(await exists(queries, name, batch.layout, signal)))
+        throw nothingAt(place);
+      yield* toPages(
+        name,
+        batch.entries.map(({ document }) => document),
+        of,
+      );
+      if (batch.gap) yield toGapPage(batch.gap);
+      position = batch.next;
+      size = batch.nextSize;
+    }
+  }
+
+  /** Reads the documents among these addresses. */
+  private async *readSelected(addresses: readonly Address[]): Pages {
+    const { queries, signal } = this.context;
+    const targets = addresses.map(requireTarget).filter(isDocument);
+    let missing = 0;
+    const groups = groupBy(targets, ({ db, collection }) => cacheKey(db, collection));
+    for (const group of [...groups.values()].flatMap((all) => chunks(all, BATCH.documents))) {
+      const [name] = group;
+      if (!name) continue;
+      const items = group.map((target) => ({ target, id: parseId(target.id) }));
+      const others = items.filter(({ id }) => !id);
+      const byId = items.flatMap(({ target, id }) => (id ? { target, id, key: identifyKey(id) } : []));
+      for await (const pairs of findStored(this.context, name, byId)) {
+        yield* toPages(
+          name,
+          pairs.flatMap(([, stored]) => (stored ? [stored] : [])),
+        );
+        others.push(...pairs.flatMap(([item, stored]) => (stored ? [] : item)));
+      }
+      // These have a locator, or another spelling under a collation.
+      for (const { target } of others) {
+        const found = await new DocumentLookup(queries).find(target, signal);
+        if (found) yield* toPages(name, [found.document]);
+        else missing++;
+      }
+    }
+    if (!missing || this.request.isCheckpoint) return;
+    const [only, other] = addresses;
+    if (only && !other && !this.request.hits) throw nothingAt(only);
+    yield toGapPage(gap(GONE, { count: missing, unit: "items" }));
+  }
+}
+
+const toGapPage = (...gaps: readonly Gap[]): ExportPage => ({ lines: [], items: 0, gaps });
+
+function* toPages(name: CollectionName, documents: readonly Buffer[], of?: number): Generator<ExportPage> {
+  const writer = new LineWriter(name);
+  const lines: string[] = [];
+  let bytes = 0;
+  for (const [index, document] of documents.entries()) {
+    lines.push(writer.format(document));
+    bytes += document.length;
+    if (bytes < BATCH.bytes && lines.length < BATCH.documents && index + 1 < documents.length) continue;
+    yield { items: lines.length, lines: lines.splice(0), of };
+    bytes = 0;
+  }
+}

@@ -1,0 +1,126 @@
+import { type Address, shownPath } from "../../../core/address";
+import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
+import { quantity } from "../../../core/quantity";
+import { plural, type Text, text } from "../../../core/text";
+import { type CheckedDraft, invalid } from "../../kit/edits";
+import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
+import { badLine } from "../../kit/transfer/lines";
+import type { MongodbEditContext } from "../edits/changes";
+import { nameList } from "../edits/fields";
+import { ADD, BatchWriter, SKIP } from "./batch-writer";
+import type { Destination } from "./destination";
+import { Destinations } from "./destinations";
+import { findStored } from "./find-stored";
+import { ImportIds } from "./import-ids";
+import { ImportTarget } from "./import-target";
+import { readDocuments } from "./read-documents";
+
+const MAX_NAMED_TAGS = 10;
+
+/** Checks a whole file, and decides for each document whether it is added, replaces another, or is skipped. */
+export async function draftImport(
+  context: MongodbEditContext,
+  address: Address,
+  input: ImportInput,
+  { replace = false, resumeAt }: ImportOptions,
+): Promise<CheckedDraft<MongodbEditContext>> {
+  const ids = new ImportIds(resumeAt);
+  const job = { input, replace, ids, target: new ImportTarget(address, input), destinations: new Destinations() };
+  const { target, destinations } = job;
+  const { decisions, tags } = await checkDocuments(context, job);
+  const total = destinations.sum("added", "replaced");
+  const skipped = decisions.length - total;
+  const { generated, prepare } = ids;
+  const effects = await destinations.describe(context);
+  const advice = generated
+    ? text(
+        "To continue without duplicates, import the unchanged file with “--resume-at {0}” on the command line.",
+        ids.prefix,
+      )
+    : text("Run it again to continue. Documents that were written are skipped.");
+  const draft: CheckedDraft<MongodbEditContext> = {
+    ...effects,
+    question: text(
+      "Import {0} into {1}?",
+      quantity(decisions.length, "documents"),
+      shownPath(address.path) || address.connection,
+    ),
+    sideEffects: [
+      ...effects.sideEffects,
+      ...(generated
+        ? [text("Generates an _id for {0}, which another import would add again.", quantity(generated, "documents"))]
+        : []),
+      ...(tags.size ? [text("Stored as plain fields, not as Extended JSON types: {0}", nameList(tags))] : []),
+    ],
+    writes: [],
+    detail: [...effects.detail, ...(skipped ? [describeSkipped(skipped, replace)] : [])],
+    button: destinations.sum("replaced") ? text("Import and Replace") : text("Import"),
+    async run(now, progress) {
+      const writer = new BatchWriter(now, progress, total);
+      const outcome = await writer.run(destinations.listAddresses(address), advice, async () => {
+        for await (const batch of readDocuments(input, now.signal, {
+          prepare,
+          isWanted: (index) => decisions[index] !== SKIP,
+        }))
+          await writer.write(await destinations.find(now, target.resolve(batch)), batch.documents, decisions);
+      });
+      const note = plural(skipped, "Skipped 1 existing document.", "Skipped {0} existing documents.");
+      const rest = {
+        ...draft,
+        question: text("Continue the import of {0}?", input.name),
+        detail: [text("The numbers are those of the whole import. Documents that were written are skipped.")],
+      };
+      return {
+        ...outcome,
+        done: skipped ? [...outcome.done, note] : outcome.done,
+        rest: writer.isStopped ? rest : undefined,
+      };
+    },
+  };
+  return draft;
+}
+
+interface ImportJob {
+  readonly input: ImportInput;
+  readonly replace: boolean;
+  readonly ids: ImportIds;
+  readonly target: ImportTarget;
+  readonly destinations: Destinations;
+}
+
+async function checkDocuments(context: MongodbEditContext, { input, replace, ids, target, destinations }: ImportJob) {
+  const decisions: number[] = [];
+  const tags = new Set<string>();
+  const lines = new DigestMap();
+  for await (const batch of readDocuments(input, context.signal, ids)) {
+    const { documents } = batch;
+    const destination = await destinations.find(context, target.resolve(batch));
+    assertWritable(destination, replace);
+    for (const { key, line, index, unknownTag } of documents) {
+      const first = lines.set(`${destination.title}\0${key}`, line);
+      if (first) throw badLine(input, line, text("A document in line {0} has the same _id.", `${first}`));
+      if (unknownTag && tags.size < MAX_NAMED_TAGS) tags.add(unknownTag);
+      decisions[index] = SKIP;
+    }
+    for await (const pairs of findStored(context, destination.name, documents, destination.narrow(documents)))
+      for (const [{ index, document }, stored] of pairs) {
+        if (stored && (!replace || stored.equals(document))) continue;
+        decisions[index] = stored ? digestValue(stored) : ADD;
+        destination.noteWrite(document, stored ? "replaced" : "added");
+        if (stored) destination.noteRemoval(stored);
+      }
+  }
+  return { decisions, tags };
+}
+
+function assertWritable({ title, type, isInternal }: Destination, replace: boolean): void {
+  if (isInternal) throw invalid(text("{0} belongs to the server, so nothing is imported into it.", title));
+  if (type === "view") throw invalid(text("{0} is a view, so its documents cannot be changed.", title));
+  if (type === "timeseries" && replace)
+    throw invalid(text("{0} is a time series, whose documents cannot be replaced. Skip existing ones instead.", title));
+}
+
+const describeSkipped = (skipped: number, replace: boolean): Text =>
+  replace
+    ? plural(skipped, "Skips 1 identical document.", "Skips {0} identical documents.")
+    : plural(skipped, "Skips 1 existing document.", "Skips {0} existing documents.");

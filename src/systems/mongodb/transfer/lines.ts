@@ -1,0 +1,96 @@
+// A line of an export: {"db":"shop","collection":"orders","document":{…}}. The document is Extended JSON if that gives
+// the same bytes again. Otherwise the line has "bson":{"base64":"…"} instead.
+import { shown } from "../../../core/bytes";
+import { isFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { invalid } from "../../kit/edits";
+import { parseLineBytes, toLineBytes } from "../../kit/transfer/lines";
+import { type BsonValue, countElements, damaged, eachOffset, stringIn, TYPE, valueAt } from "../bson/elements";
+import { writeDocument } from "../bson/json";
+import { JsonBytes } from "../bson/json-bytes";
+import type { CollectionName } from "../client/queries";
+import { ExtendedJsonReader, MAX_DEPTH } from "./extended-json";
+
+/** The JSON of a larger document could take six times its size, and nobody would read it. */
+const MAX_JSON_DOCUMENT_BYTES = 2 * 1024 * 1024;
+const FIELDS = ["db", "collection", "document", "bson"];
+
+export class LineWriter {
+  private readonly reader = new ExtendedJsonReader();
+  private readonly json = new JsonBytes(1024);
+  private readonly start: string;
+
+  constructor({ db, collection }: CollectionName) {
+    this.start = `{"db":${formatName(db)},"collection":${formatName(collection)}`;
+  }
+
+  format(document: Buffer): string {
+    const json = document.length > MAX_JSON_DOCUMENT_BYTES ? undefined : this.toExactJson(document);
+    return json ? `${this.start},"document":${json}}` : `${this.start},"bson":${formatBase64(document)}}`;
+  }
+
+  /** Undefined for invalid UTF-8, a NaN with a payload, a field that is named like a type, and the like. */
+  private toExactJson(document: Buffer): string | undefined {
+    const { json, reader } = this;
+    try {
+      // The wrapper nests it as deeply as a line does.
+      json.length = 0;
+      json.addJson('{"":');
+      writeDocument(document, json).addJson("}");
+      const { bytes } = json;
+      const read = reader.read(bytes);
+      return read[4] === TYPE.document && document.compare(read, 6, read.length - 1) === 0
+        ? bytes.toString("utf8", 4, bytes.length - 1)
+        : undefined;
+    } catch (error) {
+      if (isFailure(error)) return undefined;
+      throw error;
+    }
+  }
+}
+
+const formatBase64 = (bytes: Buffer): string => `{"base64":"${bytes.toString("base64")}"}`;
+
+function formatName(name: Uint8Array): string {
+  const value = toLineBytes(name);
+  return typeof value === "string" ? JSON.stringify(value) : formatBase64(Buffer.from(value));
+}
+
+export interface ExportedDocument extends CollectionName {
+  readonly document: Buffer;
+}
+
+/** @param line as BSON. Throws a failure "invalid". */
+export function parseExportLine(line: Buffer): ExportedDocument {
+  const values: (BsonValue | undefined)[] = [];
+  eachOffset(line, 0, line.length, (type, name, begin, end) => {
+    const index = FIELDS.indexOf(line.toString("latin1", name, begin - 1));
+    if (index < 0 || values[index])
+      throw invalid(text("The field “{0}” is unknown or repeated.", shown(line.subarray(name, begin - 1))));
+    values[index] = { type, bytes: line.subarray(begin, end) };
+  });
+  const [db, collection, json, bson] = [readBytes(values[0]), readBytes(values[1]), values[2], values[3]];
+  const document = json?.type === TYPE.document ? json.bytes : readBytes(bson);
+  if (!db || !collection || !document || (json && bson))
+    throw invalid(text("It needs “db”, “collection”, and either “document” or “bson”."));
+  try {
+    if (bson) checkStructure(document, 0, document.length, 0);
+  } catch {
+    throw invalid(text("“bson” is not a BSON document."));
+  }
+  return { db, collection, document };
+}
+
+function readBytes(value: BsonValue | undefined): Buffer | undefined {
+  if (value?.type !== TYPE.document || countElements(value.bytes) !== 1) return stringIn(value);
+  const bytes = parseLineBytes({ base64: stringIn(valueAt(value.bytes, "base64"))?.toString("latin1") });
+  return Buffer.isBuffer(bytes) ? bytes : undefined;
+}
+
+function checkStructure(bytes: Buffer, from: number, to: number, depth: number): void {
+  if (depth > MAX_DEPTH) throw damaged();
+  eachOffset(bytes, from, to, (type, _name, begin, end) => {
+    if (type === TYPE.document || type === TYPE.array) checkStructure(bytes, begin, end, depth + 1);
+    if (type === TYPE.string && bytes[end - 1] !== 0) throw damaged();
+  });
+}
