@@ -5,7 +5,7 @@ import type { ValueDecoder } from "../core/contract/decoding";
 import type { KeyField } from "../core/contract/disclosure";
 import type { DiskUsageSource } from "../core/contract/disk-usage";
 import type { DocumentPart } from "../core/contract/document";
-import type { EditSource, RecordOrigin } from "../core/contract/edit";
+import type { EditSource } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { FileCopySource } from "../core/contract/file-copy";
 import type { JobQueueSource } from "../core/contract/job-queues";
@@ -174,11 +174,6 @@ export class Sessions {
         required(diskUsage, NO_DISK_USAGE).measure(address, inner),
       ),
   };
-
-  /** Identifies the source of records that are sent again; undefined if the connection has no records. */
-  recordOrigin(address: Address, signal: AbortSignal): Promise<RecordOrigin | undefined> {
-    return this.pool.run(address, signal, async (session) => session.edits?.origin);
-  }
 
   exportSource(address: Address, signal: AbortSignal): Promise<ExportSource> {
     return this.pool.run(address, signal, async ({ exports }) =>

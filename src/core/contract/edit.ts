@@ -1,7 +1,6 @@
 import type { Address } from "../address";
 import type { Failure } from "../failure";
 import type { Text } from "../text";
-import type { SchemaRegistry } from "./decoding";
 import type { ImportInput, ImportOptions, RestoreInput } from "./transfer";
 
 /**
@@ -55,10 +54,6 @@ export interface EditSource {
   import?(target: Address, input: ImportInput, options: ImportOptions, signal: AbortSignal): Promise<EditPlan>;
   /** Plans to return to a checkpoint. `sideEffects` list what cannot be taken back. */
   restore?(input: RestoreInput, signal: AbortSignal): Promise<EditPlan>;
-  /** Plans to send records again. They may come from another connection. */
-  send?(records: readonly SentRecord[], to: SendTarget, signal: AbortSignal): Promise<EditPlan>;
-  /** The `origin` of records that were read from this connection; present together with `send`. */
-  readonly origin?: RecordOrigin;
   /** The JSON with comments that an edit with `inEditor` starts from. */
   template?(target: Address, signal: AbortSignal): Promise<Template>;
   /**
@@ -83,31 +78,6 @@ export interface InputProblem {
   /** true: it does not block the edit */
   readonly isWarning?: boolean;
 }
-
-/** What the target of `send` must know about the connection that records come from. One object per session. */
-export interface RecordOrigin {
-  readonly registry?: SchemaRegistry;
-  partitionCount(topic: string, signal: AbortSignal): Promise<number>;
-}
-
-/** A record as it was read: `orders/2@1042`. */
-export interface SentRecord {
-  readonly name: string;
-  readonly origin: RecordOrigin;
-  readonly topic: string;
-  readonly partition: number;
-  readonly offset: bigint;
-  /** milliseconds since 1970 */
-  readonly time?: number;
-  /** as in `SearchHit`; such a record is left out */
-  readonly outcome?: "aborted" | "unstable";
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
-}
-
-/** The topic that records are sent to: their own, the one that a dead letter names in a header, or another one. */
-export type SendTarget = { readonly to: "own" | "original" } | { readonly to: "topic"; readonly topic: string };
 
 export interface EditInput {
   readonly name: string;

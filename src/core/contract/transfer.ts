@@ -77,6 +77,13 @@ export interface ImportOptions {
   readonly resumeAt?: string;
   /** true: records get the time of the import instead of their own */
   readonly newTimestamps?: boolean;
+  /** Set for a replay: records get new timestamps, and keep their partition only in a topic that they come from. */
+  readonly sendAgain?: {
+    /** true: each dead letter goes to the topic that its headers name */
+    readonly toOriginalTopic?: boolean;
+    /** true: retry and error headers are removed */
+    readonly asFirstAttempt?: boolean;
+  };
 }
 
 /** Two exports of the same places, both with `isCheckpoint`. */

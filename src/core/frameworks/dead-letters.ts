@@ -4,7 +4,7 @@ import type { ItemName } from "../contract/changes";
 import type { RecordContent } from "../contract/log-changes";
 import { CONNECT_ORIGIN_HEADER } from "./kafka-connect";
 import { STREAMS_ORIGIN_HEADER } from "./kafka-streams";
-import { SPRING_ATTEMPT_HEADER, SPRING_ORIGIN_HEADERS } from "./spring-kafka";
+import { SPRING_ATTEMPT_HEADER, SPRING_ORIGIN_HEADERS, SPRING_RETRY_HEADER } from "./spring-kafka";
 
 /** Headers with the topic that a record comes from. The last two are SmallRye's, and a usual one without a framework. */
 export const ORIGIN_HEADERS: readonly string[] = [
@@ -17,6 +17,10 @@ export const ORIGIN_HEADERS: readonly string[] = [
 
 /** Whether a header is among the diagnostics that Spring, Connect or Streams add to a dead letter. */
 export const isDiagnosticHeader = (name: string): boolean => /^kafka_dlt-|^__\w+\.errors\./i.test(name);
+
+/** Whether a framework has added a header because the record failed. The prefix is SmallRye's. */
+export const isFailureHeader = (name: string): boolean =>
+  isDiagnosticHeader(name) || SPRING_RETRY_HEADER.test(name) || name.startsWith("dead-letter-");
 
 const TERMS = "(?:dl[qtx]|dead[^a-z]?letters?)";
 const WORDS = `(?:${TERMS}|poison|quarantine|malformed|invalid|unparsable)`;

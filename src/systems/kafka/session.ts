@@ -1,4 +1,3 @@
-import type { RecordOrigin } from "../../core/contract/edit";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { toHostMap } from "../kit/fields";
@@ -7,7 +6,7 @@ import { Caches, runCalls } from "./call-context";
 import { kafkaChanges } from "./changes/source";
 import { announcedServers, clusterRights } from "./client/brokers";
 import { Cluster, type ClusterOptions } from "./client/cluster";
-import { fetchMetadata, needTopic } from "./client/metadata";
+import { fetchMetadata } from "./client/metadata";
 import { Documents, readValue } from "./documents/document";
 import { kafkaEdits } from "./edits/source";
 import { brokers, tlsIn } from "./fields";
@@ -42,16 +41,18 @@ export async function openSession(connection: Connection, context: SessionContex
   const documents = new Documents();
   const base = { connection, context, caches: new Caches(), decoder, subjects: registry?.subjects };
   const run = runCalls(cluster, text("Kafka at {0}", brokers.endpoint(values)), base);
-  const origin: RecordOrigin = {
-    registry,
-    partitionCount: (topic, signal) =>
-      run(signal, async (call) => (await needTopic(call.cluster, topic)).partitions.length),
-  };
 
   const session = {
     changes: kafkaChanges(run),
     decoder,
-    edits: kafkaEdits({ ...base, run, origin, clusterFor: (permit) => new Cluster({ ...options, permit }) }),
+    edits: kafkaEdits({ ...base, run, registry, clusterFor: (permit) => new Cluster({ ...options, permit }) }),
+    exports: {
+      async *read(request, signal) {
+        yield* request.isCheckpoint
+          ? (await import("./checkpoints/save-offsets")).readCheckpoint(run, request.places, signal)
+          : (await import("./transfer/export/export-records")).exportRecords(run, registry, request, signal);
+      },
+    },
     health: kafkaHealth(run, toControllers),
     lag: kafkaLag(connection, run),
     search: new KafkaSearch(run),

@@ -9,8 +9,6 @@ import type {
   EditSource,
   EditStep,
   InputProblem,
-  SendTarget,
-  SentRecord,
   Template,
   ValuePreview,
 } from "../../core/contract/edit";
@@ -93,8 +91,6 @@ export interface EditSourceOptions<Context> {
     options: ImportOptions,
   ) => Promise<EditDraft<Context>>;
   readonly restore?: (context: Context, input: RestoreInput) => Promise<EditDraft<Context>>;
-  /** Plans to send records again, if the system has records. */
-  readonly send?: (context: Context, records: readonly SentRecord[], to: SendTarget) => Promise<EditDraft<Context>>;
   /** Provides the template and the validation for edits with `inEditor`. */
   readonly editor?: EditorSupport<Context>;
 }
@@ -111,7 +107,7 @@ export interface EditUse {
 }
 
 export function editSource<Context>(options: EditSourceOptions<Context>): EditSource {
-  const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, send, editor } = options;
+  const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, editor } = options;
   const { import: draftImport, restore } = options;
 
   const find = (id: string) => {
@@ -184,9 +180,6 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
         planChange(signal, (context) => draftImport(context, target, input, chosen)),
     }),
     ...(restore && { restore: (input, signal) => planChange(signal, (context) => restore(context, input)) }),
-    ...(send && {
-      send: (records, to, signal) => planChange(signal, (context) => send(context, records, to)),
-    }),
     ...(editor && {
       template: (target, signal) => prepare(signal, (context) => editor.template(context, target)),
       validate: (target, document, signal) => prepare(signal, (context) => editor.validate(context, target, document)),

@@ -1,15 +1,6 @@
 import { l10n, window } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
-import type {
-  Answers,
-  AppliedEdit,
-  Edit,
-  EditOutcome,
-  EditPlan,
-  EditSource,
-  SendTarget,
-  SentRecord,
-} from "../../core/contract/edit";
+import type { Answers, AppliedEdit, Edit, EditOutcome, EditPlan, EditSource } from "../../core/contract/edit";
 import { planLines } from "../../core/edit-plan";
 import { Failure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
@@ -96,15 +87,6 @@ export class EditRunner {
     const [failure] = outcome?.failed ?? [];
     if (failure) throw failure;
     return outcome !== undefined;
-  }
-
-  /** Sends records again, also those of another connection. @param at the connection that gets them */
-  async send(at: Address, records: readonly SentRecord[], to: SendTarget): Promise<void> {
-    await this.runPlan(SENDING, at, async (_progress, signal) => {
-      const plan = await (await this.ask(at, async (edits) => edits)).send?.(records, to, signal);
-      if (!plan) throw new Failure({ code: "unsupported", what: text("This connection does not accept records.") });
-      return plan;
-    });
   }
 
   /**
@@ -245,4 +227,3 @@ export const formatTitle = ({ title }: EditAction): string => localize(title).re
 const SAVING: EditAction = { id: "save", title: text("Save") };
 
 /** Records are sent from the Search panel. */
-const SENDING: EditAction = { id: "send", title: text("Send Again") };

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { root } from "../../../src/core/address";
-import type { RecordOrigin } from "../../../src/core/contract/edit";
 import type { LoggedRecord, LogOffsets, LogSource } from "../../../src/core/contract/log-changes";
 import { holdsDeadLetters, toMainTopic } from "../../../src/core/frameworks/dead-letters";
 import { originTopic } from "../../../src/decoders/schemas/subjects";
@@ -8,7 +7,7 @@ import { MarkBudget } from "../../../src/features/changes/copy";
 import { RecordStore } from "../../../src/features/changes/packed/record-store";
 import { findDuplicateRecords } from "../../../src/features/changes/rules/duplicate-record";
 import { readNewRecords } from "../../../src/observer/changes/new-records";
-import { targetTopic } from "../../../src/systems/kafka/edits/produce/send-routes";
+import { readOrigin } from "../../../src/systems/kafka/transfer/import/dead-letters";
 import { finish } from "../../features/changes/rules/sample-changes";
 import { loadRecords } from "./recording/recorded";
 
@@ -85,8 +84,7 @@ describe("dead letters", () => {
   for (const [topic, origin] of Object.entries({ "refunds-dlt": "refunds", "lines.errors": "lines" }))
     it(`in ${topic} have one origin for Send Again, schemas and rules`, () => {
       for (const record of loadRecords(topic)) {
-        const sent = { ...record, name: "0@0", topic, partition: 0, origin: {} as RecordOrigin };
-        assert.equal(targetTopic(sent, { to: "original" }), origin);
+        assert.equal(readOrigin(record).topic, origin);
         assert.equal(originTopic({ name: topic, role: "value", headers: record.headers }), origin);
       }
       assert.equal(toMainTopic(topic), origin);

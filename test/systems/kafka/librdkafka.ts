@@ -12,6 +12,11 @@ export interface ConsumedRecord {
   readonly value: string | null;
 }
 
+export interface WholeRecord extends ConsumedRecord {
+  readonly timestamp: string;
+  readonly headers: readonly (readonly [string, string | null])[];
+}
+
 const PRELUDE = `
 import json, os
 from confluent_kafka import Consumer, Producer, TopicPartition, KafkaError
@@ -23,6 +28,15 @@ producer = Producer({**config, "partitioner": os.environ["PARTITIONER"]})
 for key in json.loads(os.environ["KEYS"]):
     producer.produce(topic, "librdkafka", key)
 assert producer.flush(60) == 0
+`;
+
+const WRITE = `${PRELUDE}
+raw = lambda text: None if text is None else text.encode("latin1")
+producer = Producer({**config, "compression.type": "lz4", "batch.num.messages": 7, "enable.idempotence": True})
+for one in json.loads(os.environ["RECORDS"]):
+    producer.produce(topic, raw(one["value"]), raw(one["key"]), one["partition"], timestamp=int(one["timestamp"]),
+                     headers=[(name, raw(value)) for name, value in one["headers"]])
+assert producer.flush(600) == 0
 `;
 
 const CONSUME = `${PRELUDE}
@@ -39,6 +53,9 @@ while pending:
         pending.discard(message.partition())
     else:
         records.append({"partition": message.partition(), "key": text(message.key()), "value": text(message.value())})
+        if "WHOLE" in os.environ:
+            headers = [(name, text(value)) for name, value in message.headers() or []]
+            records[-1].update(timestamp=str(message.timestamp()[1]), headers=headers)
 consumer.close()
 print(json.dumps(records))
 `;
@@ -54,6 +71,16 @@ export class Librdkafka {
 
   async consume(topic: string): Promise<readonly ConsumedRecord[]> {
     return JSON.parse(await runPython(CONSUME, { BROKERS: this.brokers, TOPIC: topic }, CONFLUENT_KAFKA));
+  }
+
+  async write(topic: string, records: readonly WholeRecord[]): Promise<void> {
+    await runPython(WRITE, { BROKERS: this.brokers, TOPIC: topic, RECORDS: JSON.stringify(records) }, CONFLUENT_KAFKA);
+  }
+
+  /** One partition after the other. */
+  async read(topic: string): Promise<readonly WholeRecord[]> {
+    const printed = await runPython(CONSUME, { BROKERS: this.brokers, TOPIC: topic, WHOLE: "1" }, CONFLUENT_KAFKA);
+    return (JSON.parse(printed) as WholeRecord[]).sort((one, other) => one.partition - other.partition);
   }
 
   async values(topic: string): Promise<readonly (string | null)[]> {

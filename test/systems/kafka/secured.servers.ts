@@ -13,7 +13,7 @@ import type { Values } from "../../../src/core/contract/system";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
-import { apply, Editor } from "./edits/editor";
+import { apply, Editor, toExport } from "./edits/editor";
 import { FollowedTree } from "./live/followed-tree";
 import { at, document, opened, rows, withSession } from "./opened";
 import { Tools } from "./tools";
@@ -300,18 +300,13 @@ describe("a secured cluster", () => {
     try {
       const [seen] = await editor.records("allowed");
       assert.ok(seen);
-      const records = [600_000, 1].map((bytes, at) => ({
-        ...seen,
-        offset: BigInt(at),
-        key: Buffer.from("k"),
-        value: Buffer.alloc(bytes),
-      }));
-      const denied = await apply(await editor.planSend([seen], { to: "own" }));
+      const records = toExport([600_000, 500_000].map((bytes) => ({ key: "k", value: "x".repeat(bytes) })));
+      const denied = await apply(await editor.planSend([seen], {}));
       assert.match(told(denied).join(" "), /TOPIC_AUTHORIZATION_FAILED.* Did not send 1 record/);
       await eventually(async () =>
-        assert.match(planned(await editor.planSend(records, "inbox")), /If inbox is compacted/),
+        assert.match(planned(await editor.planImport(records, "inbox")), /If inbox is compacted/),
       );
-      assert.deepEqual(told(await apply(await editor.planSend(records, "inbox"))), ["Sent 2 records."]);
+      assert.deepEqual(told(await apply(await editor.planImport(records, "inbox"))), ["Sent 2 records."]);
     } finally {
       await editor.close();
     }

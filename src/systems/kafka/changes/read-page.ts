@@ -4,7 +4,7 @@ import { gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
-import { withLeader } from "../client/metadata";
+import { type PartitionName, withLeader } from "../client/metadata";
 import { fetchExtents, greater, lesser, needExtent, partitionText } from "../client/offsets";
 import { PartitionLog, type Piece, type RecordEntry } from "../client/records/log";
 
@@ -59,7 +59,8 @@ const toRecord = ({ record, outcome, transactional, producerId }: RecordEntry): 
   isHeldBack: outcome === "unstable",
 });
 
-const skipOffsets = (why: Text, count: bigint | number): Gap => gap(why, { count: Number(count), unit: "offsets" });
+export const skipOffsets = (why: Text, count: bigint | number): Gap =>
+  gap(why, { count: Number(count), unit: "offsets" });
 
-const logChanged = (range: LogRange): Failure =>
+export const logChanged = (range: PartitionName): Failure =>
   new Failure({ code: "notFound", what: text("{0}: its log was truncated or replaced.", partitionText(range)) });

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
-import type { RecordOrigin } from "../../../core/contract/edit";
+import type { SchemaRegistry } from "../../../core/contract/decoding";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
@@ -18,10 +18,10 @@ export interface KafkaEditOptions extends Omit<CallContext, "cluster"> {
   /** Creates a cluster whose connections may send the permitted requests. The caller closes it. */
   readonly clusterFor: (permit: Permit) => Cluster;
   readonly run: RunCall;
-  readonly origin: RecordOrigin;
+  readonly registry: SchemaRegistry | undefined;
 }
 
-export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | "decoder" | "origin"> {
+export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | "decoder" | "registry"> {
   readonly signal: AbortSignal;
   /** Runs one call that only reads, with the full timeout. */
   look<T>(call: (cluster: Cluster) => Promise<T>): Promise<T>;
@@ -40,7 +40,7 @@ export type KafkaEditKind = EditKind<KafkaEditContext>;
 
 /** Opens connections of their own for an edit, and closes them afterwards. */
 export async function withEditContext<T>(
-  { connection, context, decoder, origin, clusterFor, run: runCall }: KafkaEditOptions,
+  { connection, context, decoder, registry, clusterFor, run: runCall }: KafkaEditOptions,
   signal: AbortSignal,
   run: (context: KafkaEditContext) => Promise<T>,
 ): Promise<T> {
@@ -51,7 +51,7 @@ export async function withEditContext<T>(
     return await run({
       connection,
       decoder,
-      origin,
+      registry,
       signal,
       brokerTimeout: Math.round(context.timeout() * BROKER_SHARE),
       look: (call) => runCall(signal, ({ cluster }) => call(cluster)),

@@ -11,7 +11,6 @@ import { EDITS_OF_KAFKA } from "./list";
 import { partitionReset, recordSkip } from "./offsets/partition-offset";
 import { offsetReset } from "./offsets/reset-offsets";
 import { producing } from "./produce/produce";
-import { sendAgain } from "./produce/send-again";
 import { recordDeletion } from "./records/delete-records";
 
 const KINDS: Readonly<Record<string, KafkaEditKind>> = {
@@ -29,9 +28,8 @@ const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   deleteTopic: topicDeletion,
 };
 
-export const kafkaEdits = (options: KafkaEditOptions): EditSource => ({
-  origin: options.origin,
-  ...editSource({
+export const kafkaEdits = (options: KafkaEditOptions): EditSource =>
+  editSource({
     system: "Kafka",
     access: options.connection.profile.access,
     decoder: options.decoder,
@@ -39,7 +37,7 @@ export const kafkaEdits = (options: KafkaEditOptions): EditSource => ({
     kinds: KINDS,
     withContext: (_, signal, run) => withEditContext(options, signal, run),
     forget: () => options.caches.clear(),
-    send: sendAgain,
+    import: async (...request) => (await import("../transfer/import/import-records")).draftImport(options, ...request),
+    restore: async (context, input) => (await import("../checkpoints/restore-offsets")).draftRestore(context, input),
     editor: recordEditor(options),
-  }),
-});
+  });

@@ -41,7 +41,7 @@ export async function planSearch(cluster: Cluster, target: KafkaTarget, request:
   return { ranges, hasFound: false, skipped: [] };
 }
 
-async function resolveTopics(
+export async function resolveTopics(
   cluster: Cluster,
   target: KafkaTarget,
   only: readonly number[] | undefined,

@@ -1,9 +1,11 @@
 // The commands that count, export and replay from the palette, where no panel says what is meant.
+
 import { l10n, window } from "vscode";
 import type { Address } from "../../../core/address";
 import { gapText } from "../../../core/coverage";
 import { plural, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
+import { compileFilter } from "../../../features/search/filter";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import { findSystem } from "../../../systems/index";
 import type { Bound } from "../../../webview/panel/protocol";
@@ -90,8 +92,11 @@ export function jobCommands(
     const connection = await pickEditableConnection(profiles, list, { title: localize(title), none });
     const address = connection && (await askLocation(observer, connection, title));
     const help = l10n.t("Narrow the list there, then choose “Send All Again…” from its “…” menu.");
-    const snapshot = address && (await read(title, address, help));
-    if (snapshot) await sendAgain(context, snapshot.hits);
+    const range = address && (await askRange(title, isLog(address), help));
+    if (!address || !range) return;
+    if (!range.from) return void panels.show(address);
+    const from = range.from.kind === "ago" ? { time: Date.now() - range.from.ms } : undefined;
+    await sendAgain(context, { places: [address], search: from && { filter: compileFilter({}), from } });
   }
 
   return {

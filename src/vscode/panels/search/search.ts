@@ -33,7 +33,7 @@ import { chooseLocations } from "./locations";
 import { openMatch } from "./open-match";
 import { type LocationsSnapshot, PanelSearch } from "./panel-search";
 import { exportCoverage } from "./search-view";
-import { editAndResend, sendAgain } from "./send";
+import { editAndResend, sendAgain, sendMatches } from "./send";
 import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
@@ -166,14 +166,14 @@ function searchPanel(
       else if (action === "copyAddress") await copy(toUri(hit.address).toString(), localize(text("Address copied")));
       else if (action === "copyValue") await copyValueAt(services, hit.address);
       else if (action === "compare") await compare(services.observer, hit, snapshot.hits);
-      else if (action === "send") await sendAgain(context, [hit]);
+      else if (action === "send") await sendAgain(context, { places: [hit.address] });
       else if (action === "resend") await editAndResend(context, hit);
       else if (action === "hide") await hide();
     },
     actOnAll: (action, listed, snapshot, open) =>
       isTransfer(action)
         ? transferMatches(context, action, snapshot, { listed, open })
-        : sendAgain(context, chosenBy(listed, snapshot.hits, hitId)),
+        : sendMatches(context, snapshot, listed, open),
   };
 
   function offerAt(location: Address) {

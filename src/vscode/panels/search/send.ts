@@ -1,21 +1,59 @@
 import { l10n, type QuickPickItem, window } from "vscode";
-import type { SendTarget, SentRecord } from "../../../core/contract/edit";
+import { type Address, child } from "../../../core/address";
 import type { SearchHit } from "../../../core/contract/search";
+import type { ImportOptions } from "../../../core/contract/transfer";
 import { hasCode, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
-import { sentRecord } from "../../../observer/edits/sent-record";
+import { chosenBy, groupBy } from "../../../core/group-by";
+import { text } from "../../../core/text";
+import { hitId } from "../../../features/search/running-search";
+import { withCopyPlan } from "../../../observer/transfer/copy-items";
+import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
 import { pickEditableConnection } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
+import type { LocationsSnapshot } from "./panel-search";
+import { askMatches } from "./transfer-matches";
+
+const SENDING = { id: "send", title: text("Send Again") };
+
+interface SendTarget extends NonNullable<ImportOptions["sendAgain"]> {
+  /** absent: each record's own or original topic */
+  readonly topic?: string;
+}
+
+/** Sends the matches of a search again: all, the listed ones, or some of them. Each connection has a plan of its own. */
+export async function sendMatches(
+  context: FeatureContext,
+  { locations, selectMatches }: LocationsSnapshot,
+  listed: readonly string[],
+  open?: string,
+): Promise<void> {
+  const withRecords = locations.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
+  for (const own of groupBy(withRecords, ({ address }) => context.services.observer.connection(address)).values()) {
+    const [first, ...others] = own.map(({ address }) => address);
+    if (!first || !selectMatches) return;
+    const hits = chosenBy(
+      listed,
+      own.flatMap((location) => location.hits),
+      hitId,
+    );
+    const selection = await askMatches(
+      l10n.t("Send Again"),
+      { ...selectMatches(first), places: [first, ...others] },
+      hits,
+      open,
+    );
+    if (!selection) return;
+    await sendAgain(context, selection);
+  }
+}
 
 /** Sends records again: to the topic they are in, to the one that a dead letter comes from, or to another one. */
 export async function sendAgain(
   { services: { observer, profiles }, editor, report }: FeatureContext,
-  hits: readonly SearchHit[],
+  chosen: Selection,
 ): Promise<void> {
-  const found = hits.filter(({ item }) => item.facts.has("offset"));
-  const [first] = found;
-  const own = first && observer.connection(first.address);
+  const own = observer.connection(chosen.places[0]);
   const title = l10n.t("Send Again");
   if (!own) return;
   // The connection that the records come from is the first to choose.
@@ -27,12 +65,21 @@ export async function sendAgain(
   const none = l10n.t("No profile has a connection to {0} yet.", findSystem(own.system)?.title ?? own.system);
   const connection = await pickEditableConnection(profiles, list, { title, none });
   if (!connection) return;
+  // Hits can be read only once, but a mistyped topic needs a second plan.
+  const records: Address[] = [];
+  for await (const hits of chosen.hits ?? []) for (const { address } of hits) records.push(address);
+  const [first, ...others] = records;
+  const selection: Selection = first ? { places: [first, ...others] } : chosen;
   let to = await askTarget(title);
   while (to) {
     try {
-      return await editor.send(connection, await readRecords(observer, found), to);
+      const target = to.topic === undefined ? connection : child(connection, "topics", to.topic);
+      await withCopyPlan(observer, selection, target, { sendAgain: to }, (planner) =>
+        editor.runPlan(SENDING, connection, planner),
+      );
+      return;
     } catch (error) {
-      if (to.to !== "topic" || !isFailure(error) || error.unconfirmed || hasCode(error, "cancelled")) throw error;
+      if (to.topic === undefined || !isFailure(error) || error.unconfirmed || hasCode(error, "cancelled")) throw error;
       // Nothing was sent, so the typed topic is offered for correction.
       report(error);
       to = await askTopic(title, to.topic);
@@ -47,33 +94,23 @@ export async function editAndResend({ services, editor }: FeatureContext, { addr
   if (edit) await editor.run(edit, [address]);
 }
 
-/** One search may have hits in several connections. */
-async function readRecords(
-  observer: FeatureContext["services"]["observer"],
-  hits: readonly SearchHit[],
-): Promise<readonly SentRecord[]> {
-  const { signal } = new AbortController();
-  const records: SentRecord[] = [];
-  for (const own of groupBy(hits, ({ address }) => observer.connection(address)).values()) {
-    const origin = own[0] && (await observer.recordOrigin(own[0].address, signal));
-    if (origin) for (const hit of own) records.push(sentRecord(hit, origin));
-  }
-  return records;
-}
-
 async function askTarget(title: string): Promise<SendTarget | undefined> {
-  const items: (QuickPickItem & { readonly to: SendTarget["to"] })[] = [
-    { label: l10n.t("To the same topic"), to: "own" },
+  const items: (QuickPickItem & { readonly to?: SendTarget })[] = [
+    { label: l10n.t("To the same topic"), to: {} },
     {
       label: l10n.t("To the original topic"),
       detail: l10n.t("For dead letters: the topic is read from a header."),
-      to: "original",
+      to: { toOriginalTopic: true },
     },
-    { label: l10n.t("To another topic…"), to: "topic" },
+    {
+      label: l10n.t("To the original topic, as a first attempt"),
+      detail: l10n.t("Removes retry and error headers, so that Spring retries the records again."),
+      to: { toOriginalTopic: true, asFirstAttempt: true },
+    },
+    { label: l10n.t("To another topic…") },
   ];
   const chosen = await window.showQuickPick(items, { title, ignoreFocusOut: true });
-  if (chosen?.to !== "topic") return chosen && { to: chosen.to };
-  return askTopic(title);
+  return chosen && (chosen.to ?? askTopic(title));
 }
 
 async function askTopic(title: string, value?: string): Promise<SendTarget | undefined> {
@@ -83,5 +120,5 @@ async function askTopic(title: string, value?: string): Promise<SendTarget | und
     ignoreFocusOut: true,
     prompt: l10n.t("Topic name"),
   });
-  return topic?.trim() ? { to: "topic", topic: topic.trim() } : undefined;
+  return topic?.trim() ? { topic: topic.trim() } : undefined;
 }

@@ -10,7 +10,7 @@ import { eventually } from "../../../support/eventually";
 import { Librdkafka } from "../librdkafka";
 import { at } from "../opened";
 import { Tools } from "../tools";
-import { apply, Editor } from "./editor";
+import { apply, Editor, toExport } from "./editor";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);
@@ -45,39 +45,56 @@ describe("Kafka edits with a connection that is cut at each step", () => {
     );
 
   for (const staysDown of [true, false])
-    it(`Send Again reports what was written, and repeats nothing (${staysDown ? "outage" : "reconnect"})`, async () => {
-      const [source, target] = [await newTopic(`source-${staysDown}`), await newTopic(`target-${staysDown}`)];
-      // Two requests.
-      const values = Array.from({ length: 501 }, (_, at) => `${at}`);
-      await tools.produce(
-        source,
-        values.map((value) => ({ value })),
-      );
-      const reports: { sent: number; unsent: number }[] = [];
+    it(`an import reports what was written, and repeats nothing (${staysDown ? "outage" : "reconnect"})`, async () => {
+      // Three requests, with two records each.
+      const topic = await newTopic(`import-${staysDown}`, 2, { "max.message.bytes": "1000" });
+      const values = [..."abcdef"].map((letter) => letter.repeat(350));
+      const lost: string[][] = [];
+      let unconfirmed = 0;
       await atEachStep(staysDown, async (editor, arm, step) => {
-        const records = (await editor.records(source)).map((record) => ({ ...record, key: Buffer.from(`${step}`) }));
-        const plan = await editor.planSend(records, target);
+        const file = toExport(values.map((value, nth) => ({ partition: nth < 4 ? 0 : 1, key: `${step}`, value })));
+        const plan = await editor.planImport(file, topic);
         arm();
         const outcome = await apply(plan);
         const report = told(outcome).join(" ");
         const sent = Number(/Sent (\d+) /.exec(report)?.[1] ?? 0);
         const unsent = Number(/Did not send (\d+)/.exec(report)?.[1] ?? 0);
-        assert.equal(isUnconfirmed(outcome), sent + unsent < 501, report);
-        reports.push({ sent, unsent });
+        assert.equal(isUnconfirmed(outcome), sent + unsent < 6, report);
+        lost.push(values.slice(sent, 6 - unsent));
+        if (!proxy.isCut) return;
+        proxy.restore();
+        const positions = report.match(/(?<=--resume-at )\S+/g) ?? [];
+        if (isUnconfirmed(outcome)) {
+          unconfirmed++;
+          assert.match(report, new RegExp(`The first is line ${sent + 2}\\.`));
+          const again = await editor.planImport(file, topic, { resumeAt: positions.at(-1) });
+          assert.match(planned(again), new RegExp(`^Import ${6 - sent} records`));
+        }
         if (!outcome.rest) return;
         assert.equal(/Unconfirmed records/.test(planned(outcome.rest)), isUnconfirmed(outcome));
-        proxy.restore();
-        assert.deepEqual((await apply(outcome.rest)).failed, []);
+        const rest = staysDown ? await editor.planImport(file, topic, { resumeAt: positions[0] }) : outcome.rest;
+        assert.deepEqual((await apply(rest)).failed, []);
       });
-      const all = await client.consume(target);
-      for (const [step, { sent, unsent }] of reports.entries()) {
+      const all = (await client.consume(topic)).toSorted((one, other) => one.partition - other.partition);
+      for (const [step, doubtful] of lost.entries()) {
         const written = all.filter(({ key }) => key === `${step}`).map(({ value }) => value);
-        const confirmed = [...values.slice(0, sent), ...values.slice(501 - unsent)];
-        assert.deepEqual(written, written.length === 501 ? values : confirmed, `step ${step}`);
+        const expected = written.length === 6 ? values : values.filter((value) => !doubtful.includes(value));
+        assert.deepEqual(written, expected, `step ${step}`);
       }
-      assert.ok(reports.some(({ sent, unsent }) => sent + unsent < 501));
-      assert.deepEqual(await client.values(source), values);
+      assert.ok(unconfirmed > 0);
     });
+
+  it("an export is whole, or fails", async () => {
+    const topic = await newTopic("export");
+    await tools.produce(topic, [{ value: "a" }, { value: "b" }]);
+    await atEachStep(true, async (editor, arm) => {
+      arm();
+      await editor.export({ places: [at("topics", topic)] }).then(
+        (content) => assert.match(content, /"value":"a".*"value":"b".*"complete":true/s),
+        (error: unknown) => assert.ok(proxy.isCut && isFailure(error)),
+      );
+    });
+  });
 
   it("Reset Offsets states what is skipped, and reports what was committed", async () => {
     const topic = await newTopic("offsets");

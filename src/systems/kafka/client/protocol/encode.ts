@@ -179,11 +179,6 @@ export class ByteWriter {
     this.uint8(left);
   }
 
-  /** Zigzag encoding, for the numbers within a record. */
-  varint(value: number): void {
-    this.unsignedVarint(value < 0 ? -value * 2 - 1 : value * 2);
-  }
-
   raw(value: Uint8Array): void {
     const at = this.grow(value.length);
     this.buffer.set(value, at);

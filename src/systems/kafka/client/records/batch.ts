@@ -60,6 +60,8 @@ const AT = {
   records: 61,
 } as const;
 
+export const BATCH_POSITIONS = AT;
+
 export interface BatchList {
   readonly batches: readonly RecordBatch[];
   /** the offset at which to continue; undefined if the bytes have no batch */

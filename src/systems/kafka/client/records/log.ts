@@ -87,7 +87,7 @@ export class PartitionLog implements LogReader {
   }
 
   /** undefined if `offset` is outside of the log */
-  private async fetch(offset: bigint, bytes: number, isolation: 0 | 1): Promise<Fetched | undefined> {
+  async fetch(offset: bigint, bytes: number, isolation: 0 | 1): Promise<Fetched | undefined> {
     const what = partitionText(this.name);
     const wanted = [{ ...this.name, offset }];
     const [found] = await fetchLogs(this.cluster, this.leader, wanted, { bytes, isolation }, what);

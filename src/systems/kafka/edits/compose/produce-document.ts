@@ -33,10 +33,10 @@ async function readTopic(
   return { topic, sample: await sampleTopic(context, topic, target.is === "topic" ? undefined : target.partition) };
 }
 
-const buildDocumentSource = ({ decoder, origin, signal }: KafkaEditContext, state: TopicState): DocumentSource => ({
+const buildDocumentSource = ({ decoder, registry, signal }: KafkaEditContext, state: TopicState): DocumentSource => ({
   ...state,
   decoder,
-  registry: origin.registry,
+  registry,
   signal,
 });
 

@@ -4,6 +4,7 @@ import { Failure } from "../../../../core/failure";
 import { count, text } from "../../../../core/text";
 import { fetchTopicConfig } from "../../client/configs";
 import type { KafkaEditContext } from "../context";
+import type { NewRecord } from "./record-batch";
 import { optionalRead } from "./topic-sample";
 
 /** Undefined if the topic's configuration cannot be read. */
@@ -18,24 +19,41 @@ export const keyRequired = (topic: string): Failure =>
     what: text("{0} is compacted and rejects records without a key, so nothing was written.", topic),
   });
 
+/** Further keys are not remembered, so each of their records counts. */
+const MAX_REMEMBERED_KEYS = 10_000;
+const MAX_REMEMBERED_KEY_BYTES = 1_000;
+
+/** Upper limits for the keys that records overwrite and delete. Records are added in the order of writing. */
+export class KeyTally {
+  replaced = 0;
+  deleted = 0;
+  private readonly lastEffects = new Map<string, "replaced" | "deleted">();
+
+  add({ key, value }: Pick<NewRecord, "key" | "value">): this {
+    if (!key) return this;
+    const effect = value ? "replaced" : "deleted";
+    this[effect]++;
+    if (this.lastEffects.size >= MAX_REMEMBERED_KEYS || key.length > MAX_REMEMBERED_KEY_BYTES) return this;
+    const id = Buffer.from(key).toString("latin1");
+    const earlier = this.lastEffects.get(id);
+    if (earlier) this[earlier]--;
+    this.lastEffects.set(id, effect);
+    return this;
+  }
+}
+
 export interface TopicWrite {
   readonly topic: string;
   readonly compacted: boolean | undefined;
-  /** in the order of writing */
-  readonly records: readonly { readonly key: Uint8Array | null; readonly value: Uint8Array | null }[];
+  readonly keys: KeyTally;
 }
 
 /** In a compacted topic, a record supersedes all earlier ones with its key. */
 export function compactionLoss(writes: readonly TopicWrite[]): Loss {
-  const affected = writes.filter(({ compacted, records }) => compacted !== false && records.some(({ key }) => key));
+  const affected = writes.filter(({ compacted, keys }) => compacted !== false && keys.replaced + keys.deleted > 0);
   if (!affected.length) return NO_LOSS;
-  const lastValues = affected.flatMap(({ records }) => {
-    const byKey = new Map<string, Uint8Array | null>();
-    for (const { key, value } of records) if (key) byKey.set(Buffer.from(key).toString("latin1"), value);
-    return [...byKey.values()];
-  });
-  const tombstones = lastValues.filter((value) => value === null).length;
-  const [replaced, deleted] = [count(lastValues.length - tombstones), count(tombstones)];
+  const replaced = count(affected.reduce((sum, { keys }) => sum + keys.replaced, 0));
+  const deleted = count(affected.reduce((sum, { keys }) => sum + keys.deleted, 0));
   const topics = affected.map(({ topic }) => topic).join(", ");
   return affected.every(({ compacted }) => compacted)
     ? unknownLoss(

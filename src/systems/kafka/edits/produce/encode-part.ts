@@ -54,7 +54,7 @@ export async function encodePart(
     input === undefined ? undefined : await encodeBySchema(context, source, input, Number(schema), existing);
   const framed = typed ? framedAs(role, Number(schema), typed) : encoded(role, bytes, schema, framing);
   // Eight bytes that begin like a schema ID may well be a number.
-  const expectsSchema = framing || (context.origin.registry && bytes.length !== 8);
+  const expectsSchema = framing || (context.registry && bytes.length !== 8);
   if (framed.bytes !== bytes || (expectsSchema && namedSchema(bytes, source))) {
     if (readSchemaId(framed.bytes) !== undefined)
       await assertHasSchema(context, { label, source, bytes: framed.bytes });
@@ -106,7 +106,7 @@ async function encodeBySchema(
 
 /** Without its schema, a value may still be shown as JSON or a number, which does not prove that consumers can read it. */
 async function assertHasSchema(
-  { decoder, signal, origin }: KafkaEditContext,
+  { decoder, signal, registry }: KafkaEditContext,
   { label, bytes, source }: WrittenBytes,
 ): Promise<void> {
   const { schema, problems, chosen } = await decoder.decode(bytes, source, signal);
@@ -115,7 +115,7 @@ async function assertHasSchema(
   throw new Failure({
     code: "invalid",
     what: text("{0} could not be decoded with schema {1}, so nothing was written.", label, String(readSchemaId(bytes))),
-    fix: origin.registry ? text("Choose a file with the encoded bytes.") : text("Add “registry” to the connection."),
+    fix: registry ? text("Choose a file with the encoded bytes.") : text("Add “registry” to the connection."),
   });
 }
 

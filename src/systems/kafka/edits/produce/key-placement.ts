@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../core/group-by";
-import { type Text, text } from "../../../../core/text";
-import { JAVA_PARTITIONER, PARTITIONERS } from "../../client/partitioner";
+import { joinSentences, type Text, text } from "../../../../core/text";
+import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../client/partitioner";
 import type { SampledRecord } from "./topic-sample";
 
 export interface Placement {
@@ -19,6 +19,45 @@ const ONLY_PARTITION: Placement = { partition: 0, basis: "observed", why: text("
 /** Brokers do not know which partitioner a topic's producers use, so it is inferred from the newest records. */
 export function keyPlacer(partitions: number, sample: readonly SampledRecord[] = []): (key: Uint8Array) => Placement {
   if (partitions === 1) return () => ONLY_PARTITION;
+  const { byKey, matching, chosen, observed, assumed } = inferPartitioner(partitions, sample);
+  return (key) => {
+    const partition = chosen.choosePartition(key, partitions);
+    const seen = [...new Set(byKey.get(keyId(key))?.map((record) => record.partition))];
+    const [first] = seen;
+    if (first !== undefined && seen.length === 1) return { partition: first, basis: "observed", why: SAME_KEY };
+    const agree =
+      matching.length > 0 && matching.every(({ choosePartition }) => choosePartition(key, partitions) === partition);
+    if (agree && !seen.length) return { partition, basis: "observed", why: observed };
+    return { partition, basis: byKey.size ? "unclear" : "assumed", why: assumed };
+  };
+}
+
+/** What `keyPlacer` decides, as data: a resumed import must place keys as before, although the newest records differ by then. */
+export interface KeyRule {
+  readonly partitioner: Partitioner;
+  /** the partitions of recent keys that the partitioner would put elsewhere, by `hashKey` */
+  readonly exceptions: ReadonlyMap<number, number>;
+  readonly why?: Text;
+}
+
+export function inferKeyRule(partitions: number, sample: readonly SampledRecord[] = []): KeyRule {
+  const { matching, chosen, observed, assumed } = inferPartitioner(partitions, sample);
+  const place = keyPlacer(partitions, sample);
+  const moved = sample.flatMap(({ key }) =>
+    key && place(key).partition !== chosen.choosePartition(key, partitions) ? [key] : [],
+  );
+  const why = matching.length === 1 ? observed : assumed;
+  return {
+    partitioner: chosen,
+    exceptions: new Map(moved.map((key) => [hashKey(key), place(key).partition])),
+    why: moved.length ? joinSentences(SAME_KEY, why) : why,
+  };
+}
+
+export const placeKey = ({ partitioner, exceptions }: KeyRule, key: Uint8Array, partitions: number): number =>
+  (exceptions.size ? exceptions.get(hashKey(key)) : undefined) ?? partitioner.choosePartition(key, partitions);
+
+function inferPartitioner(partitions: number, sample: readonly SampledRecord[]) {
   const keyed = sample.flatMap(({ key, partition }) => (key ? [{ key, partition }] : []));
   const byKey = groupBy(keyed, ({ key }) => keyId(key));
   const matching = PARTITIONERS.filter(({ choosePartition }) => {
@@ -33,16 +72,9 @@ export function keyPlacer(partitions: number, sample: readonly SampledRecord[] =
     "Partitioner: {0}. If the topic's producers use another one, a key ends up in two partitions.",
     chosen.name,
   );
-  return (key) => {
-    const partition = chosen.choosePartition(key, partitions);
-    const seen = [...new Set(byKey.get(keyId(key))?.map((record) => record.partition))];
-    const [first] = seen;
-    if (first !== undefined && seen.length === 1) return { partition: first, basis: "observed", why: SAME_KEY };
-    const agree =
-      matching.length > 0 && matching.every(({ choosePartition }) => choosePartition(key, partitions) === partition);
-    if (agree && !seen.length) return { partition, basis: "observed", why: observed };
-    return { partition, basis: byKey.size ? "unclear" : "assumed", why: assumed };
-  };
+  return { byKey, matching, chosen, observed, assumed };
 }
+
+const hashKey = (key: Uint8Array): number => murmur2(key) >>> 0;
 
 const keyId = (key: Uint8Array): string => Buffer.from(key).toString("latin1");

@@ -8,7 +8,7 @@ import { isLed, type Topic } from "../../client/metadata";
 import { recordValueSource } from "../../records/record-decoder";
 import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
 import { describeOwners } from "../topic-owner";
-import { compactionLoss, isCompacted, keyRequired } from "./compaction";
+import { compactionLoss, isCompacted, KeyTally, keyRequired } from "./compaction";
 import { type EncodedPart, encodePart, findBinaryExample, scalarRule } from "./encode-part";
 import { keyPlacer, type Placement } from "./key-placement";
 import { areKeyed, compareWithNeighbors } from "./neighbors";
@@ -19,7 +19,7 @@ import { type SampledRecord, sampleTopic } from "./topic-sample";
 import { writableTopic, writeRecord } from "./write-record";
 
 /** limit in bytes for key, value and headers; a broker closes the connection if a request has more than 100 MiB */
-const LARGEST = 64 * 1024 * 1024;
+export const MAX_RECORD_BYTES = 64 * 1024 * 1024;
 
 /** Writes one record, at most once. */
 export const producing: KafkaEditKind = {
@@ -57,11 +57,11 @@ export const producing: KafkaEditKind = {
     const headers = parsed.map((pair) => ({ key: Buffer.from(pair.name), value: Buffer.from(pair.value) }));
     const typedKey = readContentAnswer(answers, "key");
     const bytes = (content?.length ?? 0) + (typedKey?.length ?? 0) + Buffer.byteLength(pairs);
-    if (bytes > LARGEST)
+    if (bytes > MAX_RECORD_BYTES)
       throw new Failure({
         code: "tooLarge",
         what: text("A record of {0} is too large to be sent.", size(bytes)),
-        why: text("The limit is {0}.", size(LARGEST)),
+        why: text("The limit is {0}.", size(MAX_RECORD_BYTES)),
       });
     const wanted = target.is === "partition" ? target.partition : typed(answers, "partition");
     const sample = await sampleTopic(context, topic, target.is === "partition" ? target.partition : undefined);
@@ -103,7 +103,7 @@ export async function recordPlan(
   const { partition, why } = choosePartition(topic, wanted, placement);
   return {
     question: text("Write a record to {0}, partition {1}?", topic.name, partition),
-    destroys: compactionLoss([{ topic: topic.name, compacted, records: [record] }]),
+    destroys: compactionLoss([{ topic: topic.name, compacted, keys: new KeyTally().add(record) }]),
     sideEffects: [
       ...(await listConcerns(context, planned)),
       ...(placement?.basis === "observed" && placement.partition !== partition

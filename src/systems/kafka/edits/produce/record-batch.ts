@@ -1,74 +1,121 @@
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { crc32c } from "../../../../core/crc32";
-import { ByteWriter } from "../../client/protocol/encode";
+import { BATCH_POSITIONS as AT } from "../../client/records/batch";
 import type { LogRecord } from "../../client/records/record-cursor";
 
 export type NewRecord = Pick<LogRecord, "timestamp" | "key" | "value" | "headers">;
+type Content = Omit<NewRecord, "timestamp">;
 
-/** A record batch of format 2: without compression, transaction and producer id. All records get the time of the first. */
-export const writeBatch = (records: readonly NewRecord[]): Uint8Array =>
-  encodeBatch(records, UNCOMPRESSED, encodeBody(records));
+/** Milliseconds since 1970. Some producers write nanoseconds, which only a bigint holds. */
+export type Timestamp = number | bigint;
 
-/** Like `writeBatch`, with the codec that every broker and client supports. */
-export const writeGzipBatch = async (records: readonly NewRecord[]): Promise<Uint8Array> =>
-  encodeBatch(records, GZIP, await promisify(gzip)(encodeBody(records)));
-
-const UNCOMPRESSED = 0;
 const GZIP = 1;
+/** The most that a record has beside its content: length, attributes, time and offset. */
+const MAX_RECORD_OVERHEAD = 21;
+const MAX_SHORT_DELTA = 2 ** 30;
 
-const encodeBody = (records: readonly NewRecord[]): Uint8Array => Buffer.concat(records.map(recordBytes));
-
-function encodeBatch(records: readonly NewRecord[], codec: number, body: Uint8Array): Uint8Array {
-  const { timestamp = 0n } = records[0] ?? {};
-  const checked = new ByteWriter();
-  // No other flags: the time is the producer's.
-  checked.int16(codec);
-  // The last record's offset from the first one.
-  checked.int32(records.length - 1);
-  checked.int64(timestamp);
-  checked.int64(timestamp);
-  // Producer id, epoch and sequence number: none.
-  checked.int64(-1n);
-  checked.int16(-1);
-  checked.int32(-1);
-  checked.int32(records.length);
-  checked.raw(body);
-  const batch = new ByteWriter();
-  batch.int64(0n);
-  batch.int32(HEAD + checked.bytes.length);
-  // The leader's epoch is filled in by the broker.
-  batch.int32(-1);
-  batch.int8(2);
-  // The checksum is unsigned, but written as a signed number.
-  batch.int32(crc32c(checked.bytes) | 0);
-  batch.raw(checked.bytes);
-  return batch.bytes;
+export function writeBatch(records: readonly NewRecord[]): Buffer {
+  const batch = new BatchBuilder();
+  for (const record of records) batch.add(record, record.timestamp);
+  return batch.finish();
 }
 
-/** bytes between the length and the part that the checksum covers */
-const HEAD = 9;
+/** The same batch with the codec that every broker and client supports. */
+export async function compressBatch(plain: Buffer): Promise<Buffer> {
+  const batch = Buffer.concat([plain.subarray(0, AT.records), await promisify(gzip)(plain.subarray(AT.records))]);
+  batch.writeInt16BE(GZIP, AT.attributes);
+  return seal(batch);
+}
 
-function recordBytes({ key, value, headers }: NewRecord, offset: number): Uint8Array {
-  const body = new ByteWriter();
-  body.int8(0);
-  // Time and offset, relative to those of the batch.
-  body.varint(0);
-  body.varint(offset);
-  writeBytes(body, key);
-  writeBytes(body, value);
-  body.varint(headers.length);
-  for (const header of headers) {
-    writeBytes(body, header.key);
-    writeBytes(body, header.value);
+/** The most bytes that a record takes, even as a batch of its own. */
+export const estimateSize = (record: Content): number => AT.records + MAX_RECORD_OVERHEAD + measureContent(record);
+
+export function measureContent({ key, value, headers }: Content): number {
+  let bytes = measureBytes(key) + measureBytes(value) + measureVarint(headers.length);
+  for (const header of headers) bytes += measureBytes(header.key) + measureBytes(header.value);
+  return bytes;
+}
+
+/** Builds a record batch of format 2, without compression, transaction and producer ID. */
+export class BatchBuilder {
+  count = 0;
+  size: number = AT.records;
+  private bytes: Buffer;
+  private firstTime: Timestamp = 0;
+  private maxTime: Timestamp = 0;
+
+  constructor(capacity = 0) {
+    this.bytes = Buffer.allocUnsafe(AT.records + capacity);
   }
-  const record = new ByteWriter();
-  record.varint(body.bytes.length);
-  record.raw(body.bytes);
-  return record.bytes;
+
+  add(record: Content, time: Timestamp): void {
+    if (this.count === 0) this.firstTime = time;
+    if (this.count === 0 || time > this.maxTime) this.maxTime = time;
+    const content = measureContent(record);
+    if (this.size + MAX_RECORD_OVERHEAD + content > this.bytes.length)
+      this.bytes = Buffer.concat([this.bytes], 2 * this.size + MAX_RECORD_OVERHEAD + content);
+    const delta = subtract(time, this.firstTime);
+    const deltaBytes = typeof delta === "number" ? measureVarint(delta) : delta.length;
+    this.writeVarint(1 + deltaBytes + measureVarint(this.count) + content);
+    this.bytes[this.size++] = 0;
+    if (typeof delta === "number") this.writeVarint(delta);
+    else for (const byte of delta) this.bytes[this.size++] = byte;
+    this.writeVarint(this.count++);
+    this.writeBytes(record.key);
+    this.writeBytes(record.value);
+    this.writeVarint(record.headers.length);
+    for (const { key, value } of record.headers) {
+      this.writeBytes(key);
+      this.writeBytes(value);
+    }
+  }
+
+  finish(): Buffer {
+    const batch = this.bytes.subarray(0, this.size).fill(0, 0, AT.records);
+    // The broker fills in the leader's epoch.
+    batch.writeInt32BE(-1, AT.leaderEpoch);
+    batch.writeInt8(2, AT.magic);
+    batch.writeInt32BE(this.count - 1, AT.lastOffsetDelta);
+    batch.writeBigInt64BE(BigInt(this.firstTime), AT.baseTimestamp);
+    batch.writeBigInt64BE(BigInt(this.maxTime), AT.maxTimestamp);
+    // Producer ID, epoch and sequence number are -1.
+    batch.fill(0xff, AT.producerId, AT.count);
+    batch.writeInt32BE(this.count, AT.count);
+    return seal(batch);
+  }
+
+  private writeBytes(bytes: Uint8Array | null): void {
+    this.writeVarint(bytes ? bytes.length : -1);
+    if (!bytes) return;
+    this.bytes.set(bytes, this.size);
+    this.size += bytes.length;
+  }
+
+  private writeVarint(value: number): void {
+    let rest = zigzag(value);
+    for (; rest > 0x7f; rest >>>= 7) this.bytes[this.size++] = rest | 0x80;
+    this.bytes[this.size++] = rest;
+  }
 }
 
-function writeBytes(writer: ByteWriter, bytes: Uint8Array | null): void {
-  writer.varint(bytes ? bytes.length : -1);
-  if (bytes) writer.raw(bytes);
+function seal(batch: Buffer): Buffer {
+  batch.writeInt32BE(batch.length - AT.leaderEpoch, AT.length);
+  batch.writeUInt32BE(crc32c(batch.subarray(AT.attributes)), AT.checksum);
+  return batch;
 }
+
+/** A small difference as a number, and any other as the bytes of its varlong. */
+function subtract(time: Timestamp, base: Timestamp): number | readonly number[] {
+  if (typeof time === "number" && typeof base === "number" && Math.abs(time - base) < MAX_SHORT_DELTA)
+    return time - base;
+  const delta = BigInt.asIntN(64, BigInt(time) - BigInt(base));
+  const bytes: number[] = [];
+  let rest = (delta << 1n) ^ (delta >> 63n);
+  for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
+  return [...bytes, Number(rest)];
+}
+
+const zigzag = (value: number): number => (value << 1) ^ (value >> 31);
+const measureVarint = (value: number): number => ((38 - Math.clz32(zigzag(value) | 1)) / 7) | 0;
+const measureBytes = (bytes: Uint8Array | null): number => (bytes ? measureVarint(bytes.length) + bytes.length : 1);

@@ -36,7 +36,7 @@ const untransformed = (label: Text, rule: string): Failure =>
  * @param sample the newest records. If most have no ID either, the subject is not in use.
  */
 export async function checkUnframedPart(
-  { origin: { registry }, signal }: KafkaEditContext,
+  { registry, signal }: KafkaEditContext,
   { label, bytes, source, isVerbatim }: WrittenPart,
   sample: readonly RecordContent[],
 ): Promise<readonly Text[]> {
@@ -72,7 +72,7 @@ export async function checkUnframedPart(
  * Serializers with `use.latest.version` run those of the subject's latest version, whatever ID a record has.
  */
 export async function checkSchemaRules(
-  { origin: { registry }, signal }: KafkaEditContext,
+  { registry, signal }: KafkaEditContext,
   { label, bytes, source, isVerbatim }: WrittenPart,
 ): Promise<readonly Text[]> {
   const named = namedSchema(bytes, source);

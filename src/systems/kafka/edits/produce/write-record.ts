@@ -6,7 +6,7 @@ import { addressIn } from "../../call-context";
 import { isInternal, needPartition, needTopic, type Topic } from "../../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
-import { type NewRecord, writeBatch, writeGzipBatch } from "./record-batch";
+import { type NewRecord, writeBatch } from "./record-batch";
 
 export interface Target {
   /** the topic when the partition was chosen */
@@ -23,7 +23,7 @@ export async function writeRecord(context: KafkaEditContext, target: Target, rec
   const outcome = (produced: Produced | UncertainFailure) =>
     buildOutcome(context, topic.name, partition, produced, nothing);
   try {
-    return outcome(await produce(context, target, [record]));
+    return outcome(await produce(context, target, writeBatch([record])));
   } catch (error) {
     if (error instanceof UncertainFailure) return outcome(error);
     throw error;
@@ -37,8 +37,7 @@ export async function writeRecord(context: KafkaEditContext, target: Target, rec
 export async function produce(
   context: KafkaEditContext,
   { topic, partition, byKey }: Target,
-  records: readonly NewRecord[],
-  compress = false,
+  batch: Uint8Array,
 ): Promise<Produced> {
   const { name } = topic;
   const nothing = nothingWritten(name, partition);
@@ -51,7 +50,6 @@ export async function produce(
       throw changed(text("{0} now has a different number of partitions.", name));
     const { leader } = needPartition(now, partition);
     if (leader < 0) throw leaderless(name, partition);
-    const batch = compress ? await writeGzipBatch(records) : writeBatch(records);
     const request = produceRequest(name, partition, batch, context.brokerTimeout);
     return await context.send(leader, "Produce", request, (response) => readProduced(response, name, partition));
   } catch (error) {

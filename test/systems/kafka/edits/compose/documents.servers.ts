@@ -11,7 +11,6 @@ import { freePort } from "../../../../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../../../../dev/servers/registry";
 import { servers } from "../../../../../dev/servers/shared";
 import type { Address } from "../../../../../src/core/address";
-import type { SentRecord } from "../../../../../src/core/contract/edit";
 import { planned } from "../../../../support/editor";
 import { NEVER, say } from "../../../../support/session";
 import { Librdkafka } from "../../librdkafka";
@@ -19,6 +18,7 @@ import { at } from "../../opened";
 import { runScript, serializeExamples, type Written } from "../../registry/confluent";
 import { withGuids } from "../../registry/guids";
 import { Tools } from "../../tools";
+import type { FoundRecord } from "../editor";
 import { apply, Editor } from "../editor";
 
 /** How Confluent's client reads each topic of serialize.py. */
@@ -43,7 +43,7 @@ const RULES = {
 const POINT = JSON.stringify({ type: "record", name: "Point", fields: [{ name: "x", type: "long" }] });
 
 const hexOf = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString("hex");
-const contentOf = ({ key, value, headers, partition }: SentRecord) => ({
+const contentOf = ({ key, value, headers, partition }: FoundRecord) => ({
   partition,
   key: hexOf(key),
   value: hexOf(value),
@@ -99,14 +99,14 @@ describe("producing from a document", () => {
     );
   const plan = (target: Address, document: string) => editor.plan("produceInEditor", target, { document });
   /** Returns the record as the broker has stored it. */
-  async function produce(target: Address, document: string): Promise<SentRecord> {
+  async function produce(target: Address, document: string): Promise<FoundRecord> {
     const { reveal } = await apply(await plan(target, document));
     const [, topic = "", partition, offset] = reveal?.path ?? [];
     const record = (await editor.records(topic)).find(({ name }) => name === `${topic}/${partition}@${offset}`);
     assert.ok(record);
     return record;
   }
-  const deserialized = (records: readonly SentRecord[]) => {
+  const deserialized = (records: readonly FoundRecord[]) => {
     const list = records.map((record) => {
       const { value: hex, headers } = contentOf(record);
       return { kind: KINDS[record.topic.slice(PREFIX.length)], topic: record.topic, hex, headers };
@@ -128,7 +128,7 @@ describe("producing from a document", () => {
   });
 
   it("prefills records that Confluent's deserializers read, and keeps edited 64-bit numbers exact", async () => {
-    const records: SentRecord[] = [];
+    const records: FoundRecord[] = [];
     for (const { topic } of written) {
       const document = (await template(at("topics", topic)))
         .replace(/("(?:id|micros|n)": )0\b(?=.*(long|integer))/, "$19223372036854775807")

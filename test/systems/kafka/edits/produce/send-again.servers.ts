@@ -2,31 +2,21 @@
 
 import assert from "node:assert/strict";
 import { servers } from "../../../../../dev/servers/shared";
-import type { SendTarget, SentRecord } from "../../../../../src/core/contract/edit";
-import { NEVER, say } from "../../../../support/session";
+import { utf8 } from "../../../../../src/core/bytes";
+import { planned } from "../../../../support/editor";
+import { say } from "../../../../support/session";
+import { at } from "../../opened";
 import { Tools } from "../../tools";
-import { Editor } from "../editor";
+import { apply, Editor } from "../editor";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);
-const [SOURCE, TARGET] = ["send-again.servers", "send-again.servers-target"];
+const newTopic = tools.topicFactory("send-again");
 
 describe("sending records again to a real Kafka", () => {
   let editor: Editor;
 
-  const recordOf = (at: number, headers: Readonly<Record<string, string>> = {}): SentRecord => ({
-    name: `${SOURCE}/0@${at}`,
-    origin: editor.origin,
-    topic: SOURCE,
-    partition: 0,
-    offset: BigInt(at),
-    key: Buffer.from(`key ${at}`),
-    value: at % 5 ? Buffer.from([0xff, at % 256]) : null,
-    headers: Object.entries(headers).map(([key, value]) => ({ key: Buffer.from(key), value: Buffer.from(value) })),
-  });
-
   before(async () => {
-    await tools.createTopics({ topic: SOURCE, numPartitions: 1 }, { topic: TARGET, numPartitions: 3 });
     editor = await Editor.open({ brokers: kafka.brokers });
   });
 
@@ -35,40 +25,44 @@ describe("sending records again to a real Kafka", () => {
     await tools.cleanUp();
   });
 
-  const ends = async (topic: string) =>
-    Object.values(await tools.offsets(topic, -1)).reduce((sum: number, end) => sum + Number(end), 0);
-  const plan = (records: readonly SentRecord[], to: SendTarget) => editor.planSend(records, to);
-
-  it("writes each once, in few requests, where Java's producer would", async () => {
-    const records = Array.from({ length: 1_700 }, (_, at) => recordOf(at, { trace: `${at}` }));
-    const planned = await plan(records, { to: "topic", topic: TARGET });
-    assert.equal(say(planned.question), "Send 1,700 records again?");
-    const { done, rest } = await planned.apply(() => {}, NEVER);
-    assert.deepEqual([done.map(say), rest], [["Sent 1,700 records."], undefined]);
-    assert.equal(await ends(TARGET), 1_700);
-  });
-
-  it("finds the topic of a dead letter in its header, and says which header is missing", async () => {
-    const before = await ends(TARGET);
-    const dead = recordOf(1, { "kafka_dlt-original-topic": TARGET });
-    await (await plan([dead], { to: "original" })).apply(() => {}, NEVER);
-    assert.equal(await ends(TARGET), before + 1);
-    await assert.rejects(plan([recordOf(2)], { to: "original" }), /No header of send-again.servers\/0@2/);
-  });
-
-  it("stops half-way when it is cancelled, and goes on from there without sending one twice", async () => {
-    const before = await ends(SOURCE);
-    const planned = await plan(
-      Array.from({ length: 2_000 }, (_, at) => recordOf(at)),
-      { to: "own" },
-    );
+  it("sends more records than a panel loads, and continues after a stop without sending one twice", async () => {
+    const topic = await newTopic("many", 1, { "max.message.bytes": "100000" });
+    for (let batch = 0; batch < 3; batch++)
+      await tools.produce(
+        topic,
+        Array.from({ length: 4_000 }, (_, nth) => ({ value: `${nth}` })),
+      );
+    const content = await editor.export({ places: [at("topics", topic)] });
+    const plan = await editor.planImport(content, at(), { copiedFrom: at(), sendAgain: {} });
+    assert.equal(say(plan.question), "Send 12,000 records again?");
     const stop = new AbortController();
-    const { left, rest } = await planned.apply(() => stop.abort(), stop.signal);
-    assert.ok(rest, left.map(say).join());
-    const sent = (await ends(SOURCE)) - before;
-    assert.ok(sent > 0 && sent < 2_000, `${sent}`);
-    const after = await rest.apply(() => {}, NEVER);
-    assert.equal(after.rest, undefined);
-    assert.equal(await ends(SOURCE), before + 2_000);
+    const { failed, rest } = await plan.apply(() => stop.abort(), stop.signal);
+    assert.deepEqual(failed, []);
+    assert.ok(rest);
+    assert.equal((await apply(rest)).rest, undefined);
+    assert.deepEqual(Object.values(await tools.offsets(topic, -1)), ["24000"]);
+  });
+
+  it("returns a dead letter to where it failed last, if asked without its retry headers", async () => {
+    const [dead, topic] = [await newTopic("dead"), await newTopic("original", 3)];
+    const headers = {
+      tenant: "a",
+      "kafka_dlt-original-topic": ["an-earlier-topic", topic],
+      "kafka_dlt-original-partition": [Buffer.of(0, 0, 0, 1), Buffer.of(0, 0, 0, 2)],
+      "kafka_exception-message": "failed",
+      "retry_topic-attempts": Buffer.of(0, 0, 0, 4),
+    };
+    await tools.produce(dead, [{ value: "order", headers }]);
+    const records = await editor.records(dead);
+    assert.match(planned(await editor.planSend(records, { toOriginalTopic: true })), /Spring does not retry/);
+    const plan = await editor.planSend(records, { toOriginalTopic: true, asFirstAttempt: true });
+    assert.doesNotMatch(planned(plan), /Spring/);
+    await apply(plan);
+    const copies = await editor.records(topic);
+    assert.deepEqual(
+      copies.map((copy) => [copy.partition, copy.headers.map(({ key }) => utf8(key))]),
+      [[2, ["tenant"]]],
+    );
+    await assert.rejects(editor.planSend(copies, { toOriginalTopic: true }), /No header of \S+\/2@0/);
   });
 });

@@ -6,6 +6,7 @@ import { CompressionTypes } from "kafkajs";
 import { servers } from "../../../../../dev/servers/shared";
 import { planned, told } from "../../../../support/editor";
 import { countKeyPlaces, Librdkafka } from "../../librdkafka";
+import { at } from "../../opened";
 import { avroRecord, fixedRegistry } from "../../registry/fixed-registry";
 import { Tools } from "../../tools";
 import { apply, Editor } from "../editor";
@@ -14,7 +15,7 @@ const { kafka } = servers();
 const tools = new Tools(kafka);
 const client = new Librdkafka(tools.bootstrap);
 const newTopic = tools.topicFactory("send-preserves");
-const OWN = { to: "own" } as const;
+const OWN = {};
 const KEYS = Array.from({ length: 60 }, (_, at) => `order-${at}`);
 
 describe("what Send Again preserves", () => {
@@ -61,16 +62,8 @@ describe("what Send Again preserves", () => {
     }
     const all = await client.consume(topic);
     assert.deepEqual([all.length, countKeyPlaces(all)], [180, 60]);
-    const origin = { partitionCount: async () => 12 };
-    assert.match(
-      planned(
-        await editor.planSend(
-          records.map((record) => ({ ...record, origin })),
-          OWN,
-        ),
-      ),
-      /CRC32/,
-    );
+    const wider = (await editor.export({ places: [at("topics", topic)] })).replace('Count":6', 'Count":12');
+    assert.match(planned(await editor.planImport(wider, topic, { sendAgain: OWN })), /CRC32/);
   });
 
   it("follows the partitioner of another topic, or names the one it assumes", async () => {
@@ -92,7 +85,7 @@ describe("what Send Again preserves", () => {
       { key: "k", value: "spring", headers: spring },
       { key: "k", value: "connect", headers: connect },
     ]);
-    await apply(await editor.planSend(await editor.records(dead), { to: "original" }));
+    await apply(await editor.planSend(await editor.records(dead), { toOriginalTopic: true }));
     const places = (await client.consume(topic)).map(({ partition, value }) => `${partition} ${value}`);
     assert.deepEqual(places.sort(), ["4 spring", "5 connect"]);
   });
@@ -131,14 +124,17 @@ describe("what Send Again preserves", () => {
     await (await begin("aborted")).abort();
     const open = await begin("open");
     const records = await editor.records(topic);
-    await open.abort();
+    const exported = await editor.export({ places: [at("topics", topic)] });
     const plan = await editor.planSend(records, target);
+    await open.abort();
+    assert.deepEqual(exported.match(/"value":"\w+"/g), ['"value":"committed"']);
+    assert.match(exported, /"complete":false.* is still open/);
     await apply(plan);
     assert.deepEqual(await client.values(target), ["committed"]);
-    assert.match(planned(plan), /1 record whose transaction was aborted\..*1 record, because .* still open/);
+    assert.match(planned(plan), /1 record whose transaction was aborted/);
     await assert.rejects(
       editor.planSend(
-        records.filter(({ outcome }) => outcome),
+        records.filter(({ hit }) => hit.outcome),
         target,
       ),
       /no records to send.*aborted/,
@@ -157,19 +153,14 @@ describe("what Send Again preserves", () => {
     assert.deepEqual(await client.values(target), values);
   });
 
-  it("compresses a large record, and lets no record overtake a refused one", async () => {
+  it("compresses a large record, and writes nothing if one is too large even so", async () => {
     const [topic, tiny] = [await newTopic("large"), await newTopic("tiny", 1, { "max.message.bytes": "500" })];
     const messages = ["before", "x".repeat(2_000_000), "after"].map((value) => ({ key: "k", value }));
     const producer = tools.client.producer();
     await producer.connect();
     await producer.send({ topic, messages, compression: CompressionTypes.GZIP }).finally(() => producer.disconnect());
     const records = await editor.records(topic);
-    const refused = await apply(await editor.planSend(records, tiny));
-    assert.deepEqual(await client.values(tiny), ["before"]);
-    assert.match(
-      told(refused).join(" "),
-      /^Sent 1 of 3 .* stopped before \S+@1\. MESSAGE_TOO_LARGE.* Did not send 2 of 3/,
-    );
+    await assert.rejects(editor.planSend(records, tiny), /@1 cannot be sent.* exceeds max.message.bytes/);
     await apply(await editor.planSend(records, OWN));
     const printed = await tools.tool("consumer.ConsoleConsumer", [
       "--topic",

@@ -1,0 +1,85 @@
+import type { SchemaRegistry } from "../../../../core/contract/decoding";
+import type { ExportPage, ExportRequest } from "../../../../core/contract/transfer";
+import type { RunCall } from "../../call-context";
+import type { LogRecord } from "../../client/records/record-cursor";
+import { estimateSize } from "../../edits/produce/record-batch";
+import { resolveTopics } from "../../search/plan";
+import { type KafkaTarget, requireTarget } from "../../tree/target";
+import { type Note, toRecordLine } from "../lines";
+import { CommittedLog, type Omissions } from "./committed-log";
+import { findLogs, LogSelection, type SelectedLog } from "./select-logs";
+import { TopicNotes } from "./topic-notes";
+
+/** Small pages are collected before they reach the old heap. */
+const PAGE_BYTES = 256 * 1024;
+/** So many partitions are interleaved by time. Each holds its batches in memory, so further ones come afterwards. */
+const MAX_MERGED_LOGS = 32;
+const MAX_FETCH_BYTES = 1024 * 1024;
+/** for one response of each merged partition */
+const MERGE_BYTES = 8 * 1024 * 1024;
+
+/** Reads committed records, up to the ends that their logs had at the start. */
+export async function* exportRecords(
+  run: RunCall,
+  registry: SchemaRegistry | undefined,
+  { places, hits }: ExportRequest,
+  signal: AbortSignal,
+): AsyncGenerator<ExportPage> {
+  const selection = new LogSelection();
+  if (hits) for await (const page of hits) for (const { address } of page) selection.add(requireTarget(address));
+  else
+    for (const place of places)
+      for (const target of await expandPlace(run, requireTarget(place), signal)) selection.add(target);
+  const topics = new Map<string, SelectedLog[]>();
+  for (const [name, selected] of selection.topics)
+    topics.set(name, await run(signal, ({ cluster }) => findLogs(cluster, name, selected)));
+  selection.topics.clear();
+  const of = [...topics.values()].flat().reduce((sum, log) => sum + countOffsets(log), 0);
+  const omissions: Omissions = { gaps: [], aborted: 0 };
+  let [items, bytes] = [0, 0];
+  const lines: (Note | ReturnType<typeof toRecordLine>)[] = [];
+  const takePage = (): ExportPage => {
+    const page = { lines: lines.splice(0), items, of, gaps: omissions.gaps.splice(0) };
+    [items, bytes] = [0, 0];
+    return page;
+  };
+  for (const [topic, logs] of topics) {
+    const notes = new TopicNotes(topic, run, registry, omissions.gaps);
+    if (logs[0]) lines.push({ topic, partitionCount: logs[0].topic.partitions.length });
+    for (const waiting = logs.filter(countOffsets); waiting.length; ) {
+      const merged = await openLogs(run, waiting.splice(0, MAX_MERGED_LOGS), omissions, signal);
+      while (merged.length) {
+        const log = merged.reduce(chooseEarlier);
+        const record = log.head as LogRecord;
+        if (notes.areNeeded(record)) for await (const note of notes.read(record, signal)) lines.push(note);
+        lines.push(toRecordLine(topic, log.name.partition, record));
+        items++;
+        bytes += estimateSize(record);
+        if (bytes >= PAGE_BYTES) yield takePage();
+        if (!log.advance() && !(await log.load())) merged.splice(merged.indexOf(log), 1);
+      }
+    }
+  }
+  if (omissions.aborted) lines.push({ abortedRecords: omissions.aborted });
+  yield takePage();
+}
+
+/** As in a search, a connection or a group stands for its topics. */
+async function expandPlace(run: RunCall, target: KafkaTarget, signal: AbortSignal): Promise<readonly KafkaTarget[]> {
+  if (target.is !== "root" && target.is !== "topics" && target.is !== "group") return [target];
+  const topics = await run(signal, ({ cluster }) => resolveTopics(cluster, target, undefined));
+  return topics.map(({ name }) => ({ is: "topic", topic: name }));
+}
+
+const countOffsets = ({ offsets, start, end }: SelectedLog): number => offsets?.length ?? Number(end - start);
+
+/** The logs that have a record. */
+async function openLogs(run: RunCall, logs: readonly SelectedLog[], omissions: Omissions, signal: AbortSignal) {
+  const fetchBytes = Math.min(MAX_FETCH_BYTES, Math.floor(MERGE_BYTES / logs.length));
+  const opened = logs.map((log) => new CommittedLog(run, log, fetchBytes, omissions, signal));
+  await Promise.all(opened.map((log) => log.load()));
+  return opened.filter(({ head }) => head);
+}
+
+const chooseEarlier = (one: CommittedLog, other: CommittedLog): CommittedLog =>
+  (other.head as LogRecord).timestamp < (one.head as LogRecord).timestamp ? other : one;

@@ -1,0 +1,60 @@
+import { isUtf8 } from "node:buffer";
+import type { ImportInput, InputLine } from "../../../../core/contract/transfer";
+import { isRecord } from "../../../../core/is-record";
+import { text } from "../../../../core/text";
+import { parseLine } from "../../../kit/transfer/lines";
+import { FieldReader, type FileRecord } from "../lines";
+import type { FileLayout } from "./layout";
+import type { RecordFile } from "./record-file";
+
+const FIELDS = new Set(["topic", "partition", "offset", "tstype", "ts", "broker", "headers", "key", "payload"]);
+
+export const isKcatRecord = (value: unknown): boolean =>
+  isRecord(value) && ["topic", "partition", "offset", "payload"].every((name) => name in value);
+
+/** The output of `kcat -J`. */
+export async function openKcatFile(input: ImportInput, layout: FileLayout, signal: AbortSignal): Promise<RecordFile> {
+  // The file does not say how many partitions a topic has, so its highest one counts.
+  const counts = new Map<string, number>();
+  for await (const page of layout.read(signal))
+    for (const line of page) {
+      const { topic = "", partition = 0 } = peekPlace(line) ?? parseKcatLine(input, line);
+      if (partition >= (counts.get(topic) ?? 0)) counts.set(topic, partition + 1);
+    }
+  return {
+    isEncoded: false,
+    describe: () => [text("The file is read as the output of kcat -J.")],
+    async *read(inner) {
+      yield [...counts].map(([topic, partitionCount]) => ({ topic, partitionCount }));
+      for await (const page of layout.read(inner)) yield page.map((line) => parseKcatLine(input, line));
+    },
+  };
+}
+
+function peekPlace({ bytes }: InputLine) {
+  const match = /^\{"topic":"([\w.-]+)","partition":(\d+),/.exec(bytes.toString("latin1", 0, 100));
+  return match && { topic: match[1], partition: Number(match[2]) };
+}
+
+/** kcat writes bytes above 127 as they are, so a line with binary data is not UTF-8. */
+export function parseKcatLine(input: Pick<ImportInput, "name">, { number, bytes }: InputLine): FileRecord {
+  const isText = isUtf8(bytes);
+  const fields = parseLine(input, { number, bytes: isText ? bytes : Buffer.from(bytes.toString("latin1")) });
+  const read = new FieldReader(input, number, isText ? "utf8" : "latin1");
+  if ("value_schema_id" in fields || "key_schema_id" in fields)
+    read.refuse(text("kcat has decoded this record. Export it again without -s."));
+  read.checkNames(fields, FIELDS, "payload");
+  return {
+    line: number,
+    topic: read.topic(fields.topic),
+    partition: read.partition(fields.partition),
+    offset: read.long("offset", fields.offset),
+    timestamp: read.long("ts", fields.ts),
+    key: read.bytes("key", fields.key),
+    value: read.bytes("payload", fields.payload),
+    headers: read.headers(toPairs(fields.headers), '["name","value"]'),
+  };
+}
+
+const toPairs = (flat: unknown): unknown =>
+  Array.isArray(flat) ? flat.flatMap((_, at) => (at % 2 ? [] : [flat.slice(at, at + 2)])) : flat;

@@ -1,0 +1,60 @@
+import type { ImportInput } from "../../../../core/contract/transfer";
+import { isRecord } from "../../../../core/is-record";
+import { type Text, text } from "../../../../core/text";
+import { invalid } from "../../../kit/edits";
+import { tryParse } from "../../../kit/transfer/lines";
+import type { PartSource } from "../../edits/compose/source";
+import { parseExportLine } from "../lines";
+import { isKcatRecord, openKcatFile } from "./kcat-file";
+import { detectLayout } from "./layout";
+import type { RecordFile } from "./record-file";
+
+const REPLACEMENT_CHARACTER = Buffer.from("\ufffd");
+
+/** @param requireTopic is called only for bare values, which need the format of their topic */
+export async function openRecordFile(
+  input: ImportInput,
+  requireTopic: () => PartSource,
+  signal: AbortSignal,
+): Promise<RecordFile> {
+  if (input.summary?.isCheckpoint)
+    throw invalid(text("{0} is a checkpoint, which has offsets but no records.", input.name));
+  if (input.summary)
+    return {
+      isEncoded: false,
+      describe: () => [],
+      async *read(inner) {
+        for await (const page of input.readLines(inner)) yield page.map((line) => parseExportLine(input, line));
+      },
+    };
+  const layout = await detectLayout(input, signal);
+  const first = tryParse(layout.first?.bytes.toString("latin1") ?? "");
+  const file = isKcatRecord(first)
+    ? await openKcatFile(input, layout, signal)
+    : await (await import("./value-file")).openValueFile(input, layout, requireTopic());
+  const warnings: Text[] = [];
+  if (isWholeRecord(first))
+    warnings.push(
+      text(
+        "The items look like whole records, but each becomes a value. To keep keys and headers, import an export or the output of kcat -J.",
+      ),
+    );
+  if (await hasReplacements(input, signal))
+    warnings.push(text("The file contains U+FFFD, so the program that wrote it may have lost binary data."));
+  return { ...file, describe: () => [...warnings, ...file.describe()] };
+}
+
+/** As rpk, kafkactl and our own search print them. */
+function isWholeRecord(value: unknown): boolean {
+  const names = isRecord(value) ? Object.keys(value).map((name) => name.toLowerCase()) : [];
+  return (
+    (names.includes("value") || names.includes("payload")) &&
+    (names.includes("offset") || names.includes("key")) &&
+    !isKcatRecord(value)
+  );
+}
+
+async function hasReplacements(input: ImportInput, signal: AbortSignal): Promise<boolean> {
+  for await (const chunk of input.readChunks(signal)) if (chunk.includes(REPLACEMENT_CHARACTER)) return true;
+  return false;
+}

@@ -1,0 +1,168 @@
+import type { Address } from "../../../../core/address";
+import type { EditPlan, EditStep } from "../../../../core/contract/edit";
+import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
+import { portion } from "../../../../core/quantity";
+import { count, plural, type Text, text, verbatim } from "../../../../core/text";
+import { type CheckedDraft, type DraftOutcome, invalid, Meter, reviewList } from "../../../kit/edits";
+import { addressIn } from "../../call-context";
+import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
+import { compactionLoss } from "../../edits/produce/compaction";
+import { describeOwners } from "../../edits/topic-owner";
+import { openRecordFile } from "../files/open-file";
+import type { RecordFile } from "../files/record-file";
+import { checkFile } from "./check-file";
+import { RecordSender } from "./record-sender";
+import { foreignResumePoint, formatResumePoint } from "./resume-point";
+import { type Lane, needsTopic, Router } from "./router";
+
+/** What planning has found out. It also holds for the rest of an interrupted import. */
+interface PlannedImport extends Pick<EditPlan, "destroys" | "sideEffects"> {
+  readonly session: KafkaEditOptions;
+  readonly file: RecordFile;
+  readonly router: Router;
+  readonly digest: number;
+}
+
+/** Checks a whole file, and plans to append its records. Import, Copy To and Send Again all end here. */
+export async function draftImport(
+  session: KafkaEditOptions,
+  context: KafkaEditContext,
+  target: Address,
+  input: ImportInput,
+  options: ImportOptions,
+): Promise<CheckedDraft<KafkaEditContext>> {
+  const { decoder, registry, signal } = context;
+  const router = new Router(target, input, options.sendAgain ? { ...options, newTimestamps: true } : options);
+  const chosen = router.target.topic === undefined ? undefined : await router.open(context, router.target.topic);
+  const requireTopic = () => {
+    if (!chosen) throw needsTopic();
+    return { topic: chosen.topic, sample: chosen.sample, decoder, registry, signal, role: "value" } as const;
+  };
+  const file = await openRecordFile(input, requireTopic, signal);
+  const { topics, digest, aborted, routes } = await checkFile(context, file, router);
+  if (options.resumeAt !== undefined && options.resumeAt !== formatResumePoint(digest, router.listProgress()))
+    throw foreignResumePoint();
+  const sideEffects: Text[] = aborted
+    ? [
+        plural(
+          aborted,
+          "Skips 1 record whose transaction was aborted.",
+          "Skips {0} records whose transaction was aborted.",
+        ),
+      ]
+    : [];
+  const [first] = topics;
+  if (!first)
+    throw invalid(text("There are no records to send."), sideEffects[0] ?? input.summary?.gaps.map(verbatim)[0]);
+  sideEffects.push(...file.describe());
+  for (const topic of topics) sideEffects.push(...(await topic.describe(file.isEncoded)));
+  sideEffects.push(
+    ...(await describeOwners(
+      context,
+      topics.map(({ name }) => name),
+    )),
+  );
+  const destroys = compactionLoss(
+    topics.map(({ name, keys, destination }) => ({ topic: name, keys, compacted: destination.limits.isCompacted })),
+  );
+  return {
+    ...buildDraft({ session, file, router, digest, destroys, sideEffects }),
+    ...(routes.length === 1 && { question: text("Send {0} again?", routes[0]?.[0] ?? "") }),
+    writes: countUnsent(router.lanes) === 1 ? await first.buildPreviews() : [],
+    review: reviewList(
+      text("Records to send"),
+      routes.map((route) => route.join(" → ")),
+    ),
+  };
+}
+
+const countUnsent = (lanes: readonly Lane[]): number =>
+  lanes.reduce((sum, { total, passed }) => sum + total - passed, 0);
+
+function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
+  const { router, destroys, sideEffects } = plan;
+  const { sendAgain, copiedFrom } = router.options;
+  const total = countUnsent(router.lanes);
+  const [question, button] = sendAgain
+    ? [plural(total, "Send 1 record again?", "Send {0} records again?"), text("Send")]
+    : copiedFrom
+      ? [plural(total, "Copy 1 record?", "Copy {0} records?"), text("Copy")]
+      : [plural(total, "Import 1 record?", "Import {0} records?"), text("Import")];
+  return {
+    question,
+    button,
+    destroys,
+    sideEffects,
+    writes: [],
+    detail: [...describeWrites(plan)],
+    run: ({ signal }, progress) =>
+      withEditContext(plan.session, new AbortController().signal, (context) =>
+        applyImport(plan, context, progress, signal),
+      ),
+  };
+}
+
+function* describeWrites({ router, file }: PlannedImport): Generator<Text> {
+  const { sendAgain, newTimestamps } = router.options;
+  for (const [name, { lanes }] of router.destinations)
+    if (countUnsent(lanes))
+      yield plural(countUnsent(lanes), "Sends 1 record to {1}.", "Sends {0} records to {1}.", name);
+  const passed = router.lanes.reduce((sum, lane) => sum + lane.passed, 0);
+  if (passed) yield plural(passed, "Skips 1 record that was sent before.", "Skips {0} records that were sent before.");
+  if (sendAgain?.asFirstAttempt) yield text("Retry and error headers are removed.");
+  if (!file.isEncoded)
+    yield newTimestamps
+      ? text("The copies get new offsets and timestamps, and belong to no transaction.")
+      : text("The copies get new offsets, and belong to no transaction.");
+  yield text("Records are appended even if equal ones exist. Every consumer group receives them as new ones.");
+}
+
+const FOLLOWS_UNCONFIRMED = text(
+  "Unconfirmed records are not sent again. Check them first: if they are missing, these will arrive out of order.",
+);
+
+async function applyImport(
+  plan: PlannedImport,
+  context: KafkaEditContext,
+  progress: (step: EditStep) => void,
+  signal: AbortSignal,
+): Promise<DraftOutcome<KafkaEditContext>> {
+  const { router, digest } = plan;
+  const lanes = router.lanes.filter((lane) => lane.total > lane.passed);
+  const total = countUnsent(lanes);
+  const meter = new Meter(progress, total);
+  const sender: RecordSender = new RecordSender(context, router, signal, (records) =>
+    meter.add(records, () => plural(total, "{1} of 1 record", "{1} of {0} records", count(sender.sent))),
+  );
+  await sender.send(plan.file);
+  const { sent, failure, unconfirmed } = sender;
+  const unsent = countUnsent(lanes);
+  const left = unsent ? [text("Did not send {0}.", portion(unsent, total, "records"))] : [];
+  // The file of a copy is removed, so only `rest` can continue it.
+  if (!router.options.copiedFrom) {
+    if (unsent)
+      left.push(
+        text(
+          "To send only the rest, run the import command with --resume-at {0}",
+          formatResumePoint(digest, router.listProgress()),
+        ),
+      );
+    if (unconfirmed)
+      left.push(
+        text(
+          "If the unconfirmed records are missing from the topic, use --resume-at {0}",
+          formatResumePoint(digest, router.listProgress(unconfirmed)),
+        ),
+      );
+  }
+  const sideEffects = unconfirmed ? [...new Set([FOLLOWS_UNCONFIRMED, ...plan.sideEffects])] : plan.sideEffects;
+  return {
+    done: sent ? [text("Sent {0}.", portion(sent, total, "records"))] : [],
+    failed: failure ? [failure] : [],
+    left,
+    changed: lanes.map(({ destination, partition }) =>
+      addressIn(context, "topics", destination.topic.name, `${partition}`),
+    ),
+    rest: unsent ? buildDraft({ ...plan, sideEffects }) : undefined,
+  };
+}

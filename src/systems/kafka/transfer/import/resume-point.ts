@@ -1,0 +1,48 @@
+import { crc32 } from "node:zlib";
+import { Failure } from "../../../../core/failure";
+import { text } from "../../../../core/text";
+import { PARTITIONERS } from "../../client/partitioner";
+import type { KeyRule } from "../../edits/produce/key-placement";
+
+/** How far an import has come in one topic. */
+export interface TopicProgress {
+  readonly keyRule: KeyRule;
+  /** by partition, the number of its records that must not be sent again */
+  readonly passed: readonly number[];
+}
+
+/**
+ * A checksum, and for each topic its counts and its key rule: `1k3x9a_500.480.0-0`.
+ * @param digest identifies the records and their partitions, without which the counts mean nothing
+ */
+export function formatResumePoint(digest: number, topics: readonly TopicProgress[]): string {
+  const parts = topics.map(({ passed, keyRule: { partitioner, exceptions } }) =>
+    [passed, [PARTITIONERS.indexOf(partitioner)], ...exceptions].map((numbers) => numbers.join(".")).join("-"),
+  );
+  return [crc32(parts.join(), digest >>> 0).toString(36), ...parts].join("_");
+}
+
+/** The caller checks the result by formatting it again. */
+export function parseResumePoint(typed: string): readonly TopicProgress[] {
+  if (!/^[\da-z]+_[\d._-]+$/.test(typed)) throw foreignResumePoint();
+  return typed
+    .split("_")
+    .slice(1)
+    .map((part) => {
+      const [passed = [], [index = -1] = [], ...pairs] = part
+        .split("-")
+        .map((numbers) => numbers.split(".").map(Number));
+      const partitioner = PARTITIONERS[index];
+      const exceptions = new Map(pairs.map(([hash = 0, partition = 0]) => [hash, partition]));
+      if (!partitioner || [...exceptions.values()].some((partition) => partition >= passed.length))
+        throw foreignResumePoint();
+      return { passed, keyRule: { partitioner, exceptions } };
+    });
+}
+
+export const foreignResumePoint = (): Failure =>
+  new Failure({
+    code: "invalid",
+    what: text("The position to resume at does not belong to this import, so nothing was written."),
+    fix: text("Copy it whole from the report, and use the same file and topic, both unchanged."),
+  });

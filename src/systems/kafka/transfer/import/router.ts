@@ -1,0 +1,183 @@
+import type { Address } from "../../../../core/address";
+import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
+import { Failure } from "../../../../core/failure";
+import { ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
+import { type Text, text, verbatim } from "../../../../core/text";
+import { assertUsable, invalid } from "../../../kit/edits";
+import { badLine } from "../../../kit/transfer/lines";
+import { needPartition, type Topic } from "../../client/metadata";
+import type { KafkaEditContext } from "../../edits/context";
+import { inferKeyRule, type KeyRule, placeKey } from "../../edits/produce/key-placement";
+import { type SampledRecord, sampleTopic } from "../../edits/produce/topic-sample";
+import { writableTopic } from "../../edits/produce/write-record";
+import { topicNameProblem } from "../../edits/typed";
+import { requireTarget } from "../../tree/target";
+import type { FileRecord, Note, SchemaNote } from "../lines";
+import { readOrigin, removeFailureHeaders } from "./dead-letters";
+import { foreignResumePoint, parseResumePoint, type TopicProgress } from "./resume-point";
+import { SchemaMap } from "./schema-map";
+import { readLimits, type TopicLimits } from "./topic-limits";
+
+/** A topic that records are written to, as planning has found it. */
+export interface Destination {
+  readonly topic: Topic;
+  readonly limits: TopicLimits;
+  readonly sample: readonly SampledRecord[] | undefined;
+  readonly keyRule: KeyRule;
+  readonly lanes: readonly Lane[];
+  /** by the topic that records come from */
+  readonly schemas: Map<string | undefined, SchemaMap>;
+}
+
+/** The records of a file that go to one partition. */
+export interface Lane {
+  readonly destination: Destination;
+  readonly partition: number;
+  total: number;
+  /** the number that the current pass has reached */
+  seen: number;
+  /** the number that were written, or may have been */
+  passed: number;
+}
+
+export interface RoutedRecord {
+  /** as it is written */
+  readonly record: FileRecord;
+  readonly lane: Lane;
+  /** how the partition was chosen; "together": with the other records of its former partition */
+  readonly by: "user" | "kept" | "key" | "together" | "turn";
+}
+
+/** Decides where records go. Every pass over a file gives the same routes, which is what lets an import resume by counts. */
+export class Router {
+  readonly destinations = new Map<string, Destination>();
+  readonly target: { readonly topic?: string; readonly partition?: number };
+  /** true: the records were read from this connection just now */
+  readonly isLocal: boolean;
+  private readonly resumed: readonly TopicProgress[] | undefined;
+  private readonly partitionCounts = new Map<string | undefined, number>();
+  private readonly schemaNotes = new Map<string, SchemaNote>();
+  private turn = 0;
+
+  constructor(
+    address: Address,
+    private readonly input: Pick<ImportInput, "name">,
+    readonly options: ImportOptions,
+  ) {
+    const { copiedFrom, resumeAt } = options;
+    const target = requireTarget(address);
+    if (target.is === "topic" || target.is === "partition") this.target = target;
+    else if (target.is === "root" || target.is === "topics") this.target = {};
+    else throw needsTopic();
+    this.isLocal = copiedFrom?.profile === address.profile && copiedFrom.connection === address.connection;
+    this.resumed = resumeAt === undefined ? undefined : parseResumePoint(resumeAt);
+  }
+
+  get lanes(): readonly Lane[] {
+    return [...this.destinations.values()].flatMap(({ lanes }) => lanes);
+  }
+
+  /** @param missing records that count as passed, but were not written */
+  listProgress(missing?: { readonly lane: Lane; readonly count: number }): readonly TopicProgress[] {
+    return [...this.destinations.values()].map(({ keyRule, lanes }) => ({
+      keyRule,
+      passed: lanes.map((lane) => lane.passed - (lane === missing?.lane ? missing.count : 0)),
+    }));
+  }
+
+  rewind(): void {
+    this.turn = 0;
+    this.partitionCounts.clear();
+    for (const lane of this.lanes) lane.seen = 0;
+  }
+
+  addNote(note: Note): void {
+    if ("partitionCount" in note) this.partitionCounts.set(note.topic, note.partitionCount);
+    else if ("schemaId" in note) this.schemaNotes.set(`${note.topic} ${note.part} ${note.schemaId}`, note);
+  }
+
+  async open(context: KafkaEditContext, name: string): Promise<Destination> {
+    assertUsable(name, topicNameProblem(name));
+    const topic = await writableTopic(context, name);
+    const { length } = topic.partitions;
+    if (this.target.partition !== undefined) needPartition(topic, this.target.partition);
+    const resumed = this.resumed?.[this.destinations.size];
+    if (this.resumed && resumed?.passed.length !== length) throw foreignResumePoint();
+    const [limits, sample] = await Promise.all([readLimits(context, name), sampleTopic(context, topic)]);
+    const lanes: Lane[] = [];
+    const keyRule = resumed?.keyRule ?? inferKeyRule(length, sample);
+    const destination = { topic, limits, sample, keyRule, lanes, schemas: new Map() };
+    for (let partition = 0; partition < length; partition++)
+      lanes.push({ destination, partition, total: 0, seen: 0, passed: resumed?.passed[partition] ?? 0 });
+    this.destinations.set(name, destination);
+    return destination;
+  }
+
+  /** Reads what `route` needs for a record in the first pass. Undefined if that is known. */
+  prepare(context: KafkaEditContext, record: FileRecord): Promise<void> | undefined {
+    const name = this.chooseTopic(record);
+    const destination = this.destinations.get(name);
+    if (!destination) return this.open(context, name).then(() => this.prepare(context, record));
+    const { topic } = record;
+    if (this.isLocal && topic === name) return undefined;
+    if (!destination.schemas.has(topic))
+      destination.schemas.set(topic, new SchemaMap(name, (role, id) => this.schemaNotes.get(`${topic} ${role} ${id}`)));
+    return destination.schemas.get(topic)?.learn(context, record);
+  }
+
+  route(original: FileRecord): RoutedRecord {
+    const { topic, lanes, keyRule, schemas } = this.destinations.get(this.chooseTopic(original)) as Destination;
+    const translated = schemas.get(original.topic)?.translate(original) ?? original;
+    const record = this.options.sendAgain?.asFirstAttempt ? removeFailureHeaders(translated) : translated;
+    let by: RoutedRecord["by"] = "user";
+    let { partition } = this.target;
+    if (partition === undefined && record.key === original.key) {
+      by = "kept";
+      partition = this.findKeptPartition(original, topic);
+    }
+    if (partition === undefined) {
+      by = record.key ? "key" : record.partition === undefined ? "turn" : "together";
+      partition = record.key
+        ? placeKey(keyRule, record.key, lanes.length)
+        : (record.partition ?? this.turn++) % lanes.length;
+    }
+    const lane = lanes[partition];
+    if (!lane) throw this.refuse(record, text("The topic {0} has no partition {1}.", topic.name, partition));
+    lane.total = Math.max(lane.total, ++lane.seen);
+    return { record, lane, by };
+  }
+
+  /** The user never sees the file of a copy, so its records are named by their place. */
+  nameRecord({ line, topic, partition, offset }: Omit<FileRecord, "key" | "value" | "headers">): Text {
+    return this.options.copiedFrom ? verbatim(`${topic}/${partition}@${offset}`) : text("line {0}", `${line}`);
+  }
+
+  refuse(record: FileRecord, why: Text): Failure {
+    if (!this.options.copiedFrom) return badLine(this.input, record.line, why);
+    return invalid(text("{0} cannot be sent, so nothing was written.", this.nameRecord(record)), why);
+  }
+
+  private chooseTopic(record: FileRecord): string {
+    const isReturned = this.options.sendAgain?.toOriginalTopic;
+    const topic = isReturned ? readOrigin(record).topic : (this.target.topic ?? record.topic);
+    if (topic) return topic;
+    if (!isReturned) throw this.refuse(record, needsTopic().what);
+    throw new Failure({
+      code: "invalid",
+      what: text("No header of {0} identifies its original topic.", this.nameRecord(record)),
+      fix: text("Choose a topic instead. Known headers are: {0}.", ORIGIN_HEADERS.join(", ")),
+    });
+  }
+
+  /** In another topic, the same number holds the same keys only if there are as many partitions. */
+  private findKeptPartition(record: FileRecord, { name, partitions: { length } }: Topic): number | undefined {
+    if (!this.options.sendAgain)
+      return (this.partitionCounts.get(record.topic) ?? length) === length ? record.partition : undefined;
+    const { topic, partition = length } = record.topic === name ? record : readOrigin(record);
+    return topic === name && partition < length && (this.isLocal || this.partitionCounts.get(name) === length)
+      ? partition
+      : undefined;
+  }
+}
+
+export const needsTopic = (): Failure => invalid(text("Choose the topic or partition that gets the records."));

@@ -1,0 +1,230 @@
+import type { ValuePreview } from "../../../../core/contract/edit";
+import { isFailure, orFailure } from "../../../../core/failure";
+import { SPRING_ATTEMPT_HEADER } from "../../../../core/frameworks/spring-kafka";
+import { duration, plural, size, type Text, text } from "../../../../core/text";
+import { headerValue } from "../../../../decoders/schemas/wire-format";
+import { UNDECODED } from "../../../kit/decoded-value";
+import { readBack, type WrittenBytes } from "../../../kit/read-back";
+import type { KafkaEditContext } from "../../edits/context";
+import { KeyTally } from "../../edits/produce/compaction";
+import { LABELS } from "../../edits/produce/encode-part";
+import { keyPlacer } from "../../edits/produce/key-placement";
+import { areKeyed, compareWithNeighbors } from "../../edits/produce/neighbors";
+import { MAX_RECORD_BYTES } from "../../edits/produce/produce";
+import { compressBatch, estimateSize, writeBatch } from "../../edits/produce/record-batch";
+import { checkSchemaRules, checkUnframedPart } from "../../edits/produce/schema-rules";
+import { describeRepeatedIds, type RecordContent } from "../../edits/produce/usual-headers";
+import { recordValueSource } from "../../records/record-decoder";
+import type { FileRecord } from "../lines";
+import { ROLES } from "../schema-use";
+import { readOrigin } from "./dead-letters";
+import type { Destination, RoutedRecord, Router } from "./router";
+
+/** The first records of a topic that are compared with its newest ones. */
+const MAX_EXAMPLES = 200;
+const MAX_EXAMPLE_BYTES = 1024 * 1024;
+
+interface Example extends RecordContent {
+  /** true: the topic's consumers have seen its like */
+  readonly isReturned: boolean;
+  readonly isOwn: boolean;
+  readonly keptPartition: number | undefined;
+}
+
+/** Refuses the records that a topic would refuse, and collects what the plan says about the others. */
+export class TopicCheck {
+  readonly keys = new KeyTally();
+  readonly name: string;
+  private readonly now = Date.now();
+  private readonly hasRule: boolean;
+  private readonly examples: Example[] = [];
+  private readonly placements = new Set<RoutedRecord["by"]>();
+  private bytes = 0;
+  private keyless = 0;
+  private timed = 0;
+  private expired = 0;
+  private hasAttempts = false;
+
+  constructor(
+    private readonly context: KafkaEditContext,
+    private readonly router: Router,
+    readonly destination: Destination,
+  ) {
+    this.name = destination.topic.name;
+    this.hasRule = ROLES.some((role) => context.decoder.hasRule({ name: this.name, role }));
+  }
+
+  /** Undefined if there is nothing to wait for. */
+  add(original: FileRecord, { record, lane, by }: RoutedRecord): Promise<void> | undefined {
+    const { router, name } = this;
+    const { isCompacted, maxBatchBytes } = this.destination.limits;
+    if (!record.key && isCompacted)
+      throw router.refuse(record, text("{0} is compacted and rejects records without a key.", name));
+    if (!record.key) this.keyless++;
+    if (isCompacted !== false) this.keys.add(record);
+    if (record.timestamp !== undefined && !router.options.newTimestamps)
+      this.checkTime(record, Number(record.timestamp));
+    if (router.options.sendAgain) this.hasAttempts ||= headerValue(record.headers, SPRING_ATTEMPT_HEADER) !== undefined;
+    this.placements.add(by);
+    const isOwn = router.isLocal && record.topic === name;
+    if (this.examples.length < MAX_EXAMPLES && this.bytes < MAX_EXAMPLE_BYTES) {
+      const isReturned = isOwn || (router.isLocal && readOrigin(original).topic === name);
+      this.examples.push({
+        ...copyContent(record),
+        isOwn,
+        isReturned,
+        keptPartition: by === "kept" ? lane.partition : undefined,
+      });
+    }
+    const bytes = estimateSize(record);
+    this.bytes += bytes;
+    if (bytes > MAX_RECORD_BYTES)
+      throw router.refuse(record, text("A record of {0} is too large to be sent.", size(bytes)));
+    const [isLarge, isRuled] = [bytes > maxBatchBytes, this.hasRule && !isOwn];
+    return isLarge || isRuled ? this.checkContent(record, isLarge, isRuled) : undefined;
+  }
+
+  /** @param isEncoded as in `RecordFile` */
+  async describe(isEncoded: boolean): Promise<readonly Text[]> {
+    const schemas = isEncoded ? [] : [...this.destination.schemas.values()];
+    const warnings = [
+      ...this.describeRetention(),
+      ...schemas.flatMap((map) => map.describe(this.router.isLocal)),
+      ...(await this.describeDifferences(isEncoded)),
+      ...describeRepeatedIds(this.examples.filter(({ isOwn }) => isOwn)),
+      ...this.describePlacement(),
+    ];
+    if (this.hasAttempts)
+      warnings.push(
+        text(
+          "Records keep the header {0}, so Spring does not retry those that have used up their attempts. Send them as a first attempt to remove it.",
+          SPRING_ATTEMPT_HEADER,
+        ),
+      );
+    return warnings.map((warning) => text("{0}: {1}", this.name, warning));
+  }
+
+  /** The first record. If its own topic's rule cannot read it, it is shown as bytes. */
+  buildPreviews(): Promise<readonly ValuePreview[]> {
+    const { decoder, signal } = this.context;
+    return Promise.all(
+      this.listParts(this.examples[0]).map(async (part) => {
+        const preview = await readBack(part, decoder, signal).catch(orFailure(signal));
+        return isFailure(preview) ? readBack(part, UNDECODED, signal) : preview;
+      }),
+    );
+  }
+
+  private checkTime(record: FileRecord, time: number): void {
+    const { usesAppendTime, retentionMs, maxAgeMs, maxAheadMs } = this.destination.limits;
+    this.timed++;
+    if (usesAppendTime || time === -1) return;
+    const age = this.now - time;
+    if (age > retentionMs) this.expired++;
+    const limit = age < 0 ? maxAheadMs : maxAgeMs;
+    if (Math.abs(age) > limit)
+      throw this.router.refuse(
+        record,
+        text(
+          "Its timestamp is more than {0} from now, which {1} rejects. Import with new timestamps.",
+          duration(limit),
+          this.name,
+        ),
+      );
+  }
+
+  private async checkContent(record: FileRecord, isLarge: boolean, isRuled: boolean): Promise<void> {
+    const { decoder, signal } = this.context;
+    const { maxBatchBytes } = this.destination.limits;
+    const batch = isLarge && writeBatch([{ ...record, timestamp: 0n }]);
+    if (batch && batch.length > maxBatchBytes && (await compressBatch(batch)).length > maxBatchBytes)
+      throw this.router.refuse(
+        record,
+        text("Even compressed, it exceeds max.message.bytes of {0}, which is {1}.", this.name, size(maxBatchBytes)),
+      );
+    for (const part of isRuled ? this.listParts(record) : [])
+      if (decoder.hasRule(part.source))
+        await readBack(
+          { ...part, label: text("{0} ({1})", part.label, this.router.nameRecord(record)) },
+          decoder,
+          signal,
+        );
+  }
+
+  private *describeRetention(): Generator<Text> {
+    const { isCompacted, usesAppendTime, retentionMs, retentionBytes } = this.destination.limits;
+    if (this.expired)
+      yield plural(
+        this.expired,
+        "1 record is older than the retention of {1}, so Kafka may delete it within minutes. New timestamps prevent that.",
+        "{0} records are older than the retention of {1}, so Kafka may delete them within minutes. New timestamps prevent that.",
+        duration(retentionMs),
+      );
+    if (Number.isFinite(retentionBytes))
+      yield text(
+        "A partition keeps only {0} (retention.bytes), so adding up to {1} may delete its oldest records.",
+        size(retentionBytes),
+        size(this.bytes),
+      );
+    if (this.timed && isCompacted === undefined)
+      yield text("Its retention could not be read. Kafka may soon delete records with old timestamps.");
+    if (this.timed && usesAppendTime) yield text("The broker replaces the timestamps (LogAppendTime).");
+  }
+
+  private *describePlacement(): Generator<Text> {
+    const { lanes, keyRule, sample } = this.destination;
+    const { placements } = this;
+    if (lanes.length === 1) return;
+    if (placements.has("key") && keyRule.why) yield text("Partitions are chosen by key. {0}", keyRule.why);
+    if (placements.has("together")) yield text("Records without a key that share a partition stay together.");
+    if (placements.has("turn"))
+      yield text("Records without a key go to the partitions in turn. To keep their order, import into one partition.");
+    const place = keyPlacer(lanes.length, sample);
+    const isMisplaced = ({ key, keptPartition, isReturned }: Example) => {
+      const usual = key && !isReturned && keptPartition !== undefined && place(key);
+      return usual && usual.basis === "observed" && usual.partition !== keptPartition;
+    };
+    if (this.examples.some(isMisplaced))
+      yield text("Records keep their partitions, but the topic's producers put some of these keys into others.");
+  }
+
+  /** How records that are new to the topic differ from what its consumers expect. */
+  private async describeDifferences(isEncoded: boolean): Promise<readonly Text[]> {
+    const { context, name: topic } = this;
+    const { sample = [] } = this.destination;
+    const records = this.examples.filter(({ isReturned }) => !isReturned);
+    if (!records.length) return [];
+    const differences = [...(await compareWithNeighbors(context, { topic, sample, records }))];
+    if (this.keyless && areKeyed(sample))
+      differences.push(
+        plural(
+          this.keyless,
+          "1 record has no key, unlike the newest ones there.",
+          "{0} records have no key, unlike the newest ones there.",
+        ),
+      );
+    // The rules of the target's subjects are the same for all records, so one is enough.
+    for (const part of this.listParts(records.find(({ value }) => value))) {
+      differences.push(...(await checkSchemaRules(context, { ...part, isVerbatim: !isEncoded })));
+      if (isEncoded) differences.push(...(await checkUnframedPart(context, part, sample)));
+    }
+    return differences;
+  }
+
+  private listParts(record: RecordContent | undefined): readonly WrittenBytes[] {
+    return ROLES.flatMap((role) => {
+      const bytes = record?.[role];
+      return bytes ? [{ label: LABELS[role], bytes, source: recordValueSource(this.name, record, role) }] : [];
+    });
+  }
+}
+
+/** A view would keep its whole piece of the file in memory. */
+const copyContent = ({ key, value, headers }: RecordContent): RecordContent => ({
+  key: key && Buffer.from(key),
+  value: value && Buffer.from(value),
+  headers: headers.map((header) => ({
+    key: Buffer.from(header.key),
+    value: header.value && Buffer.from(header.value),
+  })),
+});

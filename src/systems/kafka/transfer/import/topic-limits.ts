@@ -1,0 +1,36 @@
+import { fetchTopicConfig } from "../../client/configs";
+import type { KafkaEditContext } from "../../edits/context";
+import { optionalRead } from "../../edits/produce/topic-sample";
+
+/** The settings by which a topic refuses, changes or deletes records. A limit that is off or unknown is infinite. */
+export interface TopicLimits {
+  /** undefined: the settings cannot be read */
+  readonly isCompacted: boolean | undefined;
+  readonly usesAppendTime: boolean;
+  readonly retentionMs: number;
+  readonly retentionBytes: number;
+  readonly maxBatchBytes: number;
+  readonly maxAgeMs: number;
+  readonly maxAheadMs: number;
+}
+
+export async function readLimits(context: KafkaEditContext, topic: string): Promise<TopicLimits> {
+  const config = await optionalRead(context, topic, (cluster) => fetchTopicConfig(cluster, topic));
+  const read = (wanted: string) => config?.find(({ name }) => name === wanted)?.value;
+  const readLimit = (name: string, applies = true) => {
+    const limit = Number(read(name) ?? -1);
+    return applies && limit >= 0 ? limit : Number.POSITIVE_INFINITY;
+  };
+  const policy = read("cleanup.policy");
+  // Kafka 3.6 has split this setting in two, which take precedence unless they are unlimited.
+  const orDifference = (limit: number) => (limit < 2 ** 63 ? limit : readLimit("message.timestamp.difference.max.ms"));
+  return {
+    isCompacted: policy?.includes("compact"),
+    usesAppendTime: read("message.timestamp.type") === "LogAppendTime",
+    retentionMs: readLimit("retention.ms", policy?.includes("delete")),
+    retentionBytes: readLimit("retention.bytes", policy?.includes("delete")),
+    maxBatchBytes: readLimit("max.message.bytes"),
+    maxAgeMs: orDifference(readLimit("message.timestamp.before.max.ms")),
+    maxAheadMs: orDifference(readLimit("message.timestamp.after.max.ms")),
+  };
+}
