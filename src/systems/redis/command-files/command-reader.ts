@@ -1,7 +1,7 @@
 import type { ImportInput } from "../../../core/contract/transfer";
 import { size, type Text, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
-import { type ByteString, splitLine } from "./split-line";
+import { type ByteString, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
 
 /** A command is in memory several times: as it was read, as words, and as a request. */
 const MAX_COMMAND_BYTES = 32 * 1024 * 1024;
@@ -37,15 +37,17 @@ export class CommandReader {
 
   push(chunk: Buffer): void {
     const piece = chunk.toString("latin1");
-    this.separator ??= piece.includes("\n") ? "\n" : /\r./s.test(piece) ? "\r" : undefined;
     this.rest += piece;
+    // The first line end decides, so that the size of the chunks makes no difference.
+    if (!this.separator && /[\r\n]/.test(piece)) this.separator = findSeparator(this.rest);
     if (this.separator && this.rest.length >= this.needed && piece.includes(this.separator)) this.read(this.separator);
     this.assertSize(this.rest.length);
   }
 
   end(): void {
     // The last line end may be missing, but must not complete a word that is cut off.
-    const separator = this.separator ?? "\n";
+    this.separator ??= findSeparator(this.rest) ?? "\n";
+    const { separator } = this;
     this.rest += this.open?.lineEnd ?? separator;
     if (!this.open || this.rest.length === this.needed) this.read(separator);
     if (this.open) throw this.refuse(text("The file ends inside this command."));
@@ -69,6 +71,7 @@ export class CommandReader {
       const lineEnd = rest.charCodeAt(end - 1) === RETURN ? "\r\n" : separator;
       const length = parseLength(rest, start + 1, end + 1 - lineEnd.length);
       if (length < 0) throw this.refuse(INVALID_RESP);
+      if (length > MAX_WORDS) throw this.refuse(TOO_MANY_WORDS);
       if (length > 0) this.open = { line, words: [], length, lineEnd, bytes: 0 };
     } else this.readInline(rest.slice(start, end));
     this.line++;
@@ -76,6 +79,9 @@ export class CommandReader {
   }
 
   private readInline(content: ByteString): void {
+    this.assertSize(content.length);
+    if (this.separator === "\r" && content.includes("\n"))
+      throw this.refuse(text("The file mixes CR and LF as line ends."));
     if (COMMENT.test(content)) return;
     if (JSON_START.test(content))
       throw this.refuse(text("It is JSON, but the file is no export of Cluster Observer. Other files need commands."));
@@ -120,6 +126,8 @@ export class CommandReader {
     return badLine(this.input, this.open?.line ?? this.line, why);
   }
 }
+
+const findSeparator = (source: ByteString): string | undefined => /\n|\r(?=[^\r\n])/.exec(source)?.[0];
 
 const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
 

@@ -250,6 +250,7 @@ function parseEntry(args: CommandArguments): ChangeRules {
     needsStream ??= args.takeOption(["NOMKSTREAM"]);
   }
   const entryId = args.takeOption(["*"]) ? {} : takeEntryId(args, true);
+  if (entryId?.ms === 0n && entryId.sequence === 0n) throw args.wrongValue(text("The minimum is {0}.", "0-1"));
   args.takeGroups(2);
   return { entryId, ifMissing: needsStream && "ignore" };
 }

@@ -102,7 +102,7 @@ export class KeySimulation {
     const last = this.lastIds.get(index) ?? 0n;
     let id = ((ms ?? BigInt(this.now)) << 64n) + (sequence ?? 0n);
     if (id <= last && sequence === undefined && (ms === undefined || ms === (last + 1n) >> 64n)) id = last + 1n;
-    if (id <= last) throw new CommandProblem(text("The ID must be greater than 0-0 and than that of the last entry."));
+    if (id <= last) throw new CommandProblem(text("The ID must be greater than that of the previous entry."));
     this.lastIds.set(index, id);
   }
 

@@ -1,4 +1,4 @@
-import { type Address, child } from "../../../core/address";
+import type { Address } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
@@ -10,10 +10,10 @@ import { type RedisEditContext, resolveSpace } from "../edits/context";
 import { showName } from "../transfer/byte-text";
 import { warnOfEviction } from "../transfer/eviction";
 import { findExisting } from "../transfer/existing-keys";
+import { toImportDraft } from "../transfer/import-draft";
 import { KeyPlan } from "../transfer/key-plan";
 import { TEMPORARY_MARK } from "../transfer/permit";
 import { sendPipeline } from "../transfer/pipeline";
-import { runWrites } from "../transfer/run-writes";
 import { listFeatures } from "../transfer/target-features";
 import { type CheckedCommands, checkFile } from "./check-file";
 import { IGNORED } from "./other-commands";
@@ -32,7 +32,7 @@ export async function planCommandFile(
   { replace = false }: ImportOptions,
 ): Promise<EditDraft<RedisEditContext>> {
   const { opened, signal } = context;
-  const { db, prefix } = resolveSpace([target], context);
+  const { db } = resolveSpace([target], context);
   const checked = await checkFile(input, db, signal);
   const { keys, selections, bytes } = checked;
   for (const [selected, line] of selections)
@@ -41,32 +41,16 @@ export async function planCommandFile(
   if (keys.size === 0) throw invalid(text("{0} has no command that writes a key.", input.name));
   await assertSupported(context, input, checked);
   const { plan, actions } = await decideKeys(context, input, checked, replace);
-  const databases = plan.databases.size ? [...plan.databases] : [db];
-  const place = databases.map((number) => `db${number}`).join(", ");
-  const described = plan.describe();
   const eviction = await warnOfEviction(opened, plan.written, Math.ceil((bytes * plan.written) / keys.size), signal);
-  return {
-    ...described,
-    question: plural(plan.written, "Import 1 key into {1}?", "Import {0} keys into {1}?", place),
-    sideEffects: [...eviction, ...listWarnings(checked, plan)],
-    detail: [...described.detail, ...listNotes(checked, plan, prefix !== undefined)],
-    writes: [],
-    button: text("Import"),
-    run: (applying, progress) =>
-      runWrites(
-        applying,
-        {
-          total: plan.total,
-          changed: databases.map((number) => child({ ...target, path: [] }, `${number}`)),
-          advice: text("No key is half written. To continue, run it again with the same options."),
-          feed(writer, flush) {
-            writer.report.skipped += plan.counts.skip;
-            return writeCommandFile({ input, db, keys, actions }, writer, flush, applying.signal);
-          },
-        },
-        progress,
-      ),
-  };
+  return toImportDraft(context, target, {
+    plan,
+    warnings: [...eviction, ...listWarnings(checked, plan)],
+    notes: listNotes(checked, plan),
+    feed(applying, writer, flush) {
+      writer.report.skipped += plan.counts.skip;
+      return writeCommandFile({ input, db, keys, actions }, writer, flush, applying.signal);
+    },
+  });
 }
 
 async function assertSupported(
@@ -130,12 +114,11 @@ function listWarnings({ keys, firstLines, commentLine, damagedLine }: CheckedCom
   ].filter((line) => line !== false);
 }
 
-function listNotes({ firstLines }: CheckedCommands, { counts }: KeyPlan, hasPrefix: boolean): Text[] {
+function listNotes({ firstLines }: CheckedCommands, { counts }: KeyPlan): Text[] {
   const ignored = [...firstLines.keys()].filter((name) => IGNORED.has(name));
   return [
     counts.skip > 0 && text("No command runs for a skipped key, not even DEL."),
     counts.replace > 0 && text("A replaced key keeps nothing of its old value or TTL, unlike with redis-cli."),
     ignored.length > 0 && text("Commands that change no key are left out: {0}.", ignored.join(", ")),
-    hasPrefix && text("Keys keep their names: the selected prefix is not added."),
   ].filter((line) => line !== false);
 }

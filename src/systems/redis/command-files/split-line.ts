@@ -1,5 +1,5 @@
 // The quoting of redis-cli, which the server also uses for inline commands.
-import { type Text, text } from "../../../core/text";
+import { count, type Text, text } from "../../../core/text";
 
 /** Bytes as Latin-1, one character each. A Buffer for each word would cost more than the server takes for a command. */
 export type ByteString = string;
@@ -10,9 +10,13 @@ export interface LineSpan {
   readonly end: number;
 }
 
-export interface QuotingProblem extends LineSpan {
+export interface LineProblem extends LineSpan {
   readonly why: Text;
 }
+
+/** A short word takes many times its bytes until it is sent. */
+export const MAX_WORDS = 250_000;
+export const TOO_MANY_WORDS = text("The command has more than {0} words. Split it into several.", count(MAX_WORDS));
 
 const [QUOTE, APOSTROPHE, BACKSLASH] = [0x22, 0x27, 0x5c];
 const ESCAPES: Readonly<Record<string, number>> = { n: 0x0a, r: 0x0d, t: 0x09, b: 0x08, a: 0x07 };
@@ -23,13 +27,14 @@ const HEX_ESCAPE = /\\x[\da-fA-F]{2}/y;
 const isSpace = (code: number): boolean => code === 0x20 || (code >= 0x09 && code <= 0x0d);
 
 /** @param spans gets the position of each word, also of those before a problem */
-export function splitLine(line: ByteString, spans?: LineSpan[]): ByteString[] | QuotingProblem {
+export function splitLine(line: ByteString, spans?: LineSpan[]): ByteString[] | LineProblem {
   const zero = line.indexOf("\0");
   // redis-cli would drop the rest of the line.
   if (zero >= 0) return { start: zero, end: zero + 1, why: text("It has a zero byte. Write \\x00 in double quotes.") };
   const words: ByteString[] = [];
   for (let start = 0; start < line.length; start++) {
     if (isSpace(line.charCodeAt(start))) continue;
+    if (words.length === MAX_WORDS) return { start, end: line.length, why: TOO_MANY_WORDS };
     UNQUOTED.lastIndex = start;
     UNQUOTED.test(line);
     let end = UNQUOTED.lastIndex;

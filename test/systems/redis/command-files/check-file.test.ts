@@ -39,7 +39,7 @@ describe("a file of Redis commands", () => {
       [10, "DEL", "a"],
     ];
     for (const end of ["\n", "\r\n", "\r"])
-      for (const chunkBytes of [3, 5, 1_000]) assert.deepEqual(await read(lines.join(end), chunkBytes), expected);
+      for (const chunkBytes of [1, 2, 5, 1_000]) assert.deepEqual(await read(lines.join(end), chunkBytes), expected);
   });
 
   it("keeps all bytes of RESP, and counts the lines inside its words", () => {
@@ -81,6 +81,8 @@ describe("a file of Redis commands", () => {
     ["JSON.SET j $.a 1", /no earlier line creates/],
     ["RPUSH l a\nLTRIM l 1 0", /keep one end/],
     ["MULTI\nSET a 1", /Line 1 .*no EXEC/],
+    ["*250001\r\n", /more than 250,000 words/],
+    ["SADD a 1\rSADD a 2\nSADD a 3", /mixes CR and LF/],
     ["EXEC", /alternate/],
     ["QUIT\nSET a 1", /Line 2 .*QUIT/],
     ["*2\r\n$4\r\nINCR\r\n$1\r\né\r\n", /not valid RESP/],
