@@ -34,8 +34,9 @@ describe("the Redis examples of the README, the manual and --help", () => {
     assert.ok(examples.length >= 8, examples.join("\n"));
     server = await ownServer();
     folder = mkdtempSync(join(tmpdir(), "examples-"));
-    const profiles = ["local", "staging", "ci"].map((name) => ({
+    const profiles = ["local", "staging", "ci", "dev"].map((name) => ({
       name,
+      access: name === "dev" ? "edit" : "observe",
       connections: [{ system: "redis", url: server.url }],
     }));
     writeFileSync(join(folder, "profiles.json"), JSON.stringify(profiles));
@@ -59,7 +60,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
   function toArguments(example: string): readonly string[] {
     const line = example.replace(/localhost(:6379)?/, `127.0.0.1:${server.port}`).replace(/--for \w+/, "--for 1s");
     const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
-      word === "profiles.json" ? join(folder, word) : quoted,
+      /^\w+\.(jsonl?|redis|txt)$/.test(word) ? join(folder, word) : quoted,
     );
     const end = [...words, "#"].findIndex((word) => ["--", "|", ">", "#"].includes(word));
     const database = /localhost\/(\d+)/.exec(example)?.[1] ?? "0";
@@ -70,6 +71,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
   for (const example of examples)
     it(example, async () => {
       if (example.startsWith("jobs")) await fillBullQueue(server.port, { waiting: 1 });
+      if (example.startsWith("import")) writeFileSync(toArguments(example)[2] ?? "", "SET cart:8 new\n");
       const { code, stdout, stderr } = await runMain(toArguments(example), { environment: process.env });
       assert.equal(code, 0, stderr);
       if (example.startsWith("changes")) assert.equal(new Set(stdout.match(/visit:\d+/g)).size, 600);
