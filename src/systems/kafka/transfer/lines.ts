@@ -1,11 +1,14 @@
 // The lines of an export of records. Released files must stay readable.
+import { isUtf8 } from "node:buffer";
 import * as v from "valibot";
 import { clip } from "../../../core/bytes";
 import type { RegisteredSchema } from "../../../core/contract/decoding";
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
+import type { JsonWriter } from "../../../core/json-writer";
 import { type Text, text } from "../../../core/text";
 import { missingField, unknownField } from "../../../decoders/encode/input-values";
-import { badLine, parseLine, parseLineBytes, toLineBytes } from "../../kit/transfer/lines";
+import { badLine, parseLine, parseLineBytes } from "../../kit/transfer/lines";
+import type { PartitionName } from "../client/metadata";
 import type { Header, LogRecord } from "../client/records/record-cursor";
 import type { Timestamp } from "../edits/produce/record-batch";
 import type { RecordContent } from "../edits/produce/usual-headers";
@@ -60,21 +63,51 @@ export function toDefinition(root: RegisteredSchema): SchemaDefinition {
   };
 }
 
-export const toRecordLine = (
-  topic: string,
-  partition: number,
+/** What precedes each field of a record after its partition. */
+export const MEMBERS = {
+  offset: Buffer.from(',"offset":'),
+  timestamp: Buffer.from(',"timestamp":'),
+  key: Buffer.from(',"key":'),
+  value: Buffer.from(',"value":'),
+  headers: Buffer.from(',"headers":['),
+};
+export const [OPEN, CLOSE, COMMA] = [Buffer.from("["), Buffer.from("]"), Buffer.from(",")];
+const LINE_END = Buffer.from("}\n");
+
+/** The start of all record lines of a partition. */
+export const toLineStart = ({ topic, partition }: PartitionName): Buffer =>
+  Buffer.from(JSON.stringify({ topic, partition }).slice(0, -1));
+
+export function writeRecordLine(
+  writer: JsonWriter,
+  start: Uint8Array,
   { offset, timestamp, key, value, headers }: LogRecord,
-) => ({
-  topic,
-  partition,
-  offset: toLineLong(offset),
-  timestamp: timestamp === -1n ? null : toLineLong(timestamp),
-  key: key && toLineBytes(key),
-  value: value && toLineBytes(value),
-  headers: headers.length
-    ? headers.map((one) => [toLineBytes(one.key), one.value && toLineBytes(one.value)])
-    : undefined,
-});
+): void {
+  writer.writeRaw(start);
+  writer.writeRaw(MEMBERS.offset);
+  writer.write(toLineLong(offset)).writeRaw(MEMBERS.timestamp);
+  writer.write(timestamp === -1n ? null : toLineLong(timestamp));
+  writePart(writer, MEMBERS.key, key);
+  writePart(writer, MEMBERS.value, value);
+  let separator = MEMBERS.headers;
+  for (const header of headers) {
+    writer.writeRaw(separator);
+    writePart(writer, OPEN, header.key);
+    writePart(writer, COMMA, header.value);
+    writer.writeRaw(CLOSE);
+    separator = COMMA;
+  }
+  if (headers.length) writer.writeRaw(CLOSE);
+  writer.writeRaw(LINE_END);
+}
+
+function writePart(writer: JsonWriter, before: Uint8Array, bytes: Uint8Array | null): void {
+  writer.writeRaw(before);
+  if (!bytes) writer.write(null);
+  // Numbers and schema frames begin with a zero, and can be UTF-8 by chance.
+  else if (bytes[0] !== 0 && isUtf8(bytes)) writer.writeUtf8(bytes, 0, bytes.length);
+  else writer.writeText(`{"base64":"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("base64")}"}`);
+}
 
 function toLineLong(long: bigint): number | string {
   const number = Number(long);

@@ -10,6 +10,7 @@ import { MalformedError } from "../../client/protocol/schema";
 import { decompressedRecords, LARGEST_BATCH, type RecordBatch, readBatchesBefore } from "../../client/records/batch";
 import { batchFailure, PartitionLog, Transactions } from "../../client/records/log";
 import { type LogRecord, RecordCursor } from "../../client/records/record-cursor";
+import { toLineStart } from "../lines";
 import type { SelectedLog } from "./select-logs";
 
 /** What an export leaves out. */
@@ -36,7 +37,8 @@ const LONE_FETCH_BYTES = 1_024;
 export class CommittedLog {
   /** undefined: `load` must be called, or the log has ended */
   head: LogRecord | undefined;
-  readonly name: PartitionName;
+  readonly lineStart: Buffer;
+  private readonly name: PartitionName;
   /** the first offset that has not been passed */
   private position: bigint;
   /** the index of the first of the selected offsets that has not been passed */
@@ -45,7 +47,7 @@ export class CommittedLog {
   private stretch: Stretch;
   private batchAt = 0;
   private ahead: Promise<Stretch> | undefined;
-  private open: { readonly batch: RecordBatch; readonly bytes: Buffer; left: number; at: number } | undefined;
+  private open: { readonly batch: RecordBatch; readonly bytes: Uint8Array; left: number; at: number } | undefined;
   private readonly cursor = new RecordCursor();
 
   constructor(
@@ -56,6 +58,7 @@ export class CommittedLog {
     private readonly signal: AbortSignal,
   ) {
     this.name = { topic: log.topic.name, partition: log.partition };
+    this.lineStart = toLineStart(this.name);
     this.position = log.start;
     this.stretch = { batches: [], next: log.start };
   }
@@ -90,7 +93,8 @@ export class CommittedLog {
   private takes(offset: bigint): boolean {
     const { offsets, end } = this.log;
     if (offset < this.position || offset >= end) return false;
-    if (offsets) this.absent += this.pass(offset);
+    if (!offsets) return true;
+    this.absent += this.pass(offset);
     return this.pass(offset + 1n) > 0;
   }
 
@@ -114,7 +118,7 @@ export class CommittedLog {
     }
     try {
       const { buffer, byteOffset, length } = await decompressedRecords(batch, { unpacked: LARGEST_BATCH });
-      this.open = { batch, bytes: Buffer.from(buffer, byteOffset, length), left: batch.count, at: 0 };
+      this.open = { batch, bytes: new Uint8Array(buffer, byteOffset, length), left: batch.count, at: 0 };
     } catch (error) {
       this.skipUnreadable(batch, error);
     }

@@ -1,16 +1,15 @@
 import type { SchemaRegistry } from "../../../../core/contract/decoding";
 import type { ExportPage, ExportRequest } from "../../../../core/contract/transfer";
+import { JsonWriter } from "../../../../core/json-writer";
 import type { RunCall } from "../../call-context";
 import type { LogRecord } from "../../client/records/record-cursor";
-import { estimateSize } from "../../edits/produce/record-batch";
 import { resolveTopics } from "../../search/plan";
 import { type KafkaTarget, requireTarget } from "../../tree/target";
-import { type Note, toRecordLine } from "../lines";
+import { type Note, writeRecordLine } from "../lines";
 import { CommittedLog, type Omissions } from "./committed-log";
 import { findLogs, LogSelection, type SelectedLog } from "./select-logs";
 import { TopicNotes } from "./topic-notes";
 
-/** Small pages are collected before they reach the old heap. */
 const PAGE_BYTES = 256 * 1024;
 /** So many partitions are interleaved by time. Each holds its batches in memory, so further ones come afterwards. */
 const MAX_MERGED_LOGS = 32;
@@ -36,31 +35,32 @@ export async function* exportRecords(
   selection.topics.clear();
   const of = [...topics.values()].flat().reduce((sum, log) => sum + countOffsets(log), 0);
   const omissions: Omissions = { gaps: [], aborted: 0 };
-  let [items, bytes] = [0, 0];
-  const lines: (Note | ReturnType<typeof toRecordLine>)[] = [];
+  const writer = new JsonWriter();
+  const writeNote = (note: Note) => writer.writeLine(note);
+  let items = 0;
   const takePage = (): ExportPage => {
-    const page = { lines: lines.splice(0), items, of, gaps: omissions.gaps.splice(0) };
-    [items, bytes] = [0, 0];
+    const lines = writer.size ? [writer.take().subarray(0, -1).toString()] : [];
+    const page = { lines, items, of, gaps: omissions.gaps.splice(0) };
+    items = 0;
     return page;
   };
   for (const [topic, logs] of topics) {
     const notes = new TopicNotes(topic, run, registry, omissions.gaps);
-    if (logs[0]) lines.push({ topic, partitionCount: logs[0].topic.partitions.length });
+    if (logs[0]) writeNote({ topic, partitionCount: logs[0].topic.partitions.length });
     for (const waiting = logs.filter(countOffsets); waiting.length; ) {
       const merged = await openLogs(run, waiting.splice(0, MAX_MERGED_LOGS), omissions, signal);
       while (merged.length) {
         const log = merged.reduce(chooseEarlier);
         const record = log.head as LogRecord;
-        if (notes.areNeeded(record)) for await (const note of notes.read(record, signal)) lines.push(note);
-        lines.push(toRecordLine(topic, log.name.partition, record));
+        if (notes.areNeeded(record)) for await (const note of notes.read(record, signal)) writeNote(note);
+        writeRecordLine(writer, log.lineStart, record);
         items++;
-        bytes += estimateSize(record);
-        if (bytes >= PAGE_BYTES) yield takePage();
+        if (writer.size >= PAGE_BYTES) yield takePage();
         if (!log.advance() && !(await log.load())) merged.splice(merged.indexOf(log), 1);
       }
     }
   }
-  if (omissions.aborted) lines.push({ abortedRecords: omissions.aborted });
+  if (omissions.aborted) writeNote({ abortedRecords: omissions.aborted });
   yield takePage();
 }
 

@@ -4,6 +4,7 @@ import { isRecord } from "../../../../core/is-record";
 import { text } from "../../../../core/text";
 import { parseLine } from "../../../kit/transfer/lines";
 import { FieldReader, type FileRecord } from "../lines";
+import { CompactLineReader } from "./compact-line";
 import type { FileLayout } from "./layout";
 import type { RecordFile } from "./record-file";
 
@@ -14,11 +15,12 @@ export const isKcatRecord = (value: unknown): boolean =>
 
 /** The output of `kcat -J`. */
 export async function openKcatFile(input: ImportInput, layout: FileLayout, signal: AbortSignal): Promise<RecordFile> {
+  const compact = new CompactLineReader();
   // The file does not say how many partitions a topic has, so its highest one counts.
   const counts = new Map<string, number>();
   for await (const page of layout.read(signal))
     for (const line of page) {
-      const { topic = "", partition = 0 } = peekPlace(line) ?? parseKcatLine(input, line);
+      const { topic = "", partition = 0 } = compact.readPlace(line) ?? parseKcatLine(input, line);
       if (partition >= (counts.get(topic) ?? 0)) counts.set(topic, partition + 1);
     }
   return {
@@ -26,14 +28,10 @@ export async function openKcatFile(input: ImportInput, layout: FileLayout, signa
     describe: () => [text("The file is read as the output of kcat -J.")],
     async *read(inner) {
       yield [...counts].map(([topic, partitionCount]) => ({ topic, partitionCount }));
-      for await (const page of layout.read(inner)) yield page.map((line) => parseKcatLine(input, line));
+      for await (const page of layout.read(inner))
+        yield page.map((line) => compact.readKcat(line) ?? parseKcatLine(input, line));
     },
   };
-}
-
-function peekPlace({ bytes }: InputLine) {
-  const match = /^\{"topic":"([\w.-]+)","partition":(\d+),/.exec(bytes.toString("latin1", 0, 100));
-  return match && { topic: match[1], partition: Number(match[2]) };
 }
 
 /** kcat writes bytes above 127 as they are, so a line with binary data is not UTF-8. */

@@ -5,6 +5,8 @@ import { type Text, text } from "../../../../core/text";
 import { DecodeError } from "../../../../decoders/budget";
 import { parseInput } from "../../../../decoders/encode/json-input";
 import { InputError, Problems } from "../../../../decoders/encode/problems";
+import { compilePlan, JsonMember } from "../../../../decoders/json/plan";
+import { getJsonScanner } from "../../../../decoders/json/scanner";
 import { findJsonError } from "../../../../decoders/json-error";
 import { invalid } from "../../../kit/edits";
 import { badLine, tryParse } from "../../../kit/transfer/lines";
@@ -65,12 +67,18 @@ const openPlainLines = (input: ImportInput, isJson: boolean): RecordFile => ({
     for await (const page of input.readLines(signal))
       yield page.map(({ number, bytes }) => {
         if (!isChecked && !isUtf8(bytes)) throw badLine(input, number, text("It is not UTF-8."));
-        if (!isChecked && isJson && tryParse(bytes.toString("latin1")) === undefined)
+        if (!isChecked && isJson && !isJsonValue(bytes))
           throw badLine(input, number, findJsonError(bytes) ?? text("Invalid JSON."));
         return toRecord(number, bytes);
       });
   },
 });
+
+const NO_MEMBERS = compilePlan(new JsonMember(""), 1);
+
+/** The scanner accepts the usual objects several times faster than the parser. */
+const isJsonValue = (bytes: Buffer): boolean =>
+  (NO_MEMBERS && getJsonScanner()?.scanValue(NO_MEMBERS, bytes)) || tryParse(bytes.toString("latin1")) !== undefined;
 
 async function encodeValue(input: ImportInput, { number, bytes }: InputLine, encoder: PartEncoder, problems: Problems) {
   if (!isUtf8(bytes)) throw badLine(input, number, text("It is not UTF-8."));
