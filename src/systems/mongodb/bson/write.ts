@@ -33,13 +33,28 @@ const isValue = (value: BsonValue | Fields): value is BsonValue => Buffer.isBuff
 
 export const arrayValue = (items: readonly BsonValue[]): BsonValue => ({
   type: TYPE.array,
-  bytes: joinElements(items.map((item, index) => ({ ...item, name: Buffer.from(`${index}`) }))),
+  bytes: joinValues(items, (_, index) => `${index}`),
 });
 
-export function joinElements(elements: readonly BsonElement[]): Buffer {
-  const parts = elements.flatMap(({ type, name, bytes }) => [Buffer.of(type), name, ZERO, bytes]);
-  const length = parts.reduce((sum, part) => sum + part.length, 5);
-  return Buffer.concat([int32(length), ...parts, ZERO], length);
+export const joinElements = (elements: readonly BsonElement[]): Buffer => joinValues(elements, ({ name }) => name);
+
+/** Fills one buffer, since an import sends arrays of a thousand values. A name that is a string is ASCII. */
+function joinValues<T extends BsonValue>(
+  values: readonly T[],
+  getName: (value: T, index: number) => string | Buffer,
+): Buffer {
+  const length = values.reduce((sum, value, index) => sum + 2 + getName(value, index).length + value.bytes.length, 5);
+  const document = Buffer.allocUnsafe(length);
+  let at = document.writeInt32LE(length);
+  for (const [index, value] of values.entries()) {
+    const name = getName(value, index);
+    document[at++] = value.type;
+    at += typeof name === "string" ? document.write(name, at) : name.copy(document, at);
+    document[at++] = 0;
+    at += value.bytes.copy(document, at);
+  }
+  document[at] = 0;
+  return document;
 }
 
 const ZERO = Buffer.of(0);

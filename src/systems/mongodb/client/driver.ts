@@ -75,7 +75,8 @@ export class Driver {
     return this.call(signal, async (until) => {
       this.calls.set(until, call);
       // The guarded connection replaces the empty command with the call's bytes.
-      await this.db.command({}, { signal: until });
+      // The signal outlives the call, and must not keep its bytes in memory.
+      await this.db.command({}, { signal: until }).finally(() => this.calls.delete(until));
       if (!call.response) throw wrongProtocol(dialledServer(this.server));
       return call.response;
     });

@@ -4,6 +4,7 @@ import { size, type Text, text } from "../../../core/text";
 import { CLOSE_ARRAY, COMMA, isJsonSpace, OPEN_ARRAY, OPEN_OBJECT } from "../../../decoders/json-splitter";
 import { invalid } from "../../kit/edits";
 import { tryParse } from "../../kit/transfer/lines";
+import { parseIsoDate } from "../bson/dates";
 import { type BsonValue, readElements, TYPE } from "../bson/elements";
 import { constants, parseDouble, wrapped } from "../bson/types";
 import { binaryValue, encodeValue, int32, integerValue, Output } from "../bson/write";
@@ -15,6 +16,8 @@ export const MAX_DEPTH = 181;
 /** A binary value is first read as Base64. */
 const MAX_OUTPUT_BYTES = 1.5 * MAX_DOCUMENT_BYTES;
 const NUMBER = /^-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+const COMMON_TYPE = /^"\$(?:oid":"([\da-f]{24})|date":"([\d:.TZ-]{20,24}))"\}/;
+const MAX_COMMON_TYPE_BYTES = 35;
 const OLD_BINARY = 2;
 
 export const tooLarge = (): Failure =>
@@ -71,6 +74,8 @@ export class ExtendedJsonReader {
     const close = isArray ? CLOSE_ARRAY : CLOSE_OBJECT;
     this.at++;
     const isTagged = !isArray && this.peek() === QUOTE && this.json[this.at + 1] === DOLLAR;
+    const common = isTagged ? this.readCommonType() : undefined;
+    if (common) return common;
     out.addInt32();
     for (let index = 0; this.peek() !== close; index++) {
       if (index) this.expect(COMMA);
@@ -89,6 +94,19 @@ export class ExtendedJsonReader {
     out.setInt32(begin, out.at - begin);
     if (isTagged) return out.add(this.unwrap(out.takeFrom(begin)));
     return isArray ? TYPE.array : TYPE.document;
+  }
+
+  /** Reads an ObjectId or a date as exports spell them, without the objects that `unwrap` creates. */
+  private readCommonType(): number | undefined {
+    const { json, out, at } = this;
+    const [match, id, date] = COMMON_TYPE.exec(json.toString("latin1", at, at + MAX_COMMON_TYPE_BYTES)) ?? [];
+    const time = date ? parseIsoDate(date, "utc") : undefined;
+    if (!match || (date && time === undefined)) return undefined;
+    this.at += match.length;
+    if (time === undefined) return out.add({ type: TYPE.objectId, bytes: Buffer.from(id ?? "", "hex") });
+    out.addInt32(time | 0);
+    out.addInt32(Math.floor(time / 2 ** 32));
+    return TYPE.date;
   }
 
   private unwrap(document: Buffer): BsonValue {

@@ -20,7 +20,7 @@ function createDocument(id: number) {
   return { _id: ObjectId.createFromTime(1_770_000_000 + id), ...row, day: new Date(row.day) };
 }
 
-async function insertDocuments(orders: Collection, count: number): Promise<void> {
+export async function insertDocuments(orders: Collection, count: number): Promise<void> {
   for (let first = 0; first < count; first += INSERTED_AT_ONCE) {
     const length = Math.min(INSERTED_AT_ONCE, count - first);
     await orders.insertMany(Array.from({ length }, (_, at) => createDocument(first + at)));
