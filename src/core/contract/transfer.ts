@@ -24,7 +24,10 @@ export interface ExportRequest {
 }
 
 export interface ExportPage {
-  /** Values for `JsonWriter`, or lines that are JSON already. A large item may take several, and a schema has its own. */
+  /**
+   * Values for `JsonWriter`, lines that are JSON already, or the bytes of many with their ends. A large item may take
+   * several, and a schema has its own.
+   */
   readonly lines: readonly (object | string)[];
   /** the number of items that begin in this page */
   readonly items: number;

@@ -54,6 +54,7 @@ export async function exportItems(
     for await (const { lines, items, of, gaps = [] } of source.read({ places, hits, isCheckpoint }, signal)) {
       for (const line of lines)
         if (typeof line === "string") writer.writeText(`${line}\n`);
+        else if (line instanceof Uint8Array) writer.writeRaw(line);
         else writer.writeLine(line);
       coverage = addCoverage(coverage ?? coverageOf(0), { read: items, gaps });
       await write(writer.take());

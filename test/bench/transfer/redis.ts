@@ -46,11 +46,11 @@ export const redisTransfers: Family = ({ folder, scale, onClose }) => {
       await server.stop();
     });
     const connections = [{ system: "redis", url: server.url }];
-    await writeFile(profiles, JSON.stringify([{ id: "bench", name: "bench", access: "edit", connections }]));
+    await writeFile(profiles, JSON.stringify([{ name: "bench", access: "edit", connections }]));
     return { port: `${server.port}`, prepare: async () => void (await client.flushall()) };
   });
 
-  async function provide(kind: Kind): Promise<Record<"export" | "import", Cell>> {
+  async function provide(kind: Kind): Promise<Record<"export" | "import" | "commands", Cell>> {
     const { port, prepare } = await start();
     const pipe: Contender = {
       command: "redis-cli",
@@ -78,13 +78,17 @@ export const redisTransfers: Family = ({ folder, scale, onClose }) => {
         peers: { bare: { command: process.execPath, args, parse: findNumber(/"keys":(\d+)/) } },
       },
       import: { ours: importer, peers: { "redis-cli": pipe } },
+      commands: {
+        ours: { ...importer, ...toCli(["import", ...place, commands, "--yes"], importer.parse) },
+        peers: { "redis-cli": pipe },
+      },
     };
   }
 
   const cells: Record<string, () => Promise<Cell>> = {};
   for (const kind of ["string", "hash"] as const) {
     const provided = once(() => provide(kind));
-    for (const operation of ["export", "import"] as const)
+    for (const operation of ["export", "import", "commands"] as const)
       cells[`redis.${kind}.${operation}`] = async () => (await provided())[operation];
   }
   return cells;

@@ -177,7 +177,8 @@ function formatOperation(commands: readonly Command[]): string {
   const counts = new Map<string, number>();
   if (only && commands.every((command) => command === only)) return `${fullName(only)} ×${commands.length}`;
   for (const command of commands) {
-    const name = fullName(command);
+    // A name that is already counted needs no conversion.
+    const name = counts.has(command[0]) ? command[0] : fullName(command);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   return [...counts].map(([name, count]) => (count === 1 ? name : `${name} ×${count}`)).join(", ");

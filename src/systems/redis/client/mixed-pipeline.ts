@@ -47,11 +47,10 @@ export class MixedPipeline {
   constructor(
     readonly commands: readonly TextCommand[],
     private readonly budget: ByteBudget,
-    private readonly encoding: "utf8" | "latin1" = "utf8",
   ) {}
 
   request(): Buffer {
-    return encodeCommands(this.commands, this.encoding);
+    return encodeCommands(this.commands);
   }
 
   /** Takes the next bytes, and returns the responses once all have arrived. */
@@ -77,7 +76,7 @@ export class MixedPipeline {
     const next = end + 2;
     if (next > bytes.length) return -1;
     if (this.open.length) this.spend(VALUE_OVERHEAD + end - at);
-    if (type === PLUS) this.add(bytes.toString("latin1", at + 1, end));
+    if (type === PLUS) this.add(readStatus(bytes, at + 1, end));
     else if (type === MINUS) this.addError(bytes.toString("utf8", at + 1, end));
     else if (type === COLON) this.add(parseInteger(bytes, at + 1, end));
     else if (type === STAR) this.beginArray(parseInteger(bytes, at + 1, end));
@@ -142,6 +141,10 @@ export class MixedPipeline {
   }
 }
 
+/** Nearly every status is OK, which needs no new string. */
+const readStatus = (bytes: Buffer, start: number, end: number): string =>
+  end - start === 2 && bytes[start] === 0x4f && bytes[start + 1] === 0x4b ? "OK" : bytes.toString("latin1", start, end);
+
 function parseInteger(bytes: Buffer, start: number, end: number): number {
   const first = bytes[start] === MINUS ? start + 1 : start;
   if (first === end || end - first > 20) throw unexpected("a whole number");
@@ -155,12 +158,12 @@ function parseInteger(bytes: Buffer, start: number, end: number): number {
 }
 
 /** Nearly all requests are ASCII, where a length needs no counting. */
-function encodeCommands(commands: readonly TextCommand[], encoding: BufferEncoding, isAscii = true): Buffer {
+function encodeCommands(commands: readonly TextCommand[], isAscii = true): Buffer {
   let request = "";
   for (const command of commands) {
     request += `*${command.length}\r\n`;
     for (const part of command) request += `$${isAscii ? part.length : Buffer.byteLength(part)}\r\n${part}\r\n`;
   }
-  const bytes = Buffer.from(request, encoding);
-  return isAscii && bytes.length !== request.length ? encodeCommands(commands, encoding, false) : bytes;
+  const bytes = Buffer.from(request);
+  return isAscii && bytes.length !== request.length ? encodeCommands(commands, false) : bytes;
 }

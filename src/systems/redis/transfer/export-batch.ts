@@ -1,30 +1,32 @@
+import type { ExportPage } from "../../../core/contract/transfer";
 import { type Failure, isFailure } from "../../../core/failure";
 import type { ByteList } from "../../kit/names/byte-list";
 import { numberAt, textAt } from "../bulk/bulk-reader";
 import { listEntries } from "../bulk/elements";
-import { readShortStrings, readTypes, readValues, type StoredValue } from "../bulk/values";
+import { readShortStrings, readTypes, readValues } from "../bulk/values";
 import { isCollection } from "../tree/keys";
 import { formatBytes } from "./byte-text";
 import type { ExportScope } from "./export-scope";
 import { formatSmallStreams } from "./export-stream";
 import { formatElement, formatKeyLine, toLineType } from "./key-line";
+import { PlainLineWriter } from "./plain-writer";
 
+export const BATCH_KEYS = 1_000;
 /** Strings are read up to this length without asking for their lengths first. */
 const SHORT_BYTES = 4 * 1024;
 /** What JSON.GET has added for readers. A string in JSON has no raw line break. */
 const INDENTATION = /\n */g;
 
 export interface ExportedBatch {
-  /** One for each key. */
-  readonly lines: string[];
+  readonly page: ExportPage;
   /** Keys for which this batch had no room. */
   readonly deferred: ByteList;
   /** Keys for `exportKey`: large ones, those that have just changed, and those of unknown types. */
   readonly alone: readonly Buffer[];
 }
 
-/** The JSON of a value; null: deferred; undefined: to be read alone. */
-type Formatted = string | Failure | null | undefined;
+/** A value as it is stored, or its JSON; null: deferred; undefined: to be read alone. */
+type ReadValue = Buffer | string | Failure | null | undefined;
 
 interface ReadKey {
   readonly index: number;
@@ -34,10 +36,12 @@ interface ReadKey {
 /** Reads small keys, with one pipeline for each command. */
 export async function exportBatch(scope: ExportScope, keys: ByteList): Promise<ExportedBatch> {
   const { types, failures } = await readTypes(scope.bulk, keys);
-  const values = await formatValues(scope, keys, types);
+  const values = await readSmallValues(scope, keys, types);
   // PTTL comes last, since it also tells which keys have vanished meanwhile.
   const ttls = await scope.bulk.send(["PTTL"], keys);
-  const names = keys.bytes.toString("latin1");
+  // A small export is likely to be committed, where the order of SCAN would make a needless diff.
+  const isSorted = keys.length < BATCH_KEYS;
+  const plain = new PlainLineWriter(scope.db);
   const lines: string[] = [];
   const deferred: number[] = [];
   const alone: Buffer[] = [];
@@ -45,31 +49,30 @@ export async function exportBatch(scope: ExportScope, keys: ByteList): Promise<E
     const value = failures.get(at) ?? ttls.failures.get(at) ?? values[at];
     const left = numberAt(ttls.list, at) ?? -1;
     if (left === -2) scope.missing.push(keys.at(at));
-    else if (typeof value === "string") {
-      const key = names.slice(keys.start(at), keys.end(at));
-      lines.push(
-        formatKeyLine(
-          { db: scope.db, key, type: toLineType(types[at] ?? ""), ttlMs: scope.toTtl(left, ttls.sentAt) },
-          value,
-        ),
-      );
+    else if (typeof value === "string" || Buffer.isBuffer(value)) {
+      const type = types[at] ?? "";
+      const ttlMs = scope.toTtl(left, ttls.sentAt);
+      if (typeof value !== "string" && !isSorted && plain.write(keys, at, type, ttlMs, value)) continue;
+      const head = { db: scope.db, key: textAt(keys, at), type: toLineType(type), ttlMs };
+      lines.push(formatKeyLine(head, typeof value === "string" ? value : formatValue(type, value)));
     } else if (value === null) deferred.push(at);
     else if (value && value.code !== "notFound") scope.skip(value);
     else alone.push(keys.at(at));
   }
-  return { lines, deferred: keys.select(deferred), alone };
+  const page = scope.toPage(isSorted ? lines.sort() : [plain.written, ...lines], lines.length + plain.lines);
+  return { page, deferred: keys.select(deferred), alone };
 }
 
-async function formatValues(
+async function readSmallValues(
   scope: ExportScope,
   keys: ByteList,
   types: readonly string[],
-): Promise<readonly Formatted[]> {
+): Promise<readonly ReadValue[]> {
   const { bulk } = scope;
   const strings = await readShortStrings(bulk, keys, types, SHORT_BYTES);
   const others: number[] = [];
-  const values = types.map((_, at): Formatted => {
-    if (strings.size(at) > 0 && strings.size(at) <= SHORT_BYTES) return formatBytes(textAt(strings, at));
+  const values = types.map((_, at): ReadValue => {
+    if (strings.size(at) > 0 && strings.size(at) <= SHORT_BYTES) return strings.at(at);
     others.push(at);
     return undefined;
   });
@@ -81,9 +84,10 @@ async function formatValues(
   const hashes: ReadKey[] = [];
   const streams: ReadKey[] = [];
   for (const [at, index] of others.entries()) {
-    const [type = "", value] = [types[index], stored[at]];
+    const type = types[index];
+    const value = stored[at];
     if (type === "stream" && Buffer.isBuffer(value)) streams.push({ index, value });
-    else values[index] = formatValue(type, value);
+    else values[index] = typeof value !== "string" ? value : value === "deferred" ? null : undefined;
     if (type === "hash" && scope.hasFieldTtls && Buffer.isBuffer(value)) hashes.push({ index, value });
   }
   // A plain listpack cannot hold fields that expire, so most hashes need no HPTTL.
@@ -106,8 +110,7 @@ async function formatValues(
   return values;
 }
 
-function formatValue(type: string, value: StoredValue): Formatted {
-  if (!Buffer.isBuffer(value)) return value === "deferred" ? null : isFailure(value) ? value : undefined;
+function formatValue(type: string, value: Buffer): string {
   if (isCollection(type)) return `[${listEntries(type, value).map((entry) => formatElement(type, entry))}]`;
   const bytes = value.toString("latin1");
   return formatBytes(type === "string" ? bytes : bytes.replace(INDENTATION, ""));

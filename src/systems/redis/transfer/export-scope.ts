@@ -79,7 +79,7 @@ export class ExportScope {
   }
 
   /** A page with the gaps since the last one. */
-  toPage(lines: readonly string[], items: number): ExportPage {
+  toPage(lines: ExportPage["lines"], items: number): ExportPage {
     const gaps = [...this.skipped.values()].map(({ why, count }) => gap(why, { count, unit: "keys" }));
     this.skipped.clear();
     return { lines, items, gaps };

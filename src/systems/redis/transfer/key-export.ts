@@ -12,13 +12,13 @@ import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../key-walk";
 import type { RedisLocks } from "../locks/source";
 import { countKeys, findUsedDatabases } from "../tree/databases";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
-import { exportBatch } from "./export-batch";
+import { BATCH_KEYS, exportBatch } from "./export-batch";
 import { exportKey } from "./export-key";
 import { ExportScope } from "./export-scope";
 import { KeyIndex } from "./key-index";
 
-/** A batch lists keys until it has this many, this many bytes of names, or for this many milliseconds. */
-const [BATCH_KEYS, BATCH_BYTES, LISTING_MS] = [1_000, 1024 * 1024, 200];
+/** A batch lists keys until it is full, has this many bytes of names, or has taken this many milliseconds. */
+const [BATCH_BYTES, LISTING_MS] = [1024 * 1024, 200];
 
 /** One export: finds the keys of its places or hits, and has each read once. */
 export class KeyExport {
@@ -117,9 +117,8 @@ export class KeyExport {
     for (const keys of batches) await this.locks.beforeReading(this.opened, db, keys, this.signal);
     while (batches.length) {
       const results = await Promise.all(batches.map((keys) => exportBatch(scope, keys)));
-      for (const { lines, alone } of results) {
-        // A small export is likely to be committed, where the order of SCAN would make a needless diff.
-        yield scope.toPage(lines.length < BATCH_KEYS ? lines.sort() : lines, lines.length);
+      for (const { page, alone } of results) {
+        yield page;
         for (const key of alone) yield* exportKey(scope, key);
       }
       batches = results.map(({ deferred }) => deferred).filter(({ length }) => length > 0);

@@ -7,6 +7,7 @@ import type { Deployment } from "../client/deployment";
 import type { TextCommand } from "../client/mixed-pipeline";
 import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
+import type { PlainValue } from "./key-line";
 import { sendPipeline } from "./pipeline";
 import { createTemporaryNames } from "./temporary-names";
 import { WriteReport } from "./write-report";
@@ -35,6 +36,12 @@ export interface KeyDraft {
 
 type Take = (response: unknown) => void;
 
+interface Queue {
+  readonly commands: TextCommand[];
+  readonly values: (PlainValue | undefined)[];
+  readonly takers: Take[];
+}
+
 /**
  * Writes whole keys in pipelines. A key changes in one step, by SET or by RENAME once all of its parts are confirmed, so
  * that it always has either its old or its new value.
@@ -46,7 +53,7 @@ export class KeyWriter {
   private readonly toTemporary: (key: string) => string;
   /** Drafts whose temporary key may exist. */
   private readonly drafts = new Set<KeyDraft>();
-  private queues = new Map<number, { readonly commands: TextCommand[]; readonly takers: Take[] }>();
+  private queues = new Map<number, Queue>();
   private underWay: Promise<void> | undefined;
   private mayPersist = false;
 
@@ -54,11 +61,17 @@ export class KeyWriter {
     this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
   }
 
-  set(write: KeyWrite, value: string): void {
-    const command: [string, ...string[]] = ["SET", write.key, value];
-    if (!write.replaces) command.push("NX");
+  set(write: KeyWrite, value: string | PlainValue): void {
+    const isText = typeof value === "string";
+    const command: [string, ...string[]] = write.replaces ? ["SET", write.key] : ["SET", write.key, "NX"];
+    if (isText) command.splice(2, 0, value);
     if (write.expiresAt !== undefined) command.push("PX", formatTimeLeft(write.expiresAt));
-    this.queue(write.db, command, (response) => this.settle(write, response, response === null));
+    this.queue(
+      write.db,
+      command,
+      (response) => this.settle(write, response, response === null),
+      isText ? undefined : value,
+    );
   }
 
   remove(db: number, key: string): void {
@@ -80,8 +93,8 @@ export class KeyWriter {
   }
 
   /** Adds a command for `draft.name`. The first one must create the key. */
-  build(draft: KeyDraft, command: TextCommand): void {
-    this.queueStep(draft, command);
+  build(draft: KeyDraft, command: TextCommand, value?: PlainValue): void {
+    this.queueStep(draft, command, undefined, value);
     if (draft.commands++ === 0) this.queueStep(draft, ["PEXPIRE", draft.name, TEMPORARY_TTL_MS]);
   }
 
@@ -120,26 +133,28 @@ export class KeyWriter {
   private async send(): Promise<void> {
     const { queues, deployment, signal } = this;
     this.queues = new Map();
-    for (const [db, { commands, takers }] of queues) {
-      const responses = await sendPipeline(deployment, db, commands, signal).catch(orFailure(signal));
+    for (const [db, { commands, values, takers }] of queues) {
+      const responses = await sendPipeline(deployment, db, commands, signal, values).catch(orFailure(signal));
       for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
     }
   }
 
-  private queue(db: number, command: TextCommand, take: Take): void {
-    const { commands, takers } = getOrCreate(this.queues, db, createQueue);
+  private queue(db: number, command: TextCommand, take: Take, value?: PlainValue): void {
+    const { commands, values, takers } = getOrCreate(this.queues, db, createQueue);
     commands.push(command);
+    values.push(value);
     takers.push(take);
   }
 
-  private queueStep(draft: KeyDraft, command: TextCommand, take?: Take): void {
+  private queueStep(draft: KeyDraft, command: TextCommand, take?: Take, value?: PlainValue): void {
     if (draft.state === "ended") return;
     draft.unanswered++;
-    this.queue(draft.write.db, command, (response) => {
+    const confirm: Take = (response) => {
       if (isFailure(response)) this.abandon(draft, response);
       else take?.(response);
       if (--draft.unanswered === 0 && draft.state === "built") this.rename(draft);
-    });
+    };
+    this.queue(draft.write.db, command, confirm, value);
   }
 
   private rename(draft: KeyDraft): void {
@@ -196,7 +211,7 @@ export class KeyWriter {
   }
 }
 
-const createQueue = () => ({ commands: [], takers: [] });
+const createQueue = () => ({ commands: [], values: [], takers: [] });
 
 /** At least 1: with less, the server refuses the command or deletes the key. */
 export const formatTimeLeft = (expiresAt: number): string => `${Math.max(1, expiresAt - Date.now())}`;

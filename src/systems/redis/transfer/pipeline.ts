@@ -6,7 +6,9 @@ import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
 import { redirection, replyFailure } from "../client/replies";
+import { encodeCommands, type PlainValues } from "./encode-commands";
 import { findKeyArgument } from "./permit";
+import { listStrings } from "./plain-reader";
 
 /**
  * Sends commands whose arguments have one character for each byte to the nodes of their keys. None runs twice.
@@ -17,33 +19,58 @@ export async function sendPipeline(
   db: number,
   commands: readonly TextCommand[],
   signal: AbortSignal,
+  values: PlainValues = [],
 ): Promise<readonly unknown[]> {
   if (commands.length === 0) return [];
   const locate = await deployment.locate(signal);
   const findNode = (at: number) => locate(toKey(commands[at] as TextCommand));
-  if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, signal);
+  if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, values, signal);
   const responses = new Array<unknown>(commands.length).fill(null);
-  const send = async (indexes: readonly number[], ask: (own: TextCommand[]) => Promise<readonly unknown[]>) => {
-    const own = await ask(indexes.map((at) => commands[at] as TextCommand));
+  const send = async (
+    indexes: readonly number[],
+    ask: (own: TextCommand[], values: PlainValues) => Promise<readonly unknown[]>,
+  ) => {
+    const own = await ask(
+      indexes.map((at) => commands[at] as TextCommand),
+      indexes.map((at) => values[at]),
+    );
     for (const [at, index] of indexes.entries()) responses[index] = own[at];
   };
   const shards = [...groupBy(commands.keys(), findNode)];
-  await Promise.all(shards.map(([node, indexes]) => send(indexes, (own) => sendToNode(node, db, own, signal))));
+  await Promise.all(shards.map(([node, indexes]) => send(indexes, (...own) => sendToNode(node, db, ...own, signal))));
   const moved = [...commands.keys()].filter((at) => redirection(responses[at]));
-  const follow = (own: TextCommand[]) =>
-    deployment.batch(db, own.map(toKeyCommand), signal).catch(failAll(own, signal));
-  if (moved.length) await send(moved, follow);
+  if (moved.length)
+    await send(moved, (...own) => deployment.batch(db, toKeyCommands(...own), signal).catch(failAll(own[0], signal)));
   return responses;
 }
 
-async function sendToNode(node: ServerNode, db: number, commands: readonly TextCommand[], signal: AbortSignal) {
-  const pipeline = new MixedPipeline(commands, { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES }, "latin1");
+class BytePipeline extends MixedPipeline {
+  constructor(
+    commands: readonly TextCommand[],
+    private readonly values: PlainValues,
+  ) {
+    super(commands, { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES });
+  }
+
+  override request(): Buffer {
+    return encodeCommands(this.commands, this.values);
+  }
+}
+
+async function sendToNode(
+  node: ServerNode,
+  db: number,
+  commands: readonly TextCommand[],
+  values: PlainValues,
+  signal: AbortSignal,
+) {
+  const pipeline = new BytePipeline(commands, values);
   const lost = await node.sendOnce(db, pipeline, signal).catch(orFailure(signal));
   const { responses, error } = pipeline;
   if (isFailure(lost)) while (responses.length < commands.length) responses.push(lost);
   // The connection was busy, so nothing was sent.
   if (responses.length === 0) {
-    const plain = commands.map((command) => toKeyCommand(command).command);
+    const plain = toKeyCommands(commands, values).map(({ command }) => command);
     return node.batch(db, plain, signal).catch(failAll(commands, signal));
   }
   if (!error) return responses;
@@ -58,7 +85,8 @@ const failAll = (commands: readonly TextCommand[], signal: AbortSignal) => (erro
 
 const toKey = (command: TextCommand): Buffer => fromLatin1(findKeyArgument(command) ?? "");
 
-const toKeyCommand = (command: TextCommand): KeyCommand => ({
-  key: toKey(command),
-  command: [command[0], ...command.slice(1).map(fromLatin1)],
-});
+const toKeyCommands = (commands: readonly TextCommand[], values: PlainValues): KeyCommand[] =>
+  commands.map((command, at) => {
+    const parts = values[at] ? command.toSpliced(2, 0, ...listStrings(values[at])) : command;
+    return { key: toKey(command), command: [command[0], ...parts.slice(1).map(fromLatin1)] };
+  });

@@ -66,6 +66,19 @@ describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => 
     }
   });
 
+  it("follow a slot that moves, or keep their old values", async () => {
+    await seven.multi().set("{b}string", "new").rpush("{b}list", "new").exec();
+    const [owner, next] = nodes as [Redis, Redis];
+    const slot = await owner.cluster("KEYSLOT", "b");
+    await owner.set("{b}list", "old");
+    await next.cluster("SETSLOT", slot, "IMPORTING", await owner.cluster("MYID"));
+    await owner.cluster("SETSLOT", slot, "MIGRATING", await next.cluster("MYID"));
+    const report = await move("seven", "cluster");
+    for (const node of [owner, next]) await node.cluster("SETSLOT", slot, "STABLE");
+    assert.match(report, /^1 key was added. The key \{b\}list was not changed/);
+    assert.deepEqual([await owner.get("{b}list"), await next.keys("*")], ["old", ["{b}string"]]);
+  });
+
   it("keep the TTLs of fields, or say that they cannot", async () => {
     for (const [key, length] of Object.entries({ small: 3, large: 1_200 })) {
       await eight.hset(key, ...Array.from({ length }, (_, field) => [field, "v"]).flat());

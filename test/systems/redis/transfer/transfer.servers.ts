@@ -228,6 +228,7 @@ describe("moving Redis keys", () => {
       );
       await transfers.import(DB, content);
       assert.equal(await client.dbsize(), 3_000);
+      assert.deepEqual((await transfers.export(DB)).split("\n").slice(1, -2).sort(), content.split("\n").sort());
     });
 
     it("keeps the old value if the server is full or evicts a part of the new one", async () => {

@@ -30,7 +30,6 @@ export class Transfers {
   /** @param connections by profile. All but `reader` allow edits. */
   constructor(connections: Readonly<Record<string, Values>>, environment = {}) {
     const profiles = Object.entries(connections).map(([id, redis]) => ({
-      id,
       name: id,
       access: id === "reader" ? "observe" : "edit",
       connections: [{ system: "redis", ...redis }],
