@@ -33,7 +33,7 @@ stderr.on("error", () => {});
 
 async function run(): Promise<void> {
   const { signal } = stop;
-  if (process.argv.includes("count") || process.argv.includes("changes"))
+  if (["count", "changes", "export", "import"].some((command) => process.argv.includes(command)))
     (await import("./cli/heap-growth")).limitHeapGrowth();
   else if (process.argv.includes("search")) (await import("./cli/heap-growth")).relaxSmallHeap();
   const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
