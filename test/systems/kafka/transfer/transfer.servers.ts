@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
+import { freePort } from "../../../../dev/servers/process";
 import { servers } from "../../../../dev/servers/shared";
 import { planned, told } from "../../../support/editor";
 import { eventually } from "../../../support/eventually";
@@ -135,6 +136,7 @@ describe("export and import of records", () => {
     ])
       await apply(await editor.planImport(content, topic));
     await assert.rejects(editor.planImport('{"a":1}\n{"a":', topic), /Line 2 of records/);
+    await assert.rejects(editor.planImport('% Auto-selecting Consumer mode\n{"a":1}', topic), /Line 1 .* not JSON/);
     assert.match(
       planned(await editor.planImport('{"key":"k","value":"\ufffd"}', topic)),
       /like whole records.*U\+FFFD/,
@@ -166,6 +168,22 @@ describe("export and import of records", () => {
     assert.match(planned(plan), /schema ID 1 becomes 9/);
     await apply(plan);
     assert.deepEqual(await client.values(target), ["\0\0\0\0\x09\x0e", "\0\0\0\0\x09\x01"]);
+  });
+
+  it("places a key anew when its schema ID changes, and refuses while the registry is down", async () => {
+    const topic = await newTopic("avro-keys", 3);
+    const file = toExport([
+      { schemaId: 1, topic: "t", part: "key", type: "AVRO", ...ORDER },
+      { topic: "t", partition: 0, key: "\0\0\0\0\x01\x0e", value: "new" },
+    ]);
+    await tools.produce(topic, [{ key: "\0\0\0\0\x09\x0e", value: "old" }], 2);
+    const there = await connect({ 9: ORDER, [`/subjects/${topic}-key/versions/latest`]: { ...ORDER, id: 9 } });
+    await apply(await there.planImport(file, topic));
+    const all = await client.consume(topic);
+    assert.deepEqual([all.length, countKeyPlaces(all)], [2, 1]);
+    const down = await Editor.open({ brokers: kafka.brokers, "registry.url": `http://127.0.0.1:${await freePort()}` });
+    opened.push(down);
+    await assert.rejects(down.planImport(file, topic), /schema registry/);
   });
 
   it("names the line that the topic would refuse, and warns of what it would delete or change", async () => {

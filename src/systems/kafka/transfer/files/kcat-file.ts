@@ -11,7 +11,9 @@ import type { RecordFile } from "./record-file";
 const FIELDS = new Set(["topic", "partition", "offset", "tstype", "ts", "broker", "headers", "key", "payload"]);
 
 export const isKcatRecord = (value: unknown): boolean =>
-  isRecord(value) && ["topic", "partition", "offset", "payload"].every((name) => name in value);
+  isRecord(value) &&
+  ["topic", "partition", "offset"].every((name) => name in value) &&
+  ("payload" in value || "tstype" in value);
 
 /** The output of `kcat -J`. */
 export async function openKcatFile(input: ImportInput, layout: FileLayout, signal: AbortSignal): Promise<RecordFile> {

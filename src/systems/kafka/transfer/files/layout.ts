@@ -1,6 +1,7 @@
 import type { ImportInput, InputLine } from "../../../../core/contract/transfer";
+import { text } from "../../../../core/text";
 import { readJsonValues } from "../../../kit/transfer/json-values";
-import { tryParse } from "../../../kit/transfer/lines";
+import { badLine, tryParse } from "../../../kit/transfer/lines";
 
 /** How another program's file is divided into items. */
 export interface FileLayout {
@@ -12,14 +13,26 @@ export interface FileLayout {
 
 /** The first line of JSON that goes on. A log line such as `[2024-05-01] started` does not match. */
 const OPEN_JSON = /^(?:\{\s*(?:$|".*[,{[]\s*$)|\[\s*(?:$|[{["]|(?:-?[\d.]+|true|false|null)\s*,))/;
+const JSON_START = /^(?:\[?\s*\{\s*(?:"|$)|\[\s*$)/;
+const SNIFFED_LINES = 10;
 
 export async function detectLayout(input: ImportInput, signal: AbortSignal): Promise<FileLayout> {
   const head = (await readFirst(input.readChunks(signal)))?.toString("latin1") ?? "";
-  const [line = "", next] = head.trim().split(/[\r\n]+/, 2);
+  const [line = "", ...following] = head.trim().split(/[\r\n]+/, SNIFFED_LINES);
   const value = tryParse(line);
-  const isJson = value === undefined ? OPEN_JSON.test(line) : Array.isArray(value) && next === undefined;
+  const isJson = value === undefined ? OPEN_JSON.test(line) : Array.isArray(value) && following.length === 0;
   const read = (inner: AbortSignal) => (isJson ? readJsonValues(input, inner) : input.readLines(inner));
-  return { isJson, read, first: (await readFirst(read(signal)))?.[0] };
+  const first = (await readFirst(read(signal)))?.[0];
+  // After a comment or a program's message, JSON would otherwise be sent as lines of text.
+  if (
+    first &&
+    !isJson &&
+    value === undefined &&
+    !JSON_START.test(line) &&
+    following.some((next) => JSON_START.test(next))
+  )
+    throw badLine(input, first.number, text("It is not JSON, unlike the lines after it."));
+  return { isJson, read, first };
 }
 
 async function readFirst<T extends ArrayLike<unknown>>(pages: AsyncIterable<T>): Promise<T | undefined> {

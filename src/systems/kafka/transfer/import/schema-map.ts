@@ -6,6 +6,7 @@ import { RegistryLookup } from "../../../../decoders/schemas/registry-lookup";
 import { defaultSubject } from "../../../../decoders/schemas/subjects";
 import { FRAME_BYTES, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
+import { endsAll } from "../../../kit/edits";
 import type { Role } from "../../edits/compose/source";
 import type { KafkaEditContext } from "../../edits/context";
 import { recordValueSource } from "../../records/record-decoder";
@@ -35,6 +36,7 @@ export class SchemaMap {
       if (id === undefined || this.ids[role].has(id)) continue;
       const note = this.findNote(role, id);
       if (note) return this.lookUp(context, record, note).then(() => this.learn(context, record));
+      if (this.ids[role].size < MAX_UNKNOWN_IDS) this.ids[role].set(id, id);
       // Eight bytes are probably a Long.
       if (this.unknown.size < MAX_UNKNOWN_IDS && record[role]?.length !== 8) this.unknown.add(id);
     }
@@ -72,6 +74,8 @@ export class SchemaMap {
     const { schemaId: id, part } = note;
     const source = recordValueSource(this.topic, record, part);
     const found = registry && (await new RegistryLookup(registry).find(id, source, signal).catch(orFailure(signal)));
+    // An outage passes, but a wrong ID stays in the log.
+    if (isFailure(found) && endsAll(found)) throw found;
     this.ids[part].set(id, id);
     if (!registry || !found || (isFailure(found) && found.code !== "notFound")) return void this.unknown.add(id);
     if (!isFailure(found) && isSame(found.schema, note)) return;
