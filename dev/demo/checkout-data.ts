@@ -9,7 +9,7 @@ const ORDERS = "checkout.orders";
 
 /** The data of the example service before its first run: no locks, no waiting orders, and yesterday's orders in the cache. */
 export async function fillCheckout({ redis, kafka, hdfs }: Servers): Promise<void> {
-  await Promise.all([fillCache(redis), skipWaitingOrders(kafka), emptyReceipts(hdfs)]);
+  await Promise.all([fillCache(redis), skipWaitingOrders(kafka), removeReceipts(hdfs)]);
 }
 
 /** The service has a Redis database of its own. */
@@ -41,8 +41,8 @@ async function skipWaitingOrders({ brokers }: Servers["kafka"]): Promise<void> {
   }
 }
 
-async function emptyReceipts(server: Servers["hdfs"]): Promise<void> {
+async function removeReceipts(server: Servers["hdfs"]): Promise<void> {
   const hdfs = new HdfsWriter(server);
   await hdfs.folder("/tmp/checkout", "hadoop");
-  await hdfs.file("/tmp/checkout/receipts.csv", "order,customer,total\n", { owner: "hadoop" });
+  await hdfs.remove("/tmp/checkout/receipts.csv");
 }

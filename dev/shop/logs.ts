@@ -122,6 +122,10 @@ export class HdfsWriter {
     if (modified) await this.send("PUT", path, { op: "SETTIMES", modificationtime: `${modified}`, accesstime: "-1" });
   }
 
+  async remove(path: string): Promise<void> {
+    await this.send("DELETE", path, { op: "DELETE", recursive: "true" });
+  }
+
   private async send(
     method: string,
     path: string,

@@ -14,6 +14,7 @@ import { kafkaClient } from "../../dev/servers/kafka-client";
 import { freePort } from "../../dev/servers/process";
 import { startRedis, stopRedis } from "../../dev/servers/redis";
 import { type Servers, servers } from "../../dev/servers/shared";
+import { HdfsWriter } from "../../dev/shop/logs";
 import { eventually } from "../support/eventually";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -22,6 +23,7 @@ import { SearchPanel } from "./search-panel";
 /** The shared windows have no debugger. */
 describe("F5 with the example service", () => {
   const { kafka, hdfs } = servers();
+  const files = new HdfsWriter(hdfs);
   let shop: Servers;
   let folder: string;
   let service: string;
@@ -96,7 +98,7 @@ describe("F5 with the example service", () => {
       .deleteGroups(["checkout"])
       .then(() => admin.deleteTopics({ topics: ["checkout.orders", "checkout.results"] }))
       .finally(() => admin.disconnect());
-    await fetch(`${hdfs.url}/webhdfs/v1/tmp/checkout?op=DELETE&recursive=true&user.name=hadoop`, { method: "DELETE" });
+    for (const path of ["/tmp/checkout", "/user/hadoop/.Trash"]) await files.remove(path);
   });
 
   it("asks before the first run, and reports that run", async () => {
@@ -120,7 +122,10 @@ describe("F5 with the example service", () => {
       await panel.button("Restore and Run Again").click();
       await workbench.dismiss("is read-only", "Allow Editing…");
       await workbench.dialog("Allow Editing");
-      assert.match(await workbench.dialog("Read New Records…"), /other people.*start after up to 30 records/s);
+      assert.match(
+        await workbench.dialog("Read New Records…"),
+        /other people.*start after up to 30 records.*trash: 1 file/s,
+      );
       assert.match(await workbench.dialog("Skip New Records…"), /will read up to 30 records/);
       await workbench.picture("runs-restore");
       await workbench.dialog("Restore and Run");
@@ -182,6 +187,7 @@ describe("F5 with the example service", () => {
   it("says which are gone, and shows an excluded topic again", async () => {
     writeFileSync(service, readFileSync(service, "utf8").replace("`chekout:", "`checkout:"));
     await restore();
+    await files.file("/tmp/checkout/receipts.csv", "order,customer,total\n", { owner: "hadoop" });
     await markAndRun("Mark Again");
     await finding(/gone.*chekout:/);
     await panel.frame.getByRole("button", { name: /^\d+ excluded$/ }).click();
@@ -207,14 +213,15 @@ describe("F5 with the example service", () => {
     await workbench.runCommand("Cluster Observer: Save Checkpoint");
     await workbench.notification("Saved a checkpoint of local › redis/2");
     await workbench.runCommand("Cluster Observer: Clear Mark");
+    await heading(/no mark/);
     await workbench.runCommand("Cluster Observer: Run Task and Show Changes…", "Run checkout");
     await heading(/findings/);
     const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
     await panel.button("Restore and Run Again").click();
     await workbench.dialog("Show List");
-    await workbench.quickInput.asks("Restore the checkpoint");
+    await workbench.quickInput.widget.getByText("Restore the checkpoint of").waitFor();
     await workbench.picture("runs-list");
-    await workbench.quickInput.pick("Continue…");
+    await workbench.quickInput.widget.getByText("Continue…").click();
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await heading(/findings/);

@@ -10,15 +10,15 @@ import type { Observer } from "../observer";
 import { openImportFile } from "../transfer/import-file";
 import { type Checkpoint, type CheckpointPart, hasSameServer, listPlaces, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
-import { describeRestore, type PlannedPart } from "./restore-texts";
+import { describeRestore, type PlannedPart, type RestorePlan } from "./restore-texts";
 import { type CheckpointCall, exportPart } from "./save-checkpoint";
 
 /** Plans over all connections of a checkpoint, of which one may be applied. */
 export interface RestorePlans {
   /** Moves each group back to its offset. */
-  readonly rewinding: EditPlan;
+  readonly rewinding: RestorePlan;
   /** With `skipsNewRecords`; absent if that makes no difference. */
-  readonly skipping?: EditPlan;
+  readonly skipping?: RestorePlan;
 }
 
 /** Throws if no access would allow a restore. */
@@ -64,7 +64,7 @@ export async function planRestore(
     });
   }
   let hasBegun = false;
-  const join = (parts: readonly PlannedPart[]): EditPlan => ({
+  const join = (parts: readonly PlannedPart[]): RestorePlan => ({
     ...describeRestore(checkpoint, parts),
     async apply(progress, inner) {
       if (hasBegun) throw new Failure({ code: "invalid", what: text("This has already been done.") });

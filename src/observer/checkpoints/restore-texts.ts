@@ -1,8 +1,13 @@
 import type { EditPlan } from "../../core/contract/edit";
 import { knownLoss, planLines } from "../../core/edit-plan";
-import { joinSentences, type Text, text, time } from "../../core/text";
+import { type Text, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
 import type { Checkpoint, CheckpointContent, CheckpointPart } from "./checkpoint";
+
+export interface RestorePlan extends EditPlan {
+  /** The `review` of each connection. They are shown only on request, so that a restore takes one confirmation. */
+  readonly lists: readonly NonNullable<EditPlan["review"]>[];
+}
 
 /** One connection's share of a restore. */
 export interface PlannedPart {
@@ -10,6 +15,8 @@ export interface PlannedPart {
   readonly current: CheckpointPart;
   readonly plan: EditPlan;
 }
+
+const BLANK_LINE = verbatim("");
 
 /** What a checkpoint lacks, and what follows from that. */
 export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Text[] => [
@@ -26,9 +33,9 @@ export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Te
 ];
 
 /** The confirmation, with one paragraph for each connection. */
-export function describeRestore(checkpoint: Checkpoint, parts: readonly PlannedPart[]): Omit<EditPlan, "apply"> {
+export function describeRestore(checkpoint: Checkpoint, parts: readonly PlannedPart[]): Omit<RestorePlan, "apply"> {
   const lists = parts.flatMap(({ saved, plan }) =>
-    plan.review ? `${formatPlaces(saved.places)}\n\n${plan.review.text}` : [],
+    plan.review ? { ...plan.review, title: text("{0}: {1}", formatPlaces(saved.places), plan.review.title) } : [],
   );
   return {
     question: checkpoint.isUndo
@@ -36,21 +43,18 @@ export function describeRestore(checkpoint: Checkpoint, parts: readonly PlannedP
       : text("Restore the checkpoint of {0}?", time(checkpoint.savedAt)),
     destroys: knownLoss(
       text("This also reverts what other people and programs have written to these places."),
-      ...parts.map(describePart),
+      BLANK_LINE,
+      ...parts.flatMap(describePart),
     ),
     sideEffects: describeGaps(checkpoint),
     writes: [],
     detail: [text("The present state is first saved as an undo copy, which “Restore Checkpoint…” lists.")],
     button: text("Restore"),
-    review: lists.length ? { title: text("Restore Checkpoint"), text: lists.join("\n\n") } : undefined,
+    lists,
   };
 }
 
-function describePart({ current: { places, gaps }, plan }: PlannedPart): Text {
+function describePart({ current: { places, gaps }, plan }: PlannedPart): readonly Text[] {
   const unread = gaps.slice(0, 1).map((gap) => text("What cannot be read now stays as it is. {0}", gap));
-  return text(
-    "{0}: {1}",
-    formatPlaces(places),
-    [...planLines({ ...plan, writes: [] }), ...unread].reduce(joinSentences),
-  );
+  return [verbatim(formatPlaces(places)), ...planLines({ ...plan, writes: [] }), ...unread, BLANK_LINE];
 }

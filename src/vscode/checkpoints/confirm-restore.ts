@@ -27,16 +27,17 @@ export async function confirmRestore(
   const other = isSkipping ? l10n.t("Read New Records…") : l10n.t("Skip New Records…");
   const chosen = await window.showWarningMessage(
     escapeMarkup(question),
-    { modal: true, detail: escapeMarkup([...warnings, ...planLines(plan)].map(localize).join("\n\n")) },
+    { modal: true, detail: escapeMarkup([...warnings, ...planLines(plan)].map(localize).join("\n")) },
     button,
     ...(plans.skipping ? [other] : []),
-    ...(plan.review ? [list] : []),
+    ...(plan.lists.length ? [list] : []),
   );
   if (chosen === button) return plan;
   if (chosen === other) return confirmRestore(reports, plans, { ...asked, isSkipping: !isSkipping });
-  if (chosen !== list || !plan.review) return undefined;
+  if (chosen !== list) return undefined;
   // A document cannot be scrolled behind a dialog. The quick pick covers its first lines.
-  await reports.show(localize(plan.review.title), `${question}\n\n\n${plan.review.text}`);
+  const lists = plan.lists.map(({ title, text }) => `${localize(title)}\n${text}`);
+  await reports.show(l10n.t("Restore Checkpoint"), [question, ...lists].join("\n\n"));
   const placeHolder = l10n.t("Nothing has been changed yet. Review the list first.");
   const goesOn = await pickOne([{ label: l10n.t("Continue…") }], { title: escapeMarkup(question), placeHolder });
   return goesOn && confirmRestore(reports, plans, asked);

@@ -145,8 +145,8 @@ describe("checkpoints", () => {
     await Promise.all([produce(topic, 0, 4), produce(topic, 1, 5)]);
     await consume(topic, 7, 4);
     const { rewinding, skipping = assert.fail() } = await plan(checkpoint);
-    assert.match(say(rewinding), /read up to 9 records written since.*Cannot be taken back: up to 9/);
-    assert.match(say(skipping), /up to 2 records again.*read up to 4 records written.*after up to 5 records/);
+    assert.match(say(rewinding), /read up to 9 records written since.*Cannot be taken back: up to 9/s);
+    assert.match(say(skipping), /up to 2 records again.*read up to 4 records written.*after up to 5 records/s);
     await apply(skipping);
     assert.deepEqual(await readOffsets(topic), [1, 8]);
     await apply((await plan(checkpoint)).rewinding);
@@ -214,7 +214,13 @@ describe("checkpoints", () => {
     const checkpoint = await save(KEYS);
     await proxy.atEachStep(async (arm, step) => {
       await redis.set("a", `step-${step}.`);
-      call.observer.allowRetry();
+      await eventually("the session is back after the last cut", async () => {
+        call.observer.allowRetry();
+        return plan(checkpoint).then(
+          () => true,
+          () => false,
+        );
+      });
       const { rewinding } = await plan(checkpoint);
       arm();
       const outcome = await apply(rewinding).catch(() => undefined);

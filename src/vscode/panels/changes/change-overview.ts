@@ -69,7 +69,7 @@ export function buildIntroduction({ phase, mark }: ShownState, write: TableWrite
     label: write.say(text("Save Checkpoint")),
     title: write.say(text("Saves these places, so that you can restore them after the run.")),
   };
-  return { ...ready, links: [...(buildLinks({ phase }, write) ?? []), save] };
+  return { ...ready, links: [...buildLinks({ phase }, write), save] };
 }
 
 export function buildOverview(state: ShownState, selected: Selected, write: TableWriter): Overview {
@@ -85,10 +85,15 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
       formatPlaces(mark.locations),
       time(mark.takenAt),
     );
+  const restore = {
+    id: "restoreAndRunAgain",
+    label: write.say(text("Restore and Run Again")),
+    title: write.say(text("Restore Checkpoint")),
+  };
   return {
     note: mark ? formatPlaces(mark.locations) : "",
     help: note && write.say(note),
-    links: buildLinks(state, write),
+    links: [...buildLinks(state, write), restore],
     findings: report ? buildFindingLines(report, selected, write) : [],
     verdict: buildVerdict(state, grouped, write),
     totals: groups.map((group) => {
@@ -142,7 +147,7 @@ function buildVerdict(
   return { ...say(joinSentences(none, brief), "info"), ...(brief !== all && { note: write.say(all) }) };
 }
 
-function buildLinks({ excluded }: ShownState, write: TableWriter): Overview["links"] {
+function buildLinks({ excluded }: ShownState, write: TableWriter): NonNullable<Overview["links"]> {
   const change = { id: "places", label: write.say(text("Change…")), title: write.say(text("Marked Places")) };
   if (!excluded) return [change];
   const { changes, findings, gaps, consumers } = excluded;

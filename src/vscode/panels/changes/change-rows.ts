@@ -82,9 +82,7 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
     ],
     toolbar: [
       action("mark", text("Mark Again"), "bookmark"),
-      ...(state && state.phase !== "marked"
-        ? [action("stop", text("Stop"), "debug-stop")]
-        : [action("restoreAndRunAgain", text("Restore and Run Again"), "debug-restart")]),
+      ...(state && state.phase !== "marked" ? [action("stop", text("Stop"), "debug-stop")] : []),
     ],
     filterLabel: write.say(text("Filter names and values")),
     noRows: write.say(
