@@ -2,7 +2,7 @@ import type { ImportInput } from "../../../core/contract/transfer";
 import { text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
 import { CommandProblem } from "./arguments";
-import { CommandReader } from "./command-reader";
+import { readCommands } from "./command-reader";
 import { parseCommand } from "./commands";
 import type { FileKeys } from "./file-keys";
 import { KeySimulation } from "./key-simulation";
@@ -28,19 +28,13 @@ const REPLACEMENT_CHARACTER = Buffer.from("\ufffd").toString("latin1");
 /** Reads a whole file without a server. Rejects with the first bad line. @param db is selected at first */
 export async function checkFile(input: ImportInput, db: number, signal: AbortSignal): Promise<CheckedCommands> {
   const check = new FileCheck(db);
-  const reader = new CommandReader(input, (words, line) => {
+  const bytes = await readCommands(input, signal, (words, line) => {
     try {
       check.add(words, line);
     } catch (error) {
       throw error instanceof CommandProblem ? badLine(input, line, error.why) : error;
     }
   });
-  let bytes = 0;
-  for await (const chunk of input.readChunks(signal)) {
-    reader.push(chunk);
-    bytes += chunk.length;
-  }
-  reader.end();
   const { simulation, firstLines, selections, commentLine, damagedLine, multiLine } = check;
   if (multiLine) throw badLine(input, multiLine, text("This MULTI has no EXEC. The file may be cut off."));
   return { keys: simulation.keys, bytes, firstLines, selections, commentLine, damagedLine };

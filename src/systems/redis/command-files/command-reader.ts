@@ -4,117 +4,188 @@ import { badLine } from "../../kit/transfer/lines";
 import { type ByteString, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
 
 /** A command is in memory several times: as it was read, as words, and as a request. */
-const MAX_COMMAND_BYTES = 32 * 1024 * 1024;
-const [RETURN, DOLLAR, STAR, ZERO] = [0x0d, 0x24, 0x2a, 0x30];
+const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
+const PAGE_BYTES = 16 * 1024;
+/** The objects of a batch with about this many words are collected before they reach the old heap. */
+const BATCH_WORDS = 2_000;
+const [LINE_FEED, RETURN, DOLLAR, STAR, ZERO] = [0x0a, 0x0d, 0x24, 0x2a, 0x30];
 /** redis-cli has no comments, but people write them, since it only prints an error. */
 const COMMENT = /^[ \t]*(?:#|\/\/|--)/;
 const JSON_START = /^[ \t]*[[{]/;
+const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
+
+/** The words keep their whole page of the file in memory. */
+type CommandListener = (words: ByteString[], line: number) => void;
+
+/** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. Returns the size of the file. */
+export async function readCommands(
+  input: ImportInput,
+  signal: AbortSignal,
+  onCommand: CommandListener,
+  afterBatch?: () => Promise<void>,
+): Promise<number> {
+  let batched = 0;
+  const reader = new CommandReader(input, (words, line) => {
+    batched += words.length;
+    onCommand(words, line);
+  });
+  let bytes = 0;
+  for await (const chunk of input.readChunks(signal)) {
+    bytes += chunk.length;
+    for (let at = 0; at < chunk.length; at += PAGE_BYTES) {
+      reader.push(chunk.subarray(at, at + PAGE_BYTES));
+      if (batched < BATCH_WORDS && at + PAGE_BYTES < chunk.length) continue;
+      batched = 0;
+      await afterBatch?.();
+    }
+  }
+  reader.end();
+  return bytes;
+}
 
 /** A command in RESP whose words have not all arrived. */
 interface OpenCommand {
   readonly line: number;
   readonly words: ByteString[];
   readonly length: number;
-  /** That of its first line. Accepting any would hide a length that is wrong by one. */
-  readonly lineEnd: string;
+  /** 2 if its first line ends with CRLF. Accepting any line end would hide a length that is wrong by one. */
+  readonly endBytes: number;
   bytes: number;
 }
 
-/** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. */
-export class CommandReader {
-  private rest: ByteString = "";
-  /** The length of `rest` that completes a word in RESP, so that a long one is joined only once. */
+class CommandReader {
+  /** Begins with the `used` bytes that are not parsed yet. */
+  private buffer = Buffer.allocUnsafeSlow(2 * PAGE_BYTES);
+  private used = 0;
+  /** The value of `used` that completes a word in RESP, so that a long one is converted only once. */
   private needed = 0;
   private line = 1;
-  private separator: string | undefined;
+  /** The last byte of the first line end; 0 before it. */
+  private separator = 0;
   private open: OpenCommand | undefined;
 
-  /** @param onCommand gets words that keep their whole chunk in memory */
   constructor(
-    private readonly input: Pick<ImportInput, "name">,
-    private readonly onCommand: (words: ByteString[], line: number) => void,
+    private readonly input: ImportInput,
+    private readonly onCommand: CommandListener,
   ) {}
 
-  push(chunk: Buffer): void {
-    const piece = chunk.toString("latin1");
-    this.rest += piece;
-    // The first line end decides, so that the size of the chunks makes no difference.
-    if (!this.separator && /[\r\n]/.test(piece)) this.separator = findSeparator(this.rest);
-    if (this.separator && this.rest.length >= this.needed && piece.includes(this.separator)) this.read(this.separator);
-    this.assertSize(this.rest.length);
+  push(page: Buffer): void {
+    this.append(page);
+    if (this.separator && this.used >= this.needed && page.includes(this.separator)) this.read();
+    this.assertSize(this.used);
   }
 
   end(): void {
+    this.separator ||= LINE_FEED;
     // The last line end may be missing, but must not complete a word that is cut off.
-    this.separator ??= findSeparator(this.rest) ?? "\n";
-    const { separator } = this;
-    this.rest += this.open?.lineEnd ?? separator;
-    if (!this.open || this.rest.length === this.needed) this.read(separator);
+    this.append(this.open?.endBytes === 2 ? Buffer.of(RETURN, LINE_FEED) : Buffer.of(this.separator));
+    if (!this.open || this.used === this.needed) this.read();
     if (this.open) throw this.refuse(text("The file ends inside this command."));
   }
 
-  private read(separator: string): void {
-    const { rest } = this;
+  private append(page: Buffer): void {
+    const { buffer, used } = this;
+    if (used + page.length > buffer.length) {
+      this.buffer = Buffer.allocUnsafeSlow(MAX_COMMAND_BYTES + PAGE_BYTES);
+      buffer.copy(this.buffer, 0, 0, used);
+    }
+    this.used += page.copy(this.buffer, used);
+    this.separator ||=
+      /\n|\r[^\r\n]/.exec(this.buffer.toString("latin1", Math.max(0, used - 1), this.used))?.[0].charCodeAt(0) ?? 0;
+  }
+
+  private read(): void {
+    const source = this.buffer.toString("latin1", 0, this.used);
     let at = 0;
     this.needed = 0;
-    for (let end = rest.indexOf(separator); end >= 0; end = rest.indexOf(separator, at)) {
-      const next = this.open ? this.readWord(this.open, at, end, separator) : this.readLine(at, end, separator);
+    while (at < this.used) {
+      const next = this.open
+        ? this.readWord(this.open, source, at)
+        : this.buffer[at] === STAR
+          ? this.beginCommand(at)
+          : this.readLine(source, at);
       if (next < 0) break;
       at = next;
     }
-    this.rest = rest.slice(at);
+    this.buffer.copyWithin(0, at, this.used);
+    this.used -= at;
   }
 
-  private readLine(start: number, end: number, separator: string): number {
-    const { rest, line } = this;
-    if (rest.charCodeAt(start) === STAR) {
-      const lineEnd = rest.charCodeAt(end - 1) === RETURN ? "\r\n" : separator;
-      const length = parseLength(rest, start + 1, end + 1 - lineEnd.length);
-      if (length < 0) throw this.refuse(INVALID_RESP);
-      if (length > MAX_WORDS) throw this.refuse(TOO_MANY_WORDS);
-      if (length > 0) this.open = { line, words: [], length, lineEnd, bytes: 0 };
-    } else this.readInline(rest.slice(start, end));
+  /** Like the next two methods, returns where the rest begins, or -1 if it needs more bytes. */
+  private readLine(source: ByteString, start: number): number {
+    const end = this.findLineEnd(source, start);
+    if (end < 0) return -1;
+    const content = source.slice(start, end);
+    this.assertSize(end - start);
+    if (this.separator === RETURN && content.includes("\n"))
+      throw this.refuse(text("The file mixes CR and LF as line ends."));
+    if (JSON_START.test(content))
+      throw this.refuse(text("It is JSON, but the file is no export of Cluster Observer. Other files need commands."));
+    const words = COMMENT.test(content) ? [] : splitLine(content);
+    if (!Array.isArray(words)) {
+      const column = this.buffer.toString("utf8", start, start + words.start).length + 1;
+      throw this.refuse(text("Column {0}: {1}", `${column}`, words.why));
+    }
+    if (words.length > 0) this.onCommand(words, this.line);
     this.line++;
     return end + 1;
   }
 
-  private readInline(content: ByteString): void {
-    this.assertSize(content.length);
-    if (this.separator === "\r" && content.includes("\n"))
-      throw this.refuse(text("The file mixes CR and LF as line ends."));
-    if (COMMENT.test(content)) return;
-    if (JSON_START.test(content))
-      throw this.refuse(text("It is JSON, but the file is no export of Cluster Observer. Other files need commands."));
-    const words = splitLine(content);
-    if (!Array.isArray(words)) {
-      const column = Buffer.from(content.slice(0, words.start), "latin1").toString().length + 1;
-      throw this.refuse(text("Column {0}: {1}", `${column}`, words.why));
-    }
-    if (words.length > 0) this.onCommand(words, this.line);
+  private beginCommand(start: number): number {
+    const next = this.skipShortLine(start);
+    if (next < 0) return -1;
+    const endBytes = this.buffer[next - 2] === RETURN ? 2 : 1;
+    const length = this.parseLength(start + 1, next - endBytes);
+    if (length > MAX_WORDS) throw this.refuse(TOO_MANY_WORDS);
+    if (length > 0) this.open = { line: this.line, words: [], length, endBytes, bytes: 0 };
+    this.line++;
+    return next;
   }
 
-  /** Returns where the word ends, or -1 if it is incomplete. */
-  private readWord(open: OpenCommand, start: number, headerEnd: number, separator: string): number {
-    const { rest } = this;
-    const { lineEnd, words } = open;
-    const length = parseLength(rest, start + 1, headerEnd + 1 - lineEnd.length);
-    if (length < 0 || rest.charCodeAt(start) !== DOLLAR) throw this.refuse(INVALID_RESP);
-    const end = headerEnd + 1 + length;
-    const next = end + lineEnd.length;
-    this.assertSize(open.bytes + next - start);
-    if (next > rest.length) {
-      this.needed = next - start;
+  private readWord(open: OpenCommand, source: ByteString, header: number): number {
+    const start = this.skipShortLine(header);
+    if (start < 0) return -1;
+    if (this.buffer[header] !== DOLLAR) throw this.refuse(INVALID_RESP);
+    const end = start + this.parseLength(header + 1, start - open.endBytes);
+    const next = end + open.endBytes;
+    this.assertSize(open.bytes + next - header);
+    if (next > this.used) {
+      this.needed = next - header;
       return -1;
     }
-    if (!rest.startsWith(lineEnd, end)) throw this.refuse(INVALID_RESP);
+    if (this.buffer[next - 1] !== this.separator || (open.endBytes === 2 && this.buffer[end] !== RETURN))
+      throw this.refuse(INVALID_RESP);
     this.line++;
-    for (let at = headerEnd; at < next - 1; at = rest.indexOf(separator, at + 1)) this.line++;
-    open.bytes += next - start;
-    if (words.push(rest.slice(headerEnd + 1, end)) === open.length) {
+    for (let at = start; at < next; at = end - at < 16 ? this.skipShortLine(at) : this.findLineEnd(source, at) + 1)
+      this.line++;
+    open.bytes += next - header;
+    if (open.words.push(source.slice(start, end)) === open.length) {
       this.open = undefined;
-      this.onCommand(words, open.line);
+      this.onCommand(open.words, open.line);
     }
     return next;
+  }
+
+  private findLineEnd(source: ByteString, start: number): number {
+    return source.indexOf(this.separator === RETURN ? "\r" : "\n", start);
+  }
+
+  /** Where the next line begins, or -1. For a few bytes, a loop is faster than `indexOf`. */
+  private skipShortLine(start: number): number {
+    const { buffer, used, separator } = this;
+    for (let at = start; at < used; at++) if (buffer[at] === separator) return at + 1;
+    return -1;
+  }
+
+  private parseLength(start: number, end: number): number {
+    if (end <= start) throw this.refuse(INVALID_RESP);
+    let length = 0;
+    for (let at = start; at < end; at++) {
+      const digit = (this.buffer[at] as number) - ZERO;
+      if (digit < 0 || digit > 9) throw this.refuse(INVALID_RESP);
+      length = 10 * length + digit;
+    }
+    return length;
   }
 
   private assertSize(bytes: number): void {
@@ -125,19 +196,4 @@ export class CommandReader {
   private refuse(why: Text) {
     return badLine(this.input, this.open?.line ?? this.line, why);
   }
-}
-
-const findSeparator = (source: ByteString): string | undefined => /\n|\r(?=[^\r\n])/.exec(source)?.[0];
-
-const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
-
-/** -1 unless the range has only digits. */
-function parseLength(source: ByteString, start: number, end: number): number {
-  let length = 0;
-  for (let at = start; at < end; at++) {
-    const digit = source.charCodeAt(at) - ZERO;
-    if (digit < 0 || digit > 9) return -1;
-    length = 10 * length + digit;
-  }
-  return end > start ? length : -1;
 }

@@ -33,19 +33,16 @@ export class FileKeys {
   private readonly names = new Arena();
   private used = BLOCK_SIZE;
   private scratch = new Uint8Array(256);
-  private last = -1;
 
   /** The number of a key, which is added if it is new. */
   locate(db: number, key: ByteString): number {
-    // A second pass meets the keys in the same order, which saves a cache miss for each.
-    if (this.last + 1 < this.size && this.isAt(this.last + 1, db, key)) return ++this.last;
-    this.last = this.numbers.add(db, key, this.size + 1) - 1;
-    if (this.last >= 0) return this.last;
-    this.last = this.size++;
-    this.dbs[this.last] = db;
-    this.positions[this.last] = this.store(key);
+    const known = this.numbers.add(db, key, this.size + 1) - 1;
+    if (known >= 0) return known;
+    const index = this.size++;
+    this.dbs[index] = db;
+    this.positions[index] = this.store(key);
     if (this.size === this.dbs.length) this.grow();
-    return this.last;
+    return index;
   }
 
   name(index: number): ByteString {
@@ -64,16 +61,6 @@ export class FileKeys {
   /** @param expiry in the future */
   setExpiry(index: number, expiry: KeyExpiry | undefined): void {
     this.expiries[index] = expiry?.isAbsolute ? -expiry.ms : (expiry?.ms ?? 0);
-  }
-
-  private isAt(index: number, db: number, key: ByteString): boolean {
-    const position = this.positions[index] as number;
-    const block = this.names.block(position);
-    const at = position & BLOCK_MASK;
-    if (this.dbs[index] !== db || nameLength(block, at) !== key.length) return false;
-    const start = at + headerLength(block, at);
-    for (let nth = key.length - 1; nth >= 0; nth--) if (block[start + nth] !== key.charCodeAt(nth)) return false;
-    return true;
   }
 
   private store(key: ByteString): number {

@@ -1,6 +1,6 @@
 import type { ImportInput } from "../../../core/contract/transfer";
 import type { KeyDraft, KeyWriter } from "../transfer/key-writer";
-import { CommandReader } from "./command-reader";
+import { readCommands } from "./command-reader";
 import { parseCommand } from "./commands";
 import type { FileKeys } from "./file-keys";
 import type { ByteString } from "./split-line";
@@ -11,8 +11,6 @@ export const [ADD, REPLACE] = [1, 2];
 
 /** Keys that are built at the same time. If a file interleaves more, the others wait for another pass. */
 const MAX_DRAFTS = 100_000;
-/** The part of the file for one pipeline. Its objects are collected before they reach the old heap. */
-const PAGE_BYTES = 64 * 1024;
 
 export interface PlannedCommands {
   readonly input: ImportInput;
@@ -23,11 +21,9 @@ export interface PlannedCommands {
   readonly actions: Uint8Array;
 }
 
-type ValueWriter = Pick<KeyWriter, "set" | "begin" | "build" | "commit" | "report">;
-
 export async function writeCommandFile(
   planned: PlannedCommands,
-  writer: ValueWriter,
+  writer: KeyWriter,
   flush: () => Promise<void>,
   signal: AbortSignal,
   maxDrafts = MAX_DRAFTS,
@@ -35,13 +31,7 @@ export async function writeCommandFile(
   const { input, actions } = planned;
   while (actions.includes(ADD) || actions.includes(REPLACE)) {
     const pass = new WritePass(planned, writer, maxDrafts);
-    const reader = new CommandReader(input, (words) => pass.add(words));
-    for await (const chunk of input.readChunks(signal))
-      for (let at = 0; at < chunk.length; at += PAGE_BYTES) {
-        reader.push(chunk.subarray(at, at + PAGE_BYTES));
-        await flush();
-      }
-    reader.end();
+    await readCommands(input, signal, (words) => pass.add(words), flush);
   }
 }
 
@@ -50,10 +40,11 @@ class WritePass {
   private readonly drafts = new Map<number, KeyDraft>();
   private db: number;
   private steps = 0;
+  private next = 0;
 
   constructor(
     private readonly planned: PlannedCommands,
-    private readonly writer: ValueWriter,
+    private readonly writer: KeyWriter,
     private readonly maxDrafts: number,
   ) {
     this.db = planned.db;
@@ -70,7 +61,9 @@ class WritePass {
   private write(step: SetStep | ChangeStep, words: ByteString[]): void {
     const { writer, drafts } = this;
     const { keys } = this.planned;
-    const index = keys.locate(this.db, step.key);
+    // Mostly, a step begins the next key, which saves the lookup.
+    const index = keys.firstSteps[this.next] === this.steps ? this.next : keys.locate(this.db, step.key);
+    this.next = Math.max(this.next, index + 1);
     const isLast = keys.lastSteps[index] === this.steps;
     const isFirst = keys.firstSteps[index] === this.steps;
     // Any other SET is overwritten later, or its condition does not hold.

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import type { Deployment } from "../../../../src/systems/redis/client/deployment";
 import { checkFile } from "../../../../src/systems/redis/command-files/check-file";
-import { CommandReader } from "../../../../src/systems/redis/command-files/command-reader";
+import { readCommands } from "../../../../src/systems/redis/command-files/command-reader";
 import { COMMANDS } from "../../../../src/systems/redis/command-files/commands";
 import { type LineSpan, splitLine } from "../../../../src/systems/redis/command-files/split-line";
 import { ADD, writeCommandFile } from "../../../../src/systems/redis/command-files/write-file";
@@ -15,9 +15,7 @@ import { toInput, toResp } from "./inputs";
 async function read(content: string | Buffer, chunkBytes?: number) {
   const input = toInput(content, chunkBytes);
   const found: (string | number)[][] = [];
-  const reader = new CommandReader(input, (words, line) => found.push([line, ...words]));
-  for await (const chunk of input.readChunks(NEVER)) reader.push(chunk);
-  reader.end();
+  await readCommands(input, NEVER, (words, line) => found.push([line, ...words]));
   return found;
 }
 
@@ -59,6 +57,16 @@ describe("a file of Redis commands", () => {
     for (let length = 1; length < whole.length - 2; length++)
       await assert.rejects(read(whole.subarray(0, length)), /Line 1 of/);
     assert.deepEqual(await read(whole.subarray(0, -2)), [[1, "SET", "key", "value"]]);
+  });
+
+  it("has words that are longer than a page, up to a limit", async () => {
+    const value = "v".repeat(300_000);
+    const file = `SET a ${value}\n${toResp([["SET", "b", value]])}`;
+    assert.deepEqual(await read(file), [
+      [1, "SET", "a", value],
+      [2, "SET", "b", value],
+    ]);
+    await assert.rejects(read(`PING\nSET a ${value.repeat(60)}`), /Line 2 .*longer than/);
   });
 
   const REFUSED: readonly (readonly [string, RegExp])[] = [

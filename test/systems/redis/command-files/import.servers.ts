@@ -167,7 +167,7 @@ describe("importing a file of Redis commands", () => {
   });
 
   it("leaves each key old or new after a cut at any step, and a second run completes it", async () => {
-    const padding = `#${"-".repeat(70_000)}`;
+    const padding = `#${"-".repeat(300_000)}`;
     const file = `DEL old\nRPUSH old a\nRPUSH new a\nSET s 1\n${padding}\nRPUSH old b\nRPUSH new b\nEXPIRE new 7200\n`;
     await runCli(file);
     const expected = await readKeys(theirs);
