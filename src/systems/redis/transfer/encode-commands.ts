@@ -5,7 +5,7 @@ import { UNESCAPED } from "./plain-reader";
 /** The most that RESP adds to an argument, or to a command. */
 const FRAME_BYTES = 14;
 /** Longer text is copied natively. */
-const MAX_LOOPED_LENGTH = 80;
+const MAX_LOOPED_LENGTH = 32;
 
 /** For each command, further arguments that follow its key. */
 export type PlainValues = readonly (PlainValue | undefined)[];
@@ -17,14 +17,24 @@ export function encodeCommands(commands: readonly TextCommand[], values: PlainVa
   for (const value of values) if (value) size += value.bytes.length - value.start + value.strings * FRAME_BYTES;
   const request = Buffer.allocUnsafe(size + commands.length * FRAME_BYTES);
   let end = 0;
+  // Successive commands often have the same key.
+  let key: string | undefined;
+  let [keyStart, keyEnd] = [0, 0];
   for (let index = 0; index < commands.length; index++) {
     const command = commands[index] as TextCommand;
     const value = values[index];
     end = writeLength(request, end, 0x2a, command.length + (value?.strings ?? 0));
-    for (let at = 0; at < command.length; at++) {
-      end = writeText(request, end, command[at] as string);
-      if (value && at === 1) end = writeStrings(request, end, value);
+    end = writeText(request, end, command[0]);
+    if (command.length === 1) continue;
+    if (command[1] === key) request.copyWithin(end, keyStart, keyEnd);
+    else {
+      key = command[1] as string;
+      keyStart = end;
+      keyEnd = writeText(request, end, key);
     }
+    end += keyEnd - keyStart;
+    if (value) end = writeStrings(request, end, value);
+    for (let at = 2; at < command.length; at++) end = writeText(request, end, command[at] as string);
   }
   return request.subarray(0, end);
 }

@@ -32,6 +32,8 @@ export interface KeyDraft {
   commands: number;
   unanswered: number;
   state: "building" | "built" | "ended";
+  /** true: the temporary key has been renamed or removed */
+  isGone: boolean;
 }
 
 type Take = (response: unknown) => void;
@@ -51,8 +53,8 @@ export class KeyWriter {
   /** A stop waits for the pipeline under way, until its deadline at most, so that the report is exact. */
   private readonly signal = new AbortController().signal;
   private readonly toTemporary: (key: string) => string;
-  /** Drafts whose temporary key may exist. */
-  private readonly drafts = new Set<KeyDraft>();
+  /** Drafts that may not be gone. A Set with this much change would keep all of them until a full collection. */
+  private drafts: KeyDraft[] = [];
   private queues = new Map<number, Queue>();
   private underWay: Promise<void> | undefined;
   private mayPersist = false;
@@ -82,8 +84,15 @@ export class KeyWriter {
   }
 
   begin(write: KeyWrite): KeyDraft {
-    const draft: KeyDraft = { write, name: this.toTemporary(write.key), commands: 0, unanswered: 0, state: "building" };
-    this.drafts.add(draft);
+    const draft: KeyDraft = {
+      write,
+      name: this.toTemporary(write.key),
+      commands: 0,
+      unanswered: 0,
+      state: "building",
+      isGone: false,
+    };
+    this.drafts.push(draft);
     // If PERSIST were refused later, the RENAME behind it would give the key the temporary TTL.
     if (write.expiresAt === undefined && !this.mayPersist)
       this.queueStep(draft, ["PERSIST", draft.name], () => {
@@ -127,7 +136,7 @@ export class KeyWriter {
     this.queues.clear();
     for (const draft of this.drafts) this.discard(draft);
     while (this.queues.size > 0) await this.send();
-    this.report.hasLeftovers = this.drafts.size > 0;
+    this.report.hasLeftovers = this.drafts.length > 0;
   }
 
   private async send(): Promise<void> {
@@ -137,6 +146,7 @@ export class KeyWriter {
       const responses = await sendPipeline(deployment, db, commands, signal, values).catch(orFailure(signal));
       for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
     }
+    this.drafts = this.drafts.filter(({ isGone }) => !isGone);
   }
 
   private queue(db: number, command: TextCommand, take: Take, value?: PlainValue): void {
@@ -169,7 +179,7 @@ export class KeyWriter {
     this.queue(db, [replaces ? "RENAME" : "RENAMENX", name, key], (response) => {
       const isTaken = !replaces && !isFailure(response) && Number(response) === 0;
       if (isTaken || isFailure(response)) this.discard(draft);
-      else this.drafts.delete(draft);
+      else draft.isGone = true;
       if (isFailure(response) && /no such key/i.test(serverMessage(response))) {
         if (expiresAt !== undefined && expiresAt <= Date.now()) this.report.expired++;
         else this.fail(key, vanished());
@@ -194,7 +204,7 @@ export class KeyWriter {
   private discard(draft: KeyDraft): void {
     draft.state = "ended";
     this.unlink(draft.write.db, draft.name, (response) => {
-      if (!isFailure(response) || isKeyDenied(response)) this.drafts.delete(draft);
+      if (!isFailure(response) || isKeyDenied(response)) draft.isGone = true;
     });
   }
 
