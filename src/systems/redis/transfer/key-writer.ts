@@ -55,6 +55,8 @@ export class KeyWriter {
   private readonly toTemporary: (key: string) => string;
   /** Drafts that may not be gone. A Set with this much change would keep all of them until a full collection. */
   private drafts: KeyDraft[] = [];
+  /** A file of commands can keep too many drafts open to filter them after each pipeline. */
+  private compactAt = 0;
   private queues = new Map<number, Queue>();
   private underWay: Promise<void> | undefined;
   private mayPersist = false;
@@ -134,9 +136,9 @@ export class KeyWriter {
   async close(): Promise<void> {
     await this.underWay;
     this.queues.clear();
-    for (const draft of this.drafts) this.discard(draft);
+    for (const draft of this.drafts) if (!draft.isGone) this.discard(draft);
     while (this.queues.size > 0) await this.send();
-    this.report.hasLeftovers = this.drafts.length > 0;
+    this.report.hasLeftovers = this.drafts.some(({ isGone }) => !isGone);
   }
 
   private async send(): Promise<void> {
@@ -145,8 +147,12 @@ export class KeyWriter {
     for (const [db, { commands, values, takers }] of queues) {
       const responses = await sendPipeline(deployment, db, commands, signal, values).catch(orFailure(signal));
       for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
+      // Otherwise they outlive the collections of young objects, which costs 100 MB.
+      for (const list of [commands, values, takers]) list.length = 0;
     }
+    if (this.drafts.length < this.compactAt) return;
     this.drafts = this.drafts.filter(({ isGone }) => !isGone);
+    this.compactAt = 1.1 * this.drafts.length;
   }
 
   private queue(db: number, command: TextCommand, take: Take, value?: PlainValue): void {

@@ -43,7 +43,7 @@ describe("moving Redis keys", () => {
   }
 
   before(async () => {
-    server = await ownServer();
+    server = await ownServer(["--appendonly", "no", "--save", ""]);
     client = writer(server);
     proxy = await new CutProxy(server.port).start();
     const { url } = server;
