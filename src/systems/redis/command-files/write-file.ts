@@ -4,7 +4,7 @@ import { readCommands } from "./command-reader";
 import { parseCommand } from "./commands";
 import type { FileKeys } from "./file-keys";
 import type { ByteString } from "./split-line";
-import type { ChangeStep, SetStep } from "./steps";
+import type { ChangeStep, KeyExpiry, SetStep } from "./steps";
 
 /** What is still to do for a key; 0 is nothing. */
 export const [ADD, REPLACE] = [1, 2];
@@ -73,7 +73,8 @@ class WritePass {
     if (step.kind === "change") words[step.keyAt] = draft.name;
     writer.build(draft, step.kind === "set" ? ["SET", draft.name, step.value] : (words as [string, ...string[]]));
     if (isLast) {
-      drafts.delete(index);
+      // Otherwise a short TTL could run out between the first and the last line of a key.
+      if (drafts.delete(index)) Object.assign(draft.write, { expiresAt: toDeadline(keys.expiry(index)) });
       writer.commit(draft);
     } else if (isFirst) drafts.set(index, draft);
   }
@@ -84,7 +85,7 @@ class WritePass {
     const { keys, actions } = this.planned;
     if (!actions[index] || (!isLast && this.drafts.size >= this.maxDrafts)) return undefined;
     const expiry = keys.expiry(index);
-    const expiresAt = expiry && expiry.ms + (expiry.isAbsolute ? 0 : Date.now());
+    const expiresAt = toDeadline(expiry);
     // The word would keep its page of the file in memory for as long as the draft.
     const write = { db, key: isLast ? step.key : keys.name(index), replaces: actions[index] === REPLACE, expiresAt };
     actions[index] = 0;
@@ -94,3 +95,5 @@ class WritePass {
     return undefined;
   }
 }
+
+const toDeadline = (expiry: KeyExpiry | undefined) => expiry && expiry.ms + (expiry.isAbsolute ? 0 : Date.now());
