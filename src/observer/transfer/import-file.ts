@@ -43,7 +43,7 @@ export async function openImportFile(
     readChunks: (inner) => file.read(inner, onRead),
     readLines(inner) {
       const pages = splitLines(name, file.read(inner, onRead), lineEnd);
-      return summary ? withoutEnds(pages) : pages;
+      return summary ? withoutEnds(name, pages) : pages;
     },
   };
 }
@@ -78,7 +78,7 @@ class CheckedFile {
   }
 
   private async *readStored(signal: AbortSignal): AsyncGenerator<Buffer> {
-    if (!(await stat(this.path)).isFile())
+    if (this.path === "-" || !(await stat(this.path)).isFile())
       throw this.unreadable(
         text("Only a regular file can be checked before it is imported. Save the data to a file first."),
       );

@@ -45,12 +45,24 @@ export async function* splitLines(
   if (page.length) yield page;
 }
 
-/** Leaves out the first and the last line. */
-export async function* withoutEnds(pages: AsyncIterable<InputLine[]>): AsyncGenerator<InputLine[]> {
+const TRAILER_START = Buffer.from('{"endOfExport"');
+
+const isTrailer = ({ bytes }: InputLine): boolean =>
+  bytes[2] === TRAILER_START[2] && TRAILER_START.equals(bytes.subarray(0, TRAILER_START.length));
+
+/** Leaves out the first and the last line of an export. */
+export async function* withoutEnds(name: string, pages: AsyncIterable<InputLine[]>): AsyncGenerator<InputLine[]> {
   let held: InputLine[] | undefined;
   for await (const page of pages) {
     const lines = held ? held.concat(page) : page.slice(1);
     held = lines.splice(-1);
+    const early = lines.find(isTrailer);
+    if (early)
+      throw badLine(
+        { name },
+        early.number,
+        text("An export ends here, and more follows. Import each export by itself."),
+      );
     if (lines.length) yield lines;
   }
 }

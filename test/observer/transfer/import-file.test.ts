@@ -53,11 +53,17 @@ describe("a file to import", () => {
     await assert.rejects(open(whole.replace(":1,", ":2,")), /newer version/);
   });
 
+  it("is refused if exports were joined", async () => {
+    const input = await open(`${HEADER}\n{"key":"a"}\n${TRAILER}\n`.repeat(2));
+    await assert.rejects(collect(input.readLines(NEVER)), /Line 3 .*each export by itself/s);
+  });
+
   it("is refused if it is empty, compressed, missing or a folder", async () => {
     await assert.rejects(open("\n"), /is empty/);
     await assert.rejects(open(gzipSync("a")), /compressed/);
     await assert.rejects(openImportFile(`${path}.none`, NEVER), /ENOENT/);
     await assert.rejects(openImportFile(tmpdir(), NEVER), /regular file/);
+    await assert.rejects(openImportFile("-", NEVER), /regular file/);
   });
 
   it("gives nothing that was written after it was opened", async () => {
