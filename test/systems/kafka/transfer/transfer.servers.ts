@@ -71,6 +71,24 @@ describe("export and import of records", () => {
     );
   });
 
+  it("keeps values across pages, batches and responses", async () => {
+    const [source, target] = [
+      await newTopic("pages"),
+      await newTopic("pages-copy", 1, { "max.message.bytes": "50000" }),
+    ];
+    const values = Array.from({ length: 3_000 }, (_, nth) => `"${nth}`.padEnd(400, `${nth}`));
+    for (const first of [0, 1_500])
+      await tools.produce(
+        source,
+        values.slice(first, first + 1_500).map((value) => ({ value })),
+      );
+    await apply(await editor.planImport(await editor.export({ places: [at("topics", source)] }), target));
+    assert.deepEqual(
+      (await editor.records(target)).map(({ value }) => value && Buffer.from(value).toString()).reverse(),
+      values,
+    );
+  });
+
   it("exports overlapping places once, by time, and says which records are missing", async () => {
     const topic = await newTopic("places", 2, ANY_TIME);
     for (const [partition, times] of [

@@ -194,7 +194,8 @@ export class ByteWriter {
     const start = this.length;
     this.length += by;
     if (this.length > this.buffer.length) {
-      const larger = Buffer.allocUnsafe(Math.max(this.length, this.buffer.length * 2));
+      // The few bytes after a large field must not cause another copy.
+      const larger = Buffer.allocUnsafe(this.length + this.buffer.length);
       this.buffer.copy(larger, 0, 0, start);
       this.buffer = larger;
       this.view = toDataView(larger);

@@ -41,13 +41,11 @@ export function measureContent({ key, value, headers }: Content): number {
 export class BatchBuilder {
   count = 0;
   size: number = AT.records;
-  private bytes: Buffer;
   private firstTime: Timestamp = 0;
   private maxTime: Timestamp = 0;
 
-  constructor(capacity = 0) {
-    this.bytes = Buffer.allocUnsafe(AT.records + capacity);
-  }
+  /** @param bytes the memory to use until it is full */
+  constructor(private bytes: Buffer = Buffer.allocUnsafe(AT.records)) {}
 
   add(record: Content, time: Timestamp): void {
     if (this.count === 0) this.firstTime = time;

@@ -13,7 +13,7 @@ const BASE64 = Buffer.from('{"base64":"');
 const END = Buffer.from("}");
 const START = /^\{"topic":"([\w.-]+)","partition":/;
 const MAX_START_BYTES = 300;
-const MEMORY_BYTES = 256 * 1024;
+const MEMORY_BYTES = 512 * 1024;
 
 /** By the byte after a backslash; 0 for `u` and for invalid ones. */
 const UNESCAPED = new Uint8Array(256);
@@ -33,6 +33,11 @@ export class CompactLineReader {
   private buffer = new ArrayBuffer(0);
   private memory = new Uint8Array(this.buffer);
   private used = 0;
+
+  /** Lets later records overwrite the content of those that were read. */
+  reuseMemory(): void {
+    this.used = 0;
+  }
 
   readExported({ number: line, bytes }: InputLine): FileRecord | undefined {
     if (!this.begin(bytes) || !isUtf8(bytes)) return undefined;

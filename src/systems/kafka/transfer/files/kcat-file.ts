@@ -30,8 +30,10 @@ export async function openKcatFile(input: ImportInput, layout: FileLayout, signa
     describe: () => [text("The file is read as the output of kcat -J.")],
     async *read(inner) {
       yield [...counts].map(([topic, partitionCount]) => ({ topic, partitionCount }));
-      for await (const page of layout.read(inner))
+      for await (const page of layout.read(inner)) {
         yield page.map((line) => compact.readKcat(line) ?? parseKcatLine(input, line));
+        compact.reuseMemory();
+      }
     },
   };
 }

@@ -10,6 +10,8 @@ import { isKcatRecord, openKcatFile } from "./kcat-file";
 import { detectLayout } from "./layout";
 import type { RecordFile } from "./record-file";
 
+/** The start of a file that is searched for lost bytes. A program that loses them does so throughout. */
+const MAX_SEARCHED_BYTES = 16 * 1024 * 1024;
 const REPLACEMENT_CHARACTER = Buffer.from("\ufffd");
 
 /** @param requireTopic is called only for bare values, which need the format of their topic */
@@ -26,8 +28,10 @@ export async function openRecordFile(
       describe: () => [],
       async *read(inner) {
         const compact = new CompactLineReader();
-        for await (const page of input.readLines(inner))
+        for await (const page of input.readLines(inner)) {
           yield page.map((line) => compact.readExported(line) ?? parseExportLine(input, line));
+          compact.reuseMemory();
+        }
       },
     };
   const layout = await detectLayout(input, signal);
@@ -58,6 +62,11 @@ function isWholeRecord(value: unknown): boolean {
 }
 
 async function hasReplacements(input: ImportInput, signal: AbortSignal): Promise<boolean> {
-  for await (const chunk of input.readChunks(signal)) if (chunk.includes(REPLACEMENT_CHARACTER)) return true;
+  let searched = 0;
+  for await (const chunk of input.readChunks(signal)) {
+    if (chunk.includes(REPLACEMENT_CHARACTER)) return true;
+    searched += chunk.length;
+    if (searched >= MAX_SEARCHED_BYTES) break;
+  }
   return false;
 }

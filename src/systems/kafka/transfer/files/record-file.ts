@@ -7,6 +7,9 @@ export interface RecordFile {
   readonly isEncoded: boolean;
   /** sentences for the plan, complete after the first pass */
   describe(): readonly Text[];
-  /** @param isChecked true: an earlier pass has found no bad line */
+  /**
+   * The content of a record is valid until the next page is read.
+   * @param isChecked true: an earlier pass has found no bad line
+   */
   read(signal: AbortSignal, isChecked: boolean): AsyncIterable<readonly (FileRecord | Note)[]>;
 }

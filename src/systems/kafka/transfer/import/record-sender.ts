@@ -17,6 +17,7 @@ const MAX_QUEUED_BATCHES = 8;
 interface Batch {
   readonly lane: Lane;
   readonly builder: BatchBuilder;
+  readonly memory: Buffer;
   /** without its content, which shares its memory with its neighbors in the file */
   readonly first: FileRecord;
 }
@@ -34,6 +35,8 @@ export class RecordSender {
   private needsSmallerBatches = false;
   private hasLargeBatch = false;
   private readonly batches = new Map<Lane, Batch>();
+  /** Buffers of sent batches. New ones would live long enough to need full garbage collections. */
+  private readonly spareMemory: Buffer[] = [];
   private readonly queue: Promise<void>[] = [];
 
   /** @param signal stops between two requests, unlike that of `context`, so that stopping leaves no doubt */
@@ -84,9 +87,11 @@ export class RecordSender {
     let batch = this.batches.get(lane);
     if (!batch || batch.builder.size + estimateSize(record) > maxBytes) {
       if (batch) this.enqueue(batch);
+      const memory = this.spareMemory.pop() ?? Buffer.allocUnsafe(maxBytes);
       batch = {
         lane,
-        builder: new BatchBuilder(maxBytes),
+        builder: new BatchBuilder(memory),
+        memory,
         first: { ...record, key: null, value: null, headers: NO_HEADERS },
       };
       this.batches.set(lane, batch);
@@ -104,12 +109,13 @@ export class RecordSender {
     this.queue.push(sending);
   }
 
-  private async sendBatch({ lane, builder, first }: Batch): Promise<void> {
+  private async sendBatch({ lane, builder, memory, first }: Batch): Promise<void> {
     if (this.isStopped) return;
     const { count, size } = builder;
     try {
       await this.write(lane, builder.finish());
       lane.passed += count;
+      this.spareMemory.push(memory);
       this.sent += count;
       this.onSent(count);
     } catch (error) {

@@ -219,7 +219,7 @@ export class TopicCheck {
   }
 }
 
-/** A view would keep its whole piece of the file in memory. */
+/** The next page of the file may overwrite a record's content. */
 const copyContent = ({ key, value, headers }: RecordContent): RecordContent => ({
   key: key && Buffer.from(key),
   value: value && Buffer.from(value),
