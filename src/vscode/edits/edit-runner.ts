@@ -25,7 +25,10 @@ import { WindowAsker } from "./window-asker";
 const MAX_KEPT_FORMS = 10;
 
 /** Names a change in the log and in notifications. */
-export type EditAction = Pick<Edit, "id" | "title" | "reads">;
+export interface EditAction extends Pick<Edit, "id" | "title" | "reads"> {
+  /** Where a copy comes from. The confirmation then names both ends. */
+  readonly source?: string;
+}
 
 /** Runs every edit: asks for its inputs, plans, confirms, applies, reports the outcome and refreshes the views. */
 export class EditRunner {
@@ -171,7 +174,10 @@ export class EditRunner {
       // Reading changes nothing, so it needs no production warning.
       profile: { name: profile.name, production: profile.production && !edit.reads },
       question: plan.question,
-      detail: [...planLines(plan), where],
+      detail: [
+        ...planLines(plan),
+        ...(edit.source ? [text("Source: {0}", edit.source), text("Target: {0}", where)] : [where]),
+      ],
       button: localize(plan.button),
     });
   }

@@ -90,13 +90,8 @@ export class Transfers {
       });
     const options = target && (await askOptions(system, l10n.t("Copy to {0}", formatPlace(observer, target))));
     if (!target || !options) return;
-    const source = text("Source: {0}", formatPlace(observer, findCommon(wanted)));
-    const run = async (planner: Planner): Promise<void> => {
-      await this.host.editor.runPlan(COPYING, target, async (progress, signal) => {
-        const plan = await planner(progress, signal);
-        return { ...plan, detail: [...plan.detail, source] };
-      });
-    };
+    const action = { ...COPYING, source: formatPlace(observer, findCommon(wanted)) };
+    const run = async (planner: Planner) => void (await this.host.editor.runPlan(action, target, planner));
     if (areFiles) return run((_progress, signal) => planFileCopy(observer, wanted.places, target, options, signal));
     const selection = await askAboutTrace(observer, wanted);
     if (selection) await withCopyPlan(observer, selection, target, options, run);

@@ -1,6 +1,6 @@
 import { l10n, window } from "vscode";
 import { type Address, shownPath } from "../../../core/address";
-import { clip } from "../../../core/bytes";
+import { clip, shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import { chosenBy } from "../../../core/group-by";
 import { plural, text } from "../../../core/text";
@@ -96,12 +96,18 @@ export async function askMatches(
 async function pickHits(title: string, hits: readonly SearchHit[], open?: string): Promise<SearchHit[] | undefined> {
   const items = hits.map((hit) => ({
     label: escapeMarkup(shownPath(hit.address.path.slice(1))),
-    description: escapeMarkup(clip(hit.found, 200)),
+    description: escapeMarkup(describeHit(hit)),
     picked: hitId(hit) === open,
     hit,
   }));
   const options = { title, canPickMany: true, matchOnDescription: true, ignoreFocusOut: true } as const;
   return (await window.showQuickPick(items, options))?.map(({ hit }) => hit);
+}
+
+/** The address of a record lacks its key. */
+function describeHit({ item, found }: SearchHit): string {
+  const key = item.facts.has("offset") ? item.text("key") : undefined;
+  return [key, found].flatMap((part) => (part ? shown(clip(part, 100)) : [])).join(" · ");
 }
 
 /** Can be read again, as after a corrected target. */

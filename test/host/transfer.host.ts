@@ -1,0 +1,167 @@
+// @needs redis kafka hdfs @core
+
+import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mock } from "node:test";
+import { CancellationTokenSource, commands, EventEmitter, type QuickPickItem, Uri, window } from "vscode";
+import { servers } from "../../dev/servers/shared";
+import { child, root } from "../../src/core/address";
+import type { Row } from "../../src/vscode/tree/rows";
+import { Tools } from "../systems/kafka/tools";
+import { writer } from "../systems/redis/own-server";
+import { useProfile } from "./profiles";
+
+const buildRow = (kind: string, ...path: string[]) =>
+  ({ type: "node", node: { kind, address: child(root("transfer", "redis"), ...path) } }) as Row;
+
+const listCopies = () =>
+  readdirSync(tmpdir()).filter((name) => new RegExp(`^cluster-observer-copy-\\d+-${process.pid}-`).test(name));
+
+/** A quick pick in which a text is typed and accepted as soon as it is shown. */
+function createAnsweredBox(typed: string) {
+  const accepted = new EventEmitter<void>();
+  return {
+    value: "",
+    activeItems: [],
+    onDidAccept: accepted.event,
+    onDidChangeValue() {},
+    onDidHide() {},
+    hide() {},
+    show() {
+      this.value = typed;
+      accepted.fire();
+    },
+  };
+}
+
+describe("exporting, importing and copying", () => {
+  const { redis, kafka } = servers();
+  const tools = new Tools(kafka);
+  const selected = ["a", "b"].map((key) => buildRow("redis.key", "13", key));
+  let source: ReturnType<typeof writer>;
+  let target: typeof source;
+  let folder: string;
+  let file: string;
+  let messages: string[];
+  /** the buttons and list items that the user chooses when they are offered */
+  let choices: string[];
+
+  const flush = () => Promise.all([source.flushdb(), target.flushdb()]);
+  const readTarget = () => target.mget("a", "b", "c");
+  const run = (id: string, ...rows: Row[]) => commands.executeCommand(`clusterObserver.redis.${id}`, rows[0], rows);
+  const importFile = () => run("importItems", buildRow("redis.database", "14"));
+
+  before(async () => {
+    [source, target] = [writer(redis, 13), writer(redis, 14)];
+    const connections = [
+      { system: "redis", url: `redis://127.0.0.1:${redis.port}` },
+      { system: "kafka", brokers: kafka.brokers },
+    ];
+    await useProfile({ name: "transfer", access: "edit", connections });
+  });
+
+  beforeEach(async () => {
+    await flush();
+    await source.mset("a", "1", "b", "2", "c", "3");
+    folder = mkdtempSync(join(tmpdir(), "transfer-"));
+    file = join(folder, "keys.jsonl");
+    messages = [];
+    choices = ["Read Values", "Skip Existing", "Import", "Copy"];
+    for (const name of ["showErrorMessage", "showWarningMessage", "showInformationMessage"] as const)
+      mock.method(window, name, async (message: string, ...buttons: unknown[]) => {
+        messages.push(message);
+        const chosen = choices.find((choice) => buttons.includes(choice));
+        if (chosen === "Show All") choices = choices.filter((choice) => choice !== chosen);
+        return chosen;
+      });
+    mock.method(window, "showQuickPick", async (items: (QuickPickItem | string)[]) =>
+      items.find((item) => (typeof item === "string" ? item === "Continue…" : choices.includes(item.label))),
+    );
+    mock.method(window, "showInputBox", async () => "14");
+    mock.method(window, "showSaveDialog", async () => Uri.file(file));
+    mock.method(window, "showOpenDialog", async () => [Uri.file(file)]);
+  });
+
+  afterEach(async () => {
+    mock.restoreAll();
+    rmSync(folder, { recursive: true });
+    await flush();
+  });
+
+  after(async () => {
+    for (const client of [source, target]) client.disconnect();
+    await tools.cleanUp();
+    await commands.executeCommand("workbench.action.closeAllEditors");
+  });
+
+  it("exports the selected rows, and replaces a key only if the user chooses to", async () => {
+    await run("exportItems", ...selected);
+    assert.match(messages.join(), /Exported 2 items/);
+    await target.set("a", "old");
+    await importFile();
+    assert.deepEqual(await readTarget(), ["old", "2", null], messages.join());
+    choices = ["Replace Existing", "Import"];
+    await importFile();
+    assert.deepEqual(await readTarget(), ["1", "2", null], messages.join());
+  });
+
+  it("exports nothing if the trace is declined", async function () {
+    // From Redis 7.2 on, reading leaves none.
+    if (await source.call("CLIENT", "NO-TOUCH", "OFF").catch(() => false)) this.skip();
+    choices = [];
+    await run("exportItems", ...selected);
+    assert.deepEqual([messages, readdirSync(folder)], [["Read values from transfer › redis?"], []]);
+  });
+
+  it("writes nothing of an export that is cut off", async () => {
+    await run("exportItems", ...selected);
+    writeFileSync(file, readFileSync(file).subarray(0, -10));
+    await importFile();
+    assert.match(messages.at(-1) ?? "", /is cut off/);
+    assert.equal(await target.dbsize(), 0);
+  });
+
+  it("leaves no key and no file of a copy that is not confirmed", async () => {
+    choices = ["Read Values", "Skip Existing"];
+    await run("copyTo", ...selected);
+    assert.match(messages.at(-1) ?? "", /2 keys.*\?/);
+    assert.deepEqual([await target.dbsize(), listCopies()], [0, []]);
+  });
+
+  it("refuses to copy keys onto themselves", async () => {
+    await run("copyTo", buildRow("redis.database", "14"));
+    assert.match(messages.join(), /already in transfer › redis › db14/);
+  });
+
+  it("returns the keys of several databases to their own", async () => {
+    await target.set("a", "other");
+    await run("exportItems", buildRow("redis.database", "13"), buildRow("redis.database", "14"));
+    await flush();
+    choices.push("Keep the Database Numbers");
+    await commands.executeCommand("clusterObserver.redis.importItems");
+    assert.deepEqual([await source.get("a"), await target.get("a")], ["1", "other"], messages.join());
+  });
+
+  it("continues a cancelled copy of records after its report was read, and then removes its file", async () => {
+    const [from, to] = ["transfer-host", "transfer-host-copy"];
+    await tools.createTopics({ topic: from, numPartitions: 1 }, { topic: to, numPartitions: 1 });
+    // More than one request can carry.
+    for (let n = 0; n < 3; n++) await tools.produce(from, [{ value: randomBytes(900_000) }]);
+    const filesAtWrites: number[] = [];
+    const cancelFirstWrite: typeof window.withProgress = ({ title }, task) => {
+      const cancellation = new CancellationTokenSource();
+      const isFirst = title === "Copy" && filesAtWrites.push(listCopies().length) === 1;
+      return task({ report: () => isFirst && cancellation.cancel() }, cancellation.token);
+    };
+    mock.method(window, "withProgress", cancelFirstWrite);
+    mock.method(window, "createQuickPick", () => createAnsweredBox(to));
+    choices.push("Keep Timestamps", "Show All", "Continue…");
+    const node = { kind: "kafka.topic", address: child(root("transfer", "kafka"), "topics", from) };
+    await commands.executeCommand("clusterObserver.kafka.copyTo", { type: "node", node });
+    assert.deepEqual(await tools.offsets(to, -1), { [`${to}:0`]: "3" }, messages.join());
+    assert.deepEqual([filesAtWrites, listCopies()], [[1, 1], []]);
+  });
+});
