@@ -14,6 +14,7 @@ import { CutProxy } from "../../support/cut-proxy";
 import { planned, told } from "../../support/editor";
 import { applyPlan, useExportFiles } from "../../support/export-files";
 import { NEVER } from "../../support/session";
+import { dataPort } from "./edits/editing";
 import { NameNodeProxy } from "./edits/name-node-proxy";
 import { Files } from "./files";
 
@@ -22,6 +23,7 @@ describe("checkpoints and copies of a real HDFS", () => {
   let files: Files;
   let observer: Observer;
   let cut: CutProxy;
+  let dataCut: CutProxy;
   let spoiler: NameNodeProxy;
   const { save, planRestore } = useExportFiles(() => observer);
   const path = (name: string) => [TOP, ...name.split("/")];
@@ -36,6 +38,8 @@ describe("checkpoints and copies of a real HDFS", () => {
     const { url } = servers().hdfs;
     files = new Files(servers().hdfs);
     cut = await new CutProxy(Number(new URL(url).port)).start();
+    const port = dataPort(servers().hdfs);
+    dataCut = await new CutProxy(port).start();
     spoiler = await new NameNodeProxy(url).start();
     const profile = (name: string, access: string, more = {}) => ({
       name,
@@ -47,6 +51,7 @@ describe("checkpoints and copies of a real HDFS", () => {
       profile("read", "observe"),
       profile("guest", "observe", { user: "guest" }),
       profile("cut", "edit", { url: `http://127.0.0.1:${cut.port}` }),
+      profile("data", "observe", { hostMap: { [`localhost:${port}`]: `127.0.0.1:${dataCut.port}` } }),
       profile("spoilt", "edit", { url: spoiler.url }),
     ];
     observer = createPlainObserver({ profiles, timeoutMs: 120_000 });
@@ -54,7 +59,7 @@ describe("checkpoints and copies of a real HDFS", () => {
 
   after(async () => {
     await observer.dispose();
-    await Promise.all([cut.stop(), spoiler.stop(), files.remove(TOP), files.remove(...trash)]);
+    await Promise.all([cut.stop(), dataCut.stop(), spoiler.stop(), files.remove(TOP), files.remove(...trash)]);
   });
 
   it("points to the download instead of exporting files", async () => {
@@ -135,6 +140,26 @@ describe("checkpoints and copies of a real HDFS", () => {
     await assert.rejects(planFileCopy(observer, [at("from/d")], at("to", "read"), {}, NEVER), { code: "forbidden" });
     for (const target of ["from", "from/d/sub"])
       await assert.rejects(planFileCopy(observer, [at("from/d")], at(target), {}, NEVER), /itself/);
+  });
+
+  it("leaves the version that it reports, wherever the connection to the source's DataNode is cut", async () => {
+    await write("broken/f", "new");
+    await dataCut.atEachStep(
+      async (arm, step) => {
+        await write(`broken/${step}/f`, "old");
+        const plan = await planFileCopy(
+          observer,
+          [at("broken/f", "data")],
+          at(`broken/${step}`),
+          { replace: true },
+          NEVER,
+        );
+        arm();
+        const { failed } = await applyPlan(plan);
+        assert.equal(await content(`broken/${step}/f`), failed.length ? "old" : "new");
+      },
+      { staysDown: false },
+    );
   });
 
   it("keeps the old file if either end fails, the source changes, or the copy is stopped", async () => {

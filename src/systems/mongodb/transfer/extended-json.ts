@@ -79,6 +79,7 @@ export class ExtendedJsonReader {
     out.addInt32();
     for (let index = 0; this.peek() !== close; index++) {
       if (index) this.expect(COMMA);
+      if (this.peek() === close) throw this.problem(text("JSON allows no comma before a closing bracket"));
       if (out.at > MAX_OUTPUT_BYTES) throw tooLarge();
       const type = out.at;
       out.addByte(0);
