@@ -19,6 +19,10 @@ const NUMBER = /^-?(?:0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 const COMMON_TYPE = /^"\$(?:oid":"([\da-f]{24})|date":"([\d:.TZ-]{20,24}))"\}/;
 const MAX_COMMON_TYPE_BYTES = 35;
 const OLD_BINARY = 2;
+const NOT_JSON = text(
+  "this is not Extended JSON. Instead of mongosh syntax, write names and types as in {0}",
+  '{"_id":{"$oid":"…"}}',
+);
 
 export const tooLarge = (): Failure =>
   invalid(text("The document exceeds MongoDB's limit of {0}.", size(MAX_DOCUMENT_BYTES)));
@@ -128,7 +132,8 @@ export class ExtendedJsonReader {
 
   /** Writes the text and its terminator. */
   private readString(isName: boolean): void {
-    this.expect(QUOTE);
+    if (this.peek() !== QUOTE) throw this.problem();
+    this.at++;
     const { json, out, at: from } = this;
     let end = from;
     let isEscaped = false;
@@ -184,7 +189,7 @@ export class ExtendedJsonReader {
     this.at++;
   }
 
-  private problem(why: Text = text("this is not Extended JSON")): Failure {
+  private problem(why: Text = NOT_JSON): Failure {
     const before = this.json.subarray(0, this.at);
     return invalid(text("Column {0}: {1}.", before.toString("utf8", before.lastIndexOf(0x0a) + 1).length + 1, why));
   }

@@ -40,11 +40,7 @@ export async function draftImport(
     : text("Run it again to continue. Documents that were written are skipped.");
   const draft: CheckedDraft<MongodbEditContext> = {
     ...effects,
-    question: text(
-      "Import {0} into {1}?",
-      quantity(decisions.length, "documents"),
-      shownPath(address.path) || address.connection,
-    ),
+    question: text("Import {0} into {1}?", quantity(total, "documents"), shownPath(address.path) || address.connection),
     sideEffects: [
       ...effects.sideEffects,
       ...(generated

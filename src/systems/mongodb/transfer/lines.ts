@@ -60,6 +60,12 @@ export interface ExportedDocument extends CollectionName {
   readonly document: Buffer;
 }
 
+/** Recognizes a line that was taken out of its export. A stored document with these fields would also have an `_id`. */
+export function isExportLine(line: Buffer): boolean {
+  const has = (field: string) => valueAt(line, field) !== undefined;
+  return !has("_id") && has("db") && has("collection") && (has("document") || has("bson"));
+}
+
 /** @param line as BSON. Throws a failure "invalid". */
 export function parseExportLine(line: Buffer): ExportedDocument {
   const values: (BsonValue | undefined)[] = [];

@@ -10,7 +10,7 @@ import { identifyKey } from "../documents/id";
 import { MAX_DOCUMENT_BYTES } from "../edits/typed-document";
 import { NULL } from "../listing/keys";
 import { ExtendedJsonReader, tooLarge } from "./extended-json";
-import { parseExportLine } from "./lines";
+import { isExportLine, parseExportLine } from "./lines";
 
 export const BATCH = { documents: 1_000, bytes: 1024 * 1024 };
 
@@ -56,12 +56,11 @@ export async function* readDocuments(
       let parsed: Buffer | undefined;
       try {
         parsed = reader.read(bytes);
-        const source = input.summary && parseExportLine(parsed);
+        const source = input.summary || isExportLine(parsed) ? parseExportLine(parsed) : undefined;
         const written = source?.document ?? parsed;
         const document = prepare?.(written, index) ?? written;
         if (document.length > MAX_DOCUMENT_BYTES) throw tooLarge();
-        if (!batch || (source && batch.source && !isSameCollection(source, batch.source)))
-          batch = findBatch(batches, source);
+        if (!batch || !isSameCollection(source, batch.source)) batch = findBatch(batches, source);
         const id = valueAt(document, "_id") ?? NULL;
         batch.documents.push({ line, index, document, id, key: identifyKey(id), unknownTag: reader.unknownTag });
         size += document.length;
@@ -76,8 +75,8 @@ export async function* readDocuments(
   yield* batches.values();
 }
 
-const isSameCollection = (one: CollectionName, other: CollectionName): boolean =>
-  !Buffer.compare(one.collection, other.collection) && !Buffer.compare(one.db, other.db);
+const isSameCollection = (one: CollectionName | undefined, other: CollectionName | undefined): boolean =>
+  one && other ? !Buffer.compare(one.collection, other.collection) && !Buffer.compare(one.db, other.db) : one === other;
 
 /** Copies the names, which would otherwise keep their whole line in memory. */
 const findBatch = (batches: Map<string, DocumentBatch>, name: CollectionName | undefined): DocumentBatch =>

@@ -121,6 +121,19 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
         }
   });
 
+  it("recognizes lines that were taken out of an export, and counts only what it will write", async () => {
+    const line = { db: "picked", collection: "a", document: { _id: 1 } };
+    await run("picked", lines(line));
+    await run("picked/audit", lines({ _id: 2, ...line }));
+    assert.deepEqual([await stored("picked/a"), await stored("picked/audit")], [[{ _id: 1 }], [{ _id: 2, ...line }]]);
+    assert.match(planned(await plan("picked/a", lines(line))), /^Import 0 documents/);
+  });
+
+  it("says how to rewrite mongosh syntax", async () => {
+    for (const line of ["{_id:1}", '{"_id":ObjectId("1")}'])
+      await assert.rejects(plan("bad/c", line), /mongosh.*"\$oid"/);
+  });
+
   it("names a bad line, and refuses targets that cannot take the documents", async () => {
     for (const bad of ['\n{"_id":1.0}', '\n{"_id":[]}', "\n7", '{\n"a":{"$oid":"x"}\n}'])
       await assert.rejects(plan("bad/c", `{"_id":1}\n${bad}`), /Line 3 of/);
