@@ -29,9 +29,10 @@ export async function draftRestore(
 ): Promise<EditDraft<KafkaEditContext>> {
   const [before, now] = [await readPartitions(saved, context.signal), await readPartitions(current, context.signal)];
   const isSavedComplete = saved.summary?.complete === true;
+  const isComplete = isSavedComplete && current.summary?.complete === true;
   const { pairs, lost } = pairLogs(before, now, isSavedComplete);
   const planned = await planPositions(pairs, {
-    isComplete: isSavedComplete && current.summary?.complete === true,
+    isComplete,
     skips: async (log, offset) => skipsNewRecords && (await wasCaughtUp(context, log, offset)),
   });
   const { positions, refusals } = await dropUnmovable(context, planned);
@@ -46,6 +47,9 @@ export async function draftRestore(
     destroys: knownLoss(...describeMoves(moves)),
     sideEffects: [
       ...refusals,
+      ...(isComplete
+        ? []
+        : [text("Because of a gap, offsets that exist only at the checkpoint or only now are not restored.")]),
       ...sayOf(lost, (names) =>
         text("Not restored: {0}. The topic was deleted or replaced, or could not be read.", names),
       ),

@@ -10,6 +10,7 @@ import type { RunCall } from "../call-context";
 import { listTopics } from "../changes/list-topics";
 import type { Cluster } from "../client/cluster";
 import { listGroups } from "../client/groups";
+import { ErrorCode } from "../client/protocol/errors";
 import { indexCommits } from "../edits/offsets/reset-plan";
 import { isRestricted, readCommits } from "../edits/topic-groups";
 import { formatPartition, toLine } from "./offset-lines";
@@ -45,6 +46,8 @@ async function fetchAllCommits(cluster: Cluster) {
   const topicGaps = new Map<string, Gap[]>();
   const byPartition = new Map<string, Map<string, bigint>>();
   for (const { listing, commits } of await readCommits(cluster, listed.groups, new Set())) {
+    // The group was deleted after it was listed.
+    if (commits && "error" in commits && commits.error === ErrorCode.groupNotFound) continue;
     const unread = gap(text("The offsets of {0} could not be read.", shown(listing.id)));
     if (!commits || !("commits" in commits)) {
       gaps.push(unread);
