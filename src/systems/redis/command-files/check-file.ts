@@ -1,18 +1,16 @@
 import type { ImportInput } from "../../../core/contract/transfer";
-import { text } from "../../../core/text";
+import { joinSentences, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
 import { CommandProblem } from "./arguments";
-import { readCommands } from "./command-reader";
+import { type CommandFileFacts, readCommands } from "./command-reader";
 import { parseCommand } from "./commands";
 import type { FileKeys } from "./file-keys";
 import { KeySimulation } from "./key-simulation";
 import type { ByteString } from "./split-line";
 import type { ControlStep } from "./steps";
 
-export interface CheckedCommands {
+export interface CheckedCommands extends CommandFileFacts {
   readonly keys: FileKeys;
-  /** The size of the file. */
-  readonly bytes: number;
   /** The first line of each command, by its name. */
   readonly firstLines: ReadonlyMap<string, number>;
   /** The first line that selects each database. */
@@ -28,16 +26,22 @@ const REPLACEMENT_CHARACTER = Buffer.from("\ufffd").toString("latin1");
 /** Reads a whole file without a server. Rejects with the first bad line. @param db is selected at first */
 export async function checkFile(input: ImportInput, db: number, signal: AbortSignal): Promise<CheckedCommands> {
   const check = new FileCheck(db);
-  const bytes = await readCommands(input, signal, (words, line) => {
+  const facts = await readCommands(input, signal, (words, line) => {
     try {
       check.add(words, line);
     } catch (error) {
-      throw error instanceof CommandProblem ? badLine(input, line, error.why) : error;
+      if (!(error instanceof CommandProblem)) throw error;
+      const hasComment = error.word > 0 && words.slice(error.word).some((word) => /^(?:#|\/\/|--)/.test(word));
+      throw badLine(
+        input,
+        line,
+        hasComment ? joinSentences(error.why, text("A comment needs its own line.")) : error.why,
+      );
     }
   });
   const { simulation, firstLines, selections, commentLine, damagedLine, multiLine } = check;
   if (multiLine) throw badLine(input, multiLine, text("This MULTI has no EXEC. The file may be cut off."));
-  return { keys: simulation.keys, bytes, firstLines, selections, commentLine, damagedLine };
+  return { ...facts, keys: simulation.keys, firstLines, selections, commentLine, damagedLine };
 }
 
 class FileCheck {

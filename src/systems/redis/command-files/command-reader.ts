@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { size, type Text, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
@@ -17,13 +18,20 @@ const INVALID_RESP = text("It is not valid RESP: “*” must count the words, a
 /** The words keep their whole page of the file in memory. */
 type CommandListener = (words: ByteString[], line: number) => void;
 
-/** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. Returns the size of the file. */
+export interface CommandFileFacts {
+  /** The size of the file. */
+  readonly bytes: number;
+  /** The first command outside RESP whose line is not UTF-8. */
+  readonly nonUtf8Line: number | undefined;
+}
+
+/** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. */
 export async function readCommands(
   input: ImportInput,
   signal: AbortSignal,
   onCommand: CommandListener,
   afterBatch?: () => Promise<void>,
-): Promise<number> {
+): Promise<CommandFileFacts> {
   let batched = 0;
   const reader = new CommandReader(input, (words, line) => {
     batched += words.length;
@@ -40,7 +48,7 @@ export async function readCommands(
     }
   }
   reader.end();
-  return bytes;
+  return { bytes, nonUtf8Line: reader.nonUtf8Line };
 }
 
 /** A command in RESP whose words have not all arrived. */
@@ -54,6 +62,8 @@ interface OpenCommand {
 }
 
 class CommandReader {
+  nonUtf8Line: number | undefined;
+  private isPageUtf8 = true;
   /** Begins with the `used` bytes that are not parsed yet. */
   private buffer = Buffer.allocUnsafeSlow(2 * PAGE_BYTES);
   private used = 0;
@@ -96,6 +106,7 @@ class CommandReader {
 
   private read(): void {
     const source = this.buffer.toString("latin1", 0, this.used);
+    this.isPageUtf8 = isUtf8(this.buffer.subarray(0, this.used));
     let at = 0;
     this.needed = 0;
     while (at < this.used) {
@@ -126,6 +137,8 @@ class CommandReader {
       const column = this.buffer.toString("utf8", start, start + words.start).length + 1;
       throw this.refuse(text("Column {0}: {1}", `${column}`, words.why));
     }
+    if (words.length > 0 && !this.isPageUtf8 && !isUtf8(this.buffer.subarray(start, end)))
+      this.nonUtf8Line ??= this.line;
     if (words.length > 0) this.onCommand(words, this.line);
     this.line++;
     return end + 1;

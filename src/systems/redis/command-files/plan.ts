@@ -1,4 +1,4 @@
-import type { Address } from "../../../core/address";
+import { type Address, formatAddress } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
@@ -37,7 +37,15 @@ export async function planCommandFile(
   const { keys, selections, bytes } = checked;
   for (const [selected, line] of selections)
     if (selected !== db && target.path.length > 0)
-      throw badLine(input, line, text("It leaves db{0}. To allow that, choose the connection as the target.", `${db}`));
+      throw badLine(
+        input,
+        line,
+        text(
+          "It leaves db{0}. To allow that, choose the connection as the target: {1}",
+          `${db}`,
+          formatAddress({ ...target, path: [] }),
+        ),
+      );
   if (keys.size === 0) throw invalid(text("{0} has no command that writes a key.", input.name));
   await assertSupported(context, input, checked);
   const { plan, actions } = await decideKeys(context, input, checked, replace);
@@ -96,7 +104,10 @@ async function decideKeys(
   return { plan, actions };
 }
 
-function listWarnings({ keys, firstLines, commentLine, damagedLine }: CheckedCommands, plan: KeyPlan): Text[] {
+function listWarnings(
+  { keys, firstLines, commentLine, damagedLine, nonUtf8Line }: CheckedCommands,
+  plan: KeyPlan,
+): Text[] {
   const empty = keys.size - plan.total;
   return [
     empty > 0 &&
@@ -110,6 +121,11 @@ function listWarnings({ keys, firstLines, commentLine, damagedLine }: CheckedCom
       text("Line {0} seems to end with a comment, which is written as data, as redis-cli would.", `${commentLine}`),
     damagedLine !== undefined &&
       text("Line {0} has the character U+FFFD. The program that wrote it may have lost bytes.", `${damagedLine}`),
+    nonUtf8Line !== undefined &&
+      text(
+        "Line {0} is not UTF-8, and its bytes are written as they are. If it is text, save the file as UTF-8.",
+        `${nonUtf8Line}`,
+      ),
     firstLines.has("MULTI") && text("Keys appear one by one, also those between MULTI and EXEC."),
   ].filter((line) => line !== false);
 }

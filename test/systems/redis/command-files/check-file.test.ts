@@ -69,6 +69,11 @@ describe("a file of Redis commands", () => {
     await assert.rejects(read(`PING\nSET a ${value.repeat(60)}`), /Line 2 .*longer than/);
   });
 
+  it("finds text that is not UTF-8, but not in comments, escapes or RESP", async () => {
+    const file = Buffer.from('# é\nSET a "\\xe9"\n*2\n$4\nINCR\n$1\né\nSET b café\n', "latin1");
+    assert.equal((await checkFile(toInput(file), 0, NEVER)).nonUtf8Line, 8);
+  });
+
   const REFUSED: readonly (readonly [string, RegExp])[] = [
     ["SET a 1\n\nflushall", /Line 3 .*FLUSHALL would remove/],
     ['EVAL "return 1" 0', /scripts/],
@@ -91,6 +96,7 @@ describe("a file of Redis commands", () => {
     ["MULTI\nSET a 1", /Line 1 .*no EXEC/],
     ["*250001\r\n", /more than 250,000 words/],
     ["SADD a 1\rSADD a 2\nSADD a 3", /mixes CR and LF/],
+    ["SET a b # note", /comment needs its own line/],
     ["EXEC", /alternate/],
     ["QUIT\nSET a 1", /Line 2 .*QUIT/],
     ["*2\r\n$4\r\nINCR\r\n$1\r\né\r\n", /not valid RESP/],

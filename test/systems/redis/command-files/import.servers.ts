@@ -151,7 +151,7 @@ describe("importing a file of Redis commands", () => {
 
   it("follows SELECT only if the target is the connection", async () => {
     const file = "SET a 0\nSELECT 1\nRPUSH a 1";
-    await assert.rejects(plan(file), /Line 2 .*choose the connection/);
+    await assert.rejects(plan(file), /Line 2 .*target: cluster:\/\/p\/redis/);
     await assert.rejects(plan("SELECT 99\nSET a 1", { target: ROOT }), /Line 1 .*no database/);
     await run(file, { target: ROOT });
     assert.deepEqual([await ours.get("a"), await theirs.lrange("a", 0, -1)], ["0", ["1"]]);
