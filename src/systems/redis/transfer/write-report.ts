@@ -3,6 +3,7 @@ import { Failure, formatReason } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import { isKeyDenied } from "../client/refusals";
+import { serverMessage } from "../client/replies";
 import { showName } from "./byte-text";
 import { TEMPORARY_MARK } from "./permit";
 
@@ -60,7 +61,7 @@ export class WriteReport {
     ];
     const left = [
       rest > 0 && plural(rest, "1 key was not reached.", "{0} keys were not reached."),
-      rest + failed > 0 && advice,
+      (rest > 0 || [...this.failures.values()].some(({ failure }) => !isForeignDump(failure))) && advice,
       this.hasLeftovers &&
         text("Temporary keys that match {0} may remain. Delete any that outlast an hour.", `*${TEMPORARY_MARK}*`),
     ];
@@ -80,12 +81,21 @@ function toFailure({ first, failure, isUnconfirmed, keys }: FailedKeys): Failure
       ? plural(keys, "The key {1} may have been changed.", "{0} keys may have been changed, such as {1}.", name)
       : plural(keys, "The key {1} was not changed.", "{0} keys were not changed, such as {1}.", name),
     why: formatReason(failure),
-    fix: isKeyDenied(failure)
-      ? text(
-          "Your user needs write access to the key, and to temporary names such as {0}.",
-          `${name}${TEMPORARY_MARK}*`,
-        )
-      : failure.fix,
+    fix: findFix(failure, name),
     unconfirmed: isUnconfirmed,
   });
+}
+
+const isForeignDump = (failure: Failure): boolean => /DUMP payload|Bad data format/i.test(serverMessage(failure));
+
+function findFix(failure: Failure, name: string): Text | undefined {
+  if (isForeignDump(failure))
+    return text(
+      "This type needs the same kind of server as its source, at least as new and with its modules. Use one, or leave out the key.",
+    );
+  if (!isKeyDenied(failure)) return failure.fix;
+  return text(
+    "Your user needs write access to the key, and to temporary names such as {0}.",
+    `${name}${TEMPORARY_MARK}*`,
+  );
 }

@@ -117,7 +117,10 @@ describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => 
     await valkey.set("vectors", "old");
     const plan = await planMove("eight", "valkey");
     assert.match(planned(plan), /1 key is in the DUMP format/);
-    assert.match(await apply(plan), /^1 key was added. The key vectors was not changed.*DUMP payload/);
+    assert.match(
+      await apply(plan),
+      /^1 key was added. The key vectors was not changed.*DUMP payload.*leave out the key.$/,
+    );
     assert.deepEqual([await valkey.get("vectors"), await valkey.dbsize()], ["old", 2]);
   });
 
