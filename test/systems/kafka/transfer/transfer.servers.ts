@@ -144,6 +144,18 @@ describe("export and import of records", () => {
     ]);
   });
 
+  it("keeps kcat's partitions where its keys fit the target, and explains what it cannot take", async () => {
+    const topic = await newTopic("kcat", 3);
+    const plan = async (partition: number, key: string | null) =>
+      planned(await editor.planImport(JSON.stringify({ topic, partition, offset: 0, key, payload: "v" }), topic));
+    // The CRC32 of "a" is 3904355907, a multiple of 3.
+    for (const fitting of [await plan(0, "a"), await plan(1, null)]) assert.doesNotMatch(fitting, /Partitions/);
+    assert.match(await plan(3, "a"), /not known to have 3 as well/);
+    await assert.rejects(editor.planImport("v", `${topic}-absent`), /create the topic first/);
+    const line = JSON.stringify({ topic, partition: 0, offset: 0, timestamp: 1, key: null, value: "v" });
+    await assert.rejects(editor.planImport(line, topic), /not its first and last line/);
+  });
+
   it("imports bare values in any layout", async () => {
     const topic = await newTopic("values");
     for (const content of [

@@ -3,6 +3,7 @@ import type { ImportInput, InputLine } from "../../../../core/contract/transfer"
 import { isRecord } from "../../../../core/is-record";
 import { text } from "../../../../core/text";
 import { parseLine } from "../../../kit/transfer/lines";
+import { PARTITIONERS } from "../../client/partitioner";
 import { FieldReader, type FileRecord } from "../lines";
 import { CompactLineReader } from "./compact-line";
 import type { FileLayout } from "./layout";
@@ -15,16 +16,30 @@ export const isKcatRecord = (value: unknown): boolean =>
   ["topic", "partition", "offset"].every((name) => name in value) &&
   ("payload" in value || "tstype" in value);
 
-/** The output of `kcat -J`. */
-export async function openKcatFile(input: ImportInput, layout: FileLayout, signal: AbortSignal): Promise<RecordFile> {
+/** The first records of a file, whose keys show whether its partitions fit the target. */
+const MAX_EXAMPLES = 1_000;
+
+/** The output of `kcat -J`. It does not say how many partitions a topic has: as many as the target if that fits, or else up to its highest. */
+export async function openKcatFile(
+  input: ImportInput,
+  layout: FileLayout,
+  targetCount: number | undefined,
+  signal: AbortSignal,
+): Promise<RecordFile> {
   const compact = new CompactLineReader();
-  // The file does not say how many partitions a topic has, so its highest one counts.
   const counts = new Map<string, number>();
+  let fitting = PARTITIONERS;
+  let examples = 0;
   for await (const page of layout.read(signal))
     for (const line of page) {
       const { topic = "", partition = 0 } = compact.readPlace(line) ?? parseKcatLine(input, line);
       if (partition >= (counts.get(topic) ?? 0)) counts.set(topic, partition + 1);
+      if (!targetCount || examples++ >= MAX_EXAMPLES) continue;
+      const { key } = parseKcatLine(input, line);
+      if (key?.length) fitting = fitting.filter((one) => one.choosePartition(key, targetCount) === partition);
     }
+  if (targetCount && fitting.length)
+    for (const [topic, count] of counts) counts.set(topic, Math.max(count, targetCount));
   return {
     isEncoded: false,
     describe: () => [text("The file is read as the output of kcat -J.")],

@@ -1,4 +1,5 @@
 import type { ImportInput } from "../../../../core/contract/transfer";
+import { Failure } from "../../../../core/failure";
 import { isRecord } from "../../../../core/is-record";
 import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
@@ -14,10 +15,14 @@ import type { RecordFile } from "./record-file";
 const MAX_SEARCHED_BYTES = 16 * 1024 * 1024;
 const REPLACEMENT_CHARACTER = Buffer.from("\ufffd");
 
-/** @param requireTopic is called only for bare values, which need the format of their topic */
+const EXPORTED_LINE = /^\{"topic":"[^"]*","partition(?:Count":|":\d+,"offset":[\d"]+,"timestamp":)/;
+
+export const needsTopic = (): Failure => invalid(text("Choose the topic or partition that gets the records."));
+
+/** @param target undefined: each record goes to its own topic */
 export async function openRecordFile(
   input: ImportInput,
-  requireTopic: () => PartSource,
+  target: PartSource | undefined,
   signal: AbortSignal,
 ): Promise<RecordFile> {
   if (input.summary?.isCheckpoint)
@@ -35,10 +40,18 @@ export async function openRecordFile(
       },
     };
   const layout = await detectLayout(input, signal);
-  const first = tryParse(layout.first?.bytes.toString("latin1") ?? "");
+  const line = layout.first?.bytes.toString("latin1") ?? "";
+  if (EXPORTED_LINE.test(line))
+    throw new Failure({
+      code: "invalid",
+      what: text("{0} has lines of an export, but not its first and last line.", input.name),
+      fix: text("Remove only records from an export: its other lines have the partition counts and schemas."),
+    });
+  const first = tryParse(line);
   const file = isKcatRecord(first)
-    ? await openKcatFile(input, layout, signal)
-    : await (await import("./value-file")).openValueFile(input, layout, requireTopic());
+    ? await openKcatFile(input, layout, target?.topic.partitions.length, signal)
+    : target && (await (await import("./value-file")).openValueFile(input, layout, target));
+  if (!file) throw needsTopic();
   const warnings: Text[] = [];
   if (isWholeRecord(first))
     warnings.push(

@@ -13,7 +13,7 @@ import type { RecordFile } from "../files/record-file";
 import { checkFile } from "./check-file";
 import { RecordSender } from "./record-sender";
 import { foreignResumePoint, formatResumePoint } from "./resume-point";
-import { type Lane, needsTopic, Router } from "./router";
+import { type Lane, Router } from "./router";
 
 /** What planning has found out. It also holds for the rest of an interrupted import. */
 interface PlannedImport extends Pick<EditPlan, "destroys" | "sideEffects"> {
@@ -34,11 +34,9 @@ export async function draftImport(
   const { decoder, registry, signal } = context;
   const router = new Router(target, input, options.sendAgain ? { ...options, newTimestamps: true } : options);
   const chosen = router.target.topic === undefined ? undefined : await router.open(context, router.target.topic);
-  const requireTopic = () => {
-    if (!chosen) throw needsTopic();
-    return { topic: chosen.topic, sample: chosen.sample, decoder, registry, signal, role: "value" } as const;
-  };
-  const file = await openRecordFile(input, requireTopic, signal);
+  const source =
+    chosen && ({ topic: chosen.topic, sample: chosen.sample, decoder, registry, signal, role: "value" } as const);
+  const file = await openRecordFile(input, source, signal);
   const { topics, digest, aborted, routes } = await checkFile(context, file, router);
   if (options.resumeAt !== undefined && options.resumeAt !== formatResumePoint(digest, router.listProgress()))
     throw foreignResumePoint();

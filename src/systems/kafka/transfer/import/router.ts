@@ -1,6 +1,6 @@
 import type { Address } from "../../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
-import { Failure } from "../../../../core/failure";
+import { Failure, isFailure } from "../../../../core/failure";
 import { ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
 import { type Text, text, verbatim } from "../../../../core/text";
 import { assertUsable, invalid } from "../../../kit/edits";
@@ -12,6 +12,7 @@ import { type SampledRecord, sampleTopic } from "../../edits/produce/topic-sampl
 import { writableTopic } from "../../edits/produce/write-record";
 import { topicNameProblem } from "../../edits/typed";
 import { requireTarget } from "../../tree/target";
+import { needsTopic } from "../files/open-file";
 import type { FileRecord, Note, SchemaNote } from "../lines";
 import { readOrigin, removeFailureHeaders } from "./dead-letters";
 import { foreignResumePoint, parseResumePoint, type TopicProgress } from "./resume-point";
@@ -98,7 +99,14 @@ export class Router {
 
   async open(context: KafkaEditContext, name: string): Promise<Destination> {
     assertUsable(name, topicNameProblem(name));
-    const topic = await writableTopic(context, name);
+    const topic = await writableTopic(context, name).catch((error: unknown) => {
+      if (!isFailure(error) || error.code !== "notFound") throw error;
+      throw new Failure({
+        code: "notFound",
+        what: error.what,
+        fix: text("Check the name, or create the topic first."),
+      });
+    });
     const { length } = topic.partitions;
     if (this.target.partition !== undefined) needPartition(topic, this.target.partition);
     const resumed = this.resumed?.[this.destinations.size];
@@ -179,5 +187,3 @@ export class Router {
       : undefined;
   }
 }
-
-export const needsTopic = (): Failure => invalid(text("Choose the topic or partition that gets the records."));

@@ -43,6 +43,7 @@ export class TopicCheck {
   private keyless = 0;
   private timed = 0;
   private expired = 0;
+  private isRepartitioned = false;
   private hasAttempts = false;
 
   constructor(
@@ -66,6 +67,8 @@ export class TopicCheck {
       this.checkTime(record, Number(record.timestamp));
     if (router.options.sendAgain) this.hasAttempts ||= headerValue(record.headers, SPRING_ATTEMPT_HEADER) !== undefined;
     this.placements.add(by);
+    this.isRepartitioned ||=
+      by !== "kept" && by !== "user" && record.partition !== undefined && record.key === original.key;
     const isOwn = router.isLocal && record.topic === name;
     if (this.examples.length < MAX_EXAMPLES && this.bytes < MAX_EXAMPLE_BYTES) {
       const isReturned = isOwn || (router.isLocal && readOrigin(original).topic === name);
@@ -175,6 +178,8 @@ export class TopicCheck {
     const { lanes, keyRule, sample } = this.destination;
     const { placements } = this;
     if (lanes.length === 1) return;
+    if (this.isRepartitioned && !this.router.options.sendAgain)
+      yield text("Partitions are not kept, because the source is not known to have {0} as well.", lanes.length);
     if (placements.has("key") && keyRule.why) yield text("Partitions are chosen by key. {0}", keyRule.why);
     if (placements.has("together")) yield text("Records without a key that share a partition stay together.");
     if (placements.has("turn"))
