@@ -13,12 +13,26 @@ export async function fillCheckout({ redis, kafka, hdfs }: Servers): Promise<voi
 }
 
 /** The service has a Redis database of its own. */
-async function fillCache({ port }: Servers["redis"]): Promise<void> {
-  const redis = new Redis({ host: "127.0.0.1", port, db: 2 });
-  const commands = redis.multi().flushdb().hset("checkout:revenue", "tea", 480);
+const connect = ({ port }: Servers["redis"]): Redis => new Redis({ host: "127.0.0.1", port, db: 2 });
+
+async function fillCache(server: Servers["redis"]): Promise<void> {
+  const redis = connect(server);
+  await redis
+    .multi()
+    .flushdb()
+    .hset("checkout:revenue", "tea", 480)
+    .exec()
+    .finally(() => redis.disconnect());
+  await addCachedOrders(server);
+}
+
+/** Adds those of yesterday's orders that are missing. They expire, and a finding needs them for comparison. */
+export async function addCachedOrders(server: Servers["redis"]): Promise<void> {
+  const redis = connect(server);
+  const commands = redis.multi();
   for (let n = 0; n < 40; n++) {
     const order = { id: `K-${901 + n}`, customer: `C-${2001 + n}`, product: "tea", total: 12 };
-    commands.set(`checkout:order:${order.id}`, JSON.stringify(order), "EX", 86_400);
+    commands.set(`checkout:order:${order.id}`, JSON.stringify(order), "EX", 86_400, "NX");
   }
   await commands.exec().finally(() => redis.disconnect());
 }

@@ -99,7 +99,7 @@ async function begun(
 }
 
 /** Fills a server unless the file `done` exists. */
-async function once(
+export async function once(
   name: string,
   done: string,
   fill: () => Promise<void>,

@@ -9,8 +9,9 @@ import type { Servers } from "../servers/shared";
 import { installWorkbench } from "../workbench/install";
 import { settingsFile } from "../workbench/settings";
 import { type RunningWorkbench, startWorkbench } from "../workbench/workbench";
-import { fillCheckout } from "./checkout-data";
+import { addCachedOrders, fillCheckout } from "./checkout-data";
 import { writeCheckout } from "./checkout-workspace";
+import { once } from "./examples";
 import { removeExamplePlaces, writeExamplePlaces, writeLocalProfile } from "./local-profile";
 
 /** The folder that the window opens. It contains the tutorial's programs and the example service. */
@@ -106,7 +107,7 @@ export async function makeDesktopWorkspace(servers: Servers, progress: (line: st
   if (problem) progress(problem);
 }
 
-/** Copies the missing programs into the folder, and renews the data of the example service. */
+/** Copies the missing programs into the folder, and creates the topics and keys of the example service. */
 async function makeWorkspace(servers: Servers, progress: (line: string) => void): Promise<void> {
   mkdirSync(WORKSPACE, { recursive: true });
   const examples = join(REPOSITORY, "examples");
@@ -115,9 +116,11 @@ async function makeWorkspace(servers: Servers, progress: (line: string) => void)
   }
   writeCheckout(WORKSPACE, servers);
   writeExamplePlaces(WORKSPACE_SETTINGS);
-  await fillCheckout(servers).catch((error: unknown) =>
-    progress(`Checkout service: its data was not loaded: ${error instanceof Error ? error.message : error}`),
-  );
+  await once("Checkout service", join(servers.kafka.dir, "checkout-is-in"), () => fillCheckout(servers), progress)
+    .then(() => addCachedOrders(servers.redis))
+    .catch((error: unknown) =>
+      progress(`Checkout service: its data was not loaded: ${error instanceof Error ? error.message : error}`),
+    );
 }
 
 function finished(command: string, args: readonly string[]): Promise<void> {
