@@ -208,7 +208,7 @@ const TABLE = {
       yes: "write; without it, only print the plan",
       replace: "replace existing keys and documents instead of skipping them",
       "new-timestamps": "give records the time of the import",
-      "resume-at POSITION": "continue records where the report of a stopped import says",
+      "resume-at POSITION": "continue where the report of a stopped import says",
       "profiles FILE": CONNECTION["profiles FILE"],
       "timeout DURATION": CONNECTION["timeout DURATION"],
     },

@@ -85,6 +85,7 @@ export class Transfer {
     const plan = await planImport(observer, address, input, options, signal);
     isChecking = false;
     this.print([plan.question, ...planLines(plan)]);
+    if (plan.skipsExisting) printWarning("hint", "--replace overwrites existing items.", this.terminal);
     if (isConfirmed) return this.report(await plan.apply(this.showStep, signal));
     printNote(`Nothing was written. Add --yes to write to ${formatAddress(address)}.`, this.terminal);
     return EXIT.complete;

@@ -61,7 +61,7 @@ describe("export and import on the command line", () => {
     const planned = await importFile(DEV, carts, "--replace");
     assert.deepEqual([planned.code, await listKeys()], [0, ["cart:2"]]);
     assert.match(planned.stderr, /Nothing was written/);
-    assert.equal((await importFile(DEV, carts, "--yes")).code, 0);
+    assert.match((await importFile(DEV, carts, "--yes")).stderr, /--replace/);
     assert.deepEqual(await redis.mget("cart:1", "cart:2", "user:1"), ['{"status":"NEW"}', "mine", null]);
     assert.ok((await redis.ttl("cart:1")) > 0);
     assert.equal((await importFile(DEV, carts, "--yes", "--replace")).code, 0);

@@ -130,6 +130,8 @@ export interface EditPlan {
   readonly button: Text;
   /** true: an edit that only reads needs confirmation nevertheless, because it would replace a local file */
   readonly asks?: boolean;
+  /** true: an import skips items that `replace` would overwrite */
+  readonly skipsExisting?: boolean;
   /** a document to read before confirming, too long for the question: the matching keys, the new offsets */
   readonly review?: { readonly title: Text; readonly text: string };
   /**

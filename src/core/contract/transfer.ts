@@ -76,7 +76,7 @@ export interface ImportOptions {
   readonly replace?: boolean;
   /** Set for a direct copy, which keeps deadlines: the connection that was read. Otherwise TTLs count from the import. */
   readonly copiedFrom?: Address;
-  /** Where an import that was stopped continues, as its report says. Only records need it, since they cannot be skipped. */
+  /** Where an import that was stopped continues, as its report says. For what has no name to skip it by, such as records. */
   readonly resumeAt?: string;
   /** true: records get the time of the import instead of their own */
   readonly newTimestamps?: boolean;

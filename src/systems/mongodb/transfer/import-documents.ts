@@ -49,6 +49,7 @@ export async function draftImport(
       ...(tags.size ? [text("Stored as plain fields, not as Extended JSON types: {0}", nameList(tags))] : []),
     ],
     writes: [],
+    skipsExisting: skipped > 0 && !replace,
     detail: [...effects.detail, ...(skipped ? [describeSkipped(skipped, replace)] : [])],
     button: destinations.sum("replaced") ? text("Import and Replace") : text("Import"),
     async run(now, progress) {

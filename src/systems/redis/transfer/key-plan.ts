@@ -28,7 +28,7 @@ export class KeyPlan {
     if (this.counts[action]++ < MAX_LISTED) this.names[action].push(`${db}/${showName(key)}`);
   }
 
-  describe(): Pick<EditPlan, "destroys" | "detail" | "review"> {
+  describe(): Pick<EditPlan, "destroys" | "detail" | "review" | "skipsExisting"> {
     const { counts, names } = this;
     const { add, replace, skip, delete: remove } = counts;
     const [loss, ...losses] = [
@@ -53,6 +53,7 @@ export class KeyPlan {
     return {
       destroys: loss ? { kind: "known", what: [loss, ...losses] } : { kind: "nothing" },
       detail,
+      skipsExisting: skip > 0,
       review: lines.length ? { title, text: lines.join("\n") } : undefined,
     };
   }
