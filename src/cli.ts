@@ -33,8 +33,9 @@ stderr.on("error", () => {});
 
 async function run(): Promise<void> {
   const { signal } = stop;
-  if (["count", "changes", "export", "import"].some((command) => process.argv.includes(command)))
-    (await import("./cli/heap-growth")).limitHeapGrowth();
+  const isTransfer = process.argv.includes("export") || process.argv.includes("import");
+  if (isTransfer || process.argv.includes("count") || process.argv.includes("changes"))
+    (await import("./cli/heap-growth")).limitHeapGrowth(isTransfer);
   else if (process.argv.includes("search")) (await import("./cli/heap-growth")).relaxSmallHeap();
   const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
   await Promise.all([flush(stdout, signal), flush(stderr, signal)]);

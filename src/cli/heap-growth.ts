@@ -16,16 +16,20 @@ const KNOWN_V8 = /^1[23]\./;
 /**
  * Makes V8 collect garbage earlier. On a large machine, it would grow the young generation to 128 MB, and the old one to
  * four times its live objects. Their sizes can only be set at a start, but it reads these factors whenever they grow.
+ * @param relaxesSmall true: as long as the heap is small, it grows as with `relaxSmallHeap`
  */
-export function limitHeapGrowth(): void {
+export function limitHeapGrowth(relaxesSmall = false): void {
   if (!KNOWN_V8.test(process.versions.v8)) return;
   let isLimited = false;
+  let isLargeHeap = false;
   let percent = OLD_GROWTH_PERCENT;
   const check = (): void => {
     const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
     const isLarge = young > MAX_YOUNG_BYTES;
     const { used_heap_size: objects, external_memory: buffers } = getHeapStatistics();
-    const next = objects + buffers > LARGE_HEAP.bytes ? LARGE_HEAP.growthPercent : percent;
+    isLargeHeap ||= objects + buffers > LARGE_HEAP.bytes;
+    const isRelaxed = relaxesSmall && (isLarge || buffers >= MIN_BUFFER_BYTES) && isHeapSmall();
+    const next = isLargeHeap ? LARGE_HEAP.growthPercent : isRelaxed ? SMALL_HEAP.growthPercent : OLD_GROWTH_PERCENT;
     if (isLarge === isLimited && next === percent) return;
     percent = next;
     isLimited = isLarge;
@@ -44,10 +48,14 @@ export function relaxSmallHeap(): void {
   let isRelaxed = false;
   const timer = setInterval(() => {
     if (!isRelaxed && getHeapStatistics().external_memory < MIN_BUFFER_BYTES) return;
-    const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
-    const isSmall = old.reduce((sum, space) => sum + space.space_used_size, 0) <= SMALL_HEAP.bytes;
+    const isSmall = isHeapSmall();
     if (isSmall !== isRelaxed) setFlagsFromString(`--heap-growing-percent=${isSmall ? SMALL_HEAP.growthPercent : 0}`);
     isRelaxed = isSmall;
     if (!isSmall) clearInterval(timer);
   }, CHECK_INTERVAL_MS).unref();
+}
+
+function isHeapSmall(): boolean {
+  const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
+  return old.reduce((sum, space) => sum + space.space_used_size, 0) <= SMALL_HEAP.bytes;
 }
