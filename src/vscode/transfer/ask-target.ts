@@ -7,6 +7,7 @@ import { findSystem } from "../../systems/index";
 import { pickOne } from "../commands/command";
 import { askAddress, formatPromptTitle } from "../commands/go-to";
 import { localize } from "../localize";
+import { checkTarget } from "./check-target";
 
 /** What items are written to. */
 interface TargetKind {
@@ -89,10 +90,7 @@ export async function askTarget(
     const own = "path" in key ? format(key.path) : placeholder;
     return askDatabase(top, title, help, (own === "0" && format(like.path)) || own);
   }
-  const parse = (typed: string): Address | Text => {
-    const parsed = goTo.parse(typed, top, values);
-    return "path" in parsed && depth && parsed.path.length > depth ? text("must look like {0}", placeholder) : parsed;
-  };
+  const parse = (typed: string) => checkTarget(goTo.parse(typed, top, values), depth, placeholder);
   return askAddress(observer, { ...goTo, help, placeholder, parse, mayBeNew }, top, title, format(like.path));
 }
 

@@ -22,7 +22,7 @@ export async function draftImport(
   context: MongodbEditContext,
   address: Address,
   input: ImportInput,
-  { replace = false, resumeAt }: ImportOptions,
+  { replace = false, resumeAt, copiedFrom }: ImportOptions,
 ): Promise<CheckedDraft<MongodbEditContext>> {
   const ids = new ImportIds(resumeAt);
   const job = { input, replace, ids, target: new ImportTarget(address, input), destinations: new Destinations() };
@@ -38,9 +38,14 @@ export async function draftImport(
         ids.prefix,
       )
     : text("Run it again to continue. Documents that were written are skipped.");
+  const documents = quantity(total, "documents");
+  const place = shownPath(address.path) || address.connection;
+  const [question, addButton, replaceButton] = copiedFrom
+    ? [text("Copy {0} to {1}?", documents, place), text("Copy"), text("Copy and Replace")]
+    : [text("Import {0} into {1}?", documents, place), text("Import"), text("Import and Replace")];
   const draft: CheckedDraft<MongodbEditContext> = {
     ...effects,
-    question: text("Import {0} into {1}?", quantity(total, "documents"), shownPath(address.path) || address.connection),
+    question,
     sideEffects: [
       ...effects.sideEffects,
       ...(generated
@@ -51,7 +56,7 @@ export async function draftImport(
     writes: [],
     skipsExisting: skipped > 0 && !replace,
     detail: [...effects.detail, ...(skipped ? [describeSkipped(skipped, replace)] : [])],
-    button: destinations.sum("replaced") ? text("Import and Replace") : text("Import"),
+    button: destinations.sum("replaced") ? replaceButton : addButton,
     async run(now, progress) {
       const writer = new BatchWriter(now, progress, total);
       const outcome = await writer.run(destinations.listAddresses(address), advice, async () => {

@@ -8,6 +8,7 @@ import { mongodb } from "../../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import type { ImportInput, ImportOptions } from "../../../../src/core/contract/transfer";
+import { inEnglish } from "../../../../src/core/text";
 import { compileFilter } from "../../../../src/features/search/filter";
 import type { Observer } from "../../../../src/observer/observer";
 import { createPlainObserver } from "../../../../src/observer/plain-host";
@@ -78,6 +79,15 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
     assert.match(planned(replacing), /Replaces 200 documents\..*Skips 1,001 identical/);
     await applyPlan(replacing);
     for (const name of ["a", "b"]) assert.deepEqual(await raw(`to/${name}`), await raw(`from/${name}`));
+  });
+
+  it("confirms a copy as a copy", async () => {
+    const ask = async (options: ImportOptions) => {
+      const { question, button } = await plan("asked/a", lines({ _id: 1 }), options);
+      return [inEnglish(question), inEnglish(button)];
+    };
+    assert.deepEqual(await ask({ copiedFrom: at("") }), ["Copy 1 document to asked/a?", "Copy"]);
+    assert.deepEqual(await ask({}), ["Import 1 document into asked/a?", "Import"]);
   });
 
   it("replaces documents of which no two fit into a message", async () => {
