@@ -10,6 +10,8 @@ const OLD_GROWTH_PERCENT = 30;
 const LARGE_HEAP = { bytes: 160 * 1024 * 1024, growthPercent: 10 } as const;
 /** Up to this size, the old generation may grow by so much between two collections. */
 const SMALL_HEAP = { bytes: 32 * 1024 * 1024, growthPercent: 400 } as const;
+/** A relaxed heap counts as large once the process has had this size, which keeps a transfer below 300 MB. */
+const MAX_RELAXED_BYTES = 220 * 1024 * 1024;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
 const KNOWN_V8 = /^1[23]\./;
 
@@ -28,6 +30,7 @@ export function limitHeapGrowth(relaxesSmall = false): void {
     const isLarge = young > MAX_YOUNG_BYTES;
     const { used_heap_size: objects, external_memory: buffers } = getHeapStatistics();
     isLargeHeap ||= objects + buffers > LARGE_HEAP.bytes;
+    isLargeHeap ||= relaxesSmall && process.memoryUsage.rss() > MAX_RELAXED_BYTES;
     const isRelaxed = relaxesSmall && (isLarge || buffers >= MIN_BUFFER_BYTES) && isHeapSmall();
     const next = isLargeHeap ? LARGE_HEAP.growthPercent : isRelaxed ? SMALL_HEAP.growthPercent : OLD_GROWTH_PERCENT;
     if (isLarge === isLimited && next === percent) return;

@@ -2,47 +2,64 @@ import { hash } from "node:crypto";
 
 /** A slot has both halves of a key's digest, and the value. */
 const SLOT = 3;
+/** Each grows by itself, so that the old and the new slots of the whole map are never in memory together. */
+const SHARDS = 16;
 
-/** Numbers by 96-bit digests of their keys. A million keys of any length take 50 MB outside the heap. */
+/** Numbers by 96-bit digests of their keys. A million keys of any length take about 35 MB outside the heap. */
 export class DigestMap {
   size = 0;
-  private slots = new Float64Array(SLOT * 1024);
+  private readonly shards = Array.from({ length: SHARDS }, () => new Shard());
 
   get(key: string | Uint8Array): number | undefined {
     const digest = hash("sha256", key, "binary");
-    const at = this.findSlot(toNumber(digest, 0), toNumber(digest, 6));
-    return this.slots[at] ? this.slots[at + 2] : undefined;
+    return this.findShard(digest).get(toNumber(digest, 0), toNumber(digest, 6));
   }
 
   /** Returns the previous value. */
   set(key: string | Uint8Array, value: number): number | undefined {
-    if (1.25 * SLOT * this.size > this.slots.length) this.grow();
     const digest = hash("sha256", key, "binary");
-    const previous = this.put(toNumber(digest, 0), toNumber(digest, 6), value);
+    const previous = this.findShard(digest).put(toNumber(digest, 0), toNumber(digest, 6), value);
     if (previous === undefined) this.size++;
     return previous;
   }
 
-  private put(high: number, low: number, value: number): number | undefined {
+  private findShard(digest: string): Shard {
+    return this.shards[digest.charCodeAt(12) % SHARDS] as Shard;
+  }
+}
+
+class Shard {
+  private size = 0;
+  private slots = new Float64Array(SLOT * 64);
+
+  get(high: number, low: number): number | undefined {
+    const at = this.findSlot(high, low);
+    return this.slots[at] ? this.slots[at + 2] : undefined;
+  }
+
+  put(high: number, low: number, value: number): number | undefined {
+    if (1.25 * SLOT * this.size > this.slots.length) this.grow();
     const { slots } = this;
     const at = this.findSlot(high, low);
     const previous = slots[at] ? slots[at + 2] : undefined;
     slots[at] = high;
     slots[at + 1] = low;
     slots[at + 2] = value;
+    if (previous === undefined) this.size++;
     return previous;
   }
 
   private findSlot(high: number, low: number): number {
     const { slots } = this;
-    let at = SLOT * (low & (slots.length / SLOT - 1));
+    let at = SLOT * ((low >>> 0) % (slots.length / SLOT));
     while (slots[at] && (slots[at] !== high || slots[at + 1] !== low)) at = (at + SLOT) % slots.length;
     return at;
   }
 
   private grow(): void {
     const old = this.slots;
-    this.slots = new Float64Array(2 * old.length);
+    this.slots = new Float64Array(SLOT * Math.ceil((1.5 * old.length) / SLOT));
+    this.size = 0;
     for (let at = 0; at < old.length; at += SLOT)
       if (old[at]) this.put(old[at] as number, old[at + 1] as number, old[at + 2] as number);
   }
