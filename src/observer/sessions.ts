@@ -1,6 +1,7 @@
 import type { ConnectionState, SessionPool } from "../connections/session-pool";
 import { type Address, toParentAddress } from "../core/address";
 import type { ChangeSource } from "../core/contract/changes";
+import type { ConsoleResult, ConsoleSource } from "../core/contract/console";
 import type { ValueDecoder } from "../core/contract/decoding";
 import type { KeyField } from "../core/contract/disclosure";
 import type { DiskUsageSource } from "../core/contract/disk-usage";
@@ -187,6 +188,15 @@ export class Sessions {
     );
   }
 
+  runConsoleLine(at: Address, line: string, signal: AbortSignal): Promise<ConsoleResult> {
+    return this.pool.run(at, signal, (session, inner) => required(session.console, NO_CONSOLE).run(at, line, inner));
+  }
+
+  /** For `planEdit`, which guards the plan. */
+  consoleSource(at: Address, signal: AbortSignal): Promise<Pick<ConsoleSource, "plan">> {
+    return this.pool.run(at, signal, async (session) => required(session.console, NO_CONSOLE));
+  }
+
   withChanges<T>(
     address: Address,
     signal: AbortSignal,
@@ -218,6 +228,7 @@ export class Sessions {
   }
 }
 
+const NO_CONSOLE = text("Only Redis connections have a console.");
 const NO_DISK_USAGE = text("This connection does not report disk usage.");
 
 /** Throws a failure "unsupported" if a session lacks an optional part. */

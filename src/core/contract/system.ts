@@ -1,6 +1,7 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { ChangeSource } from "./changes";
+import type { ConsoleLanguage, ConsoleSource } from "./console";
 import type { Coverage } from "./coverage";
 import type { MachineCredentials } from "./credentials";
 import type { SchemaRegistry, ValueDecoder } from "./decoding";
@@ -71,6 +72,8 @@ export interface System {
   readonly disclosure?: Disclosure;
   /** Present if the items of its marks can be collections. */
   loadMembers?(): Promise<KeptMembers>;
+  /** Present if its sessions have a `console`. */
+  loadConsole?(): Promise<ConsoleLanguage>;
   /** Connects. Rejects with a `Failure` that names the cause; leaves no socket behind when it does. */
   open(connection: Connection, context: SessionContext, signal: AbortSignal): Promise<Session>;
 }
@@ -252,6 +255,8 @@ export interface Session {
   /** reads items for exports, copies and checkpoints */
   readonly exports?: ExportSource;
   readonly fileCopy?: FileCopySource;
+  /** runs typed commands */
+  readonly console?: ConsoleSource;
   /** edits; in a read-only profile, all but those that only read are refused */
   readonly edits?: EditSource;
   close(): Promise<void>;
