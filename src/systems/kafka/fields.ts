@@ -7,8 +7,9 @@ import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/l
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
 import { checkTls, readTlsSettings, TLS_FIELDS } from "../kit/connection/tls-fields";
 import { checkHostMap, type HostPort } from "../kit/fields";
+import { CONNECT } from "./connect/service";
 import { checkLogin, clientSecretEndpoint, MECHANISM_FIELDS, MECHANISMS, tokenServer } from "./login/fields";
-import { checkRegistry, registryAddress, registryEndpoint, registryFields } from "./registry/address";
+import { REGISTRY } from "./registry/address";
 
 export const brokers = serverList(
   "brokers",
@@ -20,6 +21,8 @@ export const brokers = serverList(
 /** The fields to correct if a broker of the profile, or one that the cluster announces, cannot be reached. */
 export const BROKERS_FIELDS = { host: "brokers", ca: "ca", serverName: "serverName", tls: "ssl" } as const;
 export const ANNOUNCED_FIELDS = { map: "hostMap", ca: "ca", serverName: "serverName", tls: "ssl" } as const;
+
+export const HTTP_SERVICES = [REGISTRY, CONNECT] as const;
 
 export const connectionSchema: ConnectionSchema = {
   fields: [
@@ -68,13 +71,13 @@ export const connectionSchema: ConnectionSchema = {
     ...MECHANISM_FIELDS,
     ...TLS_FIELDS,
     ...ROUTE_FIELDS,
-    ...registryFields,
+    ...HTTP_SERVICES.flatMap(({ fields }) => fields),
   ],
   localhost: brokers.localhost,
   endpoint: brokers.endpoint,
   secretEndpoint(field, values) {
     if (field === "oauth.clientSecret") return clientSecretEndpoint(values);
-    return field.startsWith("registry.") ? registryEndpoint(values) : undefined;
+    return HTTP_SERVICES.find(({ prefix }) => field.startsWith(prefix))?.secretEndpoint(values);
   },
   servers: (values) =>
     brokers
@@ -85,7 +88,7 @@ export const connectionSchema: ConnectionSchema = {
     checkHostMap(values, "hostMap") ??
     checkTls(values, values.ssl === true || usesHttps(values), '"ssl": true') ??
     checkLogin(values) ??
-    checkRegistry(values),
+    HTTP_SERVICES.map((service) => service.check(values)).find(Boolean),
 };
 
 /** The TLS settings of the connection, which are the same for all brokers. */
@@ -96,8 +99,9 @@ export const brokerDestination = ({ host, port }: HostPort, values: Values): Des
   mapDestination({ host, port, ...tlsIn(values) }, values);
 
 /**
- * Whether the schema registry or the token server uses https. They share the TLS fields, which are then valid without
+ * Whether an HTTP service or the token server uses https. They share the TLS fields, which are then valid without
  * `ssl`.
  */
 const usesHttps = (values: Values): boolean =>
-  registryAddress(values)?.protocol === "https:" || tokenServer(values)?.tls !== undefined;
+  HTTP_SERVICES.some((service) => service.address(values)?.protocol === "https:") ||
+  tokenServer(values)?.tls !== undefined;

@@ -9,7 +9,7 @@ import { Cluster, type ClusterOptions } from "./client/cluster";
 import { fetchMetadata } from "./client/metadata";
 import { Documents, readValue } from "./documents/document";
 import { kafkaEdits } from "./edits/source";
-import { brokers, tlsIn } from "./fields";
+import { brokers, HTTP_SERVICES, tlsIn } from "./fields";
 import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
@@ -17,7 +17,6 @@ import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
 import { checkStoredSecret } from "./login/required-secret";
 import { RecordDecoder } from "./records/record-decoder";
-import { registryServers } from "./registry/address";
 import { createRegistry } from "./registry/registry";
 import { KafkaSearch } from "./search/source";
 import { kafkaProbe } from "./tree/probe";
@@ -72,7 +71,7 @@ export async function openSession(connection: Connection, context: SessionContex
     servers: (signal) =>
       run(signal, async (call) => [
         ...(await announcedServers(call.cluster, values)),
-        ...registryServers(values),
+        ...HTTP_SERVICES.flatMap((service) => service.servers(values)),
         ...[tokenServer(values) ?? []].flat(),
       ]),
     async close() {

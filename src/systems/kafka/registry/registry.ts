@@ -6,7 +6,7 @@ import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";
-import { REGISTRY_REQUESTS, registryAddress, registryServer } from "./address";
+import { REGISTRY, REGISTRY_REQUESTS, registryAddress } from "./address";
 import { type RegistryClient, SchemaReader } from "./schema-reader";
 import { Subjects } from "./subjects";
 
@@ -35,9 +35,9 @@ export function createRegistry(values: Values, context: SessionContext): Registr
       system: "Kafka",
       name,
       address,
-      server: registryServer(address, values),
+      server: REGISTRY.server(address, values),
       requests: REGISTRY_REQUESTS,
-      fields: { url: "registry.url", user: "registry.user", password: "registry.password" },
+      fields: REGISTRY.names,
       accept: "application/vnd.schemaregistry.v1+json, application/json, */*;q=0.5",
       maxBytes: MAX_RESPONSE_BYTES,
       retries: { maxByStatus: MAX_RETRIES, time: () => context.timeout() / 3 },

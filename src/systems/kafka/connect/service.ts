@@ -1,0 +1,23 @@
+import { text } from "../../../core/text";
+import { HttpService } from "../http-service";
+
+export const CONNECT = new HttpService("connect.", 8083, {
+  role: text("Kafka Connect"),
+  url: { label: text("Kafka Connect"), help: text("The URL of a Kafka Connect worker, to show its connectors.") },
+  user: { label: text("Connect user"), help: text("The username for Kafka Connect, if it requires one.") },
+  password: {
+    label: text("Connect password"),
+    help: text("The password for Kafka Connect. Without a user, it is sent as a bearer token."),
+  },
+  passwordCommand: text("Connect password command"),
+  missingUrl: text("is missing: a Kafka Connect user is set without a URL"),
+});
+
+/** All requests that are sent to Kafka Connect; they only read. */
+export const CONNECT_REQUESTS = [
+  "GET /connectors",
+  "GET /connectors/{name}",
+  "GET /connectors/{name}/status",
+  "GET /connectors/{name}/topics",
+] as const;
+export type ConnectRequest = (typeof CONNECT_REQUESTS)[number];
