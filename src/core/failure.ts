@@ -23,6 +23,13 @@ export type FailureCode =
   | "cancelled"
   | "unknown";
 
+/** A document that helps to find the cause of a failure. */
+export interface FailureLink {
+  /** the title of the button that opens it */
+  readonly title: Text;
+  readonly address: Address;
+}
+
 export interface FailureParts {
   readonly code: FailureCode;
   /** what happened, one sentence that names its subject: "Redis at localhost:6379 refused the connection." */
@@ -37,6 +44,7 @@ export interface FailureParts {
   readonly outage?: boolean;
   /** the field of the connection to correct, which Test Connection offers to edit */
   readonly field?: string;
+  readonly link?: FailureLink;
   readonly cause?: unknown;
 }
 
@@ -49,8 +57,9 @@ export class Failure extends Error implements FailureParts {
   readonly unconfirmed: boolean;
   readonly outage: boolean;
   readonly field?: string;
+  readonly link?: FailureLink;
 
-  constructor({ code, cause, field, unconfirmed = false, outage = false, ...parts }: FailureParts) {
+  constructor({ code, cause, field, link, unconfirmed = false, outage = false, ...parts }: FailureParts) {
     const reader = english();
     const what = textWithoutSecrets(parts.what);
     const why = parts.why && textWithoutSecrets(parts.why);
@@ -65,6 +74,7 @@ export class Failure extends Error implements FailureParts {
     this.why = why;
     this.fix = fix;
     this.field = field;
+    this.link = link;
     this.unconfirmed = unconfirmed;
     this.outage = outage;
     if (why && !BEFORE_DATA.has(code)) rememberQuotes(why);

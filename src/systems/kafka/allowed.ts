@@ -12,6 +12,7 @@ import { REGISTRY_REQUESTS } from "./registry/address";
 export const ALLOWED: ReadonlySet<ApiName> = new Set<ApiName>([
   "ApiVersions",
   "ConsumerGroupDescribe",
+  "DescribeAcls",
   "DescribeCluster",
   "DescribeConfigs",
   "DescribeGroups",

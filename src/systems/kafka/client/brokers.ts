@@ -5,6 +5,7 @@ import { isFailure, orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { ANNOUNCED_FIELDS, brokerDestination } from "../fields";
+import { OPERATIONS } from "./acls";
 import { brokerName, type Cluster } from "./cluster";
 import { fetchBrokerConfig } from "./configs";
 import { type Broker, type ClusterMetadata, clusterOperations, fetchMetadata } from "./metadata";
@@ -160,10 +161,6 @@ export async function announcedServers(cluster: Cluster, values: Values): Promis
   }));
 }
 
-/** The bits of Kafka's `authorizedOperations`, by the names of its tools. The first name is that of bit 3. */
-const OPERATIONS =
-  "READ WRITE CREATE DELETE ALTER DESCRIBE CLUSTER_ACTION DESCRIBE_CONFIGS ALTER_CONFIGS IDEMPOTENT_WRITE";
-
 export async function clusterRights(cluster: Cluster): Promise<readonly Fact[]> {
   const operations = await clusterOperations(cluster);
   return [{ label: text("With the cluster"), value: operationsText(operations) }];
@@ -172,6 +169,6 @@ export async function clusterRights(cluster: Cluster): Promise<readonly Fact[]> 
 function operationsText(bits: number | "unsupported" | undefined): Text {
   if (bits === "unsupported") return text("not reported by this version of Kafka");
   if (bits === undefined) return text("not visible to your user");
-  const allowed = OPERATIONS.split(" ").filter((_, index) => (bits & (1 << (index + 3))) !== 0);
+  const allowed = OPERATIONS.filter((_, code) => (bits & (1 << code)) !== 0);
   return allowed.length ? verbatim(allowed.join(", ")) : text("nothing");
 }

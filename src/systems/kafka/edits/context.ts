@@ -9,7 +9,7 @@ import { serverWords } from "../../kit/network-failure";
 import type { CallContext, RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
-import { classifyError, errorName, KINDS_OF_ERRORS } from "../client/protocol/errors";
+import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../client/protocol/errors";
 import type { Fields, Struct } from "../client/protocol/schema";
 import { type KafkaTarget, parseTarget } from "../tree/target";
 import { type EditApi, type Permit, permitFor } from "./list";
@@ -128,6 +128,7 @@ export function refusal(errorCode: number, what: Text, message?: string): Failur
     what,
     why: verbatim(words ? `${errorName(errorCode)}: ${words}` : errorName(errorCode)),
     fix: FIXES.get(errorCode) ?? suggestFix(code),
+    cause: new ResponseError(errorCode),
   });
 }
 

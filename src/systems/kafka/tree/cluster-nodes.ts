@@ -60,6 +60,7 @@ function groupNode(call: CallContext, group: GroupListing): Node {
     icon: "organization",
     ...(tone ? { tone } : {}),
     expandable: state !== "Empty" && state !== "Dead",
+    hasTreeRows: true,
     readable: true,
     role: text("consumer group"),
   };

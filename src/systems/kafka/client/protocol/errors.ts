@@ -18,6 +18,7 @@ export const ErrorCode = {
   groupDenied: 30,
   clusterDenied: 31,
   unsupportedVersion: 35,
+  securityDisabled: 54,
   storageError: 56,
   groupNotFound: 69,
   fencedLeaderEpoch: 74,
@@ -49,7 +50,13 @@ export function responseFailure(errorCode: number, what: Text, message?: string)
   switch (code) {
     case "denied": {
       const fix = text("Ask for Describe and Read permissions on it, or use another user.");
-      return new Failure({ code, what: text("{0}: Kafka does not allow your user to do this.", what), why, fix });
+      return new Failure({
+        code,
+        what: text("{0}: Kafka does not allow your user to do this.", what),
+        why,
+        fix,
+        cause: new ResponseError(errorCode),
+      });
     }
     case "notFound":
       return new Failure({
@@ -65,6 +72,14 @@ export function responseFailure(errorCode: number, what: Text, message?: string)
     }
     default:
       return new Failure({ code, what: text("{0}: Kafka returned an error.", what), why });
+  }
+}
+
+/** An error code of a broker, as the cause of a failure. */
+export class ResponseError extends Error {
+  constructor(readonly errorCode: number) {
+    super(errorName(errorCode));
+    this.name = "ResponseError";
   }
 }
 

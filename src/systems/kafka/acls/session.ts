@@ -1,0 +1,50 @@
+import type { Address } from "../../../core/address";
+import type { Page, Session } from "../../../core/contract/system";
+import type { RunCall } from "../call-context";
+import { parseTarget } from "../tree/target";
+import { AclBrowser } from "./browser";
+import { withDenialLink } from "./denials";
+import { aclsNode } from "./nodes";
+import { isInAcls, listAncestors, toAclAddress } from "./target";
+
+/**
+ * Adds `acls` to a session. A broker logs each denied request, so ACLs are requested only for their own addresses, and
+ * are never polled.
+ */
+export function withAcls<S extends Session & Required<Pick<Session, "probe" | "readValue">>>(
+  session: S,
+  run: RunCall,
+): S {
+  const acls = new AclBrowser(run);
+  const own = {
+    async children(parent, request, signal) {
+      if (isInAcls(parent)) return acls.list(parent, request, signal);
+      const page = await withDenialLink(parent, session.children(parent, request, signal));
+      return request.isTree && page.next === undefined ? appendAclsRow(parent, page) : page;
+    },
+    async probe(levels, signal) {
+      const signals = await session.probe(levels, signal);
+      return levels.map(({ parent }, at) => (isInAcls(parent) ? "never" : (signals[at] ?? "never")));
+    },
+    ancestors: listAncestors,
+    find: (address, signal) => withDenialLink(address, choose(address).find(address, signal)),
+    describe: (address, signal) => withDenialLink(address, choose(address).describe(address, signal)),
+    read: (address, range, signal) => withDenialLink(address, choose(address).read(address, range, signal)),
+    readValue: async (address, range, signal) =>
+      isInAcls(address) ? undefined : withDenialLink(address, session.readValue(address, range, signal)),
+  } satisfies Partial<Session>;
+  const choose = (address: Address): Pick<Session, "find" | "describe" | "read"> =>
+    isInAcls(address) ? acls : session;
+  return { ...session, ...own };
+}
+
+function appendAclsRow(parent: Address, page: Page): Page {
+  const target = parseTarget(parent);
+  const append = (...names: readonly string[]) => ({
+    ...page,
+    nodes: [...page.nodes, aclsNode(toAclAddress(parent, ...names))],
+  });
+  if (target?.is === "topic") return append("topics", target.topic);
+  if (target?.is === "group") return append("groups", target.group);
+  return target?.is === "root" ? append() : page;
+}
