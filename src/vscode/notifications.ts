@@ -10,6 +10,7 @@ import {
 import { shown } from "../core/bytes";
 import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
 import { withoutSecrets } from "../core/known-secrets";
+import { openDocument, toUri } from "./documents/uris";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
 
@@ -46,8 +47,14 @@ export interface Action {
   run(): Promise<unknown>;
 }
 
+/** The button for the link of a failure, if it has one. */
+export function toLinkAction(error: unknown): Action | undefined {
+  const link = isFailure(error) ? error.link : undefined;
+  return link && { title: localize(link.title), run: () => openDocument(toUri(link.address)) };
+}
+
 /** Reports a failed command and offers the log. A cancelled command is not an error. */
-export async function report(error: unknown, log: LogOutputChannel, action?: Action): Promise<void> {
+export async function report(error: unknown, log: LogOutputChannel, action = toLinkAction(error)): Promise<void> {
   if (hasCode(error, "cancelled")) return;
   log.error(explain(error));
   const showLog = l10n.t("Show Log");

@@ -1,5 +1,6 @@
 import type { Address } from "../address";
 import type { Decoded } from "../decoded";
+import type { FailureLink } from "../failure";
 import type { PathSelection } from "../path-pattern";
 import type { Text } from "../text";
 import type { Coverage } from "./coverage";
@@ -183,6 +184,7 @@ export interface SearchedRange {
   readonly of?: bigint;
   /** why some of it was not read: its broker is down, a batch is damaged */
   readonly problem?: Text;
+  readonly link?: FailureLink;
 }
 
 export interface SearchHit {

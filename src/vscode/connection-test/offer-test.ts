@@ -2,7 +2,7 @@ import { l10n, window } from "vscode";
 import type { Connection } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import { escapeMarkup } from "../escape-markup";
-import { explain } from "../notifications";
+import { explain, toLinkAction } from "../notifications";
 import { loadSetup } from "../profiles/load-setup";
 import type { Services } from "../services";
 
@@ -17,7 +17,10 @@ export async function offerTest(
   services.log.error(explain(error));
   const again = l10n.t("Try Again");
   const test = l10n.t("Test Connection");
-  const chosen = await window.showErrorMessage(escapeMarkup(explain(error)), ...(retry ? [again] : []), test);
+  const link = toLinkAction(error);
+  const buttons = [...(link ? [link.title] : []), ...(retry ? [again] : []), test];
+  const chosen = await window.showErrorMessage(escapeMarkup(explain(error)), ...buttons);
+  if (link && chosen === link.title) await link.run();
   if (chosen === again) retry?.();
   if (chosen === test) await (await loadSetup(services)).testConnection(connection);
 }

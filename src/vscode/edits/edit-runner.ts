@@ -13,7 +13,7 @@ import { RecentCache } from "../../systems/kit/recent-cache";
 import { toUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { type Action, inform, report } from "../notifications";
+import { type Action, inform, report, toLinkAction } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
 import { ensureEditable } from "./allow-editing";
@@ -205,9 +205,12 @@ export class EditRunner {
       return false;
     }
     const all = l10n.t("Show All");
-    const chosen = await window.showErrorMessage(escapeMarkup(summary), all, ...(next ? [next] : []));
-    if (chosen !== all) return chosen !== undefined;
-    await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
+    const link = toLinkAction(outcome.failed.find((failure) => failure.link));
+    const buttons = [all, link?.title, next].flatMap((title) => title ?? []);
+    const chosen = await window.showErrorMessage(escapeMarkup(summary), ...buttons);
+    if (chosen === all) await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
+    else if (link && chosen === link.title) await link.run();
+    else return chosen !== undefined;
     // Any button closes the notification, and reading the report must not cost the way to continue.
     return outcome.rest ? this.tell(edit, outcome, next) : false;
   }

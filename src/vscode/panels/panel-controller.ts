@@ -1,10 +1,11 @@
-import { type Address, formatAddress } from "../../core/address";
+import { type Address, formatAddress, parseAddress } from "../../core/address";
 import { same } from "../../core/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
 import { EVERYTHING } from "../../webview/panel/search/choices";
+import { OPEN_LINK, writeFailureLink } from "./failure-link";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
@@ -20,6 +21,7 @@ interface PanelHost {
   reader(timeZone: string | undefined): LocaleContext;
   /** Runs an action that may take a while, and reports its failure to the user. */
   attempt(work: () => Promise<void>): void;
+  openDocument(address: Address): Promise<void>;
   deliver(records: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
 }
 
@@ -202,7 +204,9 @@ export class PanelController<S> {
 
   private act(action: string, row: string): void {
     const { snapshot } = this.state;
-    this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
+    const linked = action === OPEN_LINK && parseAddress(row);
+    if (linked) this.host.attempt(() => this.host.openDocument(linked));
+    else this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
   }
 
   private actOnAll(action: string, rows: readonly string[]): void {
@@ -359,6 +363,7 @@ function toStatus<S>({ status, nextAt, failure }: MonitorState<S>, reader: Local
     what: render(failure.what, reader),
     ...(failure.why ? { why: render(failure.why, reader) } : {}),
     ...(failure.fix ? { fix: render(failure.fix, reader) } : {}),
+    ...writeFailureLink(failure.link, (title) => render(title, reader)),
   };
   return { state: status, ...(nextAt === undefined ? {} : { nextAt }), ...(problem ? { problem } : {}) };
 }

@@ -3,6 +3,7 @@ import { type Address, formatAddress, parseAddress, shownPath } from "../../core
 import { findSystem, labelPath, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
 import { deliverRows } from "../deliver-rows";
+import { openDocument, toUri } from "../documents/uris";
 import { localize, reader } from "../localize";
 import { SECTION } from "../settings";
 import { webviewHtml } from "../webview-html";
@@ -198,6 +199,7 @@ class Panel<S> implements Disposable {
         allowRetry: () => services.observer.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
+        openDocument: (address) => openDocument(toUri(address)),
         deliver: (records, to, format) => deliverRows(records, to, format, title),
       },
       kept,

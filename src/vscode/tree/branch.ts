@@ -235,7 +235,7 @@ export class Branch {
     this.refresh = false;
     const overtaken = () => this.loading?.controller !== controller;
     try {
-      const wanted = { ...request, filter, refresh, withParent: request.cursor === undefined };
+      const wanted = { ...request, filter, refresh, isTree: true, withParent: request.cursor === undefined };
       const page = await this.context.sessions.children(address, wanted, controller.signal);
       if (overtaken()) return;
       if (request.cursor === undefined) {

@@ -221,7 +221,7 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const above = await this.sessions.ancestors(whole, signal);
     for (const step of [...above, whole].filter((step) => step.path.length > 0)) {
       // An entry of a collection has no row of its own.
-      if (parent.type === "node" && !parent.node.expandable) break;
+      if (parent.type === "node" && !parent.node.expandable && !parent.node.hasTreeRows) break;
       const branch = this.branch(parent);
       await branch.rows();
       const known = branch.level.find(formatAddress(step));

@@ -116,7 +116,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   const label = node.title ? localize(node.title) : shown(node.label);
   const item = new TreeItem(
     label,
-    node.expandable ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
+    node.expandable || node.hasTreeRows ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
   item.description = localizeAll([...(extra.detail ?? []), ...readableName(node), ...getShownDetail(node)]);

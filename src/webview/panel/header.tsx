@@ -11,6 +11,7 @@ import { OverviewSection } from "./overview";
 import type { Frame, Scan, Sentence, Status } from "./protocol";
 import { SearchBar } from "./search/search-bar";
 import { SearchProgress } from "./search/search-progress";
+import { TrailingLink } from "./trailing-link";
 
 export interface HeaderProps {
   readonly model: PanelModel;
@@ -257,10 +258,11 @@ interface ProblemStripProps {
   /** of what is shown below */
   readonly takenAt?: number;
   readonly onRetry: () => void;
+  readonly onAction: (action: string, row: string) => void;
 }
 
 /** The failure of the last refresh. The element is always present, so that screen readers announce its content. */
-export function ProblemStrip({ status: { problem, state }, takenAt, onRetry }: ProblemStripProps) {
+export function ProblemStrip({ status: { problem, state }, takenAt, onRetry, onAction }: ProblemStripProps) {
   const panel = usePanel();
   const { words } = panel;
   return (
@@ -271,6 +273,7 @@ export function ProblemStrip({ status: { problem, state }, takenAt, onRetry }: P
           <p>
             <strong>{problem.what}</strong> {problem.why} {problem.fix}{" "}
             {takenAt === undefined ? null : fill(words.lastGood, moment(takenAt, panel, Date.now()))}
+            <TrailingLink link={problem.link} onAction={onAction} />
           </p>
           <button type="button" class="button" onClick={onRetry}>
             {words.retry}
@@ -304,11 +307,7 @@ export function MissingStrip({ missing, onAction }: MissingStripProps) {
             {missing.map(({ text, link }) => (
               <li key={text}>
                 {text}
-                {link ? (
-                  <button type="button" class="link after-text" onClick={() => onAction(link.action, link.row)}>
-                    {link.label}
-                  </button>
-                ) : null}
+                <TrailingLink link={link} onAction={onAction} />
               </li>
             ))}
           </ul>

@@ -94,12 +94,8 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
   if (!frame) return null;
   const groups = taken?.search?.groups;
   const count = choices.search?.count;
-  const warnings = (
-    <MissingStrip
-      missing={taken?.missing ?? []}
-      onAction={(action, row) => model.post({ type: "action", action, row })}
-    />
-  );
+  const onAction = (action: string, row: string) => model.post({ type: "action", action, row });
+  const warnings = <MissingStrip missing={taken?.missing ?? []} onAction={onAction} />;
   return (
     <MenuContext.Provider value={setMenu}>
       <main
@@ -108,7 +104,12 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
         aria-label={frame.title}
       >
         <Header model={model} state={state} frame={frame} lines={lines} />
-        <ProblemStrip status={state.status} takenAt={taken?.at} onRetry={() => model.post({ type: "now" })} />
+        <ProblemStrip
+          status={state.status}
+          takenAt={taken?.at}
+          onAction={onAction}
+          onRetry={() => model.post({ type: "now" })}
+        />
         {frame.searches ? null : warnings}
         <div class="panes">
           <div class="list" ref={list}>

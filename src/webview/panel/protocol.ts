@@ -402,6 +402,7 @@ export interface SearchedLocation {
   readonly progress?: number;
   /** why it has stopped, and what continuing would do */
   readonly why?: string;
+  readonly link?: Sentence["link"];
   readonly canContinue: boolean;
   /** the name of its connection, if continuing leaves a trace there; one answer holds for the whole connection */
   readonly traceAt?: string;
@@ -523,7 +524,12 @@ export interface Status {
   /** time of the next refresh, in milliseconds since 1970 */
   readonly nextAt?: number;
   /** the failure of the last refresh, shown above the old data */
-  readonly problem?: { readonly what: string; readonly why?: string; readonly fix?: string };
+  readonly problem?: {
+    readonly what: string;
+    readonly why?: string;
+    readonly fix?: string;
+    readonly link?: Sentence["link"];
+  };
 }
 
 /** From the webview to the host. */

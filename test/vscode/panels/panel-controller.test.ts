@@ -97,6 +97,7 @@ class Stage {
           queueMicrotask(() => this.page?.receive(message));
         },
         allowRetry: () => {},
+        openDocument: async () => {},
         reader: (timeZone) => ({ ...english(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => this.attempts.push(work()),
         deliver: async (records) => {

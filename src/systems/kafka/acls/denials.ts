@@ -1,4 +1,5 @@
-import type { Address } from "../../../core/address";
+import { type Address, findCommonPlace } from "../../../core/address";
+import type { EditPlan, EditSource } from "../../../core/contract/edit";
 import { Failure, type FailureLink, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { ErrorCode, ResponseError } from "../client/protocol/errors";
@@ -14,8 +15,8 @@ export const linkToAcls = (place: Address, ...names: readonly string[]): Failure
  * Links a broker's denial to the ACLs of the topic or group at `place` if that was denied, and otherwise to all.
  * Other errors stay as they are, including the denials of a schema registry.
  */
-export function linkDenial<T>(error: T, place: Address): T | Failure {
-  if (!isFailure(error) || error.code !== "denied") return error;
+function linkDenial<T>(error: T, place: Address | undefined): T | Failure {
+  if (!place || !isFailure(error) || error.code !== "denied") return error;
   let { cause } = error;
   while (isFailure(cause)) cause = cause.cause;
   if (!(cause instanceof ResponseError)) return error;
@@ -28,7 +29,31 @@ function findDenied(errorCode: number, place: Address): readonly string[] {
   return errorCode === ErrorCode.groupDenied && group !== undefined ? ["groups", group] : [];
 }
 
-export const withDenialLink = <T>(place: Address, call: Promise<T>): Promise<T> =>
+export const withDenialLink = <T>(place: Address | undefined, call: Promise<T>): Promise<T> =>
   call.catch((error: unknown) => {
     throw linkDenial(error, place);
   });
+
+export function linkEditDenials(edits: EditSource): EditSource {
+  const { import: planImport } = edits;
+  return {
+    ...edits,
+    form: (id, targets, signal) => withDenialLink(findPlace(targets), edits.form(id, targets, signal)),
+    plan: (id, targets, ...request) => linkPlan(findPlace(targets), edits.plan(id, targets, ...request)),
+    import: planImport && ((target, ...request) => linkPlan(target, planImport(target, ...request))),
+  };
+}
+
+const findPlace = (targets: readonly Address[]): Address | undefined =>
+  targets.reduce<Address | undefined>((common, target) => common && findCommonPlace(common, target), targets[0]);
+
+async function linkPlan(place: Address | undefined, planning: Promise<EditPlan>): Promise<EditPlan> {
+  const plan = await withDenialLink(place, planning);
+  return {
+    ...plan,
+    async apply(progress, signal) {
+      const outcome = await withDenialLink(place, plan.apply(progress, signal));
+      return { ...outcome, failed: outcome.failed.map((failure) => linkDenial(failure, place)) };
+    },
+  };
+}

@@ -1,9 +1,11 @@
 import type { Address } from "../../../core/address";
 import type { Page, Session } from "../../../core/contract/system";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
 import { parseTarget } from "../tree/target";
 import { AclBrowser } from "./browser";
-import { withDenialLink } from "./denials";
+import { linkEditDenials, withDenialLink } from "./denials";
 import { aclsNode } from "./nodes";
 import { isInAcls, listAncestors, toAclAddress } from "./target";
 
@@ -11,7 +13,7 @@ import { isInAcls, listAncestors, toAclAddress } from "./target";
  * Adds `acls` to a session. A broker logs each denied request, so ACLs are requested only for their own addresses, and
  * are never polled.
  */
-export function withAcls<S extends Session & Required<Pick<Session, "probe" | "readValue">>>(
+export function withAcls<S extends Session & Required<Pick<Session, "probe" | "readValue" | "search" | "edits">>>(
   session: S,
   run: RunCall,
 ): S {
@@ -25,6 +27,13 @@ export function withAcls<S extends Session & Required<Pick<Session, "probe" | "r
     async probe(levels, signal) {
       const signals = await session.probe(levels, signal);
       return levels.map(({ parent }, at) => (isInAcls(parent) ? "never" : (signals[at] ?? "never")));
+    },
+    edits: linkEditDenials(session.edits),
+    search: {
+      async search(address, request, signal) {
+        if (isInAcls(address)) throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
+        return withDenialLink(address, session.search.search(address, request, signal));
+      },
     },
     ancestors: listAncestors,
     find: (address, signal) => withDenialLink(address, choose(address).find(address, signal)),

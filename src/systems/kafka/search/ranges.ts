@@ -29,6 +29,8 @@ export interface SearchRange {
   isAppended?: boolean;
   /** why the search of this partition has stopped */
   problem?: Text;
+  /** true: `problem` is that the user may not read the topic */
+  isDenied?: boolean;
   /** why a part was skipped: a batch that cannot be decompressed, or retention */
   damage?: Text;
 }
@@ -57,8 +59,8 @@ export function writeCursor({ ranges, hasFound, skipped, pace }: SearchState): s
     ({ topic, partition, leader, start, end, low, high, density, later, boundary }) =>
       `${indexes.get(topic)} ${partition} ${leader ?? ""} ${start} ${end} ${low} ${high} ${density ?? ""} ${later ?? ""} ${boundary ?? ""}`,
   );
-  const problems = ranges.flatMap(({ problem, damage }, index) =>
-    problem || damage ? [{ index, problem, damage }] : [],
+  const problems = ranges.flatMap(({ problem, isDenied, damage }, index) =>
+    problem || damage ? [{ index, problem, isDenied, damage }] : [],
   );
   const asText = (_: string, value: unknown) => (typeof value === "bigint" ? { bigint: `${value}` } : value);
   return JSON.stringify({ topics, ranges: lines.join("\n"), said: problems, hasFound, skipped, pace }, asText);
@@ -85,7 +87,8 @@ export function readCursor(cursor: string): SearchState {
         ...(later === "partition" || later === "time" ? { later } : {}),
       };
     });
-    for (const { index, problem, damage } of problems) Object.assign(ranges[index], { problem, damage });
+    for (const { index, problem, isDenied, damage } of problems)
+      Object.assign(ranges[index], { problem, isDenied, damage });
     return {
       ranges,
       hasFound: hasFound === true,

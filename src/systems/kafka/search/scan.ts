@@ -268,6 +268,7 @@ export class Scan implements StepContext {
     // The next step looks up the new leader.
     if (error === ErrorCode.notLeader || error === ErrorCode.fencedLeaderEpoch) range.leader = undefined;
     else range.problem = responseFailure(error, partitionText(range)).what;
+    if (error === ErrorCode.topicDenied) range.isDenied = true;
     return undefined;
   }
 

@@ -13,6 +13,7 @@ import { Failure } from "../../../core/failure";
 import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { withFormat } from "../../kit/decoded-value";
+import { linkToAcls } from "../acls/denials";
 import { addressIn, type CallContext, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
@@ -135,6 +136,7 @@ async function resume(
     for (const range of ranges) {
       if (range.problem) range.leader = undefined;
       range.problem = undefined;
+      range.isDenied = undefined;
     }
   }
   await findLeaders(cluster, ranges, target, request);
@@ -227,7 +229,12 @@ function listSearchedRanges(
       if (later) return [];
       const problem = range.problem ?? range.damage;
       const address = { ...above, path: [...above.path, `${partition}`] };
-      const base = { what: `${topic}/${partition}`, address, ...(problem ? { problem } : {}) };
+      const base = {
+        what: `${topic}/${partition}`,
+        address,
+        ...(problem ? { problem } : {}),
+        ...(range.isDenied && { link: linkToAcls(above, "topics", topic) }),
+      };
       if (isUnknown(range)) return { ...base, from: 0n, to: 0n };
       return { ...base, ...(isForward ? { from: start, to: low } : { from: high, to: end }), of: end - start };
     });

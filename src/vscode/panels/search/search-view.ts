@@ -8,6 +8,7 @@ import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol";
 import { buildGroupsView } from "../../count/groups-view";
+import { writeFailureLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
 import type { LocationsSnapshot } from "./panel-search";
 
@@ -87,6 +88,7 @@ export async function searchView(
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
       // The summary has the limit of a single location, and the strip below it has the failure.
       const reason = locations.length === 1 ? location.why : locationWarning(location, order);
+      const link = reason && (location.failure?.link ?? searched.find((range) => range.link)?.link);
       const path = formatPath(address);
       return {
         id: formatAddress(address),
@@ -95,6 +97,7 @@ export async function searchView(
         text: progress ? write.say(origin ? text("{0} · {1}", origin.label, progress) : progress) : "",
         ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
         ...(reason ? { why: write.say(reason) } : {}),
+        ...writeFailureLink(link, (title) => write.say(title)),
         canContinue,
         ...(location.asksAboutTrace && { traceAt: address.connection }),
       };

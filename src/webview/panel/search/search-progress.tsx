@@ -6,6 +6,7 @@ import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
 import type { SearchedLocation, SearchView } from "../protocol";
+import { TrailingLink } from "../trailing-link";
 import type { Words } from "../words";
 import { EVERYTHING } from "./choices";
 
@@ -164,6 +165,7 @@ function LocationProgress({ model, location, isNamed }: LocationProps) {
       {text ? <span class="muted">{` · ${text}`}</span> : null}
       {progress === undefined || state !== "searching" ? null : <progress value={progress} aria-label={text} />}
       {why ? <span>{` · ${why}`}</span> : null}
+      <TrailingLink link={location.link} onAction={(action, row) => model.post({ type: "action", action, row })} />
       {canContinue && !(asksAboutTrace && isNamed) ? (
         <button
           type="button"
