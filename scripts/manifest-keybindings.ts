@@ -1,5 +1,6 @@
 // The default keybindings.
 import { systems } from "../src/systems/index";
+import { CONSOLE_KEY } from "./manifest-console";
 import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
 
 /** The keys of the trees by command, as in VS Code's Explorer. The commands are in `src/vscode/commands/key-commands.ts`. */
@@ -16,6 +17,7 @@ export function keybindings(): Entry[] {
   ];
   return [
     { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
+    CONSOLE_KEY,
     ...trees.flatMap(({ view, system }) =>
       Object.entries(TREE_KEYS).map(([id, keys]) => ({
         command: `${ID}.${id}`,

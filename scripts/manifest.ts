@@ -10,11 +10,19 @@ import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { findPaletteAlias } from "../src/vscode/commands/palette-aliases";
 import { SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
+import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES, SELECT_TARGET } from "../src/vscode/console/console-ids";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { withAllowed } from "./allowed-table";
 import { withButtonCommands } from "./manifest-buttons";
 import { configuration, fieldWords, profileWords, ruleWords } from "./manifest-configuration";
+import {
+  CONSOLE_COMMANDS,
+  CONSOLE_GRAMMARS,
+  CONSOLE_LANGUAGES,
+  CONSOLE_SETTINGS,
+  IN_CONSOLE,
+} from "./manifest-console";
 import { type Entry, ID, item, rowOfSystem, rowPattern, SINGLE_TREE, viewId } from "./manifest-entry";
 import {
   FEATURE_COMMANDS,
@@ -81,6 +89,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   deleteCheckpoints: undefined,
   compare: undefined,
   ...Object.fromEntries(Object.keys(SEARCH_JOBS).map((id) => [id, undefined])),
+  ...CONSOLE_COMMANDS,
   ...FEATURE_COMMANDS,
   ...FEATURE_VIEW_COMMANDS,
 };
@@ -315,6 +324,15 @@ function menus(): Record<string, Entry[]> {
           ...listToggleCommands(system).map((id, index) => item(id, connection, `4_show@${index + 2}`)),
         ];
       }),
+      ...systems
+        .filter(({ id }) => id === "redis")
+        .map((system) =>
+          item(
+            OPEN_CONSOLE,
+            `${rowOfSystem(system)} && viewItem =~ /^(connection|node redis\\.database )/`,
+            "1_panel@8",
+          ),
+        ),
       ...systems.flatMap(editItems),
       ...featureRowItems(),
       ...featureProfileItems(profileRow),
@@ -333,6 +351,7 @@ function menus(): Record<string, Entry[]> {
       item("refreshDocument", readable, "navigation@1"),
       item("addSearchFavorite", inSearch, "navigation@1"),
       item("produceDraft", draft, "navigation@1"),
+      item(RUN_LINES, `resourceLangId == ${CONSOLE_LANGUAGE}`, "navigation@1"),
       item("follow", followable, "navigation@2"),
       item("stopFollowing", followed, "navigation@2"),
       item("revealInView", readable, "1_cluster@1"),
@@ -346,6 +365,7 @@ function menus(): Record<string, Entry[]> {
       item("openAsTable", `!explorerResourceIsFolder && ${textTable}`, "navigation@25"),
     ],
     "editor/context": [
+      item(RUN_LINES, IN_CONSOLE, "navigation@1"),
       item("copyValue", `${readable} && editorLangId =~ /^(cluster-)?json$/`, "9_cutcopypaste@9"),
       item("openName", inCode, "8_cluster@1"),
       item("findEverywhere", inCode, "8_cluster@2"),
@@ -374,6 +394,7 @@ function systemPaletteItems(system: System): Entry[] {
     const command = String(entry.command);
     if (!command.startsWith(prefix)) return [];
     const id = command.slice(prefix.length);
+    if ([RUN_LINES, SELECT_TARGET].includes(`${system.id}.${id}`)) return { command, when: IN_CONSOLE };
     const edit = system.edits?.find((candidate) => candidate.id === id);
     // The button in a view's title repeats the general command of its feature.
     if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
@@ -413,17 +434,22 @@ function editItems(system: System): Entry[] {
   return items;
 }
 
-/** Languages in which nothing is saved or changed automatically. See `src/vscode/documents/languages.ts`. */
+/** The console's languages, and those in which nothing is saved automatically (`src/vscode/documents/languages.ts`). */
 function ownLanguages(): Entry {
   const { json, text } = OWN_LANGUAGES;
   return {
     languages: [
       { id: json, aliases: ["%language.json%"], configuration: "./media/json.language-configuration.json" },
       { id: text, aliases: ["%language.text%"] },
+      ...CONSOLE_LANGUAGES,
     ],
-    grammars: [{ language: json, scopeName: "source.json.cluster-observer", path: "./media/json.tmLanguage.json" }],
+    grammars: [
+      { language: json, scopeName: "source.json.cluster-observer", path: "./media/json.tmLanguage.json" },
+      ...CONSOLE_GRAMMARS,
+    ],
     configurationDefaults: {
       ...Object.fromEntries([json, text].map((id) => [`[${id}]`, SAVE_SETTINGS])),
+      ...CONSOLE_SETTINGS,
       "workbench.editor.customLabels.patterns": TAB_LABELS,
     },
   };

@@ -14,6 +14,7 @@ import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
 import { rowCommands, setProfileContexts, titleCommands } from "./vscode/commands/view-commands";
+import { registerConsole } from "./vscode/console/console-loader";
 import { DataEditor } from "./vscode/data/data-editor";
 import { registerDocuments } from "./vscode/documents/register";
 import { DraftLoader } from "./vscode/drafts/draft-loader";
@@ -103,6 +104,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     new FavoritesView(favorites, profiles),
     ...registerDocuments(services, editor, reports),
     ...registerLinks(),
+    ...registerConsole(context, services, editor),
     registerNameHover(services),
     window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
     new DataEditor(services, context.extensionUri).register(),

@@ -150,6 +150,14 @@ describe("the menu of a row", () => {
       assert.deepEqual(list(kind, " editable"), [], kind);
   });
 
+  it("offers the console on Redis connections and databases only, outside the submenus", () => {
+    for (const { id } of systems)
+      for (const row of listRows(id)) {
+        const expected = id === "redis" && /^(connection|node redis\.database )/.test(row.viewItem);
+        assert.equal(listEntries(row).includes("redis.openConsole"), expected, row.viewItem);
+      }
+  });
+
   it("offers to disconnect only while connected", () => {
     const offers = (viewItem: string) => listCommands({ view: `${PREFIX}redis`, viewItem }).includes("disconnect");
     assert.deepEqual(["connection.connected", "connection.closed"].map(offers), [true, false]);

@@ -66,6 +66,7 @@ describe("the views of the sidebar", () => {
     for (const [typed, title] of Object.entries({
       "kafka lag": "Cluster Observer: Consumer Lag",
       "redis search": "Redis: Search Keys…",
+      "redis console": "Redis: Open Console",
       tail: "Kafka: Tail Topic…",
       messages: "Kafka: Browse Messages…",
       produce: "Kafka: Produce in Editor (Send Message, Publish)…",

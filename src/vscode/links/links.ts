@@ -32,6 +32,10 @@ export const linkCommands = (services: Services, show: Show): Record<string, Com
   },
 });
 
+/** The target of a link in a document. VS Code decodes the query once more, which would change a `%` in an address. */
+export const toLinkUri = (target: LinkTarget): Uri =>
+  Uri.from({ scheme: "command", path: `${SECTION}.${OPEN_LINK}`, query: encodeURIComponent(JSON.stringify([target])) });
+
 interface ClusterTerminalLink extends TerminalLink {
   readonly to: LinkTarget;
 }
@@ -52,8 +56,7 @@ export function registerLinks(): readonly Disposable[] {
         for (let line = 0; line < Math.min(MAX_LINES, document.lineCount); line++) {
           if (token.isCancellationRequested) break;
           for (const { start, length, to } of find(document.lineAt(line).text)) {
-            const target = Uri.parse(`command:${SECTION}.${OPEN_LINK}?${encodeURIComponent(JSON.stringify([to]))}`);
-            const link = new DocumentLink(new Range(line, start, line, start + length), target);
+            const link = new DocumentLink(new Range(line, start, line, start + length), toLinkUri(to));
             link.tooltip = tooltip;
             links.push(link);
           }

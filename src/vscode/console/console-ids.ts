@@ -1,0 +1,8 @@
+/** The IDs of the languages in package.json. */
+export const CONSOLE_LANGUAGE = "cluster-redis";
+export const RESPONSES_LANGUAGE = "cluster-responses";
+
+/** The names of the commands, after `clusterObserver.`. */
+export const OPEN_CONSOLE = "redis.openConsole";
+export const RUN_LINES = "redis.runConsoleLines";
+export const SELECT_TARGET = "redis.selectConsoleTarget";

@@ -1,0 +1,130 @@
+import {
+  commands,
+  type ExtensionContext,
+  l10n,
+  Position,
+  Range,
+  type Selection,
+  type TextEditor,
+  type Uri,
+  window,
+  workspace,
+} from "vscode";
+import type { Address } from "../../core/address";
+import { text } from "../../core/text";
+import { isCommand, runScript } from "../../observer/console/run-script";
+import { findDatabase, formatTargetLine } from "../../observer/console/script";
+import { findSystem } from "../../systems/index";
+import { pickConnection } from "../commands/command";
+import type { EditAction, EditRunner } from "../edits/edit-runner";
+import { withStepsIfSlow } from "../edits/step-progress";
+import { localize } from "../localize";
+import { confirmDone } from "../notifications";
+import type { Services } from "../services";
+import { Annotations } from "./annotations";
+import { registerCompletion } from "./completion";
+import { CONSOLE_LANGUAGE } from "./console-ids";
+import { Responses } from "./responses";
+import { Scripts } from "./scripts";
+
+const SYSTEM = "redis";
+const CONSOLE: EditAction = { id: "console", title: text("Redis Console") };
+
+export async function startConsoles(
+  context: ExtensionContext,
+  { observer }: Services,
+  runner: EditRunner,
+): Promise<Consoles> {
+  const language = await findSystem(SYSTEM)?.loadConsole?.();
+  if (!language) throw new Error(`${SYSTEM} declares no console`);
+  const scripts = new Scripts(observer, language);
+  const responses = new Responses(observer);
+  context.subscriptions.push(responses, new Annotations(scripts), ...registerCompletion(scripts));
+  return new Consoles(scripts, responses, runner);
+}
+
+/** The commands of the console. Only `run` contacts a server. */
+export class Consoles {
+  constructor(
+    private readonly scripts: Scripts,
+    private readonly responses: Responses,
+    private readonly runner: EditRunner,
+  ) {}
+
+  async open(row: Address | undefined): Promise<void> {
+    const target = row ? findDatabase(this.scripts.observer, row) : await this.askTarget();
+    if (!target) return;
+    const hint = l10n.t("Ctrl+Enter (macOS: Cmd+Enter) runs the line or selection.");
+    const content = `${formatTargetLine(target)}\n# ${hint}\n`;
+    const document = await workspace.openTextDocument({ language: CONSOLE_LANGUAGE, content });
+    const end = new Position(document.lineCount - 1, 0);
+    await window.showTextDocument(document, { selection: new Range(end, end) });
+  }
+
+  async run(uri: Uri | undefined): Promise<void> {
+    const editor = findEditor(uri);
+    if (!editor) return;
+    const { document, selections } = editor;
+    const lines = this.scripts.read(document).filter((_, index) => selections.some((one) => touchesLine(one, index)));
+    if (!lines.some(isCommand)) return confirmDone(l10n.t("Put the cursor on a command, or select several."));
+    const { observer } = this.scripts;
+    observer.allowRetry();
+    for (const command of ["hideSuggestWidget", "closeParameterHints"]) void commands.executeCommand(command);
+    await this.responses.record((show) =>
+      runScript(observer, lines, {
+        show,
+        read: (task) => withStepsIfSlow(localize(CONSOLE.title), task),
+        edit: async (target, planner) => {
+          const outcome = await this.runner.runPlan(CONSOLE, target, planner);
+          // The list of a plan opens over the console.
+          if (!document.isClosed && !findEditor(document.uri))
+            await window.showTextDocument(document, editor.viewColumn);
+          return outcome;
+        },
+      }),
+    );
+  }
+
+  /** Replaces the target that applies to a line, or adds the first one. @param line default: that of the cursor */
+  async selectTarget(uri: Uri | undefined, line: number | undefined): Promise<void> {
+    const editor = findEditor(uri);
+    const target = editor && (await this.askTarget());
+    if (!editor || !target) return;
+    const { document, selection } = editor;
+    const above = this.scripts.read(document).slice(0, (line ?? selection.active.line) + 1);
+    const index = above.findLastIndex(({ kind }) => kind === "target");
+    const old = above[index]?.target;
+    const database = await window.showInputBox({
+      title: localize(CONSOLE.title),
+      prompt: l10n.t("The number of the database in {0}", this.scripts.describeTarget({ ...target, path: [] })),
+      value: (old && "path" in old ? old : target).path[0],
+      validateInput: (typed) => (/^\d{1,9}$/.test(typed.trim()) ? undefined : l10n.t("Enter a number, such as 0.")),
+      ignoreFocusOut: true,
+    });
+    if (database === undefined) return;
+    const written = formatTargetLine({ ...target, path: [`${Number(database)}`] });
+    await editor.edit((builder) => {
+      // The document can be edited while the box is open.
+      if (this.scripts.read(document)[index]?.kind === "target") builder.replace(document.lineAt(index).range, written);
+      else builder.insert(new Position(Math.max(0, index), 0), `${written}\n`);
+    });
+  }
+
+  private async askTarget(): Promise<Address | undefined> {
+    const { observer } = this.scripts;
+    const list = () => observer.connections().filter(({ system }) => system === SYSTEM);
+    const none = l10n.t("No profile has a connection to {0} yet.", "Redis");
+    const connection = await pickConnection(list, { title: localize(CONSOLE.title), none });
+    return connection && findDatabase(observer, connection);
+  }
+}
+
+/** @param uri from a button, whose editor need not be the active one */
+const findEditor = (uri: Uri | undefined): TextEditor | undefined =>
+  [window.activeTextEditor, ...(uri ? window.visibleTextEditors : [])].find(
+    (editor) => editor?.document.languageId === CONSOLE_LANGUAGE && (!uri || `${editor.document.uri}` === `${uri}`),
+  );
+
+/** A line runs whole, since a part of `DEL user:12` names another key. */
+const touchesLine = ({ start, end }: Selection, line: number): boolean =>
+  line === start.line || (line > start.line && line < end.line + (end.character > 0 ? 1 : 0));

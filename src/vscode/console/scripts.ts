@@ -1,0 +1,47 @@
+import { l10n, type TextDocument } from "vscode";
+import type { Address } from "../../core/address";
+import type { ConsoleLanguage } from "../../core/contract/console";
+import { parseScript, type ScriptLine } from "../../observer/console/script";
+import type { Observer } from "../../observer/observer";
+import { formatPlace } from "../transfer/questions";
+
+/** Characters of the largest document that is parsed while the user types. A file for an import may be far larger. */
+const MAX_LIVE_LENGTH = 500_000;
+
+/** The parsed lines of console documents. */
+export class Scripts {
+  private parsed = new WeakMap<TextDocument, { readonly version: number; readonly lines: readonly ScriptLine[] }>();
+
+  constructor(
+    readonly observer: Observer,
+    readonly language: ConsoleLanguage,
+  ) {}
+
+  read(document: TextDocument): readonly ScriptLine[] {
+    const kept = this.parsed.get(document);
+    if (kept?.version === document.version) return kept.lines;
+    const lines = parseScript(this.observer, this.language, document.getText());
+    this.parsed.set(document, { version: document.version, lines });
+    return lines;
+  }
+
+  readIfSmall(document: TextDocument): readonly ScriptLine[] {
+    const length = document.offsetAt(document.lineAt(document.lineCount - 1).range.end);
+    return length > MAX_LIVE_LENGTH ? [] : this.read(document);
+  }
+
+  /** Targets depend on the profiles. */
+  forget(): void {
+    this.parsed = new WeakMap();
+  }
+
+  /** "live › redis › db0 · production · read-only" */
+  describeTarget(target: Address): string {
+    const profile = this.observer.profiles.byId(target.profile);
+    return [
+      formatPlace(this.observer, target),
+      ...(profile?.production ? [l10n.t("production")] : []),
+      ...(profile?.access === "edit" ? [] : [l10n.t("read-only")]),
+    ].join(" · ");
+  }
+}
