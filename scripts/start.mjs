@@ -1,7 +1,7 @@
 // `npm start`: everything from a fresh clone to VS Code on a real Redis, Kafka and HDFS.
 //   --no-open          only prints where VS Code is
 //   --browser          VS Code in the browser, even where there is one on the desktop
-//   --with NAME,NAME   adds other servers: zookeeper, rabbitmq, …; all adds every one that is known
+//   --with NAME,NAME   adds other servers: zookeeper, rabbitmq, connect, …; all adds every one that is known
 //   --nodes N          adds a Redis and a Kafka of N nodes each, in the profile "replicated"
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";

@@ -331,7 +331,7 @@ export interface ApiLag extends ApiCompleteness, ApiIgnored {
   readonly missing: readonly ApiMissing[];
   /** the queues of job libraries in Redis, worst first */
   readonly jobQueues: readonly ApiJobQueue[];
-  /** what could not be read about job queues; it does not affect `complete` */
+  /** what could not be read about job queues and connectors; it does not affect `complete` */
   readonly unchecked: readonly string[];
   /** says that there are job queues outside of the address */
   readonly hint?: string;

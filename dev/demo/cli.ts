@@ -59,8 +59,10 @@ async function up(args: readonly string[]): Promise<number> {
       SYSTEMS.filter((name) => !before.includes(name)),
     );
   });
-  const adding = startNeighbours(neighbours, { cluster: CLUSTER, libs: LIBS, progress: console.log });
-  const cluster = await startCluster({ dir: CLUSTER, libs: LIBS, ports: "tutorial", progress: console.log });
+  const starting = startCluster({ dir: CLUSTER, libs: LIBS, ports: "tutorial", progress: console.log });
+  const kafka = async () => (await starting).kafka;
+  const adding = startNeighbours(neighbours, { cluster: CLUSTER, libs: LIBS, kafka, progress: console.log });
+  const cluster = await starting;
   await fillExamples(cluster, console.log);
   await startLiveExamples(cluster, console.log);
   const replicated = nodes === undefined ? undefined : await startReplicated(nodes, console.log);

@@ -16,6 +16,7 @@ const EXAMPLE_PLACES = CHECKOUT_PLACES.map((place) => `${NAME}/${place}`);
 
 /** The profile of the local cluster, as written to the settings. */
 export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: Servers) {
+  const connect = neighbours.find(({ system }) => system === "connect");
   return {
     name: NAME,
     access: "observe",
@@ -29,9 +30,10 @@ export function localProfile({ redis, kafka, hdfs, registry, neighbours = [] }: 
         system: "kafka",
         brokers: kafka.brokers,
         ...(registry ? { registry: { url: registryUrl(registry.port) } } : {}),
+        ...(connect ? { connect: { url: connect.url } } : {}),
       },
       { system: "hdfs", url: hdfs.url, user: "hadoop" },
-      ...neighbours.map(nested),
+      ...neighbours.filter((other) => other !== connect).map(nested),
     ],
   };
 }

@@ -97,8 +97,10 @@ function watch(progress: (line: string) => void): void {
 }
 
 async function startServers(neighbours: readonly Neighbour[], progress: (line: string) => void) {
-  const adding = startNeighbours(neighbours, { cluster: CLUSTER, libs: LIBS, progress });
-  const cluster = await startCluster({ dir: CLUSTER, libs: LIBS, ports: "tutorial", progress });
+  const starting = startCluster({ dir: CLUSTER, libs: LIBS, ports: "tutorial", progress });
+  const kafka = async () => (await starting).kafka;
+  const adding = startNeighbours(neighbours, { cluster: CLUSTER, libs: LIBS, kafka, progress });
+  const cluster = await starting;
   await fillExamples(cluster, progress);
   return { ...cluster, neighbours: await adding };
 }

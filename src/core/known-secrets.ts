@@ -14,7 +14,7 @@ const known = new BoundedMap<string, Cleaner>(MAX_SECRETS);
 
 type Cleaner = (message: string) => string;
 
-const HIDDEN = "•••";
+export const HIDDEN = "•••";
 
 /** Fetches a secret and registers it for redaction. Every system gets its secrets through this function. */
 export async function fetchSecret(
@@ -59,13 +59,22 @@ const TELLING = 8;
 /** Words of at least this many characters hardly occur in a sentence by chance. */
 const LONG_WORD = 12;
 
-function buildCleaner(secret: string): Cleaner {
-  const percent = encodeURIComponent(secret);
+/** Whether a secret may occur in a text by chance. */
+export const isCommonText = (secret: string): boolean =>
+  secret.length < TELLING || (secret.length < LONG_WORD && /^(\p{L}+|\d+)$/u.test(secret));
+
+/** A secret as it is, escaped and percent-encoded. */
+export function listEscapedForms(secret: string): readonly string[] {
+  const percent = encodeURIComponent(secret.toWellFormed());
   const urls = [percent, percent.replace(/%../g, (code) => code.toLowerCase()), percent.replaceAll("%20", "+")];
-  const forms = [...new Set([secret, shown(secret), JSON.stringify(secret).slice(1, -1), ...urls])];
+  return [...new Set([secret, shown(secret), JSON.stringify(secret).slice(1, -1), ...urls])];
+}
+
+function buildCleaner(secret: string): Cleaner {
+  const forms = listEscapedForms(secret);
   // Secrets such as "redis" or "1234" occur in many sentences, where the gap would reveal them. They are removed only
   // where they appear as a value.
-  if (secret.length < TELLING || (secret.length < LONG_WORD && /^(\p{L}+|\d+)$/u.test(secret))) {
+  if (isCommonText(secret)) {
     const any = forms.map((form) => form.replace(/[\\^$.*+?()[\]{}|/-]/g, "\\$&")).join("|");
     const value = new RegExp(`(?<=["'\`“‘=]|: )(?:${any})(?=["'\`”’&,;\\s]|$)`, "g");
     return (message) => message.replace(value, HIDDEN);
@@ -102,7 +111,7 @@ function agreement(message: string, at: number, form: string): number {
 /**
  * The three forms that a secret can have in the base64 of `user:password`, depending on the number of bytes before it.
  */
-function listBase64Forms(secret: string): readonly string[] {
+export function listBase64Forms(secret: string): readonly string[] {
   return [0, 1, 2].map((before) => {
     const encoded = Buffer.concat([Buffer.alloc(before), Buffer.from(secret)]).toString("base64");
     // Leaves out the characters that also encode a part of the bytes before or after the secret.

@@ -57,6 +57,12 @@ describe("the password of a schema registry", () => {
   };
   const registry = { "registry.url": "https://registry", "registry.user": "ana" };
 
+  it("stays valid beside Kafka Connect, whose password belongs to its own URL", () => {
+    const both = { ...registry, "connect.url": "https://connect" };
+    for (const field of ["password", "registry.password"]) assert.deepEqual(keys(field, both), keys(field, registry));
+    assert.notDeepEqual(keys("connect.password", both), keys("connect.password", { "connect.url": "https://other" }));
+  });
+
   it("belongs to that registry and its user, and to no other", () => {
     const own = keys("registry.password", registry);
     assert.deepEqual(keys("registry.password", { ...registry, brokers: ["other:1"] }), own);

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Values } from "../../../src/core/contract/system";
 import { LIBS } from "../folders";
 import { daemonsIn, freePort, kill, stop } from "../process";
+import type { KafkaServer } from "../shared";
 
 /**
  * A real server beside Redis, Kafka and HDFS. `npm start -- --with <id>` adds it to the local cluster; tests start one of
@@ -36,6 +37,8 @@ export interface Place {
   /** data, logs and pid files; data are kept between runs */
   readonly dir: string;
   readonly port: number;
+  /** Waits for the Kafka of the same cluster. */
+  readonly kafka?: () => Promise<KafkaServer>;
   readonly log?: (line: string) => void;
 }
 

@@ -4,22 +4,26 @@ import { chosenPort, portProblem } from "../ports";
 import { daemonsIn, isListening } from "../process";
 import type { NeighbourConnection } from "../shared";
 import { cassandra } from "./cassandra";
+import { connect } from "./connect";
 import { memcached } from "./memcached";
 import { mongodb } from "./mongodb";
 import { type Neighbour, type Place, stopIn } from "./neighbour";
 import { rabbitmq } from "./rabbitmq";
 import { zookeeper } from "./zookeeper";
 
-/** What `--with` knows. A new one is a file and a line here. */
+/** The other systems. A new one is a file and a line here. */
 export const NEIGHBOURS: readonly Neighbour[] = [rabbitmq, memcached, mongodb, cassandra, zookeeper];
+
+/** What `--with` knows. */
+const CHOICES = [...NEIGHBOURS, connect];
 
 /** The neighbours that an option names: `zookeeper,rabbitmq`, or `all`. Throws if there is none of this name. */
 export function chosenNeighbours(names: string): readonly Neighbour[] {
-  if (names === "all") return NEIGHBOURS;
+  if (names === "all") return CHOICES;
   return names.split(",").map((name) => {
-    const found = NEIGHBOURS.find(({ id }) => id === name.trim().toLowerCase());
+    const found = CHOICES.find(({ id }) => id === name.trim().toLowerCase());
     if (found) return found;
-    const known = NEIGHBOURS.map(({ id }) => id).join(", ");
+    const known = CHOICES.map(({ id }) => id).join(", ");
     throw new Error(`--with ${name}: there is no such server. There are ${known}, and all.`);
   });
 }
@@ -31,7 +35,12 @@ export function chosenNeighbours(names: string): readonly Neighbour[] {
  */
 export async function startNeighbours(
   neighbours: readonly Neighbour[],
-  { cluster, libs, progress }: { cluster: string; libs: string; progress: (line: string) => void },
+  {
+    cluster,
+    libs,
+    kafka,
+    progress,
+  }: Pick<Place, "libs" | "kafka"> & { cluster: string; progress: (line: string) => void },
 ): Promise<readonly NeighbourConnection[]> {
   const started = neighbours.map(async (neighbour) => {
     const { id, title } = neighbour;
@@ -39,7 +48,7 @@ export async function startNeighbours(
     const dir = folderOf(cluster, neighbour);
     const began = Date.now();
     try {
-      const place = { libs, dir, port: await portOf(neighbour, dir), log };
+      const place = { libs, dir, port: await portOf(neighbour, dir), kafka, log };
       const isNew = daemonsIn(dir).length === 0;
       await neighbour.start(place);
       writeFileSync(join(dir, PORT), `${place.port}\n`);
@@ -66,7 +75,7 @@ export async function stopNeighbours(cluster: string, titles?: readonly string[]
 }
 
 export const runningNeighbours = (cluster: string): readonly Neighbour[] =>
-  NEIGHBOURS.filter((neighbour) => daemonsIn(folderOf(cluster, neighbour)).length > 0);
+  CHOICES.filter((neighbour) => daemonsIn(folderOf(cluster, neighbour)).length > 0);
 
 export async function neighbourStatus(cluster: string) {
   return Promise.all(

@@ -5,7 +5,16 @@ import type { Candidate } from "./candidate";
 import { listStrings, variablesIn } from "./references";
 
 /** The fields that name other servers than the main address. */
-const OTHER_SERVERS = ["standby", "sentinels", "amqp", "hostMap", "natMap", "registry.url", "oauth.tokenUrl"];
+const OTHER_SERVERS = [
+  "standby",
+  "sentinels",
+  "amqp",
+  "hostMap",
+  "natMap",
+  "registry.url",
+  "connect.url",
+  "oauth.tokenUrl",
+];
 
 const addressesIn = ({ values }: Candidate, fields: readonly string[]): readonly string[] =>
   fields.flatMap((name) => listStrings(values[name] ?? [])).map((address) => address.replace(/\/?\?.*/, ""));

@@ -20,10 +20,18 @@ export interface LagSource {
   groupAddress(group: string): Address;
   /** Only for a system with offsets. */
   readonly partitions?: PartitionSource;
+  /** Only with Kafka Connect. It waits at most a moment, and lists in `missing` what is not known by then. */
+  readFailures?(signal: AbortSignal): Promise<ConsumerFailures>;
   /** Only for Redis. It touches these streams, and no other key. */
   readStreams?(streams: readonly Address[], signal: AbortSignal): Promise<StreamsSample>;
   /** Only for RabbitMQ: the counters at or below an address, which may be some seconds old. */
   readTraffic?(address: Address, signal: AbortSignal): Promise<TrafficSample>;
+}
+
+/** The failures that consumers report themselves, as one sentence for each group. */
+export interface ConsumerFailures {
+  readonly byGroup: ReadonlyMap<string, Text>;
+  readonly missing: readonly Missing[];
 }
 
 /**
@@ -126,6 +134,8 @@ export interface GroupSample {
   readonly partitions: readonly PartitionSample[];
   /** topics with commits that no member of a stable group subscribes to; absent if there are none, or it is not known */
   readonly leftTopics?: readonly string[];
+  /** from `ConsumerFailures`; it may quote a record */
+  readonly failure?: Text;
   readonly problem?: Problem;
 }
 

@@ -1,4 +1,5 @@
 import type { GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
+import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
 import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
@@ -29,10 +30,10 @@ export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? 
 
 /**
  * The position of a group in a list, worst first. A running consumer that is stalled, or worse, comes before all groups
- * without members, which are often leftovers. One that is between two restarts comes right after it.
+ * without members, which are often leftovers. One that has failed, or is between two restarts, comes right after it.
  */
 export function groupRank({ verdict, sample, isRestarting }: GroupLag): number {
-  if (isRestarting && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
+  if ((isRestarting || sample.failure) && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
   const rank = verdictRank(verdict.state);
   const isLive = !isMemberless(sample.phase) && sample.members?.length !== 0;
   return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
@@ -97,7 +98,8 @@ export function* judgeGroup(
   const { total, leftLag = 0n } = summary;
   const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
   const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
-  const verdict = groupVerdict(group) ?? inTurns ?? partitions[summary.worst]?.verdict ?? NOTHING;
+  const byOffsets = groupVerdict(group) ?? inTurns ?? partitions[summary.worst]?.verdict ?? NOTHING;
+  const verdict = withFailure(byOffsets, group.sample);
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag, summary.leftLag);
 }

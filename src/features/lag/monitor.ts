@@ -5,6 +5,7 @@ import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
+import { addFailures } from "./consumer-failure";
 import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { LIMITS, type Limits } from "./facts";
 import { GroupHistory, partitionKey, slotsFor } from "./history";
@@ -84,7 +85,10 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);
     const request = { describe, ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}) };
-    let sample = await this.source.run(signal, (source, inner) => source.sample(request, inner));
+    const [taken, failures] = await this.source.run(signal, (source, inner) =>
+      Promise.all([source.sample(request, inner), source.readFailures?.(inner)]),
+    );
+    let sample = failures ? addFailures(taken, failures) : taken;
     const jobs = await this.source
       .sampleJobs?.(signal)
       ?.catch((error: unknown) => ({ queues: [], missing: [toMissing(text("The job queues"), error, signal)] }));
@@ -114,7 +118,9 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       missing.filter((one) => typeof one === "object"),
       signal,
     );
-    return jobs ? { ...snapshot, unchecked: jobs.missing } : snapshot;
+    return jobs || failures
+      ? { ...snapshot, unchecked: [jobs, failures].flatMap((part) => part?.missing ?? []) }
+      : snapshot;
   }
 
   /** Reads the details. If that fails, they are reported as missing, and lags and verdicts are shown without them. */

@@ -58,7 +58,7 @@ export interface LagSnapshot {
   /** by `groupRank`, then by the lag outside of topics that a group has left */
   readonly groups: readonly GroupLag[];
   readonly missing: readonly Missing[];
-  /** what could not be read about job queues; apart from `missing`, which decides the released `complete` */
+  /** what could not be read about job queues and connectors; apart from `missing`, which decides the released `complete` */
   readonly unchecked?: readonly Missing[];
 }
 

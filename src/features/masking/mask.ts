@@ -1,7 +1,7 @@
 import { BoundedMap } from "../../core/bounded-map";
 import type { Decoding } from "../../core/contract/decoding";
 import { getOrCreate } from "../../core/group-by";
-import { isSecretName } from "./secret-names";
+import { isSecretName } from "../../core/secret-names";
 
 /** Stands for the value of a masked field. */
 export const MASKED = "[masked]";

@@ -6,22 +6,34 @@ import { missingGap } from "../../core/coverage";
 import { count, inEnglish, type RenderText, text, verbatim } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
+import type { Mask } from "../../features/masking/mask";
 import { listLagRules } from "../../features/rules/catalog";
 import { countIgnored } from "../../features/rules/level";
 import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
 import { apiIgnored, apiLevel } from "./levels";
 
-export async function readLag({ observer, address, signal, render }: Call, { groups }: LagOptions): Promise<ApiLag> {
+export async function readLag(
+  { observer, address, signal, render, mask }: Call,
+  { groups }: LagOptions,
+): Promise<ApiLag> {
   const { lag } = await observer.monitors();
   const { group } = lag.target(address);
   const { otherQueues, ...snapshot } = await lag.readOnce(address, groups, signal);
+  const result = apiLag(snapshot, groups ?? (group === undefined ? [] : [group]), render);
   return addHints(
     render,
-    apiLag(snapshot, groups ?? (group === undefined ? [] : [group]), render),
+    mask ? { ...result, groups: await Promise.all(result.groups.map((one) => maskFailure(one, mask))) } : result,
     otherQueues > 0 &&
       text("Job queues outside of this address: {0}. The connection's address lists all.", count(otherQueues)),
   );
+}
+
+/** The exception of a failed consumer may quote a record. */
+async function maskFailure(group: ApiGroupLag, mask: Mask): Promise<ApiGroupLag> {
+  if (!group.verdict.inputs.consumerFailed) return group;
+  const { maskText } = await import("../../features/masking/mask-value");
+  return { ...group, verdict: { ...group.verdict, text: await maskText(group.verdict.text, mask) } };
 }
 
 /**

@@ -7,6 +7,7 @@ import { kafkaChanges } from "./changes/source";
 import { announcedServers, clusterRights } from "./client/brokers";
 import { Cluster, type ClusterOptions } from "./client/cluster";
 import { fetchMetadata } from "./client/metadata";
+import { withConnectors } from "./connect/with-connectors";
 import { Documents, readValue } from "./documents/document";
 import { kafkaEdits } from "./edits/source";
 import { brokers, HTTP_SERVICES, tlsIn } from "./fields";
@@ -86,5 +87,5 @@ export async function openSession(connection: Connection, context: SessionContex
   const discovery = run(opening, (call) => fetchMetadata(call.cluster, [])).catch(async (error: unknown) => {
     throw await explainMissingLogin(error, options, opening);
   });
-  return verified(session, discovery);
+  return verified(withConnectors(session, connection, context), discovery);
 }

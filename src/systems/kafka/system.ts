@@ -86,6 +86,8 @@ export const kafka: System = {
       "kafka.schemas",
       "kafka.subject",
       "kafka.version",
+      "kafka.connectors",
+      "kafka.connectorConfiguration",
     ],
   },
   names: declareListedNames([

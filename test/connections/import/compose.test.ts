@@ -83,6 +83,27 @@ services:
     }
   });
 
+  for (const [worker, url] of [
+    ["image: confluentinc/cp-kafka-connect, environment: [CONNECT_BOOTSTRAP_SERVERS=k:29092]", "http://localhost:1"],
+    ["image: quay.io/debezium/connect, environment: [BOOTSTRAP_SERVERS=k:29092, REST_PORT=9]", "http://localhost:2"],
+    [
+      "image: my-connect, environment: [CONNECT_CONFIG_STORAGE_TOPIC=c, CONNECT_LISTENERS=https://:9]",
+      "https://localhost:2",
+    ],
+    ["image: debezium/connect, environment: [BOOTSTRAP_SERVERS=other:9092]", undefined],
+    ["image: redpandadata/connect", undefined],
+    ["build: ., environment: [BOOTSTRAP_SERVERS=k:29092]", undefined],
+  ])
+    it(`finds ${url ?? "no Connect"} in ${worker}`, async () => {
+      const { values } = await importProject({
+        "compose.yml": `services: {k: {image: apache/kafka, ports: [9092:9092]}, w: {${worker}, ports: [1:8083, 2:9]}}`,
+      });
+      assert.deepEqual(
+        values.map((found) => found["connect.url"]),
+        [url],
+      );
+    });
+
   it("names what may be a server but is not imported, and no application", async () => {
     const { targets, skipped } = await importProject({
       ".env": "KAFKA_LISTENERS=OUT://:9092",

@@ -43,6 +43,7 @@ export function kafkaCluster(service: Service, all: readonly Service[]): readonl
     sasl: user && sasl,
     user,
     "registry.url": findRegistry(brokers, all),
+    "connect.url": findConnect(brokers, all),
   };
   const notes = [
     ...(sasl && !user ? [text("The listener needs a SASL login ({0}) that is not in the file.", sasl)] : []),
@@ -101,8 +102,35 @@ function findRegistry(brokers: readonly Service[], all: readonly Service[]): str
   };
   const registry = all.find(servesBrokers) ?? brokers.find(({ image }) => image === "redpanda");
   const listeners = registry?.variable("SCHEMA_REGISTRY_LISTENERS") ?? registry?.flag("--schema-registry-addr");
-  for (const { name, port } of parseListeners(listeners ?? ":8081")) {
-    const address = registry?.published(port);
+  return findUrl(registry, listeners ?? ":8081");
+}
+
+/** The first published worker of these brokers. Debezium's images take variables without the prefix. */
+function findConnect(brokers: readonly Service[], all: readonly Service[]): string | undefined {
+  const names = brokers.flatMap((broker) => [
+    broker.name,
+    broker.hostname,
+    ...parseListeners(setting(broker, "ADVERTISED_LISTENERS"))
+      .map(({ host }) => host)
+      .filter((host) => host !== "localhost"),
+  ]);
+  const servesBrokers = ({ kind, variable }: Service) => {
+    if (kind !== "connect") return false;
+    const bootstrap = variable("CONNECT_BOOTSTRAP_SERVERS", "BOOTSTRAP_SERVERS");
+    if (bootstrap) return parseListeners(bootstrap).some(({ host }) => names.includes(host));
+    return variable("CONNECT_CONFIG_STORAGE_TOPIC", "CONFIG_STORAGE_TOPIC") !== undefined;
+  };
+  const listListeners = ({ variable }: Service) =>
+    variable("CONNECT_LISTENERS") ?? `:${variable("CONNECT_REST_PORT", "REST_PORT") ?? 8083}`;
+  return all
+    .filter(servesBrokers)
+    .map((worker) => findUrl(worker, listListeners(worker)))
+    .find(Boolean);
+}
+
+function findUrl(service: Service | undefined, listeners: string): string | undefined {
+  for (const { name, port } of parseListeners(listeners)) {
+    const address = service?.published(port);
     if (address) return `${name === "HTTPS" ? "https" : "http"}://${address}`;
   }
   return undefined;

@@ -26,6 +26,10 @@ const SIGNS = {
     variable: /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|ADVERTISED_HOST_NAME|PROCESS_ROLES)$/,
   },
   registry: { image: /^(cp-)?schema-registry$/, variable: /^SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS$/ },
+  connect: {
+    image: /^((cp-)?(kafka|server)-connect(-base|-datagen)?|(debezium-)?connect(-base)?)$/,
+    variable: /^(CONNECT_)?CONFIG_STORAGE_TOPIC$/,
+  },
   mongodb: {
     image: /^(mongo|mongodb(-(community|enterprise)-server|-atlas-local)?|percona-server-mongodb)$/,
     ports: [PORTS.mongodb],
@@ -80,6 +84,8 @@ export interface Recognized {
 export function recognize(service: Appearance): readonly Recognized[] {
   const known = findByImage(service.image);
   if (known) return [{ kind: known }];
+  // Custom images of Connect are named like tools.
+  if (findEvidence(service, SIGNS.connect)) return [{ kind: "connect" }];
   if (TOOL.test(service.image)) return [];
   const guesses = KINDS.flatMap(([kind, signs]) => {
     const guess = findEvidence(service, signs);

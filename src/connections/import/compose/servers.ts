@@ -105,6 +105,7 @@ export const SERVERS: Readonly<Record<Kind, Reader>> = {
   memcached,
   hadoop,
   kafka: kafkaCluster,
-  // It is a part of its cluster's connection.
+  // These are parts of their cluster's connection.
+  connect: () => [],
   registry: () => [],
 };

@@ -14,10 +14,5 @@ export const CONNECT = new HttpService("connect.", 8083, {
 });
 
 /** All requests that are sent to Kafka Connect; they only read. */
-export const CONNECT_REQUESTS = [
-  "GET /connectors",
-  "GET /connectors/{name}",
-  "GET /connectors/{name}/status",
-  "GET /connectors/{name}/topics",
-] as const;
+export const CONNECT_REQUESTS = ["GET /connectors?expand=status&expand=info", "GET /connectors/{name}/topics"] as const;
 export type ConnectRequest = (typeof CONNECT_REQUESTS)[number];

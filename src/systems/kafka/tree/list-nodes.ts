@@ -4,6 +4,8 @@ import { addressIn, type CallContext } from "../call-context";
 import type { Brokers } from "../client/brokers";
 import type { Groups } from "../client/groups";
 import { isInternal, type Topic } from "../client/metadata";
+import { connectorsNode } from "../connect/nodes";
+import { CONNECT } from "../connect/service";
 import { schemasNode } from "./schema-nodes";
 
 /** The rows directly below a connection. */
@@ -52,6 +54,7 @@ export const rootNodes = (call: CallContext, known: Brokers, groups: Groups | un
   groupsNode(call, groups),
   brokersNode(call, known),
   ...(call.subjects ? [schemasNode(call)] : []),
+  ...(CONNECT.address(call.connection.values) ? [connectorsNode(call)] : []),
 ];
 
 /** The topics that are shown; internal ones only if the setting says so. */

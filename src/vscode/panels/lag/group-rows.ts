@@ -1,5 +1,5 @@
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
-import { count, duration, type LocaleContext, type Text, text } from "../../../core/text";
+import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../core/text";
 import { isMemberless } from "../../../features/lag/facts";
 import { groupRank } from "../../../features/lag/judge";
 import { LAG_KINDS } from "../../../features/lag/kinds";
@@ -85,8 +85,10 @@ export const isStoppedGroup = (group: GroupLag): boolean =>
 /** The verdict of a group as one sentence. It names no partition if it is about all of them. */
 export function headline(group: GroupLag): Text {
   const { verdict, lag, leftLag: left = 0n } = group;
-  if (isStoppedGroup(group))
-    return text("The group has no members; {0}.", LAG_KINDS.group.formatBacklog(lag.total ?? 0n));
+  if (isStoppedGroup(group)) {
+    const stopped = text("The group has no members; {0}.", LAG_KINDS.group.formatBacklog(lag.total ?? 0n));
+    return group.sample.failure ? joinSentences(group.sample.failure, stopped) : stopped;
+  }
   return verdict.state === "OK" && (lag.total ?? 0n) === left ? verdict.summary : verdict.text;
 }
 

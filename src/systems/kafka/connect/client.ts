@@ -1,0 +1,99 @@
+import type { SessionContext, Values } from "../../../core/contract/system";
+import { TimeSlice } from "../../../core/deadline";
+import { Failure } from "../../../core/failure";
+import { isRecord } from "../../../core/is-record";
+import { type Message, text } from "../../../core/text";
+import { formatHostPort } from "../../kit/fields";
+import { HttpClient } from "../../kit/http/client";
+import { serverWords } from "../../kit/network-failure";
+import type { WebAddress } from "../../kit/web-address";
+import { type Connector, parseConnector } from "./connector";
+import { ConnectorSecrets } from "./secrets";
+import { CONNECT, CONNECT_REQUESTS, type ConnectRequest } from "./service";
+
+const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
+/** By status. Connect responds with 409 during a rebalance. */
+const MAX_RETRIES = { 409: 3, 429: 3, 502: 2, 503: 2, 504: 2 };
+
+/** Reads Connect's REST API. Its results and failures have no secrets. */
+export class ConnectClient {
+  readonly name: Message;
+  private readonly http: HttpClient<ConnectRequest>;
+
+  constructor(address: WebAddress, values: Values, context: SessionContext) {
+    const name = text("Kafka Connect at {0}", formatHostPort(address));
+    const rebalancing = {
+      code: "unavailable",
+      what: text("{0} is rebalancing.", name),
+      fix: text("Try again later."),
+    } as const;
+    this.name = name;
+    this.http = new HttpClient(
+      {
+        system: "Kafka",
+        name,
+        address,
+        server: CONNECT.server(address, values),
+        requests: CONNECT_REQUESTS,
+        fields: CONNECT.names,
+        accept: "application/json",
+        maxBytes: MAX_RESPONSE_BYTES,
+        retries: { maxByStatus: MAX_RETRIES, time: () => context.timeout() / 3 },
+        explain: (status, message) => ({
+          why: serverWords(`HTTP ${status} ${new ConnectorSecrets({}).mask(message)}`.trim()),
+          ...(status === 409 && rebalancing),
+        }),
+      },
+      values,
+      context,
+    );
+  }
+
+  /** All connectors, sorted by name. */
+  async listConnectors(signal: AbortSignal): Promise<readonly Connector[]> {
+    const response = await this.get("GET /connectors?expand=status&expand=info", [], signal);
+    if (Array.isArray(response))
+      throw new Failure({
+        code: "unsupported",
+        what: text("{0} lists connectors without their state.", this.name),
+        fix: text("Use Kafka Connect 2.3 or later, and a proxy that passes on the query."),
+      });
+    if (!isRecord(response)) throw this.unexpected();
+    const connectors: Connector[] = [];
+    const slice = new TimeSlice();
+    for (const name of Object.keys(response).sort()) {
+      const connector = parseConnector(name, response[name]);
+      if (!connector) throw this.unexpected();
+      connectors.push(connector);
+      if (slice.isOver) await slice.next(signal);
+    }
+    return connectors;
+  }
+
+  /** The topics that a connector has used. */
+  async listTopics(name: string, signal: AbortSignal): Promise<readonly string[]> {
+    const response = await this.get("GET /connectors/{name}/topics", [name], signal);
+    const entry = isRecord(response) && response[name];
+    if (!isRecord(entry) || !Array.isArray(entry.topics)) throw this.unexpected();
+    return entry.topics.filter((topic) => typeof topic === "string").sort();
+  }
+
+  close(): void {
+    this.http.close();
+  }
+
+  private async get(request: ConnectRequest, params: readonly string[], signal: AbortSignal): Promise<unknown> {
+    const response = await this.http.send(request, params, signal);
+    try {
+      return JSON.parse(response.text);
+    } catch {
+      throw this.unexpected();
+    }
+  }
+
+  /** Does not quote the response, which may have passwords. */
+  private unexpected(): Failure {
+    const { code, what, fix, field } = this.http.unexpected("");
+    return new Failure({ code, what, fix, field });
+  }
+}

@@ -1,0 +1,156 @@
+// @needs kafka
+import assert from "node:assert/strict";
+import { connectUrl, putSink, startConnect } from "../../../../dev/servers/connect/worker";
+import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
+import { newTopics } from "../../../../dev/servers/new-topics";
+import { freePort } from "../../../../dev/servers/process";
+import { servers } from "../../../../dev/servers/shared";
+import { createShopClient } from "../../../../dev/shop/topics";
+import type { Session } from "../../../../src/core/contract/system";
+import { runOperation } from "../../../../src/observer/operations/run";
+import { createPlainObserver, TEXT_ADDRESSES } from "../../../../src/observer/plain-host";
+import { keepsTheContract } from "../../../support/contract";
+import { eventually, TIMEOUT_MS } from "../../../support/eventually";
+import { facts, NEVER } from "../../../support/session";
+import { allNodes, at, detail, document, opened } from "../opened";
+
+const TOPIC = `sinks-${process.pid}`;
+const [FAILING, WORKING] = [`${TOPIC}-failing`, `${TOPIC}-working é`];
+const GROUP = `connect-${FAILING}`;
+const PASSWORD = "w4rehouse-Zq81";
+const RECORD = '{"address":null,"email":"ana@example.com"}';
+const CAUSE = `SQLException: Column address is null in ${RECORD}`;
+
+describe("a Kafka Connect worker with a failing sink", () => {
+  const { kafka } = servers();
+  const client = createShopClient(kafka.brokers);
+  const [admin, producer] = [client.admin(), client.producer()];
+  let worker: OwnNeighbour;
+  let session: Session;
+  let observer: ReturnType<typeof createPlainObserver>;
+  const ask = async (path: string, method = "GET") =>
+    (await fetch(`${connectUrl(worker.port)}/connectors/${path}`, { method })).text();
+
+  before(async () => {
+    await Promise.all([admin.connect(), producer.connect()]);
+    await newTopics(admin, { topic: TOPIC, numPartitions: 1 });
+    await producer.send({ topic: TOPIC, messages: [{ value: "{}" }] });
+    worker = await startOwn({ id: "connect", start: (place) => startConnect(kafka, place) });
+    const url = connectUrl(worker.port);
+    await putSink(worker.port, WORKING, { topics: TOPIC, "consumer.override.group.id": TOPIC });
+    await putSink(worker.port, FAILING, {
+      topics: TOPIC,
+      "required.field": "address",
+      "connection.password": PASSWORD,
+      "connection.url": `jdbc:postgresql://db/shop?password=${PASSWORD}&ssl=true`,
+    });
+    await eventually(async () => {
+      const [committed] = await admin.fetchOffsets({ groupId: GROUP, topics: [TOPIC] });
+      assert.equal(committed?.partitions[0]?.offset, "1");
+    });
+    await producer.send({ topic: TOPIC, messages: [{ value: RECORD }, { value: "{}" }] });
+    await eventually(async () => {
+      const { connector, tasks } = JSON.parse(await ask(`${FAILING}/status`));
+      assert.deepEqual(
+        [connector.state, tasks[0].state, tasks[0].trace.includes(PASSWORD)],
+        ["RUNNING", "FAILED", true],
+      );
+      assert.equal(JSON.parse(await ask(`${WORKING}/status`)).tasks[0].state, "RUNNING");
+    });
+    session = await opened({ brokers: kafka.brokers, "connect.url": url }, { timeout: TIMEOUT_MS });
+    const connections = Object.entries({ kafka: url, dead: connectUrl(await freePort()) }).map(([name, url]) => ({
+      name,
+      system: "kafka",
+      brokers: kafka.brokers,
+      connect: { url },
+    }));
+    observer = createPlainObserver({
+      profiles: [{ name: "p", agents: { mask: ["email"] }, connections }],
+      timeoutMs: TIMEOUT_MS,
+    });
+  });
+
+  after(async () => {
+    await Promise.all([session?.close(), observer?.dispose(), producer.disconnect()]);
+    try {
+      for (const name of [FAILING, WORKING]) await ask(name, "DELETE");
+      await admin.deleteTopics({ topics: [TOPIC] });
+      await Promise.allSettled([GROUP, TOPIC].map((group) => admin.deleteGroups([group])));
+    } finally {
+      await Promise.all([worker?.stop(), admin.disconnect()]);
+    }
+  });
+
+  keepsTheContract(() => session, at("connectors", FAILING));
+
+  it("shows the connector as failed, with the root cause first", async () => {
+    assert.ok((await allNodes(session, at(), 10)).some(({ label }) => label === "Connectors"));
+    assert.deepEqual(
+      (await allNodes(session, at("connectors"), 1)).map((node) => [node.label, node.tone, detail(node)]),
+      [
+        [FAILING, "error", `FAILED · ${CAUSE} · sink · 0/1 tasks running`],
+        [WORKING, undefined, "RUNNING · sink · 1/1 tasks running"],
+      ],
+    );
+    const { json } = await document(session, "connectors", FAILING);
+    assert.deepEqual([Object.entries(json)[0], json.state, json.topics], [["error", CAUSE], "FAILED", [TOPIC]]);
+    assert.equal(facts(await session.describe(at("connectors", FAILING), NEVER))["Root cause"], CAUSE);
+    assert.equal((await document(session, "connectors", WORKING)).json.group, TOPIC);
+    assert.equal(await session.find(at("connectors", FAILING, "1"), NEVER), undefined);
+  });
+
+  it("masks the password in each document", async () => {
+    for (const part of [[], ["0"], ["configuration"]]) {
+      const { text } = await document(session, "connectors", FAILING, ...part);
+      assert.ok(!text.includes(PASSWORD) && text.includes("//db/shop?password=•••&ssl=true"), text);
+    }
+  });
+
+  it("gives the failure as the reason for the lag", () =>
+    eventually(async () => {
+      const {
+        groups: [group],
+      } = await runOperation(observer, TEXT_ADDRESSES, "lag", `cluster://p/kafka/groups/${GROUP}`, {});
+      assert.deepEqual([group?.verdict.state, group?.lag], ["STOPPED", "2"]);
+      assert.ok(group?.verdict.text.startsWith(`Task 0 of connector ${FAILING} failed: ${CAUSE}.`));
+    }));
+
+  it("keeps the masked fields of a quoted record from agents", async () => {
+    const call = async (name: "lag" | "list" | "decode" | "describe", path: string) =>
+      JSON.stringify(
+        await runOperation(observer, { ...TEXT_ADDRESSES, isAgent: true }, name, `cluster://p/kafka/${path}`, {}),
+      );
+    const results = [
+      await eventually(
+        "the failure",
+        () => call("lag", `groups/${GROUP}`),
+        (result) => result.includes("Column address"),
+      ),
+      await call("list", "connectors"),
+      await call("list", `connectors/${FAILING}`),
+      await call("decode", `connectors/${FAILING}`),
+      await call("describe", `connectors/${FAILING}`),
+    ];
+    console.log(
+      "DBG",
+      results.map((r) => r.slice(0, 900)),
+    );
+    for (const result of results) assert.ok(!result.includes("ana@") && !result.includes(PASSWORD), result);
+  });
+
+  it("reads the lag beside a dead Connect, and says what is unchecked", async () => {
+    await assert.rejects(runOperation(observer, TEXT_ADDRESSES, "list", "cluster://p/dead/connectors", {}), {
+      code: "unavailable",
+      message: /Kafka Connect at .* refused/,
+    });
+    const { groups, unchecked } = await runOperation(
+      observer,
+      TEXT_ADDRESSES,
+      "lag",
+      `cluster://p/dead/groups/${GROUP}`,
+      {},
+    );
+    assert.equal(groups[0]?.lag, "2");
+    assert.match(unchecked.join(), /Kafka Connect at/);
+  });
+});
