@@ -3,7 +3,7 @@ import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
 import { SentLog } from "../core/contract/sent";
 import type { Connection, Session, SessionContext, System } from "../core/contract/system";
 import { endable, timedOut } from "../core/deadline";
-import { errorMessage, Failure, hasCode, isFailure, isUnanswered, unexpected } from "../core/failure";
+import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from "../core/failure";
 import { getOrCreate } from "../core/group-by";
 import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
@@ -331,10 +331,6 @@ export class SessionPool {
 const LONGER = 1.05;
 /** A session starts its own timer later than the pool, after its code has loaded. That delay does not scale with the timeout. */
 const GRACE_MS = 250;
-
-/** Whether a failure concerns the whole connection and not just one item in it. */
-const isBroken = (failure: Failure): boolean =>
-  isUnanswered(failure) || failure.code === "authentication" || failure.code === "protocol";
 
 /** The same for all addresses of a connection. The id of a profile has no slash. */
 export const connectionKey = ({ profile, connection }: Pick<Address, "profile" | "connection">): string =>

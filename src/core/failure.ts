@@ -188,6 +188,10 @@ const UNANSWERED: ReadonlySet<FailureCode> = new Set([
 /** Whether the server did not answer at all, so that further requests on this connection would fail as well. */
 export const isUnanswered = (error: unknown): boolean => isFailure(error) && UNANSWERED.has(error.code);
 
+/** Whether a failure concerns the whole connection and not just one item in it. */
+export const isBroken = (failure: Failure): boolean =>
+  isUnanswered(failure) || failure.code === "authentication" || failure.code === "protocol";
+
 /** The failure to report for several servers: a rejected login or setting explains more than a missing response. */
 export const pickBestFailure = (failures: readonly Failure[]): Failure | undefined =>
   failures.find((failure) => !isUnanswered(failure)) ?? failures[0];

@@ -1,4 +1,5 @@
 import type { Address } from "../address";
+import type { FailureLink } from "../failure";
 import type { Text } from "../text";
 import type { StreamsSample, TrafficSample } from "./queue-progress";
 
@@ -137,6 +138,8 @@ export interface GroupSample {
   /** from `ConsumerFailures`; it may quote a record */
   readonly failure?: Text;
   readonly problem?: Problem;
+  /** helps to find the cause of its problem, or that of a partition */
+  readonly link?: FailureLink;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Connection, Session, SessionContext } from "../../core/contract/sy
 import { text } from "../../core/text";
 import { toHostMap } from "../kit/fields";
 import { verified } from "../kit/verified-session";
+import { withAcls } from "./acls/session";
 import { Caches, runCalls } from "./call-context";
 import { kafkaChanges } from "./changes/source";
 import { announcedServers, clusterRights } from "./client/brokers";
@@ -87,5 +88,5 @@ export async function openSession(connection: Connection, context: SessionContex
   const discovery = run(opening, (call) => fetchMetadata(call.cluster, [])).catch(async (error: unknown) => {
     throw await explainMissingLogin(error, options, opening);
   });
-  return verified(withConnectors(session, connection, context), discovery);
+  return verified(withAcls(withConnectors(session, connection, context), run), discovery);
 }

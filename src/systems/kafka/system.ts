@@ -88,6 +88,8 @@ export const kafka: System = {
       "kafka.version",
       "kafka.connectors",
       "kafka.connectorConfiguration",
+      "kafka.acls",
+      "kafka.acl",
     ],
   },
   names: declareListedNames([

@@ -1,11 +1,13 @@
 import type { Address } from "../../../core/address";
 import type { Connection, Session, SessionContext } from "../../../core/contract/system";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
 import { ConnectClient } from "./client";
 import { Connectors } from "./connectors";
 import { CONNECTORS } from "./nodes";
 import { CONNECT } from "./service";
 
-type BrokerSession = Session & Required<Pick<Session, "probe" | "lag" | "rights" | "readValue">>;
+type BrokerSession = Session & Required<Pick<Session, "probe" | "lag" | "rights" | "readValue" | "search">>;
 
 const isConnectAddress = ({ path }: Address): boolean => path[0] === CONNECTORS;
 
@@ -35,6 +37,13 @@ export function withConnectors<S extends BrokerSession>(
       const signals = await session.probe(levels, signal);
       const own = connectors.probe();
       return signals.map((other, index) => (isOwn[index] ? own : other));
+    },
+    search: {
+      async search(address, request, signal) {
+        if (isConnectAddress(address))
+          throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
+        return session.search.search(address, request, signal);
+      },
     },
     lag: { ...session.lag, readFailures: (signal) => connectors.readFailures(signal) },
     rights: async (signal) => (await Promise.all([session.rights(signal), connectors.checkLogin(signal)])).flat(),

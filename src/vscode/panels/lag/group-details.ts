@@ -3,6 +3,7 @@ import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
 import type { Section, Sentence, Series } from "../../../webview/panel/protocol";
+import { writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
 import { isTrouble, TableWriter } from "../table-writer";
 import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
@@ -44,7 +45,7 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
   const verdicts = partitions.map((partition) => partition.verdict);
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
   const lines = [
-    ...line(headline(group), groupTone(group)),
+    ...line(headline(group), sample.failure ? "error" : groupTone(group)),
     ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) => line(first?.text, VERDICT[state].tone)),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
     // Without partitions, the verdict itself gives the reason.
@@ -54,6 +55,7 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
         text("The group has left {0}, which does not count for its verdict.", sample.leftTopics.join(", ")),
       "muted",
     ),
+    ...(sample.link ? [{ text: "", ...writeFailureLink(sample.link, (title) => write.say(title)) }] : []),
   ];
   return { kind: "sentences", id: "verdict", lines };
 }

@@ -11,14 +11,14 @@ describe("a silent Kafka Connect", () => {
     const listConnectors = () => new Promise<[]>((resolve) => requests.push(resolve));
     const list = new ConnectorList({ name: text("Kafka Connect"), listConnectors }, NEVER, clock);
     const first = list.readIfQuick(NEVER);
-    await clock.advance(2_000);
+    await clock.pass(2_000);
     for (const result of [await first, await list.readIfQuick(NEVER)])
       assert.match(String(result), /not responded yet/);
     assert.equal(requests.length, 1);
     requests[0]?.([]);
     await list.refresh();
     assert.deepEqual(await list.readIfQuick(NEVER), []);
-    await clock.advance(60_000);
+    await clock.pass(60_000);
     assert.match(String(await list.readIfQuick(NEVER)), /not responded yet/);
   });
 });

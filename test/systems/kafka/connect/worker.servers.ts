@@ -131,10 +131,6 @@ describe("a Kafka Connect worker with a failing sink", () => {
       await call("decode", `connectors/${FAILING}`),
       await call("describe", `connectors/${FAILING}`),
     ];
-    console.log(
-      "DBG",
-      results.map((r) => r.slice(0, 900)),
-    );
     for (const result of results) assert.ok(!result.includes("ana@") && !result.includes(PASSWORD), result);
   });
 
