@@ -60,7 +60,7 @@ export type ConsoleResult =
   /** Nothing was sent. A write needs `ConsoleSource.plan`. */
   | { readonly kind: "blank" | "write" }
   | { readonly kind: "refused"; readonly why: Text }
-  /** Only the size was read. The key opens in pages: as a table if it `hasEntries`, and otherwise as a document. */
+  /** The key opens in pages instead: as a table if it `hasEntries`, and otherwise as a document. */
   | { readonly kind: "tooLarge"; readonly why: Text; readonly key: Address; readonly hasEntries: boolean };
 
 export interface ConsoleResponse {

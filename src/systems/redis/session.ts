@@ -7,6 +7,7 @@ import { RedisChanges } from "./changes/source";
 import { withChannels } from "./channels/session";
 import { tryCommands } from "./client/rights";
 import { clusterServers } from "./client/servers";
+import { RedisConsole } from "./console/source";
 import { KeyDocuments } from "./documents/key-documents";
 import { KeyReader } from "./documents/key-reader";
 import { redisEdits } from "./edits/source";
@@ -47,6 +48,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const beforeOpening = (address: Address, signal: AbortSignal) =>
     reads instanceof ReplicaReads ? undefined : locks.beforeOpening(opened, address, signal);
   const documents = new KeyDocuments(opened, reads, access, decoder);
+  const commands = new RedisConsole(tree, locks, decoder);
 
   const session = {
     decoder,
@@ -61,6 +63,7 @@ export async function openSession(connection: Connection, context: SessionContex
       locks,
       decoder,
     ),
+    console: commands,
     edits: redisEdits(tree, decoder),
     exports: redisExports(opened, locks),
     entries: {
@@ -95,6 +98,7 @@ export async function openSession(connection: Connection, context: SessionContex
     servers: async (signal) => clusterServers(connection.values, await opened.deployment.nodes(signal)),
     async close() {
       tree.keyspaces.close();
+      commands.close();
       health.close();
       locks.close();
       reads.close();

@@ -53,6 +53,7 @@ export const redis: System = {
     parseTyped,
   ),
   loadMembers: () => import("./members"),
+  loadConsole: async () => (await import("./console/language")).language,
   disclosure: {
     plainKinds: [
       "redis.database",

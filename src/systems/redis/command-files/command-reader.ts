@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { size, type Text, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
-import { type ByteString, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
+import { type ByteString, COMMENT, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
 
 /** A command is in memory several times: as it was read, as words, and as a request. */
 const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
@@ -10,8 +10,6 @@ const PAGE_BYTES = 16 * 1024;
 /** The objects of a batch with about this many words are collected before they reach the old heap. */
 const BATCH_WORDS = 2_000;
 const [LINE_FEED, RETURN, DOLLAR, STAR, ZERO] = [0x0a, 0x0d, 0x24, 0x2a, 0x30];
-/** redis-cli has no comments, but people write them, since it only prints an error. */
-const COMMENT = /^[ \t]*(?:#|\/\/|--)/;
 const JSON_START = /^[ \t]*[[{]/;
 const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
 

@@ -18,6 +18,9 @@ export interface LineProblem extends LineSpan {
 export const MAX_WORDS = 250_000;
 export const TOO_MANY_WORDS = text("The command has more than {0} words. Split it into several.", count(MAX_WORDS));
 
+/** redis-cli has no comments, but people write them, since it only prints an error. */
+export const COMMENT = /^[ \t]*(?:#|\/\/|--)/;
+
 const [QUOTE, APOSTROPHE, BACKSLASH] = [0x22, 0x27, 0x5c];
 const ESCAPES: Readonly<Record<string, number>> = { n: 0x0a, r: 0x0d, t: 0x09, b: 0x08, a: 0x07 };
 /** A vertical tab or a form feed is skipped between words, but does not end one. */

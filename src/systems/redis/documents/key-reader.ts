@@ -69,14 +69,22 @@ export class KeyReader {
     return [[Buffer.from(DECODED_MEMBER), decodedJson(contents, { indent: "    ", maxLength: MAX_MEMBER_BYTES })]];
   }
 
+  /** The name of a field as JSON; undefined if decoding adds nothing. Rules do not apply to names. */
+  async decodeName(name: Uint8Array): Promise<string | undefined> {
+    const source = { ...keyValue(this.key), role: "header" } as const;
+    if (!mayBeEncoded(name, source, UNDECODED)) return undefined;
+    const decoding = await this.decoder?.decode(name, source);
+    this.hasEncodedMembers ||= !decoding;
+    return decoding && !isAsWritten(decoding) ? decodedMemberJson(name, decoding) : undefined;
+  }
+
   /** Fields and values as JSON. The values are JSON already. */
   async pairs(pairs: readonly Pair[], indent?: string): Promise<string> {
     const source = { ...keyValue(this.key), role: "header" } as const;
     const decoded = new Map<Uint8Array, string>();
     for (const [name] of pairs.filter(([name]) => mayBeEncoded(name, source, UNDECODED))) {
-      const decoding = await this.decoder?.decode(name, source);
-      if (!decoding) this.hasEncodedMembers = true;
-      else if (!isAsWritten(decoding)) decoded.set(name, decodedMemberJson(name, decoding));
+      const json = await this.decodeName(name);
+      if (json) decoded.set(name, json);
     }
     return pairsJson(pairs, indent, decoded);
   }

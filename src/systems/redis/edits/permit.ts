@@ -1,6 +1,7 @@
 import type { AllowedRequests } from "../../../core/contract/system";
 import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
+import { SENT_READS } from "../console/reads";
 import { KEY_WRITES, TEMPORARY_WRITES } from "../transfer/permit";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
@@ -127,6 +128,7 @@ export const allowed: readonly AllowedRequests[] = [
   { names: [...HANDSHAKE, ...ALLOWED] },
   { when: "to be notified of changes to watched locks", names: [`CONFIG GET ${NOTIFICATIONS}`, "SUBSCRIBE"] },
   { when: "to listen to a channel, on request", names: ["PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"] },
+  { when: "for a line that you run in the console", names: [...SENT_READS].filter((name) => !ALLOWED.has(name)) },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
   { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
   { when: `in an import or a restore ${MAY_EDIT}`, names: KEY_WRITES },

@@ -1,5 +1,5 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { EditSource } from "../../../core/contract/edit";
+import type { EditPlan, EditSource } from "../../../core/contract/edit";
 import { hasCode } from "../../../core/failure";
 import { type EditSourceOptions, editSource } from "../../kit/edits";
 import { allowLooking, type Permit } from "../allowed";
@@ -48,6 +48,17 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
     import: transfers.import,
     restore: transfers.restore,
   };
+}
+
+/** Plans a draft that writes as an import does. */
+export function planAsImport(
+  tree: RedisTree,
+  decoder: ValueDecoder | undefined,
+  signal: AbortSignal,
+  draft: RedisEditKind["draft"],
+): Promise<EditPlan> {
+  const kinds = { draft: { form: async () => [], draft } };
+  return editSource({ ...buildOptions(tree, decoder, () => allowImports), kinds }).plan("draft", [], {}, signal);
 }
 
 function buildOptions(

@@ -1,0 +1,73 @@
+import { utf8 } from "../../../core/bytes";
+import type { ConsoleCommand, ConsoleLanguage, TypedWord } from "../../../core/contract/console";
+import { type ByteString, COMMENT, type LineSpan, splitLine } from "../command-files/split-line";
+import { parseTarget } from "../tree/target";
+import { findName, fromByteString, parseLine, toByteString, WRITES } from "./parse-line";
+import { READS } from "./reads";
+import { matchSyntax } from "./syntax";
+
+const commands = [...READS, ...WRITES].map(([name, { syntax }]) => ({ name, syntax, isWrite: WRITES.has(name) }));
+
+export const language: ConsoleLanguage = {
+  commands,
+  findWord,
+  classify(line) {
+    const parsed = parseLine(line);
+    if (parsed.kind === "refused") return parsed;
+    const database = parsed.kind === "read" && parsed.call.name === "SELECT" && parsed.call.args[0];
+    return database ? { kind: "select", database } : { kind: parsed.kind };
+  },
+  quoteKey(address) {
+    const target = parseTarget(address);
+    return target?.kind === "key" ? quoteWord(target.key) : undefined;
+  },
+};
+
+function quoteWord(bytes: Buffer): string {
+  const decoded = utf8(bytes);
+  const isVisible = decoded !== undefined && !/(?! )[\p{C}\p{Z}]/u.test(decoded) && bytes.equals(Buffer.from(decoded));
+  if (isVisible && /^[^ "']+$/.test(decoded) && !COMMENT.test(decoded)) return decoded;
+  const escaped = (isVisible ? decoded : bytes.toString("latin1")).replace(/["\\]/g, "\\$&");
+  const toHex = (byte: string) => `\\x${Buffer.from(byte, "latin1").toString("hex")}`;
+  return `"${isVisible ? escaped : escaped.replace(/[^ -~]/g, toHex)}"`;
+}
+
+/** Splits a line whose last quote may still be open. */
+function splitUnfinished(bytes: ByteString) {
+  for (const quote of ["", '"', "'"]) {
+    const spans: LineSpan[] = [];
+    const words = splitLine(bytes + quote, spans);
+    if (Array.isArray(words)) return { words, spans };
+  }
+  return undefined;
+}
+
+function findWord(line: string, offset: number): TypedWord | undefined {
+  const [bytes, before] = [toByteString(line), toByteString(line.slice(0, offset))];
+  const split = COMMENT.test(line) ? undefined : splitUnfinished(before);
+  if (!split) return undefined;
+  const { words, spans } = split;
+  if ((spans.at(-1)?.end ?? -1) < before.length) words.push("");
+  const index = words.length - 1;
+  const start = spans[index]?.start ?? before.length;
+  const whole: LineSpan[] = [];
+  splitLine(bytes, whole);
+  const toOffset = (at: number) => fromByteString(bytes.slice(0, at)).length;
+  const end = toOffset(whole.find((span) => span.start === start)?.end ?? before.length);
+  const name = findName(words);
+  const command = commands.find((known) => known.name === name);
+  const named = name.split(" ").length;
+  if (index < named) {
+    const typed = fromByteString(words.join(" "));
+    return { role: "command", start: toOffset(spans[0]?.start ?? start), end, typed, command };
+  }
+  const role = command && endsWithKey(command, words.slice(named)) ? "key" : "other";
+  return { role, start: toOffset(start), end, typed: fromByteString(words[index] ?? ""), command };
+}
+
+function endsWithKey({ syntax, isWrite }: ConsoleCommand, args: readonly ByteString[]): boolean {
+  const at = args.length - 1;
+  if (!isWrite) return matchSyntax(syntax, args).roles[at] === "key";
+  if (syntax === "key value …") return at % 2 === 0;
+  return syntax === "key …" || syntax.split(" ").indexOf("key") === at;
+}

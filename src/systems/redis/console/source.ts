@@ -1,0 +1,153 @@
+import { type Address, child } from "../../../core/address";
+import type { ConsoleLine, ConsoleResponse, ConsoleResult, ConsoleSource } from "../../../core/contract/console";
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import { gap } from "../../../core/coverage";
+import { formatReason, isFailure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { describeIdleReset } from "../../kit/search/trace";
+import type { Command } from "../allowed";
+import type { Opened } from "../client/connect";
+import { arrayIn, bytesListIn, type Reply } from "../client/replies";
+import { memberJson } from "../documents/json-text";
+import { KeyReader } from "../documents/key-reader";
+import type { RedisLocks } from "../locks/source";
+import { readsFromReplicas } from "../replicas/read-fields";
+import type { RedisTree } from "../tree/redis-tree";
+import { type KeyTarget, requireTarget } from "../tree/target";
+import { ConsoleConnection } from "./connection";
+import { parseLine } from "./parse-line";
+import type { ReadCall } from "./read-call";
+import { formatObject, ResponseJson } from "./response-json";
+import { scanKeys } from "./scan-keys";
+import { explainError, type ReadOutcome, sendRead } from "./send-read";
+import { checkSize, type OversizedRead } from "./size-check";
+
+type ConsoleDatabase = Pick<KeyTarget, "db" | "database">;
+
+const OK: ConsoleResponse = { kind: "response", json: '"OK"', links: [], keys: [], notes: [], gaps: [] };
+
+export class RedisConsole implements ConsoleSource {
+  private readonly connection: ConsoleConnection;
+
+  constructor(
+    private readonly tree: RedisTree,
+    private readonly locks: RedisLocks,
+    private readonly decoder?: ValueDecoder,
+  ) {
+    this.connection = new ConsoleConnection(tree.connection.values, tree.context);
+  }
+
+  async run(at: Address, line: string, signal: AbortSignal): Promise<ConsoleResult> {
+    const parsed = parseLine(line);
+    if (parsed.kind === "refused") return { kind: "refused", why: parsed.problem.message };
+    if (parsed.kind !== "read") return { kind: parsed.kind };
+    const { call } = parsed;
+    const { deployment } = this.tree.opened;
+    const place = this.findDatabase(at);
+    const [argument = ""] = call.args;
+    if (call.name === "SELECT") {
+      // Each database has its own connection, which selects it when it opens. A denied PING proves as much as a PONG.
+      const [node] = await deployment.nodes(signal);
+      await node?.batch(Number(argument), [["PING"]], signal);
+      return OK;
+    }
+    if (call.name === "KEYS") {
+      const { keys, notes, gaps } = await scanKeys(this.tree, place.db, Buffer.from(argument, "latin1"), signal);
+      const response = await toResponse(call, [], place.database, { reply: keys });
+      return { ...response, notes, gaps: [...gaps, ...response.gaps] };
+    }
+    if (call.name === "SCAN" && deployment.mode === "cluster")
+      return {
+        kind: "refused",
+        why: text("In a cluster, SCAN sees only one node. Use KEYS, which the console answers by scanning all."),
+      };
+    return this.connection.use(signal, async (opened) => {
+      const readers = call.keys.map((key) => new KeyReader(opened.deployment, place.db, key, signal, this.decoder));
+      try {
+        return await this.read(opened, place, call, readers, signal);
+      } catch (error) {
+        throw await explainError(error, call, readers);
+      }
+    });
+  }
+
+  async plan(at: Address, lines: readonly ConsoleLine[], signal: AbortSignal) {
+    const { planWrites } = await import("./plan-writes");
+    return planWrites(this.tree, this.decoder, this.findDatabase(at).database, lines, signal);
+  }
+
+  close(): void {
+    this.connection.close();
+  }
+
+  private findDatabase(at: Address): ConsoleDatabase {
+    const target = requireTarget(at);
+    const { home } = this.tree.opened;
+    return target.kind === "root" ? { db: home, database: child(at, `${home}`) } : target;
+  }
+
+  private async read(
+    opened: Opened,
+    { db, database }: ConsoleDatabase,
+    call: ReadCall,
+    readers: readonly KeyReader[],
+    signal: AbortSignal,
+  ): Promise<ConsoleResult> {
+    const leavesTrace = call.spec.types !== undefined && !opened.noTouch;
+    if (leavesTrace)
+      await Promise.all(
+        call.keys.map((key) => this.locks.beforeOpening(this.tree.opened, child(database, key), signal)),
+      );
+    const oversized = await checkSize(call, readers);
+    const maxEntries = oversized?.maxEntries ?? 0;
+    if (oversized && !maxEntries) return offerPages(database, oversized);
+    const command: Command = oversized ? [...call.command, "COUNT", `${maxEntries + 1}`] : call.command;
+    const outcome = await sendRead(opened.deployment, db, call, command, signal);
+    if (oversized && "reply" in outcome && arrayIn(outcome.reply).length > maxEntries)
+      return offerPages(database, oversized);
+    const notes = [
+      "reply" in outcome && outcome.node !== undefined && text("The slot belongs to {0}.", outcome.node),
+      readsFromReplicas(this.tree.connection.values) && text("The console does not use “readFrom”, except for KEYS."),
+      leavesTrace && !this.tree.context.allowsTrace?.() && describeIdleReset(readers.length, true),
+    ].filter((note) => note !== false);
+    return { ...(await toResponse(call, readers, database, outcome)), notes };
+  }
+}
+
+const offerPages = (database: Address, { key, why, hasEntries }: OversizedRead): ConsoleResult => ({
+  kind: "tooLarge",
+  key: child(database, key),
+  why,
+  hasEntries,
+});
+
+async function toResponse(
+  call: ReadCall,
+  readers: readonly KeyReader[],
+  database: Address,
+  outcome: ReadOutcome,
+): Promise<ConsoleResponse> {
+  const writer = new ResponseJson(call, readers);
+  if ("reply" in outcome) {
+    const json = await writer.format(outcome.reply);
+    const links = call.spec.shape === "keys" ? linkKeys(call, outcome.reply, json, database) : [];
+    return { ...OK, json, links, keys: call.keys.map((key) => child(database, key)), gaps: writer.gaps };
+  }
+  const members: [string, string][] = [];
+  for (const [node, reply] of outcome.byNode) if (!isFailure(reply)) members.push([node, await writer.format(reply)]);
+  const missing = outcome.byNode.flatMap(([, reply]) => (isFailure(reply) ? [gap(formatReason(reply))] : []));
+  return { ...OK, json: formatObject(members), gaps: [...missing, ...writer.gaps] };
+}
+
+function linkKeys(call: ReadCall, reply: Reply, json: string, database: Address): ConsoleResponse["links"] {
+  const names = call.has("cursor") ? arrayIn(reply)[1] : reply;
+  // A key may have the same name as the cursor.
+  let from = call.has("cursor") ? json.indexOf(",") : 0;
+  return (Buffer.isBuffer(names) ? [names] : bytesListIn(names ?? [])).flatMap((name) => {
+    const written = memberJson(name);
+    const offset = json.indexOf(written, from);
+    if (offset < 0) return [];
+    from = offset + written.length;
+    return [{ offset, length: written.length, address: child(database, name) }];
+  });
+}
