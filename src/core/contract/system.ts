@@ -285,6 +285,8 @@ export interface PageRequest {
   readonly withParent?: boolean;
   /** true: a tree repeats the listing after `Session.probe`. The page is at least as new as that, or has `listedAt` */
   readonly isPoll?: boolean;
+  /** true: the caller is a tree, which also gets the rows that the released lists of programs lack */
+  readonly isTree?: boolean;
 }
 
 export interface Page {
@@ -345,6 +347,8 @@ export interface Node {
   readonly iconColor?: string;
   readonly tone?: Tone;
   readonly expandable: boolean;
+  /** true: a tree has rows below it even if it is not `expandable`; see `PageRequest.isTree` */
+  readonly hasTreeRows?: boolean;
   /** true where `read` gives a document */
   readonly readable: boolean;
   /** true if the document is the raw bytes of a value or file, so that a hex dump is useful */
