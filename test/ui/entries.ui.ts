@@ -197,7 +197,7 @@ describe("the table of a collection, in the single tree", () => {
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {
     const entries = await view.entries("shop", "Redis");
-    for (const entry of ["Search…", "Go to Key…", "New Key…", "Lock Status", "Open Console"])
+    for (const entry of ["Search…", "New Key…", "Lock Status", "Open Console"])
       assert.ok(entries.includes(entry), `${entries}`);
     assert.ok(!entries.some((entry) => /Topic|Open as Table/.test(entry)), `${entries}`);
     await workbench.runCommand("Cluster Observer: Toggle Single Tree");

@@ -1,0 +1,123 @@
+// @needs own:redis @core
+
+import assert from "node:assert/strict";
+import type { Redis } from "ioredis";
+import { formatAddress } from "../../../src/core/address";
+import type { ConsoleLanguage } from "../../../src/core/contract/console";
+import { inEnglish } from "../../../src/core/text";
+import { runScript } from "../../../src/observer/console/run-script";
+import { parseScript } from "../../../src/observer/console/script";
+import { Transcript } from "../../../src/observer/console/transcript";
+import { createObserver, type Observer } from "../../../src/observer/observer";
+import { redis } from "../../../src/systems/redis/system";
+import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
+import { testHost } from "../test-host";
+
+const DEV = "# Target: cluster://dev/redis";
+
+describe("the script of a console", () => {
+  let server: OwnServer;
+  let client: Redis;
+  let observer: Observer;
+  let language: ConsoleLanguage;
+
+  before(async () => {
+    server = await ownServer();
+    client = writer(server, 2);
+    language = (await redis.loadConsole?.()) ?? assert.fail();
+    const connections = [{ system: "redis", url: `redis://127.0.0.1:${server.port}/2` }];
+    const value = [
+      { name: "dev", access: "edit", connections },
+      { name: "live", connections },
+    ];
+    observer = createObserver(
+      testHost({ sources: (name) => (name === "profiles" ? [{ origin: "user", value }] : []) }),
+    );
+  });
+
+  beforeEach(() => client.flushall());
+
+  after(async () => {
+    await observer?.dispose();
+    client?.disconnect();
+    await server?.stop();
+  });
+
+  const listTargets = (source: string) =>
+    parseScript(observer, language, source)
+      .filter(({ kind }) => kind === "read")
+      .map(({ target }) => ("path" in target ? `${target.profile}/${target.path}` : "none"));
+
+  async function run(lines: readonly string[], { confirms = true, signal = new AbortController().signal } = {}) {
+    const transcript = new Transcript(inEnglish, (target) => `db${target?.path}`);
+    let plans = 0;
+    await runScript(observer, parseScript(observer, language, lines.join("\n")), {
+      show: (step) => transcript.add(step),
+      read: (task) => task(() => {}, signal),
+      async edit(_target, planner) {
+        const plan = await planner(() => {}, signal);
+        plans++;
+        return confirms ? plan.apply(() => {}, signal) : undefined;
+      },
+    });
+    return { text: transcript.text, links: transcript.links, plans };
+  }
+
+  it("gives a line the nearest target and SELECT above it, with any line ends", () => {
+    const lines = ["PING", DEV, "PING", "select 5", "PING", " #target:cluster://LIVE/redis/1/ ", "PING"];
+    for (const end of ["\n", "\r\n", "\r"])
+      assert.deepEqual(listTargets(lines.join(end)), ["none", "dev/2", "dev/5", "live/1"]);
+  });
+
+  it("does not fall back to an earlier target after a wrong one", () => {
+    for (const wrong of ["", "live", "gone/redis/0", "live/kafka", "live/redis/x", "live/redis/0/key", "live/%"])
+      assert.deepEqual(listTargets(`${DEV}\n# Target: cluster://${wrong}\nSELECT 1\nPING`), ["none"], wrong);
+  });
+
+  it("plans consecutive writes together, and keeps the order of reads and writes", async () => {
+    const { text, plans } = await run([
+      DEV,
+      "GET a",
+      "SET a one",
+      "# note",
+      "SET b two",
+      "GET a",
+      "SELECT 3",
+      "SET c x",
+    ]);
+    assert.equal(plans, 2, text);
+    assert.match(text, /^# db2\n> GET a\n.*^null$.*> SET b two.*^"one"$.*# db3/ms);
+    assert.deepEqual(await client.mget("a", "b", "c"), ["one", "two", null]);
+    assert.match(await client.info("keyspace"), /db3:keys=1/);
+  });
+
+  it("runs no line if one is refused", async () => {
+    const { text, plans } = await run([DEV, "SET a 1", "GET a", "BLPOP a 0"]);
+    assert.match(text, /> BLPOP a 0\n! Not run: .*2 other lines were not run/s);
+    assert.equal(plans, 0);
+  });
+
+  it("stops at an error, a cancellation, a declined plan, and a write in a read-only profile", async () => {
+    await client.set("word", "x");
+    for (const { text } of [
+      await run([DEV, "LLEN word", "SET a 1"]),
+      await run([DEV, "PING", "SET a 1"], { signal: AbortSignal.abort() }),
+      await run([DEV, "SET a 1", "PING"], { confirms: false }),
+      await run(["# Target: cluster://live/redis", "SET a 1", "PING"]),
+    ])
+      assert.match(text, /^! .*1 other line was not run/ms);
+    assert.equal(await client.exists("a"), 0);
+  });
+
+  it("links the keys of lines and of responses", async () => {
+    await client.set("名😀", "x");
+    const { text, links } = await run([DEV, "GET 名😀", "KEYS *"]);
+    assert.deepEqual(
+      links.map(({ offset, length, address }) => [
+        text.slice(offset, offset + length).replaceAll('"', ""),
+        formatAddress(address),
+      ]),
+      Array(2).fill(["名😀", "cluster://dev/redis/2/名😀"]),
+    );
+  });
+});
