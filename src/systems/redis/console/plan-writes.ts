@@ -3,7 +3,7 @@ import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ConsoleLine } from "../../../core/contract/console";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { EditPlan } from "../../../core/contract/edit";
+import type { Answers, EditPlan } from "../../../core/contract/edit";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { Failure, isFailure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
@@ -39,10 +39,14 @@ export async function planWrites(
   if (steps.length > MAX_STEPS)
     throw invalid(text("These are too many writes for the console. Import them as a file."));
   const targets = [...new Set(steps.map(({ key }) => key))].map((key) => child(database, Buffer.from(key, "latin1")));
-  const edits = redisEdits(tree, decoder);
-  if (steps.every(({ kind }) => kind === "delete")) return edits.plan("delete", targets, {}, signal);
+  const planEdit = async (id: string, answers: Answers): Promise<EditPlan> => {
+    const plan = await redisEdits(tree, decoder).plan(id, targets, answers, signal);
+    // In the tree, the selected row shows the database.
+    return { ...plan, detail: [text("Database {0}.", database.path.join()), ...plan.detail] };
+  };
+  if (steps.every(({ kind }) => kind === "delete")) return planEdit("delete", {});
   const [ttl, ...otherTtls] = new Set(steps.map(toTypedTtl));
-  if (ttl && otherTtls.length === 0) return edits.plan("setTtl", targets, { ttl }, signal);
+  if (ttl && otherTtls.length === 0) return planEdit("setTtl", { ttl });
   return planAsImport(tree, decoder, signal, (context) => draftWrites(context, database, lines, steps));
 }
 

@@ -10,6 +10,7 @@ export type ReadExtent =
   | "range"
   | "scores"
   | "names"
+  | "fields"
   | "ids"
   | "search"
   | "intersection"
@@ -106,11 +107,11 @@ export const READS: ReadonlyMap<string, ReadSpec> = new Map([
   ...declareReads(["hash"], {
     HEXISTS: "key field",
     HEXPIRETIME: FIELDS,
-    HGET: read("key field", "values"),
+    HGET: read("key field", "values", "fields"),
     HGETALL: read("key", "pairs", "whole"),
     HKEYS: read("key", "fields", "whole"),
     HLEN: "key",
-    HMGET: read("key field …", "values"),
+    HMGET: read("key field …", "values", "fields"),
     HPEXPIRETIME: FIELDS,
     HPTTL: FIELDS,
     HRANDFIELD: sampled("key [count] [WITHVALUES]", "fields"),

@@ -83,6 +83,10 @@ async function measureKey(call: ReadCall, reader: KeyReader): Promise<KeyCost> {
   const type = textIn(await reader.ask("TYPE"));
   // The command itself reports a wrong type.
   if (!types?.includes(type)) return nothing;
+  if (extent === "fields") {
+    const lengths = await reader.askAll(call.args.slice(1).map((field) => ["HSTRLEN", Buffer.from(field, "latin1")]));
+    return { ...nothing, visited: lengths.length, bytes: lengths.map(numberIn).reduce((sum, one) => sum + one) };
+  }
   const lengthCommand = LENGTHS[type];
   if (!lengthCommand) return isOnePath(call) ? nothing : { ...nothing, bytes: (await reader.memory()) ?? 0 };
   const length = numberIn(await reader.ask(lengthCommand));
@@ -110,6 +114,7 @@ async function countSelected(call: ReadCall, reader: KeyReader, length: number):
   const wanted = call.getNumber("count");
   const bounds = call.args.slice(1, 3);
   if (extent === "sample") return Math.abs(Math.min(length, wanted ?? 1));
+  if (extent === "ids") return Math.max(0, Math.min(length, wanted ?? length));
   if (extent === "range") {
     const [start = 0, stop = 0] = bounds.map(Number).map((index) => (index < 0 ? length + index : index));
     // The server refuses what is no number.

@@ -1,0 +1,144 @@
+// @needs own:redis python conda
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import type { Redis } from "ioredis";
+import { fetchFromConda } from "../../../../dev/servers/conda";
+import { LIBS } from "../../../../dev/servers/folders";
+import { redisCli } from "../../../../dev/servers/redis";
+import { valkeyProgram } from "../../../../dev/servers/valkey";
+import type { Session } from "../../../../src/core/contract/system";
+import { isFailure, orUnknown } from "../../../../src/core/failure";
+import { READS } from "../../../../src/systems/redis/console/reads";
+import { say } from "../../../support/session";
+import { opened } from "../opened";
+import { type OwnServer, ownServer, writer } from "../own-server";
+import { plan, readJson, respond, run } from "./typing";
+
+const split = (script: string) => script.split(/[;\n]\s*/);
+
+const SEED = `SET s hello; SET n 42; SET e "" EXAT 9000000000; HSET h a x b 2; HSET h1 a x; RPUSH l a b c a; SADD t 1 2 3; SADD u 3
+  ZADD z 1 a 2.5 b inf c; ZADD z1 1 a; GEOADD g 13.36 38.11 Palermo 15.08 37.5 Catania; XADD x 1-1 a x; XADD x 2-1 b y
+  XGROUP CREATE x group 0; XREADGROUP GROUP group ann COUNT 1 STREAMS x >; HEXPIREAT h 9000000000 FIELDS 1 b
+  VADD v VALUES 2 1 0 item; JSON.SET j $ 1`;
+
+const EXACT = split(`CLUSTER INFO; CLUSTER KEYSLOT a; CLUSTER NODES; DBSIZE; ECHO "a b"; PING; PING x; PUBSUB CHANNELS
+  PUBSUB NUMSUB a; ROLE; SELECT 0; EXISTS s s no; EXPIRETIME e; KEYS h[0-9]; KEYS no*; MEMORY USAGE l SAMPLES 5; OBJECT ENCODING h
+  OBJECT FREQ s; OBJECT REFCOUNT s; PEXPIRETIME e; PTTL s; SCAN 0 MATCH l* COUNT 1000 TYPE list; TTL no; type z
+  BITCOUNT s; BITCOUNT s 1 9 BIT; BITFIELD_RO s GET u8 0 GET i4 #2; BITPOS s 1 2; GET s; GET n; GET e; GET no; GET h; GETBIT s 1
+  GETRANGE s 1 -2; MGET s no h n; STRLEN s; HEXISTS h a; HEXPIRETIME h FIELDS 2 a b; HGET h a; HGET h no; HGETALL h; HGETALL no
+  HKEYS h; HLEN h; HMGET h b no; HPEXPIRETIME h FIELDS 1 b; HPTTL h FIELDS 1 a; HRANDFIELD h1; HRANDFIELD h1 -2 WITHVALUES
+  HSCAN h 0; HSCAN h 0 NOVALUES; HSTRLEN h a; HTTL h FIELDS 1 a; HVALS h; LINDEX l -1; LLEN l; LPOS l a RANK 1 COUNT 0 MAXLEN 9
+  LRANGE l 0 -1; LRANGE l a b; SCARD t; SDIFF t u; SINTER t u; SINTERCARD 2 t u LIMIT 5; SISMEMBER t 1; SMEMBERS t; SMISMEMBER t 1 9
+  SRANDMEMBER u -3; SSCAN t 0; SUNION t u; GEODIST g Palermo Catania km; GEOHASH g Palermo; GEOPOS g Palermo no
+  GEOSEARCH g FROMLONLAT 15 37 BYRADIUS 200 km ASC COUNT 2 WITHCOORD WITHDIST WITHHASH; GEOSEARCH g FROMMEMBER Palermo BYBOX 9 9 km
+  ZCARD z; ZCOUNT z (1 +inf; ZLEXCOUNT z - +; ZMSCORE z b no; ZRANDMEMBER z1 1 WITHSCORES; ZRANGE z 0 9 REV WITHSCORES
+  zrange z +inf 1 byscore rev limit 1 2; ZRANGE z [b + BYLEX; ZRANGEBYLEX z - + LIMIT 0 2; ZRANGEBYSCORE z 1 3 WITHSCORES; ZRANK z b
+  ZRANK z b WITHSCORE; ZREVRANGE z 0 1; ZREVRANGEBYLEX z + -; ZREVRANGEBYSCORE z 3 1; ZREVRANK z a; ZSCAN z 0; ZSCORE z c
+  ZDIFF 2 z z1 WITHSCORES; ZINTER 2 z z1 WEIGHTS 2 3 AGGREGATE MAX WITHSCORES; ZINTERCARD 2 z z1; ZUNION 2 z t
+  XINFO GROUPS x; XINFO STREAM x; XINFO STREAM x FULL COUNT 5; XLEN x; XPENDING x group; XRANGE x - +; XRANGE x - + COUNT 0
+  XREAD COUNT 1 STREAMS no x 0 0; XREAD STREAMS x $; XREVRANGE x + - COUNT 1; JSON.GET no; JSON.TYPE j
+  VCARD v; VDIM v; VEMB v item; VGETATTR v item; VINFO v`);
+/** Their numbers depend on the clock. */
+const TIMED = split("TIME; OBJECT IDLETIME s; XINFO CONSUMERS x group; XPENDING x group IDLE 0 - + 10 ann");
+
+/** The words of a response in order, without the names that the console adds. */
+function flatten(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(flatten);
+  if (typeof value !== "object" || value === null) return [`${value}`];
+  return flatten(
+    ["score", "fields", "field"].some((name) => name in value) ? Object.values(value) : Object.entries(value),
+  );
+}
+
+const PROGRAMS: Record<string, () => Promise<string | undefined>> = {
+  "Redis 7": async () => undefined,
+  "Redis 8": async () =>
+    join(await fetchFromConda(LIBS, { name: "redis-server", version: "8.8" }), "bin", "redis-server"),
+  Valkey: valkeyProgram,
+};
+
+for (const [title, findProgram] of Object.entries(PROGRAMS))
+  describe(`the console on ${title}`, () => {
+    let server: OwnServer;
+    let client: Redis;
+    let session: Session;
+
+    before(async () => {
+      server = await ownServer(["--save", ""], "console", await findProgram());
+      await redisCli(server, [], split(SEED).join("\n"));
+      client = writer(server);
+      session = await opened({ url: server.url }, { timeout: 600_000 });
+    });
+    after(async () => {
+      client.disconnect();
+      await session.close();
+      await server.stop();
+    });
+
+    const countChanges = async () => /rdb_changes_since_last_save:\d+/.exec(await client.info("persistence"))?.[0];
+
+    it("gives redis-cli's answer to each allowed command, and changes nothing", async () => {
+      const lines = [...EXACT, ...TIMED];
+      const untested = [...READS.keys()].filter(
+        (name) => !lines.some((line) => `${line} `.toUpperCase().startsWith(`${name} `)),
+      );
+      assert.deepEqual(untested, ["INFO", "RANDOMKEY"]);
+      const changes = await countChanges();
+      const printed = (await redisCli(server, ["-2", "--json"], lines.join("\n"))).split("\n").filter(Boolean);
+      assert.equal(printed.length, lines.length);
+      for (const [at, line] of lines.entries()) {
+        const expected = printed[at] ?? "";
+        if (/^(error:|ERR )/.test(expected)) {
+          await assert.rejects(
+            run(session, line),
+            (error) => isFailure(error) && !!error.why && expected.includes(say(error.why)),
+            line,
+          );
+          continue;
+        }
+        const { json } = await respond(session, line);
+        const parse = (source: string) => JSON.parse(TIMED.includes(line) ? source.replace(/\d+/g, "0") : source);
+        if (json.includes("{")) assert.deepEqual([line, flatten(parse(json))], [line, flatten(parse(expected))]);
+        else assert.deepEqual([line, parse(json)], [line, parse(expected)]);
+      }
+      assert.deepEqual(
+        await readJson(session, "INFO cluster"),
+        (await redisCli(server, ["INFO", "cluster"])).trim().split("\r\n"),
+      );
+      assert.equal(await client.exists(await readJson(session, "RANDOMKEY")), 1);
+      assert.equal(await countChanges(), changes);
+    });
+
+    it("sends nothing for any other command that the server lists", async () => {
+      const listed = (await client.call("COMMAND", "LIST")) as string[];
+      const others = listed.map((name) => name.replace("|", " ")).filter((name) => !READS.has(name.toUpperCase()));
+      assert.ok(others.length > 250);
+      const countBytes = async () => Number(/total_net_input_bytes:(\d+)/.exec(await client.info("stats"))?.[1]);
+      const [first, second] = [await countBytes(), await countBytes()];
+      for (const line of others.flatMap((name) => [name, `${name} s`, `${name} s 1`, `${name} s 1 1`])) {
+        const { kind } = await run(session, line);
+        if (kind === "write") await assert.rejects(plan(session, line), /read-only/);
+        else assert.equal(kind, "refused", line);
+      }
+      assert.equal((await countBytes()) - second, second - first, "only the test's own INFO arrived");
+    });
+
+    it("keeps a key's idle time, or says that it does not", async () => {
+      const keys = ["s", "h", "l", "t", "z", "g", "x"];
+      const dumps = await Promise.all(keys.map((key) => client.dumpBuffer(key)));
+      for (const line of [...EXACT, ...TIMED]) {
+        await Promise.all(
+          keys.map((key, at) => client.call("RESTORE", key, 0, dumps[at] ?? "", "REPLACE", "IDLETIME", 90_000)),
+        );
+        const response = await respond(session, line).catch(orUnknown);
+        const isSaid = response?.notes.some((note) => /idle time/.test(say(note)));
+        if (title !== "Redis 7") assert.ok(!isSaid, line);
+        else if (isSaid || !response) continue;
+        const idle = await Promise.all(keys.map((key) => client.object("IDLETIME", key)));
+        assert.ok(
+          idle.every((seconds) => Number(seconds) > 80_000),
+          line,
+        );
+      }
+    });
+  });

@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { allowLooking } from "../../../../src/systems/redis/allowed";
+import { allowConsole } from "../../../../src/systems/redis/console/connection";
+import { language } from "../../../../src/systems/redis/console/language";
+import { parseLine } from "../../../../src/systems/redis/console/parse-line";
+import { say } from "../../../support/session";
+import { keyAt } from "../opened";
+
+describe("a line of the Redis console", () => {
+  it("is classified without a server", () => {
+    const kinds = ["", " # it's", "get a\r", "set a b"].map((line) => language.classify(line).kind);
+    assert.deepEqual(kinds, ["blank", "blank", "read", "write"]);
+    assert.deepEqual(language.classify("select 0"), { kind: "select", database: "0" });
+  });
+
+  it("is refused with the reason, at the word that causes it", () => {
+    for (const [line, word, reason] of [
+      ["EVAL_RO x 0", "EVAL_RO", /scripts/],
+      ["brpoplpush a b 0", "brpoplpush", /blocks/],
+      ["XREAD COUNT 1 block 0 STREAMS x $", "block", /blocks/],
+      ["CONFIG GET *", "CONFIG", /administration/],
+      ["PFCOUNT a", "PFCOUNT", /changes/],
+      ["HDEL h f", "HDEL", /Open Key as Table/],
+      ["HGETAL h", "HGETAL", /HGETALL/],
+      ["MEMORY PURGE", "MEMORY", /only MEMORY USAGE/],
+      ["SRANDMEMBER 订单😀 -100000", "-100000", /minimum/],
+      ["SCAN 0 COUNT 1 COUNT 10001", "10001", /maximum/],
+      ["MEMORY USAGE k SAMPLES 0", "0", /minimum/],
+      ["XINFO STREAM x FULL COUNT 0", "0", /minimum/],
+      ["GEOSEARCH g FROMMEMBER a BYRADIUS 1 m STORE b", "STORE", /syntax/],
+      ["ZUNION 3 a b", "ZUNION 3 a b", /syntax/],
+      ["XREAD", "XREAD", /syntax/],
+      ["SET a 1\nDEL b", "SET a 1\nDEL b", /one line/],
+    ] as const) {
+      const found = language.classify(line);
+      assert.ok(found.kind === "refused", line);
+      const { offset, length, message } = found.problem;
+      assert.equal(line.slice(offset, offset + length), word);
+      assert.match(say(message), reason);
+    }
+  });
+
+  it("has a word to complete at the cursor", () => {
+    for (const [marked, ...expected] of [
+      ["|", "command", "", ""],
+      [" xinfo st|", "command", "xinfo st", "xinfo st"],
+      ["GET |", "key", "", ""],
+      ['MGET é "a b|c" d', "key", '"a bc"', "a b"],
+      ["GET 'a |", "key", "'a ", "a "],
+      ["HGET h |", "other", "", ""],
+      ["ZUNION 2 a b|", "key", "b", "b"],
+      ["ZUNION 1 a b|", "other", "b", "b"],
+      ["XREAD COUNT 1 STREAMS |", "key", "", ""],
+      ["MSET a 1 |", "key", "", ""],
+      ["XGROUP CREATE |", "key", "", ""],
+    ] as const) {
+      const line = marked.replace("|", "");
+      const word = language.findWord(line, marked.indexOf("|"));
+      assert.deepEqual([word?.role, line.slice(word?.start, word?.end), word?.typed], expected, marked);
+    }
+  });
+
+  it("can name any key", () => {
+    const unit = fc.constantFrom(..." \"'\\#-/\né😀\ufeff\u202ex");
+    const names = fc.oneof(
+      fc.uint8Array(),
+      fc.string({ unit }).map((name) => Buffer.from(name)),
+    );
+    for (const name of fc.sample(names, { seed: 1, numRuns: 1_000 })) {
+      const parsed = parseLine(`GET ${language.quoteKey(keyAt(0, name))}`);
+      assert.deepEqual(parsed.kind === "read" && parsed.call.keys, [Buffer.from(name)]);
+    }
+  });
+
+  it("never throws, and has positions inside the line", () => {
+    const unit = fc.constantFrom(..." \"'\\é\0", " 2", " -1", " 1e99", " COUNT", " STREAMS", " FIELDS", " k");
+    const lines = fc.tuple(fc.constantFrom(...language.commands), fc.string({ unit }), fc.nat());
+    for (const [{ name }, tail, cursor] of fc.sample(lines, { seed: 1, numRuns: 2_000 })) {
+      const line = name + tail;
+      const found = language.classify(line);
+      assert.ok(found.kind !== "refused" || found.problem.offset + found.problem.length <= line.length, line);
+      const offset = cursor % (line.length + 1);
+      const word = language.findWord(line, offset);
+      assert.ok(!word || (word.start <= offset && offset <= word.end), line);
+    }
+  });
+
+  it("has a permit that browsing does not share", () => {
+    allowConsole([["HGETALL", "h"]]);
+    assert.throws(() => allowLooking([["HGETALL", "h"]]), { code: "forbidden" });
+    for (const name of ["KEYS", "DEL", "EVAL", "PFCOUNT", "CLUSTER"])
+      assert.throws(() => allowConsole([[name, "x"]]), { code: "forbidden" });
+  });
+});
