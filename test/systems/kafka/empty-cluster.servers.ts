@@ -53,6 +53,20 @@ describe("a new cluster", () => {
     assert.equal((await tools.tool("GroupsCommand", ["--list"])).trim().split("\n").length, 1);
   });
 
+  it("says that it has no authorizer, which is not an empty list of ACLs", () =>
+    use(async (session) => {
+      const failure = { code: "unsupported", message: /no authorizer/ };
+      for (const address of [at("acls"), at("acls", "topics", "orders")]) {
+        await assert.rejects(session.children(address, { limit: 9 }, NEVER), failure);
+        await assert.rejects(session.read(address, { offset: 0, length: 9 }, NEVER), failure);
+        const { nodes } = await session.children(address, { limit: 9, isTree: true }, NEVER);
+        assert.deepEqual(
+          nodes.map(({ label }) => label),
+          ["No authorizer"],
+        );
+      }
+    }));
+
   it("shows the records that compaction has left, across gaps of any width", async () => {
     const topic = "compacted";
     const configEntries = [

@@ -13,6 +13,7 @@ import type { Values } from "../../../src/core/contract/system";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
+import { describeAcls } from "./acls/secured-cases";
 import { apply, Editor, toExport } from "./edits/editor";
 import { FollowedTree } from "./live/followed-tree";
 import { at, document, opened, rows, withSession } from "./opened";
@@ -312,6 +313,8 @@ describe("a secured cluster", () => {
     }
     assert.deepEqual(await tools.offsets("allowed|inbox", -1), { "allowed:0": "1", "inbox:0": "2" });
   });
+
+  describeAcls(() => ({ tools, alice: login("plain"), password: PASSWORD }));
 });
 
 /** A key and a certificate that signs itself; the certificate as PEM for `ca`. Returns the key store. */

@@ -67,7 +67,8 @@ export class AclBrowser {
       return acl && entryNode(toAclAddress(address, by, name), by, acl);
     }
     if (by === "topics" || by === "groups") return aclsNode(whole);
-    return selectionNode(whole, by, await this.require(target, signal));
+    // A selection without entries is an empty list, not a wrong address.
+    return selectionNode(whole, by, await this.require(target, signal)) ?? aclsNode(whole);
   }
 
   async describe(address: Address, signal: AbortSignal): Promise<readonly Fact[]> {

@@ -1,5 +1,6 @@
 import { type Address, findCommonPlace } from "../../../core/address";
 import type { EditPlan, EditSource } from "../../../core/contract/edit";
+import type { GroupSample, LagSource } from "../../../core/contract/lag";
 import { Failure, type FailureLink, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { ErrorCode, ResponseError } from "../client/protocol/errors";
@@ -57,3 +58,21 @@ async function linkPlan(place: Address | undefined, planning: Promise<EditPlan>)
     },
   };
 }
+
+export function linkLagDenials(lag: LagSource): LagSource {
+  const linkGroup = (group: GroupSample): GroupSample => {
+    const denied = isDenied(group) ? group : group.partitions.find(isDenied);
+    if (!denied) return group;
+    const names = "topic" in denied ? ["topics", denied.topic] : ["groups", group.id];
+    return { ...group, link: linkToAcls(lag.groupAddress(group.id), ...names) };
+  };
+  return {
+    ...lag,
+    async sample(request, signal) {
+      const sample = await lag.sample(request, signal);
+      return { ...sample, groups: sample.groups.map(linkGroup) };
+    },
+  };
+}
+
+const isDenied = ({ problem }: Pick<GroupSample, "problem">): boolean => problem?.kind === "denied";

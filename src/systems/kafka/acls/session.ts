@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
 import { parseTarget } from "../tree/target";
 import { AclBrowser } from "./browser";
-import { linkEditDenials, withDenialLink } from "./denials";
+import { linkEditDenials, linkLagDenials, withDenialLink } from "./denials";
 import { aclsNode } from "./nodes";
 import { isInAcls, listAncestors, toAclAddress } from "./target";
 
@@ -13,10 +13,9 @@ import { isInAcls, listAncestors, toAclAddress } from "./target";
  * Adds `acls` to a session. A broker logs each denied request, so ACLs are requested only for their own addresses, and
  * are never polled.
  */
-export function withAcls<S extends Session & Required<Pick<Session, "probe" | "readValue" | "search" | "edits">>>(
-  session: S,
-  run: RunCall,
-): S {
+export function withAcls<
+  S extends Session & Required<Pick<Session, "probe" | "readValue" | "search" | "edits" | "lag">>,
+>(session: S, run: RunCall): S {
   const acls = new AclBrowser(run);
   const own = {
     async children(parent, request, signal) {
@@ -29,6 +28,7 @@ export function withAcls<S extends Session & Required<Pick<Session, "probe" | "r
       return levels.map(({ parent }, at) => (isInAcls(parent) ? "never" : (signals[at] ?? "never")));
     },
     edits: linkEditDenials(session.edits),
+    lag: linkLagDenials(session.lag),
     search: {
       async search(address, request, signal) {
         if (isInAcls(address)) throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
