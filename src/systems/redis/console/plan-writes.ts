@@ -1,6 +1,5 @@
 // An import builds each key from nothing. That equals what Redis would do only for a new key, or after SET or DEL.
 import { type Address, child } from "../../../core/address";
-import { shown } from "../../../core/bytes";
 import type { ConsoleLine } from "../../../core/contract/console";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { Answers, EditPlan } from "../../../core/contract/edit";
@@ -113,7 +112,7 @@ async function draftWrites(
     question: plural(written, "Write 1 key in {1}?", "Write {0} keys in {1}?", `db${db}`),
     button: text("Write"),
     skipsExisting: false,
-    writes: [{ label: text("Commands"), text: lines.map((line) => shown(line.text)).join("\n") }],
+    writes: lines.map((line) => ({ label: text("Line {0}", `${line.number}`), text: line.text })),
   };
 }
 

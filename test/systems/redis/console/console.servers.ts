@@ -136,7 +136,7 @@ describe("the Redis console", () => {
   it("writes what redis-cli writes, after naming each loss", async () => {
     for (const [script, confirmation] of Object.entries({
       "HSET new f v; HINCRBY new c 2; EXPIRE new 360000": /Adds 1 key/,
-      "INCR new; INCR new": /Adds 1 key/,
+      "INCR new; INCR new": /Line 5: INCR new\nLine 6: INCR new\nAdds 1 key/,
       "SET h text": /Replaces 1 existing key: 0\/h/,
       "MSET n 1 new 2; INCR n": /Replaces 1 existing key: 0\/n.*not atomically/s,
       "DEL h; HSET h c 3": /Replaces 1 existing key: 0\/h/,
