@@ -15,7 +15,8 @@ const HARMLESS = /^(?:|true|false|null|\$\{\w+:[^}]*\})$/i;
 const PUBLIC_SETTING = /^(?:name|topics|connector\.class|tasks\.max)$|\.credentials\.source$/;
 
 /** The password in a URL, where it is not a port, and in Oracle's `thin:user/password@host`. */
-const URL_PASSWORD = /:\/\/[^\s/:]{0,256}:(?!\d{1,5}[/?;,])(\S{1,2048})@|:(?:thin|oci):[^\s/@]{1,256}\/(\S{1,2048})@/dg;
+const URL_PASSWORD =
+  /:\/\/[^\s/:]{0,256}:(?!\d{1,5}[/?;,])((?:(?!:\/\/)\S){1,2048})@|:(?:thin|oci):[^\s/@]{1,256}\/(\S{1,256})@/dg;
 const ASSIGNED_NAME = /(?<![\w.-])([\w.-]{1,200})\\?["']? {0,8}[=:] {0,8}(?:(?:Bearer|Basic|Token|Splunk|ApiKey) )?/gi;
 const ASSIGNED_VALUE =
   /"((?:[^"\\]|\\.){0,65536})"|'([^']*)'|(\$\{[^}]*\})|\{((?:[^}]|\}\}){0,2048})\}|([^\s&;]+?)(?=,?\s|[&;]|$)/dy;
@@ -41,7 +42,11 @@ export class ConnectorSecrets {
       if (namesSecret(name)) this.add(value.trim());
       if (/user.?info$/i.test(name)) this.add(value.slice(value.indexOf(":") + 1));
       if (namesSecret(name)) this.add(/^(?:Bearer|Basic) (\S+)$/i.exec(value)?.[1] ?? "");
-      for (const span of findEmbedded(value)) this.add(value.slice(...span));
+      for (const span of findEmbedded(value)) {
+        this.add(value.slice(...span));
+        // The last `@` of a URL may belong to an option.
+        if (value[span[1]] === "@") this.add(value.slice(span[0], value.indexOf("@", span[0])));
+      }
     }
   }
 

@@ -55,20 +55,30 @@ describe("the secrets of a connector", () => {
     );
   });
 
+  it("are found in each URL of a list, and before an option with @", () => {
+    const secrets = new ConnectorSecrets({ urls: "http://a:one@x,http://b:two@y/?mail=c@d" });
+    assert.equal(secrets.mask("one and two"), "••• and •••");
+  });
+
   it("never survive in a parsed connector, whatever else it has", () => {
-    const property = fc.property(fc.string({ unit: "binary" }), fc.string(), fc.jsonValue(), (middle, around, junk) => {
-      const password = `Zq81${middle}-Zq81`;
-      const status = {
-        connector: junk,
-        type: junk,
-        tasks: [{ id: 0, state: "FAILED", trace: around + password + around }],
-      };
-      for (const info of [{ config: { password, junk, copy: around + password } }, undefined]) {
-        const connector = parseConnector("a", { status, info });
-        assert.equal(connector?.state, "FAILED");
-        assert.doesNotMatch(JSON.stringify([connector, connector?.readConfig()]), /Zq81/);
-      }
-    });
+    const property = fc.property(
+      fc.string({ unit: fc.constantFrom(...'a%"\\\n é\ud800') }),
+      fc.string(),
+      fc.jsonValue(),
+      (middle, around, junk) => {
+        const password = `Zq81${middle}-Zq81`;
+        const status = {
+          connector: junk,
+          type: junk,
+          tasks: [{ id: 0, state: "FAILED", trace: around + password + around }],
+        };
+        for (const info of [{ config: { password, junk, copy: around + password } }, undefined]) {
+          const connector = parseConnector("a", { status, info });
+          assert.equal(connector?.state, "FAILED");
+          assert.doesNotMatch(JSON.stringify([connector, connector?.readConfig()]), /Zq81/);
+        }
+      },
+    );
     fc.assert(property, { seed: 1 });
   });
 });
