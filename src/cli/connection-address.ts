@@ -27,6 +27,8 @@ const OWN_PATH = /^(https?|unix|)$|sentinel/;
 const HAS_DATABASE = ["redis", "mongodb"];
 /** Any other first segment is the name of a topic. */
 const KAFKA_LISTS = ["topics", "groups", "brokers", "schemas"];
+/** The lists below `acls`, which by itself is the topic of that name. */
+const ACL_LISTS = ["principals", "resources", "topics", "groups"];
 
 /** Undefined if the input is not a connection string. No error repeats it, since it may have a password. */
 export function parseConnectionAddress(input: string, systemFlag?: string): ConnectionAddress | undefined {
@@ -120,6 +122,7 @@ function toPath(connection: Address, segments: readonly string[]): readonly stri
   const isPrefix = names.length > (system === "redis" ? 2 : system === "memcached" ? 1 : Number.POSITIVE_INFINITY);
   const path = names.at(-1) === "" && !isPrefix ? names.slice(0, -1) : names;
   if (system !== "kafka" || KAFKA_LISTS.includes(path[0] ?? "topics")) return path;
+  if (path[0] === "acls" && ACL_LISTS.includes(path[1] ?? "")) return path;
   return ["topics", ...path].flatMap((name) => (/^\d+@\d+$/.test(name) ? name.split("@") : name));
 }
 

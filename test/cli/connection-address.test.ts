@@ -19,6 +19,8 @@ const CASES: readonly (readonly [string, string, string])[] = [
   ["kafka://a:1,b:2/orders", "topics/orders", "kafka://a:1,b:2/topics/orders"],
   ["kafka://h:1/orders/2@1042", "topics/orders/2/1042", "kafka://h:1/topics/orders/2/1042"],
   ["kafka://h:1/groups/billing", "groups/billing", "kafka://h:1/groups/billing"],
+  ["kafka://h:1/acls/0", "topics/acls/0", "kafka://h:1/topics/acls/0"],
+  ["kafka://h:1/acls/topics/orders", "acls/topics/orders", "kafka://h:1/acls/topics/orders"],
   [
     "mongodb://u:hunter2@h/shop/orders?replicaSet=r",
     "shop/orders",
