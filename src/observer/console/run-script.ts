@@ -116,9 +116,11 @@ class ScriptRun {
   private async write(target: Address, lines: readonly ConsoleLine[]): Promise<StepResult> {
     const { observer } = this;
     const outcome = await this.host.edit(target, (_progress, signal) =>
-      planEdit(observer, target, signal, async () =>
-        (await observer.consoleSource(target, signal)).plan(target, lines, signal),
-      ),
+      planEdit(observer, target, signal, async () => {
+        const plan = await (await observer.consoleSource(target, signal)).plan(target, lines, signal);
+        // The confirmation shows a single line, so its keys need no list before that.
+        return lines.length > 1 ? plan : { ...plan, review: undefined };
+      }),
     );
     return outcome ? { kind: "edited", outcome } : { kind: "refused", why: text("You did not confirm the change.") };
   }

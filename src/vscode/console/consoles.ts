@@ -64,7 +64,7 @@ export class Consoles {
   async run(uri: Uri | undefined): Promise<void> {
     const editor = findEditor(uri);
     if (!editor) return;
-    const { document, selections } = editor;
+    const { document, selections, viewColumn } = editor;
     const lines = this.scripts.read(document).filter((_, index) => selections.some((one) => touchesLine(one, index)));
     if (!lines.some(isCommand)) return confirmDone(l10n.t("Put the cursor on a command, or select several."));
     const { observer } = this.scripts;
@@ -75,10 +75,10 @@ export class Consoles {
         show,
         read: (task) => withStepsIfSlow(localize(CONSOLE.title), task),
         edit: async (target, planner) => {
+          // The list of a plan opens over the console, and would replace its tab if that is a preview.
+          await commands.executeCommand("workbench.action.keepEditor", document.uri);
           const outcome = await this.runner.runPlan(CONSOLE, target, planner);
-          // The list of a plan opens over the console.
-          if (!document.isClosed && !findEditor(document.uri))
-            await window.showTextDocument(document, editor.viewColumn);
+          if (!document.isClosed && !findEditor(document.uri)) await window.showTextDocument(document, viewColumn);
           return outcome;
         },
       }),
