@@ -17,6 +17,8 @@ const PUBLIC_SETTING = /^(?:name|topics|connector\.class|tasks\.max)$|\.credenti
 /** The password in a URL, where it is not a port, and in Oracle's `thin:user/password@host`. */
 const URL_PASSWORD =
   /:\/\/[^\s/:]{0,256}:(?!\d{1,5}[/?;,])((?:(?!:\/\/)\S){1,2048})@|:(?:thin|oci):[^\s/@]{1,256}\/(\S{1,256})@/dg;
+/** The webhooks of Slack, Discord and Teams have their token in the path. */
+const WEBHOOK_PATH = /:\/\/(?:hooks\.[\w.-]{1,200}|[\w.-]{1,200}\/(?:api\/webhooks|webhookb2))\/([\w/@-]{1,2048})/dg;
 const ASSIGNED_NAME = /(?<![\w.-])([\w.-]{1,200})\\?["']? {0,8}[=:] {0,8}(?:(?:Bearer|Basic|Token|Splunk|ApiKey) )?/gi;
 const ASSIGNED_VALUE =
   /"((?:[^"\\]|\\.){0,65536})"|'([^']*)'|(\$\{[^}]*\})|\{((?:[^}]|\}\}){0,2048})\}|([^\s&;]+?)(?=,?\s|[&;]|$)/dy;
@@ -92,7 +94,7 @@ const standsAlone = (source: string, start: number, end: number): boolean =>
 
 /** The secrets that a text marks itself: in URLs, JDBC options, JAAS entries, headers and JSON. */
 function findEmbedded(source: string): readonly SecretSpan[] {
-  const matches: (RegExpExecArray | null)[] = [...source.matchAll(URL_PASSWORD)];
+  const matches: (RegExpExecArray | null)[] = [...source.matchAll(URL_PASSWORD), ...source.matchAll(WEBHOOK_PATH)];
   let end = 0;
   for (const { 0: assignment, 1: name = "", index } of source.matchAll(ASSIGNED_NAME)) {
     // Neither `//auth:8080` nor the path in `${file:/run/secrets:user}` is an assignment.

@@ -33,6 +33,13 @@ describe("the secrets of a connector", () => {
       }
     });
 
+  it("include the path of a webhook", () => {
+    for (const start of ["hooks.slack.com", "discord.com/api/webhooks", "a.webhook.office.com/webhookb2"])
+      assert.deepEqual(new ConnectorSecrets({ url: `https://${start}/T01/B01/x9Zq` }).maskConfig(), {
+        url: `https://${start}/•••`,
+      });
+  });
+
   it("do not include ordinary settings, references and frames", () => {
     const config = {
       "key.converter": "io.debezium.Converter",
