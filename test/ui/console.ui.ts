@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { followLink } from "../workbench/follow-link";
 import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
@@ -91,9 +92,7 @@ describe("the Redis console", () => {
   });
 
   it("opens a key of a response", async () => {
-    await findResponses()
-      .locator(".detected-link", { hasText: "sale" })
-      .click({ modifiers: ["ControlOrMeta"] });
+    await followLink(findResponses().locator(".detected-link", { hasText: "sale" }), 20);
     await workbench.editorText("half price");
   });
 

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Locator } from "playwright-core";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { TOOLTIPS } from "../workbench/browser";
+import { followLink } from "../workbench/follow-link";
 import { tryChooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
@@ -37,19 +37,6 @@ describe("links in logs and terminals", () => {
 
   after(() => workbench?.close());
 
-  /** Clicks with Ctrl, which draws a link anew while it is pressed. */
-  const follow = async (text: Locator, right = 3) => {
-    // A line that is redrawn just after it was found has no box.
-    const { x = 0, y = 0, height = 0 } = (await eventually("the link", () => text.boundingBox(), Boolean)) ?? {};
-    const { keyboard, mouse } = workbench.page;
-    await mouse.move(x + right, y + height / 2);
-    await keyboard.down("Control");
-    await mouse.move(x + right + 1, y + height / 2);
-    const tooltip = workbench.page.getByText("Open in Cluster Observer");
-    await workbench.page.locator(".detected-link-active").or(tooltip).first().waitFor();
-    await mouse.click(x + right + 1, y + height / 2);
-    await keyboard.up("Control");
-  };
   const log = async () => {
     await workbench.page.keyboard.press("Control+P");
     await workbench.quickInput.type("app.log");
@@ -63,10 +50,10 @@ describe("links in logs and terminals", () => {
 
   it("open a record that a log names, and one that a pattern of the settings leads to", async () => {
     await log();
-    await follow(await inLog("orders-"));
+    await followLink(await inLog("orders-"));
     await workbench.editorText('"offset": 7,');
     await log();
-    await follow(await inLog("#"));
+    await followLink(await inLog("#"));
     await workbench.editorText('"partition": 2,');
   });
 
@@ -118,7 +105,7 @@ describe("links in logs and terminals", () => {
     const printed = workbench.page.locator(".xterm-rows > div", { hasText: /^WARN retry/ }).first();
     await printed.waitFor();
     // Behind "WARN retry ", in letters of about 8 pixels.
-    await follow(printed, 8 * 15);
+    await followLink(printed, 8 * 15);
     await workbench.editorText('"offset": 7,');
   });
 });
