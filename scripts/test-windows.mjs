@@ -1,4 +1,5 @@
-// npm run test:windows: installs the packages, then runs tests in Windows' Node under Wine. See docs/testing.md.
+// npm run test:windows: installs the packages, then runs tests in Windows' Node under Wine.
+// Needs Linux x64, and installs Debian's Wine for root. See docs/contributing/testing.md.
 import { install, run } from "./install.mjs";
 import { runNode } from "./setup/node.mjs";
 

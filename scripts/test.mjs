@@ -1,4 +1,4 @@
-// npm test: installs the packages, then starts the test runner. docs/testing.md describes the arguments.
+// npm test: installs the packages, then starts the test runner. docs/contributing/testing.md describes the arguments.
 import { install, run } from "./install.mjs";
 import { findConda, JVM } from "./programs.mjs";
 import { runNode } from "./setup/node.mjs";

@@ -1,3 +1,6 @@
+// One window for several test files, each of which also passes alone. `close` closes editors, terminals and notifications,
+// resets the views, deactivates the extension, and deletes its stored data, its secrets and the contents of `WORKSPACE`.
+// The next file gets its own settings and a new activation (driver-main.cjs).
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";

@@ -1,3 +1,8 @@
+// Saves documents to their servers. Auto-save never writes to a server, and saving changes only what was typed.
+//
+// An extension can override VS Code's settings for a language but not for a document, so documents that can be saved
+// have languages of their own while a setting would save or change them (languages.ts). encoding.ts reopens a document
+// that VS Code has not read as UTF-8.
 import { createHash } from "node:crypto";
 import {
   EndOfLine,

@@ -1,3 +1,9 @@
+// Searches a topic in steps. A step searches each partition up to its next match, and merges the matches by time. The
+// batches that are left stay in the session, under the cursor.
+//
+// Two shortcuts avoid decoding: record-screen.ts rules out records by their bytes and a few fields, with
+// decoders/schemas/skim/ for registry schemas, and observer/operations/record-lines.ts prints records from their bytes.
+// shortcuts.test.ts compares both with full decoding.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Failure } from "../../../core/failure";
 import { getOrCreate, groupBy } from "../../../core/group-by";
