@@ -15,7 +15,7 @@ describe("the states that fail --check", () => {
   });
 
   it("are those of the manual", () => {
-    const page = readFileSync(join(__dirname, "../../docs/cli.md"), "utf8");
+    const page = readFileSync(join(__dirname, "../../docs/reference/cli.md"), "utf8");
     const listed = (command: string) =>
       new RegExp(`^\\| \`${command}\` \\| (\`.*)`, "m").exec(page)?.[1]?.match(/\w+(?=`)/g);
     // For programs, a lock that is held long has a `warning` instead of a state of its own.
