@@ -125,7 +125,7 @@ describe("a file of Redis commands", () => {
   });
 
   it("has each of its commands in the manual", () => {
-    const words = readFileSync(join(__dirname, "../../../../docs/transfer/redis-commands.md"), "utf8").split(/[ ,]/);
+    const words = readFileSync(join(__dirname, "../../../../docs/systems/redis-edits.md"), "utf8").split(/[ ,]/);
     assert.deepEqual(
       [...COMMANDS.keys()].filter((name) => !words.includes(name)),
       [],
