@@ -1,5 +1,6 @@
-// Writes the list of what may be sent to each system into docs/safety.md, as the systems declare it.
+// Writes the list of what may be sent to each system into docs/reference/safety.md, as the systems declare it.
 import { systems } from "../src/systems/index";
+import { MAY_EDIT } from "../src/systems/kit/allowed";
 
 const BEGIN = "<!-- allowed: written by npm run manifest -->";
 const END = "<!-- /allowed -->";
@@ -8,15 +9,18 @@ const END = "<!-- /allowed -->";
 export function withAllowed(page: string): string {
   const begin = page.indexOf(BEGIN);
   const end = page.indexOf(END);
-  if (begin < 0 || end < begin) throw new Error(`docs/safety.md has no place between ${BEGIN} and ${END}.`);
-  const cell = (names: Iterable<string>) =>
-    [...new Set(names)]
-      .sort()
-      .map((name) => `\`${name}\``)
-      .join(" ");
+  if (begin < 0 || end < begin) throw new Error(`docs/reference/safety.md has no place between ${BEGIN} and ${END}.`);
   const rows = systems.flatMap(({ title, allowed }) =>
-    allowed.map(({ when, names }) => `| ${when ? `${title}, ${when}` : title} | ${cell(names)} |`),
+    allowed.map(({ when, names }) => {
+      const list = [...new Set(names)].sort().join(", ");
+      return `| ${when ? `${title}, ${when}` : title} | \`${list}\` |`;
+    }),
   );
-  const table = ["| to | all that may be sent |", "|---|---|", ...rows];
-  return `${page.slice(0, begin)}${BEGIN}\n\n${table.join("\n")}\n\n${page.slice(end)}`;
+  const reads = rows.filter((row) => !row.includes(MAY_EDIT));
+  const edits = rows.filter((row) => row.includes(MAY_EDIT)).map((row) => row.replace(` ${MAY_EDIT}`, ""));
+  const tables = [formatTable("In any profile", reads), formatTable("Only where `access` is `edit`", edits)];
+  return `${page.slice(0, begin)}${BEGIN}\n\n${tables.join("\n\n")}\n\n${page.slice(end)}`;
 }
+
+const formatTable = (heading: string, rows: readonly string[]): string =>
+  [`| Sent to | ${heading} |`, "|---|---|", ...rows].join("\n");

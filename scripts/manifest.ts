@@ -545,5 +545,5 @@ if (require.main === module) {
   writeFileSync(path("package.json"), manifest(read("package.json")));
   writeFileSync(path("package.nls.json"), words(read("package.nls.json")));
   writeFileSync(path("package.nls.zh-cn.json"), words(read("package.nls.zh-cn.json"), chinese));
-  writeFileSync(path("docs/safety.md"), withAllowed(read("docs/safety.md")));
+  writeFileSync(path("docs/reference/safety.md"), withAllowed(read("docs/reference/safety.md")));
 }

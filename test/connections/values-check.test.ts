@@ -128,7 +128,7 @@ describe("the fields of a connection", () => {
 
   it("are valid in each recipe of the manual", () => {
     const recipes = [
-      ...readFileSync(join(__dirname, "../../docs/connecting.md"), "utf8").matchAll(/```json\n(.*?)```/gs),
+      ...readFileSync(join(__dirname, "../../docs/reference/connections.md"), "utf8").matchAll(/```json\n(.*?)```/gs),
     ];
     assert.ok(recipes.length >= 7);
     for (const [, recipe = ""] of recipes) valid(JSON.parse(recipe));

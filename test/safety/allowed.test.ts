@@ -22,9 +22,9 @@ const source = join(top, "src");
 
 describe("the list in the manual", () => {
   it("is what the clients enforce (npm run manifest writes it)", () => {
-    const readme = readFileSync(join(top, "docs/safety.md"), "utf8");
+    const readme = readFileSync(join(top, "docs/reference/safety.md"), "utf8");
     assert.equal(readme, withAllowed(readme));
-    for (const name of ["`GET LISTSTATUS`", "`SCAN`", "`Fetch`", "`AUTH`"]) assert.ok(readme.includes(name), name);
+    for (const name of ["GET LISTSTATUS", "SCAN", "Fetch", "AUTH"]) assert.ok(readme.includes(`, ${name},`), name);
     for (const { title, allowed } of systems) assert.ok([...(allowed[0]?.names ?? [])].length > 0, title);
   });
 });

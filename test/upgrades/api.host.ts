@@ -10,7 +10,7 @@ import first from "./releases/163ce28/api.json";
 import third from "./releases/e4db4f64/api.json";
 
 const GZIP_RECORD = "read kafka/topics/upgrades/0/1";
-/** The calls for which the two releases contradict each other; see docs/upgrading.md. */
+/** The calls for which the two releases contradict each other; see docs/reference/upgrading.md. */
 const CONFLICTS = [GZIP_RECORD, "list kafka/topics/upgrades", "list kafka/topics/upgrades/0"];
 
 describe("the API after an upgrade", () => {

@@ -50,7 +50,7 @@ export interface System {
    * client is loaded, and a stored secret is bound to them.
    */
   servers?(values: Values): readonly Server[];
-  /** every request that may be sent to its servers: docs/safety.md lists them, and the client refuses all others */
+  /** every request that may be sent to its servers: docs/reference/safety.md lists them; all others are refused */
   readonly allowed: readonly AllowedRequests[];
   /** the features that its sessions offer apart from the tree, and on which rows */
   readonly offers?: Offers;
@@ -85,7 +85,7 @@ export type ConnectionSchema = Pick<
 >;
 
 export interface AllowedRequests {
-  /** in English, for docs/safety.md: "in an edit"; absent: at any time */
+  /** in English, for docs/reference/safety.md: "in an edit"; absent: at any time */
   readonly when?: string;
   /** in the words of the protocol: `LISTSTATUS`, `CLIENT LIST`, `Fetch` */
   readonly names: Iterable<string>;
