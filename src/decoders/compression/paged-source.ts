@@ -10,7 +10,7 @@ const MAX_PAGES = 128;
  * @param source one that fills the spare memory of a read
  */
 export function pagedSource(source: ByteSource, pageBytes = PAGE_BYTES): ByteSource {
-  /** by offset; the one that was needed last is at the end */
+  /** Pages by offset, the last used at the end. A `BoundedMap` would evict too late for a read to reuse the memory. */
   const pages = new Map<number, Uint8Array>();
   let last: Promise<unknown> = Promise.resolve();
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import { getOrCreate } from "../../../core/group-by";
 import { buildNumeric, DAY_MS, toTimes } from "../../column-numbers";
 import type { Values } from "../../column-scan";
@@ -23,7 +24,7 @@ export const buildDates = (days: Integers, isLegacyCalendar: boolean): Values =>
 export class WriterClock {
   private epoch: number | undefined;
   /** By day, the zone's offset at its start. Asking `Intl` for each value would cost more than the rest of a row. */
-  private readonly offsets = new Map<number, number>();
+  private readonly offsets = new BoundedMap<number, number>(MAX_KNOWN_DAYS);
 
   constructor(
     private readonly zone: string,
@@ -60,7 +61,6 @@ export class WriterClock {
   }
 
   private findOffset(day: number): number {
-    if (this.offsets.size > MAX_KNOWN_DAYS) this.offsets.clear();
     return this.offsets.get(day) ?? getOrCreate(this.offsets, day, () => zoneOffset(this.zone, day * DAY_SECONDS));
   }
 }

@@ -118,7 +118,7 @@ export class Keyspaces {
     }
   }
 
-  /** Limits the memory of all databases together. The least recently used are dropped first. */
+  /** Limits the memory of all databases together, by dropping the least recently used. They grow, so no `BoundedMap` can weigh them. */
   private makeRoom(): void {
     let sum = 0;
     for (const { bytes } of this.known.values()) sum += bytes;

@@ -1,3 +1,4 @@
+import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { count, joinSentences, type Text, text, timestamp } from "../../../core/text";
@@ -26,8 +27,10 @@ interface Interruption {
 
 /** The newest messages of a subscription, and the times in which it received none. Outlives connections and sessions. */
 export class MessageLog {
-  private readonly messages = new Map<number, Message>();
-  private bytes = 0;
+  private readonly messages = new BoundedMap<number, Message>(MAX_MESSAGES, {
+    maxWeight: MAX_BYTES,
+    weigh: messageSize,
+  });
   private interruptions: readonly Interruption[] = [];
   private unlisted = 0;
   /** the number of the oldest message that is kept, and that of the next one */
@@ -40,9 +43,9 @@ export class MessageLog {
     // Copied, because a slice would keep the whole chunk of the socket in memory.
     const message = { number: this.end++, time: at, channel: new Uint8Array(channel), value: new Uint8Array(value) };
     this.messages.set(message.number, message);
-    this.bytes += messageSize(message);
-    for (; this.messages.size > MAX_MESSAGES || this.bytes > MAX_BYTES; this.messages.delete(this.first++))
-      this.bytes -= messageSize(this.messages.get(this.first));
+    // The map would keep its newest entry at any size.
+    if (messageSize(message) > MAX_BYTES) this.messages.clear();
+    this.first = this.end - this.messages.size;
   }
 
   at(number: number): Message | undefined {
@@ -74,5 +77,4 @@ export class MessageLog {
   }
 }
 
-const messageSize = (message: Message | undefined): number =>
-  message ? message.channel.length + message.value.length : 0;
+const messageSize = ({ channel, value }: Message): number => channel.length + value.length;

@@ -74,6 +74,7 @@ interface Step {
  * so that one round is enough, without failed commands that the server would count.
  */
 export class EntryReader {
+  /** Not a `BoundedMap`, since each round of a read needs all that the round before has learned. */
   private readonly known = new Map<string, Known>();
   /** whether MGET may be used: not in a cluster, where the keys may be on different nodes, and not if it is denied */
   private together: boolean;
