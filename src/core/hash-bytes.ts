@@ -11,3 +11,9 @@ export function hashBytes(seed: number, view: DataView, start: number, end: numb
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return hash ^ (hash >>> 16);
 }
+
+/** One step of a hash. It spreads 32 bits, and gives different results for different inputs. */
+export function mix(bits: number): number {
+  const product = Math.imul(bits ^ (bits >>> 16), 0x2c1b3c6d);
+  return product ^ (product >>> 15);
+}

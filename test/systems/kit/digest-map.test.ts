@@ -12,6 +12,21 @@ describe("a map of digests", () => {
       plain.set(written, value);
       assert.equal(digests.get(read), plain.get(read));
     }
-    assert.equal(digests.size, plain.size);
+  });
+
+  it("tells keys apart by every character and by their scope", () => {
+    const characters = ["\0", "\x01", "a", "ÿ", "\u0100", "\u0101", "\u0161", "订", "\uffff"];
+    const keys = [""];
+    for (const key of keys) if (key.length < 4) keys.push(...characters.map((last) => key + last));
+    const digests = new DigestMap();
+    for (const [at, key] of keys.entries()) assert.equal(digests.add(key, at), undefined);
+    for (const [at, key] of keys.entries()) assert.deepEqual([digests.get(key), digests.get(key, 1)], [at, undefined]);
+  });
+
+  it("keeps the value that was added first, whatever number it is", () => {
+    for (const value of [0, -1, 2 ** 52 + 1, Number.NaN]) {
+      const digests = new DigestMap();
+      assert.deepEqual([digests.add("k", value), digests.add("k", 7), digests.get("k")], [undefined, value, value]);
+    }
   });
 });

@@ -1,76 +1,102 @@
 import { hash } from "node:crypto";
+import { mix } from "../../../core/hash-bytes";
 
-/** A slot has both halves of a key's digest, and the value. */
-const SLOT = 3;
+/** Unknown to those who choose the keys. */
+const [SEED_A = 0, SEED_B = 0, SEED_C = 0] = crypto.getRandomValues(new Int32Array(3));
+/** Words of a slot: three of a key's digest, one that is 0 in a free slot, and two with the value as a double. */
+const WIDTH = 6;
 /** Each grows by itself, so that the old and the new slots of the whole map are never in memory together. */
 const SHARDS = 16;
 
-/** Numbers by 96-bit digests of their keys. A million keys of any length take about 35 MB outside the heap. */
+/**
+ * Numbers by 96-bit digests of their keys. A million keys of any length take about 35 MB outside the heap.
+ * A `scope`, such as the number of a database, is a part of the key.
+ */
 export class DigestMap {
-  size = 0;
   private readonly shards = Array.from({ length: SHARDS }, () => new Shard());
 
-  get(key: string | Uint8Array): number | undefined {
-    const digest = hash("sha256", key, "binary");
-    return this.findShard(digest).get(toNumber(digest, 0), toNumber(digest, 6));
+  get(key: string, scope = 0): number | undefined {
+    return this.access(key, scope, undefined, false);
   }
 
   /** Returns the previous value. */
-  set(key: string | Uint8Array, value: number): number | undefined {
-    const digest = hash("sha256", key, "binary");
-    const previous = this.findShard(digest).put(toNumber(digest, 0), toNumber(digest, 6), value);
-    if (previous === undefined) this.size++;
-    return previous;
+  set(key: string, value: number, scope = 0): number | undefined {
+    return this.access(key, scope, value, true);
   }
 
-  private findShard(digest: string): Shard {
-    return this.shards[digest.charCodeAt(12) % SHARDS] as Shard;
+  /** Like `set`, but a known key keeps its value. */
+  add(key: string, value: number, scope = 0): number | undefined {
+    return this.access(key, scope, value, false);
+  }
+
+  private access(key: string, scope: number, value: number | undefined, replaces: boolean): number | undefined {
+    let a = SEED_A;
+    let b = mix(SEED_B ^ key.length);
+    let c = mix(SEED_C ^ scope);
+    for (let at = 0; at < key.length; ) {
+      // A step takes two characters of one byte each, or else one character with a mark.
+      const one = key.charCodeAt(at++);
+      const other = at < key.length ? key.charCodeAt(at) : 0;
+      const isPair = (one | other) < 0x100;
+      if (isPair) at++;
+      a = mix(a ^ one ^ (isPair ? other << 8 : 0x10000));
+      b = mix(b ^ a);
+      c = mix(c ^ b);
+      a = (a + c) | 0;
+    }
+    return (this.shards[c & (SHARDS - 1)] as Shard).access(a, b, c, value, replaces);
   }
 }
 
 class Shard {
   private size = 0;
-  private slots = new Float64Array(SLOT * 64);
+  /** Ten doublings of this make just enough room for a million keys in all shards. */
+  private capacity = 88;
+  private words = new Int32Array(WIDTH * this.capacity);
+  private values = new Float64Array(this.words.buffer);
 
-  get(high: number, low: number): number | undefined {
-    const at = this.findSlot(high, low);
-    return this.slots[at] ? this.slots[at + 2] : undefined;
-  }
-
-  put(high: number, low: number, value: number): number | undefined {
-    if (1.25 * SLOT * this.size > this.slots.length) this.grow();
-    const { slots } = this;
-    const at = this.findSlot(high, low);
-    const previous = slots[at] ? slots[at + 2] : undefined;
-    slots[at] = high;
-    slots[at + 1] = low;
-    slots[at + 2] = value;
-    if (previous === undefined) this.size++;
+  /** Returns the previous value, and stores `value` if there is one. */
+  access(a: number, b: number, c: number, value: number | undefined, replaces: boolean): number | undefined {
+    const { words, values } = this;
+    const at = this.findSlot(a, b, c);
+    const previous = words[at + 3] ? values[(at + 4) >> 1] : undefined;
+    if (value === undefined || (previous !== undefined && !replaces)) return previous;
+    words[at] = a;
+    words[at + 1] = b;
+    words[at + 2] = c;
+    words[at + 3] = 1;
+    values[(at + 4) >> 1] = value;
+    if (previous === undefined && ++this.size > 0.75 * this.capacity) this.grow();
     return previous;
   }
 
-  private findSlot(high: number, low: number): number {
-    const { slots } = this;
-    let at = SLOT * ((low >>> 0) % (slots.length / SLOT));
-    while (slots[at] && (slots[at] !== high || slots[at + 1] !== low)) at = (at + SLOT) % slots.length;
+  private findSlot(a: number, b: number, c: number): number {
+    const { words } = this;
+    // Scaling keeps the order of the slots, so `grow` writes its memory in sequence.
+    let at = WIDTH * (((a >>> 0) * 2 ** -32 * this.capacity) | 0);
+    while (words[at + 3] && (words[at] !== a || words[at + 1] !== b || words[at + 2] !== c))
+      at = at + WIDTH < words.length ? at + WIDTH : 0;
     return at;
   }
 
   private grow(): void {
-    const old = this.slots;
-    this.slots = new Float64Array(SLOT * Math.ceil((1.5 * old.length) / SLOT));
-    this.size = 0;
-    for (let at = 0; at < old.length; at += SLOT)
-      if (old[at]) this.put(old[at] as number, old[at + 1] as number, old[at + 2] as number);
+    const old = this.words;
+    this.capacity *= 2;
+    const words = new Int32Array(WIDTH * this.capacity);
+    this.words = words;
+    this.values = new Float64Array(words.buffer);
+    for (let from = 0; from < old.length; from += WIDTH) {
+      if (!old[from + 3]) continue;
+      const to = this.findSlot(old[from] as number, old[from + 1] as number, old[from + 2] as number);
+      for (let word = 0; word < WIDTH; word++) words[to + word] = old[from + word] as number;
+    }
   }
 }
 
 /** A positive number that tells two versions of a value apart. */
-export const digestValue = (value: string | Uint8Array): number => toNumber(hash("sha256", value, "binary"), 0);
-
-/** Never 0, which marks an empty slot. */
-function toNumber(digest: string, from: number): number {
+export function digestValue(value: string | Uint8Array): number {
+  const digest = hash("sha256", value, "binary");
   let number = 1;
-  for (let at = from; at < from + 6; at++) number = 256 * number + digest.charCodeAt(at);
+  for (let at = 0; at < 6; at++) number = 256 * number + digest.charCodeAt(at);
   return number;
 }

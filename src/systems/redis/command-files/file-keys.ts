@@ -1,6 +1,6 @@
 import { size, text } from "../../../core/text";
 import { Arena, BLOCK_MASK, BLOCK_SIZE, headerFor, headerLength, nameLength, writeName } from "../../kit/names/arena";
-import { KeyIndex } from "../transfer/key-index";
+import { DigestMap } from "../../kit/transfer/digest-map";
 import { CommandProblem } from "./arguments";
 import type { ByteString } from "./split-line";
 import type { KeyExpiry } from "./steps";
@@ -29,15 +29,15 @@ export class FileKeys {
   private expiries = new Float64Array(MIN_KEYS);
   private positions = new Uint32Array(MIN_KEYS);
   /** The number of each key plus 1. */
-  private readonly numbers = new KeyIndex();
+  private readonly numbers = new DigestMap();
   private readonly names = new Arena();
   private used = BLOCK_SIZE;
   private scratch = new Uint8Array(256);
 
   /** The number of a key, which is added if it is new. */
   locate(db: number, key: ByteString): number {
-    const known = this.numbers.add(db, key, this.size + 1) - 1;
-    if (known >= 0) return known;
+    const known = this.numbers.add(key, this.size, db);
+    if (known !== undefined) return known;
     const index = this.size++;
     this.dbs[index] = db;
     this.positions[index] = this.store(key);

@@ -1,4 +1,5 @@
 import { toDataView } from "../../../core/bytes";
+import { mix } from "../../../core/hash-bytes";
 import { ReplyReader } from "../bulk/encoding";
 
 /** Max names that are remembered. */
@@ -79,9 +80,4 @@ function hashNames(value: Buffer, starts: readonly number[]): Int32Array {
     hashes[2 * index + 1] = other | 1;
   }
   return hashes;
-}
-
-export function mix(bits: number): number {
-  const product = Math.imul(bits ^ (bits >>> 16), 0x2c1b3c6d);
-  return product ^ (product >>> 15);
 }

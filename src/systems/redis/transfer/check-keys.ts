@@ -1,10 +1,10 @@
 import type { ImportInput } from "../../../core/contract/transfer";
 import { type Text, text } from "../../../core/text";
+import { DigestMap } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
 import type { RedisEditContext } from "../edits/context";
 import { showName } from "./byte-text";
 import { warnOfEviction } from "./eviction";
-import { KeyIndex } from "./key-index";
 import type { KeyLine } from "./key-line";
 import { type KeyAction, KeyPlan } from "./key-plan";
 import { readKeyLines } from "./read-key-lines";
@@ -35,7 +35,7 @@ export async function checkKeys(
   { findDatabase, decide }: KeyRules,
 ): Promise<CheckedKeys> {
   const { opened, signal } = context;
-  const [lineNumbers, plan, needs] = [new KeyIndex(), new KeyPlan(), new FeatureNeeds()];
+  const [lineNumbers, plan, needs] = [new DigestMap(), new KeyPlan(), new FeatureNeeds()];
   const actions: LineAction[] = [];
   let action: LineAction;
   const record = (lines: readonly KeyLine[], decided: readonly LineAction[]) => {
@@ -43,7 +43,7 @@ export async function checkKeys(
     for (const line of lines) {
       const db = findDatabase(line);
       if (line.isFirst) {
-        const earlier = lineNumbers.add(db, line.key, line.number);
+        const earlier = lineNumbers.add(line.key, line.number, db);
         if (earlier)
           throw badLine(
             input,

@@ -5,6 +5,7 @@ import { hasCode } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
+import { DigestMap } from "../../kit/transfer/digest-map";
 import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
@@ -15,7 +16,6 @@ import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target"
 import { BATCH_KEYS, exportBatch } from "./export-batch";
 import { exportKey } from "./export-key";
 import { ExportScope } from "./export-scope";
-import { KeyIndex } from "./key-index";
 
 /** A batch lists keys until it is full, has this many bytes of names, or has taken this many milliseconds. */
 const [BATCH_BYTES, LISTING_MS] = [1024 * 1024, 200];
@@ -23,7 +23,7 @@ const [BATCH_BYTES, LISTING_MS] = [1024 * 1024, 200];
 /** One export: finds the keys of its places or hits, and has each read once. */
 export class KeyExport {
   /** SCAN may repeat keys, places may overlap, and a key may have several hits. */
-  private readonly seen = new KeyIndex();
+  private readonly seen = new DigestMap();
   private readonly accepted = new Set<string>();
   private readonly targets: readonly RedisTarget[];
   private readonly namesDatabases: boolean;
@@ -129,7 +129,7 @@ export class KeyExport {
     const fresh = new ByteList(keys.bytes);
     const names = keys.bytes.toString("latin1");
     for (let at = 0; at < keys.length; at++)
-      if (!this.seen.add(db, names.slice(keys.start(at), keys.end(at)))) fresh.push(keys.start(at), keys.end(at));
+      if (!this.seen.add(names.slice(keys.start(at), keys.end(at)), 1, db)) fresh.push(keys.start(at), keys.end(at));
     return fresh;
   }
 

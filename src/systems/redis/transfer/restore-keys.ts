@@ -3,9 +3,9 @@ import { child } from "../../../core/address";
 import type { ImportInput, RestoreInput } from "../../../core/contract/transfer";
 import { plural, text } from "../../../core/text";
 import type { EditDraft } from "../../kit/edits";
+import { DigestMap } from "../../kit/transfer/digest-map";
 import type { RedisEditContext } from "../edits/context";
 import { checkKeys, type LineAction } from "./check-keys";
-import { KeyIndex } from "./key-index";
 import type { KeyLine } from "./key-line";
 import type { KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
@@ -78,8 +78,7 @@ async function digestKeys(
   findDatabase: (line: KeyLine) => number,
   signal: AbortSignal,
 ): Promise<(line: KeyLine) => number | undefined> {
-  const index = new KeyIndex();
-  const digests: number[] = [];
+  const digests = new DigestMap();
   let digest = "";
   let expires = false;
   for await (const lines of readKeyLines(input, signal))
@@ -88,11 +87,7 @@ async function digestKeys(
       digest = line.isFirst ? own : hash("sha256", digest + own);
       expires = (expires && !line.isFirst) || line.ttlMs !== undefined || line.fieldTtls !== undefined;
       if (isEnd(line))
-        index.add(
-          findDatabase(line),
-          line.key,
-          digests.push(expires ? Number.NaN : Number.parseInt(digest.slice(0, 13), 16)),
-        );
+        digests.add(line.key, expires ? Number.NaN : Number.parseInt(digest.slice(0, 13), 16), findDatabase(line));
     }
-  return (line) => digests[index.get(findDatabase(line), line.key) - 1];
+  return (line) => digests.get(line.key, findDatabase(line));
 }

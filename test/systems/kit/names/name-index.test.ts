@@ -7,7 +7,7 @@ import { hex, someName, sortedSet } from "./names";
 
 const namesIn = (index: NameIndex): string[] => Array.from(index.order, (position) => hex(index.arena.name(position)));
 
-describe("KeyIndex", () => {
+describe("NameIndex", () => {
   it("holds each name once, sorted by its bytes, whenever it is settled", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(fc.array(someName, { maxLength: 60 }), { maxLength: 5 }), async (steps) => {

@@ -3,7 +3,6 @@ import fc from "fast-check";
 import type { ImportInput } from "../../../../src/core/contract/transfer";
 import { computeSlot } from "../../../../src/systems/redis/client/cluster";
 import { formatBytes, parseByteJson, parseBytes } from "../../../../src/systems/redis/transfer/byte-text";
-import { KeyIndex } from "../../../../src/systems/redis/transfer/key-index";
 import { allowImports } from "../../../../src/systems/redis/transfer/permit";
 import { readKeyLines } from "../../../../src/systems/redis/transfer/read-key-lines";
 import { createTemporaryNames } from "../../../../src/systems/redis/transfer/temporary-names";
@@ -101,12 +100,5 @@ describe("the names in an import", () => {
       ["FLUSHALL", name],
     ] as const)
       assert.throws(() => allowImports([command]), { code: "forbidden" });
-  });
-
-  it("are told apart by every byte and by their database", () => {
-    const index = new KeyIndex();
-    const names = Array.from({ length: 3_000 }, (_, at) => `${at >> 1}${"\0".repeat(at % 2)}`);
-    for (const [at, name] of names.entries()) assert.equal(index.add(0, name, at + 1), 0);
-    for (const [at, name] of names.entries()) assert.deepEqual([index.get(0, name), index.get(1, name)], [at + 1, 0]);
   });
 });
