@@ -53,6 +53,17 @@ describe("the health of Memcached", () => {
     assert.deepEqual(await textsFor("100", "3"), []);
   });
 
+  it("warns of refused writes and connections only while their counters grow", async () => {
+    const rulesAt = async (total: number) => {
+      const previous = { takenAt: 0, stats: statsOf({ store_no_memory: 5, rejected_connections: 5 }) };
+      const stats = statsOf({ store_no_memory: total, rejected_connections: total });
+      const sample = buildHealthSample({ takenAt: 1, stats, settings: new Map(), previous }, "a:1", TOP);
+      return (await verdictOn(sample)).findings.map(({ rule }) => rule).sort();
+    };
+    assert.deepEqual(await rulesAt(6), ["connections-rejected", "writes-refused"]);
+    assert.deepEqual(await rulesAt(5), []);
+  });
+
   it("needs a refused write or a full class, and no free page, to be out of memory", async () => {
     const stateFor = async (stats: Record<string, number>, freeChunks: number) => {
       const previous = { takenAt: 0, stats: statsOf({ store_no_memory: 0 }) };

@@ -86,6 +86,13 @@ describe("the health of RabbitMQ", () => {
     assert.deepEqual([quorums[0]?.leader, quorums[0]?.members[2]?.up], ["c:5672", null]);
   });
 
+  it("notes a queue with one copy, unless there is only one node", async () => {
+    const classic = [{ name: "c", type: "classic", node: A }];
+    assert.deepEqual((await judge(THREE, classic)).rules, ["queues-unreplicated"]);
+    assert.deepEqual((await judge([up(A)], classic)).rules, []);
+    assert.deepEqual((await judge(THREE, [quorum("q")])).rules, []);
+  });
+
   it("counts only synchronized mirrors", async () => {
     const mirrored = (synced: string[]) => [
       { name: "m", type: "classic", node: A, slave_nodes: [B], synchronised_slave_nodes: synced },

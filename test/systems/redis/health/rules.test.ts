@@ -180,6 +180,7 @@ describe("the health of a Redis Cluster", () => {
       assert.deepEqual([health.state, health.tolerates], ["available", tolerates], `${masters} × ${replicas}`);
       assert.equal(health.critical.length, tolerates ? 0 : masters);
       assert.ok(health.findings.every(({ severity }) => severity === "info"));
+      assert.equal(rulesOf(health).includes("info too-few-masters"), masters < 3);
     }
   });
 
