@@ -50,6 +50,9 @@ export const MARK_OFFERED_KEY = "markOnDebugOffered";
 /** In `globalState`: a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */
 export const LOCK_HOLDS_KEY = "lockHolds";
 
+/** In the user's home: files `holds-UUID.json`, each with a `StoredHold[]`. Other versions may read them. */
+export const HOLDS_FOLDER = [".cluster-observer", "locks"] as const;
+
 /** The digest of a lock's database, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
 export type StoredHold = readonly [digest: string, since: number, end: number];
 

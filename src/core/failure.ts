@@ -81,17 +81,17 @@ export class Failure extends Error implements FailureParts {
   }
 }
 
-/** Failures that occur before a server or a library looks at stored data. */
-const BEFORE_DATA: ReadonlySet<FailureCode> = new Set([
+const UNANSWERED: ReadonlySet<FailureCode> = new Set([
   "refused",
   "unresolvable",
   "unreachable",
   "timeout",
   "closed",
   "tls",
-  "authentication",
-  "denied",
 ]);
+
+/** Failures that occur before a server or a library looks at stored data. */
+const BEFORE_DATA: ReadonlySet<FailureCode> = new Set([...UNANSWERED, "authentication", "denied"]);
 
 /** The words of servers and libraries in failures. They are known by identity, since a failure may become part of a gap. */
 const quotes = new WeakSet<Verbatim>();
@@ -175,15 +175,6 @@ export function orUnknown(error: unknown): undefined {
 }
 
 export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
-const UNANSWERED: ReadonlySet<FailureCode> = new Set([
-  "refused",
-  "unresolvable",
-  "unreachable",
-  "timeout",
-  "closed",
-  "tls",
-]);
 
 /** Whether the server did not answer at all, so that further requests on this connection would fail as well. */
 export const isUnanswered = (error: unknown): boolean => isFailure(error) && UNANSWERED.has(error.code);

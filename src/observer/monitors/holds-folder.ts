@@ -12,12 +12,10 @@ import {
 import { join } from "node:path";
 import { findAccountHome } from "../../connections/expand-home";
 import type { Environment } from "../../connections/profile";
-import type { StoredHold } from "../../connections/stored";
+import { HOLDS_FOLDER, type StoredHold } from "../../connections/stored";
 import { errorMessage } from "../../core/failure";
 import type { HoldStore } from "../host";
 
-/** In the user's home: files `holds-UUID.json`, each with a `StoredHold[]`. Other versions may read them. */
-const HOLDS_FOLDER = [".cluster-observer", "locks"] as const;
 const FOLDER_VARIABLE = "CLUSTER_OBSERVER_LOCKS_FOLDER";
 const FILE_NAME = /^holds-[\da-f-]{36}\.json$/;
 /** How often the folder is listed if other processes replace its files meanwhile. */
