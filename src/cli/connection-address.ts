@@ -17,6 +17,8 @@ export interface ConnectionAddress {
   readonly address: Address;
   /** Formats an address of this connection so that `parseConnectionAddress` reads it back. It has no password. */
   toLink(address: Address): string;
+  /** What else the input may have meant. It is printed if the address is missing or denied. */
+  readonly hint?: string;
 }
 
 const SYSTEM_IDS = systems.map(({ id }) => id);
@@ -65,16 +67,18 @@ export function parseConnectionAddress(input: string, systemFlag?: string): Conn
       parent = { segments: segments.slice(0, -1), path: formatWhole(address).slice(0, -last.length - 1) };
     return `${parent.path}/${last}`;
   };
-  return {
-    found,
-    address: { ...connection, path: toPath(connection, segments), part: part && percentDecoded(part) },
-    toLink(address) {
-      const path = formatPath(address);
-      if (!base || address.part !== undefined) return `${withSuffix}#${system}${path}`;
-      // Unlike `+`, this does not keep the parts in memory, which matters for a finding with 500,000 links.
-      return [base.head, path || (base.query && "/"), base.query].join("");
-    },
+  const toLink = (address: Address): string => {
+    const path = formatPath(address);
+    if (!base || address.part !== undefined) return `${withSuffix}#${system}${path}`;
+    // Unlike `+`, this does not keep the parts in memory, which matters for a finding with 500,000 links.
+    return [base.head, path || (base.query && "/"), base.query].join("");
   };
+  const address = { ...connection, path: toPath(connection, segments), part: part && percentDecoded(part) };
+  const hint =
+    segments[0] === "acls" && address.path[0] === "topics"
+      ? `“acls” was taken as the name of a topic. The ACLs are at ${toLink({ ...connection, path: ["acls", "resources"] })}`
+      : undefined;
+  return { found, address, toLink, hint };
 }
 
 /** In a key or path, a `?` is a wildcard unless it begins an option, or a number after a plain name. */

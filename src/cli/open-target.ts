@@ -21,7 +21,7 @@ import { readProfilesFile } from "./profiles-file";
 import { UsageError } from "./usage-error";
 
 /** An address, and the observer that can read it. The caller disposes the observer. */
-export interface Target {
+export interface Target extends Pick<ConnectionAddress, "hint"> {
   readonly observer: Observer;
   readonly frontEnd: FrontEnd<string>;
   readonly link: string;
@@ -147,7 +147,7 @@ function openProfiles({ command, address }: Invocation, host: PlainHostOptions):
 
 function openConnection(
   written: string,
-  { found, address, toLink }: ConnectionAddress,
+  { found, address, toLink, hint }: ConnectionAddress,
   host: PlainHostOptions,
   environment: Environment,
 ): Target {
@@ -176,6 +176,7 @@ function openConnection(
     observer,
     frontEnd: { ...TEXT_ADDRESSES, toLink, audience: "connectionString" },
     link: formatAddress(address),
+    hint,
     warnings: [...found.notes.map(render), ...ignored, ...problems],
   };
 }

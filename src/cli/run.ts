@@ -45,6 +45,8 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     progress.clear();
     if (io.signal.aborted) return EXIT.interrupted;
     printError(withoutSecrets(relink(errorMessage(error), target)), terminal);
+    if (target?.hint && (hasCode(error, "notFound") || hasCode(error, "denied")))
+      printWarning("note", withoutSecrets(target.hint), terminal);
     if (error instanceof UsageError || error instanceof InvalidOption || hasCode(error, "invalid")) return EXIT.usage;
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");

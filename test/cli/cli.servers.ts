@@ -173,6 +173,19 @@ describe("the command line", () => {
     assert.doesNotMatch((await runMain(["list", login])).stderr, /profile|Node/);
   });
 
+  it("points from the missing topic “acls” to the ACLs, unless a topic was asked for", async () => {
+    const kafka = `kafka://${servers().kafka.brokers.join(",")}`;
+    for (const command of ["list", "read"]) {
+      const [short, full] = [
+        await runMain([command, `${kafka}/acls`]),
+        await runMain([command, `${kafka}/topics/acls`]),
+      ];
+      assert.deepEqual([short.code, full.code], [1, 1]);
+      assert.ok(short.stderr.includes(`${kafka}/acls/resources`), short.stderr);
+      assert.doesNotMatch(full.stderr, /ACLs/);
+    }
+  });
+
   it("calls the newest records of a topic partial", async () => {
     const topic = `kafka://${servers().kafka.brokers.join(",")}/orders`;
     for (const flag of ["--json", "--raw"]) {
