@@ -16,49 +16,77 @@ const MAX_RELAXED_BYTES = 220 * 1024 * 1024;
 const KNOWN_V8 = /^1[23]\./;
 
 /**
- * Makes V8 collect garbage earlier. On a large machine, it would grow the young generation to 128 MB, and the old one to
- * four times its live objects. Their sizes can only be set at a start, but it reads these factors whenever they grow.
- * @param relaxesSmall true: as long as the heap is small, it grows as with `relaxSmallHeap`
+ * When V8 collects garbage.
+ * - "limited": earlier. On a large machine, it would grow the young generation to 128 MB, and the old one to four times
+ *   its live objects.
+ * - "relaxed": later, while the heap is small. Buffers count as its growth, so a search that receives many and creates
+ *   few objects would collect the whole heap every 25 MB or so, which is a quarter of its time.
+ * - "relaxedThenLimited": later while the heap is small, and then earlier.
  */
-export function limitHeapGrowth(relaxesSmall = false): void {
-  if (!KNOWN_V8.test(process.versions.v8)) return;
-  let isLimited = false;
-  let isLargeHeap = false;
-  let percent = OLD_GROWTH_PERCENT;
-  const check = (): void => {
-    const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
-    const isLarge = young > MAX_YOUNG_BYTES;
-    const { used_heap_size: objects, external_memory: buffers } = getHeapStatistics();
-    isLargeHeap ||= objects + buffers > LARGE_HEAP.bytes;
-    isLargeHeap ||= relaxesSmall && process.memoryUsage.rss() > MAX_RELAXED_BYTES;
-    const isRelaxed = relaxesSmall && (isLarge || buffers >= MIN_BUFFER_BYTES) && isHeapSmall();
-    const next = isLargeHeap ? LARGE_HEAP.growthPercent : isRelaxed ? SMALL_HEAP.growthPercent : OLD_GROWTH_PERCENT;
-    if (isLarge === isLimited && next === percent) return;
-    percent = next;
-    isLimited = isLarge;
-    setFlagsFromString(`--semi-space-growth-factor=${isLarge ? 1 : 2}`);
-    setFlagsFromString(`--heap-growing-percent=${percent}`);
-  };
-  setInterval(check, CHECK_INTERVAL_MS).unref();
+export type HeapGrowth = "limited" | "relaxed" | "relaxedThenLimited";
+
+/** Sizes in bytes. */
+export interface HeapSizes {
+  readonly young: number;
+  readonly old: number;
+  readonly objects: number;
+  readonly buffers: number;
+  /** The size of the process, which takes a system call to read. */
+  readResident(): number;
 }
 
-/**
- * Makes V8 collect a small heap later. Buffers count as its growth, so a search that receives many and creates few objects
- * would collect the whole heap every 25 MB or so, which is a quarter of its time.
- */
-export function relaxSmallHeap(): void {
+/** Returns the growth factor of the young generation, and the growth of the old one in percent, where 0 lets V8 choose. */
+type GrowthPolicy = (heap: HeapSizes) => readonly [youngFactor: number, oldPercent: number];
+
+export const EMPTY_HEAP: HeapSizes = { young: 0, old: 0, objects: 0, buffers: 0, readResident: () => 0 };
+
+/** Adjusts V8 while the process runs. The generations' sizes can only be set at a start, but it reads these flags whenever they grow. */
+export function controlHeapGrowth(growth: HeapGrowth): void {
   if (!KNOWN_V8.test(process.versions.v8)) return;
-  let isRelaxed = false;
-  const timer = setInterval(() => {
-    if (!isRelaxed && getHeapStatistics().external_memory < MIN_BUFFER_BYTES) return;
-    const isSmall = isHeapSmall();
-    if (isSmall !== isRelaxed) setFlagsFromString(`--heap-growing-percent=${isSmall ? SMALL_HEAP.growthPercent : 0}`);
-    isRelaxed = isSmall;
-    if (!isSmall) clearInterval(timer);
+  const choose = createGrowthPolicy(growth);
+  // No flag is set before the first change, so a short run keeps V8's defaults.
+  let last = choose(EMPTY_HEAP);
+  setInterval(() => {
+    const [youngFactor, oldPercent] = choose(measureHeap());
+    if (youngFactor === last[0] && oldPercent === last[1]) return;
+    last = [youngFactor, oldPercent];
+    setFlagsFromString(`--semi-space-growth-factor=${youngFactor}`);
+    setFlagsFromString(`--heap-growing-percent=${oldPercent}`);
   }, CHECK_INTERVAL_MS).unref();
 }
 
-function isHeapSmall(): boolean {
-  const old = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
-  return old.reduce((sum, space) => sum + space.space_used_size, 0) <= SMALL_HEAP.bytes;
+export const createGrowthPolicy = (growth: HeapGrowth): GrowthPolicy =>
+  growth === "relaxed" ? createRelaxedPolicy() : createLimitedPolicy(growth === "relaxedThenLimited");
+
+function createRelaxedPolicy(): GrowthPolicy {
+  let hasBuffers = false;
+  let hasGrown = false;
+  return ({ old, buffers }) => {
+    hasBuffers ||= buffers >= MIN_BUFFER_BYTES;
+    hasGrown ||= hasBuffers && old > SMALL_HEAP.bytes;
+    return [2, hasBuffers && !hasGrown ? SMALL_HEAP.growthPercent : 0];
+  };
+}
+
+function createLimitedPolicy(relaxesSmall: boolean): GrowthPolicy {
+  let isLarge = false;
+  return ({ young, old, objects, buffers, readResident }) => {
+    isLarge ||= objects + buffers > LARGE_HEAP.bytes || (relaxesSmall && readResident() > MAX_RELAXED_BYTES);
+    const isYoungFull = young > MAX_YOUNG_BYTES;
+    const isRelaxed = relaxesSmall && (isYoungFull || buffers >= MIN_BUFFER_BYTES) && old <= SMALL_HEAP.bytes;
+    const percent = isLarge ? LARGE_HEAP.growthPercent : isRelaxed ? SMALL_HEAP.growthPercent : OLD_GROWTH_PERCENT;
+    return [isYoungFull ? 1 : 2, percent];
+  };
+}
+
+function measureHeap(): HeapSizes {
+  const spaces = getHeapSpaceStatistics();
+  const { used_heap_size: objects, external_memory: buffers } = getHeapStatistics();
+  return {
+    young: spaces.find((space) => space.space_name === "new_space")?.space_size ?? 0,
+    old: spaces.reduce((sum, space) => sum + (space.space_name.startsWith("new_") ? 0 : space.space_used_size), 0),
+    objects,
+    buffers,
+    readResident: process.memoryUsage.rss,
+  };
 }

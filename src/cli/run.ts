@@ -30,6 +30,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
   let target: Target | undefined;
   try {
     const invocation = parseArguments(args);
+    await io.prepare?.(invocation.command);
     if (invocation.command === "mcp") return await serve(invocation.profiles, io, terminal);
     target = await openTarget(invocation, io.environment);
     for (const warning of target.warnings) printWarning("warning", withoutSecrets(warning), terminal);
