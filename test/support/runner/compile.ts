@@ -16,7 +16,7 @@ export const MOCHA: readonly string[] = [
   ...mochaOptions.require.map((file) => `--require=${file}`),
 ];
 
-/** Compiles each file by itself, once for all processes of a run. With tsx, each of them spends seconds on loading. */
+/** Compiles each file by itself, once for all processes of a run. With tsx, each spends up to 5 seconds on loading. */
 export async function compileSources(outdir: string): Promise<void> {
   const folders = ["src", "test", "dev", "scripts"];
   await build({

@@ -46,7 +46,7 @@ export function parseTestFile(stage: Stage, path: string, source: string): TestF
   const declared = parseDeclaration(path, source) ?? (stage === "unit" ? UNIT_DEFAULT : undefined);
   if (!declared) {
     throw new Error(
-      `${path} does not declare its servers. Start it with a line such as "// @needs redis own:kafka" or "// @needs nothing": see docs/testing.md.`,
+      `${path} does not declare its servers. Start it with a line such as "// @needs redis own:kafka" or "// @needs nothing": see docs/contributing/testing.md.`,
     );
   }
   return { ...declared, path, stage, needs: usesBrowser(stage) ? [...declared.needs, "chromium"] : declared.needs };
