@@ -1,8 +1,4 @@
 // `npm start`: everything from a fresh clone to VS Code on a real Redis, Kafka and HDFS.
-//   --no-open          only prints where VS Code is
-//   --browser          VS Code in the browser, even where there is one on the desktop
-//   --with NAME,NAME   adds other servers: zookeeper, rabbitmq, connect, …; all adds every one that is known
-//   --nodes N          adds a Redis and a Kafka of N nodes each, in the profile "replicated"
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -13,15 +9,22 @@ import { assertServersRun } from "./setup/platform.mjs";
 import { requirePrograms } from "./setup/provide.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
+const USAGE = `Usage: npm start -- [options]
+  --no-open          only prints where VS Code is
+  --browser          VS Code in the browser, even where there is one on the desktop
+  --with NAME,NAME   adds other servers: zookeeper, rabbitmq, connect, …; all adds every one that is known
+  --nodes N          adds a Redis and a Kafka of N nodes each, in the profile "replicated"`;
 const OPTIONS = /** @type {const} */ ({
   "no-open": { type: "boolean", default: false },
   browser: { type: "boolean", default: false },
+  help: { type: "boolean", default: false },
   with: { type: "string" },
   nodes: { type: "string" },
 });
 
 await run(async () => {
   const { values: options } = parseArgs({ options: OPTIONS });
+  if (options.help) return console.log(USAGE);
   assertServersRun();
   if (process.platform === "darwin") assertWindowOpens(options.browser);
   requirePrograms(JVM);

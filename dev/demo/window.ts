@@ -11,6 +11,7 @@ import { settingsFile } from "../workbench/settings";
 import { type RunningWorkbench, startWorkbench } from "../workbench/workbench";
 import { addCachedOrders, fillCheckout } from "./checkout-data";
 import { writeCheckout } from "./checkout-workspace";
+import { installCommandLine } from "./command-line";
 import { once } from "./examples";
 import { removeExamplePlaces, writeExamplePlaces, writeLocalProfile } from "./local-profile";
 
@@ -116,6 +117,9 @@ async function makeWorkspace(servers: Servers, progress: (line: string) => void)
   }
   writeCheckout(WORKSPACE, servers);
   writeExamplePlaces(WORKSPACE_SETTINGS);
+  await installCommandLine(WORKSPACE).catch((error: unknown) =>
+    progress(`Command line: it was not installed: ${error instanceof Error ? error.message : error}`),
+  );
   await once("Checkout service", join(servers.kafka.dir, "checkout-is-in"), () => fillCheckout(servers), progress)
     .then(() => addCachedOrders(servers.redis))
     .catch((error: unknown) =>

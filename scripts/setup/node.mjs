@@ -21,12 +21,16 @@ const PROGRAM = join("node_modules", PACKAGE, "bin", platform === "win32" ? "nod
  * @param {readonly string[]} args
  */
 export async function runNode(args) {
-  // zstd, added in 22.15, is the newest part of Node that the extension uses.
-  const node = "zstdDecompressSync" in zlib ? process.execPath : await fetchNode(readWorkbenchVersion());
-  const child = spawn(node, args, { cwd: top, stdio: "inherit" });
+  const child = spawn(await provideNode(), args, { cwd: top, stdio: "inherit" });
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
   const [code] = await once(child, "exit");
   return code ?? 1;
+}
+
+/** Returns the path of a Node that is new enough: this one, or else one from npm. */
+export async function provideNode() {
+  // zstd, added in 22.15, is the newest part of Node that the extension uses.
+  return "zstdDecompressSync" in zlib ? process.execPath : fetchNode(readWorkbenchVersion());
 }
 
 function readWorkbenchVersion() {
