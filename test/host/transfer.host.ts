@@ -109,8 +109,8 @@ describe("exporting, importing and copying", () => {
   });
 
   it("exports nothing if the trace is declined", async function () {
-    // From Redis 7.2 on, reading leaves none.
-    if (await source.call("CLIENT", "NO-TOUCH", "OFF").catch(() => false)) this.skip();
+    const hasNoTouch = await source.call("CLIENT", "NO-TOUCH", "OFF").catch(() => false);
+    if (hasNoTouch) this.skip(); // From Redis 7.2 on, reading leaves no trace.
     choices = [];
     await run("exportItems", ...selected);
     assert.deepEqual([messages, readdirSync(folder)], [["Read values from transfer › redis?"], []]);
