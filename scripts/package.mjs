@@ -4,23 +4,22 @@
 // these from `repository`. Without one, the pages are packed without pictures and links, and point to “Open Manual”.
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join, posix, resolve } from "node:path";
 import { createVSIX, listFiles, PackageManager } from "@vscode/vsce";
 
 const RELATIVE_PICTURE = /^!\[[^\]]*\]\((?!https:)[^)]+\)\n\n/gm;
 const RELATIVE_LINK = /\[([^\]]+)\]\((?!https?:|#)([^)]+)\)/g;
-/** A link from the manual to a source file. The sources are not packed. */
-const SOURCE_LINK = /\[([^\]]+)\]\((?:\.\.\/)+src\/[^)]+\)/g;
+/** Where the manual finds these files in the vsix. vsce renames them, and rewrites the two pages for the store. */
+const PACKED_PATHS = { "README.md": "dist/manual.md", "CHANGELOG.md": "dist/changelog.md", LICENSE: "LICENSE.txt" };
 const MANUAL_HINT = "> For the manual, with pictures, run **Cluster Observer: Open Manual** from the Command Palette.";
 
 const { repository } = JSON.parse(readFileSync("package.json", "utf8"));
 const copy = mkdtempSync(join(tmpdir(), "cluster-observer-package-"));
 try {
-  for (const file of [".vscodeignore", ...(await listFiles({ packageManager: PackageManager.None }))]) {
-    cpSync(file, join(copy, file));
-    if (file.endsWith(".md")) writeFileSync(join(copy, file), readPage(file).replace(SOURCE_LINK, "$1"));
-  }
-  writeFileSync(join(copy, "dist/manual.md"), readPage("README.md").replace(RELATIVE_LINK, moveLinkUp));
+  const files = await listFiles({ packageManager: PackageManager.None });
+  for (const file of [".vscodeignore", ...files]) cpSync(file, join(copy, file));
+  for (const page of files.filter((file) => file.endsWith(".md")))
+    writeFileSync(join(copy, toPackedPath(page)), relink(page, files));
   if (repository === undefined) {
     for (const page of ["README.md", "CHANGELOG.md"]) writeFileSync(join(copy, page), removeLinks(readPage(page)));
   }
@@ -38,14 +37,23 @@ function readPage(file) {
   return readFileSync(file, "utf8").replaceAll("\r\n", "\n");
 }
 
+/** @param {string} file */
+function toPackedPath(file) {
+  return PACKED_PATHS[file] ?? file;
+}
+
 /**
- * A link of the README as seen from dist/. vsce renames two of the targets.
- * @param {string} _link
- * @param {string} text
- * @param {string} target
+ * Returns a page with links that work in the vsix. A link to what is not packed, such as a source file, becomes text.
+ * @param {string} page
+ * @param {readonly string[]} files
  */
-function moveLinkUp(_link, text, target) {
-  return `[${text}](../${{ "CHANGELOG.md": "changelog.md", LICENSE: "LICENSE.txt" }[target] ?? target})`;
+function relink(page, files) {
+  return readPage(page).replace(RELATIVE_LINK, (_link, text, target) => {
+    const [path, ...anchor] = target.split("#");
+    const file = posix.join(posix.dirname(page), path);
+    const packed = posix.relative(posix.dirname(toPackedPath(page)), toPackedPath(file));
+    return files.includes(file) ? `[${text}](${[packed, ...anchor].join("#")})` : text;
+  });
 }
 
 /** @param {string} page */

@@ -10,11 +10,13 @@ const pages = [
     .filter((name) => name.endsWith(".md"))
     .map((name) => join(top, name)),
   ...manual,
+  ...["src", "dev/demo"].flatMap((folder) => filesEnding(join(top, folder), ".md")),
 ];
 const read = (file: string) => readFileSync(file, "utf8");
+const removeCode = (page: string) => page.replace(/```.*?```|`[^`\n]*`/gs, "");
 
 const links = pages.flatMap((page) =>
-  [...read(page).matchAll(/\[[^\]`]+\]\(([\w./-]*)(?:#([\w-]+))?\)/g)].map(([, path, anchor]) => ({
+  [...removeCode(read(page)).matchAll(/\]\((?!https?:)([^\s#)]*)(?:#([^\s)]+))?\)/g)].map(([, path, anchor]) => ({
     page,
     target: path ? join(dirname(page), path) : page,
     anchor,
@@ -37,10 +39,13 @@ describe("the manual", () => {
     );
   });
 
-  it("has a first page of at most 10,000 bytes", () => {
-    const size = Buffer.byteLength(read(join(top, "README.md")));
-    assert.ok(size <= 10_000, `${size} bytes`);
-  });
+  const MAX_BYTES = { "README.md": 10_000, "ARCHITECTURE.md": 12_000, "docs/guide": 50_000, docs: 350_000 };
+  for (const [path, max] of Object.entries(MAX_BYTES))
+    it(`has at most ${max} bytes in ${path}`, () => {
+      const texts = pages.filter((page) => page.startsWith(join(top, path))).map(read);
+      const size = Buffer.byteLength(texts.join("").replaceAll("\r", ""));
+      assert.ok(size > 0 && size <= max, `${size} bytes`);
+    });
 
   it("links to each of its pages", () => {
     assert.deepEqual(
@@ -54,7 +59,7 @@ describe("the pages about the code", () => {
   const files = ["src", "test", "dev", "scripts"].flatMap((folder) => filesEnding(join(top, folder), ".ts"));
   const paths = files.map((file) => file.replaceAll(sep, "/"));
 
-  for (const page of ["ARCHITECTURE.md", "docs/extending.md"]) {
+  for (const page of ["ARCHITECTURE.md", "docs/contributing/extending.md"]) {
     it(`name only files that exist in ${page}`, () => {
       const named = [...read(join(top, page)).matchAll(/`([\w./-]+\.ts)`/g)].map(([, path]) => `/${path}`);
       assert.ok(named.length > 20);

@@ -113,11 +113,12 @@ describe("the vsix", () => {
     const steps = manifest.contributes.walkthroughs.flatMap(({ steps }) => steps);
     const targets = steps.map(({ media }) => `extension/${media.image}`);
     for (const [name, content] of files) {
-      if (!/^extension\/(docs\/.*|dist\/manual)\.md$/.test(name)) continue;
+      if (!name.endsWith(".md")) continue;
       for (const [, path = ""] of content.toString().matchAll(/\]\(([\w./-]+)[#)]/g))
         targets.push(posix.join(posix.dirname(name), path).toLowerCase());
     }
-    assert.ok(targets.includes("extension/docs/getting-started.md"));
+    for (const path of ["docs/guide/start.md", "dist/manual.md", "dev/demo/checkout/readme.md", "media/edit.png"])
+      assert.ok(targets.includes(`extension/${path}`), path);
     assert.deepEqual(
       targets.filter((target) => !files.has(target)),
       [],
@@ -130,7 +131,7 @@ describe("the vsix", () => {
     await packBuilt(work);
     const pages = (await packed("README.md")) + (await packed("CHANGELOG.md"));
     assert.ok(pages.includes(`](${repository}/raw/HEAD/media/`));
-    assert.ok(pages.includes(`](${repository}/blob/HEAD/docs/upgrading.md)`));
+    assert.ok(pages.includes(`](${repository}/blob/HEAD/docs/guide/start.md)`));
     assert.doesNotMatch(pages, /\]\((media|docs)\//);
   });
 });

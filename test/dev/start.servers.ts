@@ -27,6 +27,7 @@ import { redis } from "../../src/systems/redis/system";
 import { healthOf } from "../support/health";
 import { openSystem, using } from "../support/session";
 import { eventually } from "../workbench/eventually";
+import { followPage, PAGES_WITH_COMMANDS, readGuidePage } from "./guide";
 
 /** Programs that may be missing: `npm start` must work without them. */
 const ABSENT = /^(redis|valkey|chrom|google-chrome|microsoft-edge|code$)/;
@@ -34,10 +35,10 @@ const ABSENT = /^(redis|valkey|chrom|google-chrome|microsoft-edge|code$)/;
 describe("npm start, without Redis, Chromium and VS Code on the machine", () => {
   let dir: string;
   let start: ChildProcess | undefined;
-
-  before(() => {
-    dir = mkdtempSync(join(tmpdir(), "co 启动-"));
-  });
+  let ports: Record<"redis" | "kafka" | "hdfs" | "window", number>;
+  let env: NodeJS.ProcessEnv;
+  let ended: Promise<unknown>;
+  let printed: string;
 
   after(() => {
     if (start?.pid) signalGroup(start.pid, "SIGKILL");
@@ -45,14 +46,15 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("opens VS Code on single and replicated servers with example data, and leaves nothing running after Ctrl-C", async () => {
-    const ports = {
+  before(async () => {
+    dir = mkdtempSync(join(tmpdir(), "co 启动-"));
+    ports = {
       redis: await freePort(),
       kafka: await freePort(),
       hdfs: await freePort(),
       window: await freePort(),
     };
-    const env = {
+    env = {
       ...process.env,
       PATH: barePath(join(dir, "bin")),
       CLUSTER_OBSERVER_DATA: dir,
@@ -63,10 +65,13 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
     };
     const child = spawn("npm", ["start", "--", "--no-open", "--nodes", "3"], { cwd: REPOSITORY, detached: true, env });
     start = child;
-    const ended = new Promise((resolve) => child.once("close", resolve));
+    ended = new Promise((resolve) => child.once("close", resolve));
     const said = outputOf(child);
-    const printed = await said("Ctrl-C stops everything.");
+    printed = await said("Ctrl-C stops everything.");
+    await said("Schema registry: ready");
+  });
 
+  it("opens VS Code on servers with example data", async () => {
     assert.ok(printed.includes(`http://127.0.0.1:${ports.window}/`), printed);
     assert.equal((await fetch(`http://127.0.0.1:${ports.window}/`)).status, 200);
     assert.deepEqual(await redisExamples(ports.redis), ["value", 200]);
@@ -75,13 +80,29 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
     for (const path of ["hdfs/data", "hdfs/hdfs-audit.log", "kafka/data-1"]) {
       assert.ok(existsSync(join(dir, "cluster", path)), `${path} is outside the cluster's folder`);
     }
-    await said("Schema registry: ready");
     const topics = await kafkaTopics(ports.kafka);
     assert.ok(topics.includes("orders-avro") && topics.includes("orders-protobuf"), topics.join(" "));
+  });
 
+  for (const page of PAGES_WITH_COMMANDS)
+    it(`gives the output that the guide shows in ${page}`, () => {
+      // As in a new terminal of a new user: without the variables of `npm test`, and without earlier findings.
+      const fresh = { PATH: env.PATH, HOME: dir, npm_config_update_notifier: "false", npm_config_offline: "true" };
+      return followPage(page, ports, { cwd: join(dir, "workspace"), env: fresh });
+    });
+
+  it("stops and starts replicated nodes as it says, and as the guide does", async () => {
+    const written = readGuidePage("health.md").match(/^npm run servers .*/gm);
+    assert.deepEqual(
+      written?.map((command) => printed.includes(command)),
+      [true, true],
+    );
     await followInstructions(printed, dir, env);
+  });
 
-    signalGroup(child.pid ?? 0, "SIGINT");
+  it("leaves nothing running after Ctrl-C", async () => {
+    assert.ok(start?.pid);
+    signalGroup(start.pid, "SIGINT");
     await ended;
     assert.deepEqual(processesWith(dir), []);
   });

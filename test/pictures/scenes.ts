@@ -21,6 +21,14 @@ async function hideSidebar(workbench: OpenedWorkbench): Promise<void> {
     await workbench.runCommand("View: Toggle Primary Side Bar Visibility");
 }
 
+/** Gives the open views equal heights, and scrolls each to its first row. */
+async function shareSidebar({ page }: OpenedWorkbench): Promise<void> {
+  const borders = await page.locator(".sidebar .monaco-pane-view .monaco-sash:not(.disabled)").all();
+  // A double click evens out only the two views at that border.
+  for (const border of [...borders, ...borders, ...borders]) await border.dispatchEvent("dblclick");
+  for (const list of await page.locator(".sidebar .monaco-list:visible").all()) await list.press("Home");
+}
+
 async function openOrders(workbench: OpenedWorkbench): Promise<SearchPanel> {
   const view = await workbench.view("Kafka", { alone: true });
   await view.expand("local", "Topics");
@@ -39,8 +47,11 @@ export async function clear(workbench: OpenedWorkbench): Promise<void> {
 /** Each scene takes the picture of its name. Lag is last, because a consumer of the shop hangs only after minutes. */
 export const SCENES: Readonly<Record<string, Scene>> = {
   async overview(workbench) {
+    await resize(workbench, 800, 1_200);
     await openOrders(workbench);
-    await resize(workbench, 500, 1_200);
+    await (await workbench.view("HDFS")).expand("local", "data", "shop");
+    await (await workbench.view("Redis")).expand("local", "db0", "shop:");
+    await shareSidebar(workbench);
     await shoot(workbench, "overview", "window");
   },
 

@@ -1,0 +1,54 @@
+// Runs the `console` blocks of the guide in a shell, and compares the output with the one on the page.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { REPOSITORY } from "../../dev/servers/folders";
+
+const GUIDE = join(REPOSITORY, "docs", "guide");
+const SAVED_FILE = /Save this as `([\w.]+)`:\n\n```\w+\n(.*?)```/gs;
+/** A command, its output, and the exit code if `echo $?` follows. */
+const STEP = /^\$ (.+)\n((?:(?!\$ |```).*\n)*)(?:\$ echo \$\?\n(\d+)\n)?/gm;
+
+export const readGuidePage = (name: string) => readFileSync(join(GUIDE, name), "utf8");
+
+export const PAGES_WITH_COMMANDS = readdirSync(GUIDE).filter((name) => readGuidePage(name).includes("```console"));
+
+const normalize = (output: string) =>
+  output
+    .replace(/\d{4}-\d\d-\d\d[ T][\d:.]+Z?/g, "TIME")
+    .replace(/\d+ h( \d+ min)?/g, "HOURS")
+    .replace(/ +/g, " ")
+    .replace(/^ | $/gm, "");
+
+/** Whether a page shows this output. `…` stands for a part of a line, or alone on its line for any number of lines. */
+export function showsOutput(shown: string, output: string): boolean {
+  const source = normalize(shown)
+    .replace(/[$()*+.?[\\\]^{|}]/g, "\\$&")
+    .replace(/^…\n/gm, "(?:.*\n)*")
+    .replaceAll("…", ".*");
+  return new RegExp(`^${source}$`).test(normalize(output));
+}
+
+/** Saves the page's files, and runs its commands. Only the ports differ from what a reader types. */
+export async function followPage(
+  name: string,
+  ports: Readonly<Record<"redis" | "kafka" | "hdfs", number>>,
+  shell: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
+): Promise<void> {
+  const page = readGuidePage(name)
+    .replace(/localhost:6379|(?<=redis:\/\/)localhost/g, `localhost:${ports.redis}`)
+    .replaceAll("localhost:9092", `localhost:${ports.kafka}`)
+    .replaceAll("localhost:9870", `localhost:${ports.hdfs}`);
+  for (const [, file = "", content = ""] of page.matchAll(SAVED_FILE)) writeFileSync(join(shell.cwd, file), content);
+  const steps = [...page.matchAll(STEP)];
+  assert.ok(steps.length > 0);
+  for (const [, command, shown = "", expectedCode = "0"] of steps) {
+    const child = spawn("sh", ["-c", `exec 2>&1; ${command}`], { ...shell, stdio: ["ignore", "pipe", "inherit"] });
+    const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
+    assert.ok(showsOutput(shown, output), `$ ${command}\n${output}\nThe page shows:\n${shown}`);
+    assert.equal(`${code}`, expectedCode, command);
+  }
+}
