@@ -20,7 +20,7 @@ import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { SearchPanel } from "./search-panel";
 
-/** The shared windows have no debugger. */
+/** The shared windows have no debugger and no Markdown preview. */
 describe("F5 with the example service", () => {
   const { kafka, hdfs } = servers();
   const files = new HdfsWriter(hdfs);
@@ -79,7 +79,7 @@ describe("F5 with the example service", () => {
     const profile = { ...localProfile(shop), search: CHECKOUT_PLACES };
     workbench = await openWorkbench({
       folder,
-      builtIn: ["ms-vscode.js-debug"],
+      builtIn: ["ms-vscode.js-debug", "markdown-language-features"],
       settings: { "clusterObserver.profiles": [profile], "clusterObserver.changes.checkpointBeforeFirstRun": true },
       viewport: { width: 1440, height: 900 },
     });
@@ -182,6 +182,25 @@ describe("F5 with the example service", () => {
     await finding(/still there.*lock:customer/);
     await workbench.page.locator(".statusbar-item", { hasText: "still there" }).waitFor();
     await workbench.picture("runs-second");
+  });
+
+  it("opens the manual at the rule of a finding, and then at another rule of that page", async () => {
+    const changes = workbench.panelFrame("cluster-observer");
+    const manual = workbench.panelFrame("markdown-language-features");
+    for (const rule of ["similar-name", "lock-left"]) {
+      await changes
+        .getByRole("button", { name: `Show ${rule} in the Manual` })
+        .first()
+        .click();
+      const title = manual.getByRole("heading", { name: rule, exact: true });
+      // The preview replaces its frame for each link, which can interrupt a reading.
+      const readTop = () => title.evaluate((element) => element.getBoundingClientRect().top).catch(() => Number.NaN);
+      await eventually(`${rule} at the top of the preview`, readTop, (top) => Math.abs(top) < 30);
+    }
+    await workbench.picture("runs-rule");
+    const tab = workbench.page.getByRole("tab", { name: /^Preview changes\.md/ });
+    await tab.locator(".tab-actions .action-label").click();
+    await tab.waitFor({ state: "detached" });
   });
 
   it("says which are gone, and shows an excluded topic again", async () => {

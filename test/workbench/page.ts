@@ -166,9 +166,10 @@ export class WorkbenchPage {
     await repeatUntil(`clicking ${title}`, click, isOpen);
   }
 
-  /** The document inside the visible webview. */
-  panelFrame(): FrameLocator {
-    const outer = this.page.locator("iframe.webview.ready:visible").last();
+  /** The document inside the visible webview. @param extension the name of its extension, if several are visible */
+  panelFrame(extension?: string): FrameLocator {
+    const owner = extension ? `[src*=".${extension}&"]` : "";
+    const outer = this.page.locator(`iframe.webview.ready${owner}:visible`).last();
     return outer.contentFrame().locator("iframe#active-frame").contentFrame();
   }
 

@@ -1,5 +1,6 @@
 import { type Failure, formatReason, isUnanswered } from "../../core/failure";
 import { type Text, text } from "../../core/text";
+import type { UnreadHealthRule } from "../rules/health-rules";
 import type { Health } from "./snapshot";
 
 /** The verdict if no sample could be read. It is "unavailable" only if a server has said so. */
@@ -8,7 +9,11 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
   const reason = formatReason(failure);
   const isUnavailable = failure.outage;
   const state = isUnavailable ? "unavailable" : "unknown";
-  const rule = isUnavailable ? "not-serving" : isUnreachable(failure) ? "unreachable" : "connection-failed";
+  const rule: UnreadHealthRule = isUnavailable
+    ? "not-serving"
+    : isUnreachable(failure)
+      ? "unreachable"
+      : "connection-failed";
   const summary = summarizeFailure(failure);
   return {
     takenAt,

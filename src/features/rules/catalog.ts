@@ -204,6 +204,9 @@ const indexRules = (prefix: string, states: Readonly<Record<string, Severity>>):
 const lagRules = indexRules("lag", LAG_RULES);
 const lockRules = indexRules("lock", LOCK_RULES);
 
+export const LAG_RULE_IDS: readonly string[] = [...lagRules.values()].map(({ rule }) => rule);
+export const LOCK_RULE_IDS: readonly string[] = [...lockRules.values()].map(({ rule }) => rule);
+
 /** What each rule looks for, by its ID. */
 export const RULE_SUMMARIES: readonly (readonly [rule: string, summary: Text])[] = [
   ...Object.entries(CHANGE_RULES).map(([rule, { summary }]) => [rule, summary] as const),
@@ -214,7 +217,8 @@ export const RULE_SUMMARIES: readonly (readonly [rule: string, summary: Text])[]
 
 export const RULE_IDS: readonly string[] = RULE_SUMMARIES.map(([rule]) => rule);
 
-export const listLagRules = ({ verdict }: GroupLag): readonly StateRule[] => [lagRules.get(verdict.state) ?? []].flat();
+export const listLagRules = ({ verdict }: Pick<GroupLag, "verdict">): readonly StateRule[] =>
+  [lagRules.get(verdict.state) ?? []].flat();
 
 export const listLockRules = ({ state, warning }: LockStatus): readonly StateRule[] =>
   (warning ? [state, "heldLong"] : [state]).flatMap((one) => lockRules.get(one) ?? []);

@@ -3,7 +3,7 @@ import { same } from "../../core/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol";
+import { type Choices, type Frame, OPEN_RULE, type Status, type ToPanel } from "../../webview/panel/protocol";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 import { OPEN_LINK, writeFailureLink } from "./failure-link";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
@@ -22,6 +22,7 @@ interface PanelHost {
   /** Runs an action that may take a while, and reports its failure to the user. */
   attempt(work: () => Promise<void>): void;
   openDocument(address: Address): Promise<void>;
+  openRule(rule: string): Promise<void>;
   deliver(records: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
 }
 
@@ -206,6 +207,7 @@ export class PanelController<S> {
     const { snapshot } = this.state;
     const linked = action === OPEN_LINK && parseAddress(row);
     if (linked) this.host.attempt(() => this.host.openDocument(linked));
+    else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
     else this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
   }
 

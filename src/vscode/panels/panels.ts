@@ -10,6 +10,7 @@ import { webviewHtml } from "../webview-html";
 import type { FeatureContext } from "./context";
 import type { InitialChoices, PanelKind } from "./kind";
 import { keptChoices } from "./messages";
+import { openRule } from "./open-rule";
 import { PanelController } from "./panel-controller";
 
 type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
@@ -200,6 +201,7 @@ class Panel<S> implements Disposable {
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
         openDocument: (address) => openDocument(toUri(address)),
+        openRule: (rule) => openRule(extension, rule, webviewPanel.viewColumn),
         deliver: (records, to, format) => deliverRows(records, to, format, title),
       },
       kept,

@@ -3,7 +3,7 @@ import { useId, useMemo, useRef, useState } from "preact/hooks";
 import { Code } from "../shared/code";
 import { Folding, hasIcon, Icon, IconButton, Skeleton } from "../shared/controls";
 import { highlightText } from "../shared/marks";
-import { figure, visibleLines, visibleText } from "../shared/text";
+import { figure, fill, visibleLines, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
 import { DiagramSection } from "./diagram";
@@ -11,7 +11,7 @@ import { moment } from "./format";
 import { usePanel } from "./hooks";
 import { buildLines, cellText } from "./lines";
 import type { DetailsMessage } from "./model";
-import type { Row, Section, Sentence, Sort, TimelineEvent } from "./protocol";
+import { OPEN_RULE, type Row, type Section, type Sentence, type Sort, type TimelineEvent } from "./protocol";
 import { Table } from "./table";
 
 interface DetailsProps {
@@ -166,15 +166,18 @@ const LinkedCode = ({ section: { code, links = [] }, onAction }: PropsOf<"code">
 
 const Sentences = ({ lines, onAction }: { readonly lines: readonly Sentence[] } & Pick<SectionProps, "onAction">) => (
   <ul class="sentences">
-    {lines.map(({ text, tone, note, tag, link }, index) => (
+    {lines.map(({ text, tone, note, rules, link }, index) => (
       // Sentences change from one refresh to the next, so their index is the key.
       <li key={`${index + 1}`} class={tone ? "toned" : ""}>
         {tone ? <Icon name={tone} /> : null}
         <span>
           {text}
-          {note || link ? (
+          {note || rules || link ? (
             <span class={note ? "sentence-note muted" : undefined}>
-              {note} {tag ? <code>{tag}</code> : null}{" "}
+              {note}{" "}
+              {rules?.map((rule) => (
+                <RuleLink key={rule} rule={rule} onAction={onAction} />
+              ))}{" "}
               {link ? (
                 <button type="button" class="link" onClick={() => onAction(link.action, link.row)}>
                   {link.label}
@@ -187,6 +190,21 @@ const Sentences = ({ lines, onAction }: { readonly lines: readonly Sentence[] } 
     ))}
   </ul>
 );
+
+function RuleLink({ rule, onAction }: { readonly rule: string } & Pick<SectionProps, "onAction">) {
+  const { words } = usePanel();
+  return (
+    <button
+      type="button"
+      class="link rule-link"
+      title={fill(words.openRule, rule)}
+      onClick={() => onAction(OPEN_RULE, rule)}
+    >
+      <Icon name="book" />
+      {rule}
+    </button>
+  );
+}
 
 function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
   const panel = usePanel();

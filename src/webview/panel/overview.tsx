@@ -1,8 +1,8 @@
 import { Icon, IconButton } from "../shared/controls";
-import { visibleText } from "../shared/text";
+import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import type { Choices, Overview, Selector } from "./protocol";
+import { type Choices, OPEN_RULE, type Overview, type Selector } from "./protocol";
 
 interface OverviewProps {
   readonly model: PanelModel;
@@ -40,7 +40,7 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
       ) : null}
       {findings.length ? (
         <ul class="findings" aria-label={words.findings}>
-          {findings.map((finding) => (
+          {findings.map(({ rule, ...finding }) => (
             <li key={finding.value} class={`finding-${finding.tone}`}>
               <button class="finding" title={`${finding.label}\n${finding.help}`} {...toToggle(finding)}>
                 <Icon name={finding.tone} />
@@ -57,6 +57,9 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
                   onPress={() => act(id, finding.value)}
                 />
               ))}
+              {rule ? (
+                <IconButton icon="book" label={fill(words.openRule, rule)} onPress={() => act(OPEN_RULE, rule)} />
+              ) : null}
             </li>
           ))}
         </ul>

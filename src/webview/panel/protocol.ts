@@ -259,6 +259,8 @@ export interface Selector {
 /** Something that looks wrong or unusual, or did in an earlier run. */
 export interface FindingLine extends Selector {
   readonly tone: Tone;
+  /** the ID of its rule; a hint has none */
+  readonly rule?: string;
   /** "still there", "hint" */
   readonly tag?: string;
   /** what it means, or how to fix it */
@@ -297,12 +299,17 @@ export interface Scan {
   readonly complete?: { readonly at: number; readonly text: string };
 }
 
+/** The action that opens a rule's section of the manual, in any panel. Its row is the rule's ID. */
+export const OPEN_RULE = "openRule";
+
 export interface Sentence {
   readonly text: string;
   readonly tone?: Tone;
-  /** a second line, an id after it, and a link that sends "action" */
+  /** a second line */
   readonly note?: string;
-  readonly tag?: string;
+  /** the IDs of the rules that report it, which link to the manual */
+  readonly rules?: readonly string[];
+  /** a link that sends "action" */
   readonly link?: { readonly label: string; readonly action: string; readonly row: string };
 }
 

@@ -55,6 +55,7 @@ export const WORDS = {
   noRows: "",
   view: translate("View"),
   findings: translate("Findings"),
+  openRule: translate("Show {0} in the Manual"),
   totals: translate("Totals"),
   // of panels that search
   searchText: translate("Search Keys, Values and Headers"),

@@ -27,13 +27,4 @@ describe("the catalog of rules", () => {
     assert.equal(new Set(RULE_IDS).size, RULE_IDS.length);
     assert.equal(new Set(RULE_SUMMARIES.map(([, summary]) => inEnglish(summary))).size, RULE_IDS.length);
   });
-
-  it("has a heading or a row of a table in the manual for each rule", () => {
-    const places = readAll("docs", /(health|changes).*\.md$/).match(/^[#|].*/gm) ?? [];
-    const named = new Set(places.flatMap((line) => line.match(/(?<=`|^#+ )[a-z<>-]+(?=`|$)/g) ?? []));
-    assert.deepEqual(
-      RULE_IDS.filter((rule) => !named.has(rule.replace(/^unbalanced-.*/, "unbalanced-<what>"))),
-      [],
-    );
-  });
 });

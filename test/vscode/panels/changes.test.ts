@@ -263,6 +263,7 @@ describe("the Changes panel", () => {
         rechecked: [{ ...finding, status, isRepeated }],
       });
       const { summary, overview } = await table();
+      assert.equal(overview?.findings[0]?.rule, finding.rule);
       const listed = overview?.findings.map(({ tag, tone }) => `${tag} ${tone}`).join();
       return [summary, listed, overview?.verdict?.text.split(".")[0]];
     };

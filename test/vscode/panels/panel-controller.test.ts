@@ -98,6 +98,7 @@ class Stage {
         },
         allowRetry: () => {},
         openDocument: async () => {},
+        openRule: async () => {},
         reader: (timeZone) => ({ ...english(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => this.attempts.push(work()),
         deliver: async (records) => {

@@ -46,6 +46,7 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
       text: write.say(finding.text),
       tone: finding.severity,
       note: write.say(CHANGE_RULES[finding.rule].fix),
+      rules: [finding.rule],
     })),
     ...[...new Set(notes.flatMap((note) => (note ? write.say(note) : [])))].map((note) => ({ text: note })),
   ];

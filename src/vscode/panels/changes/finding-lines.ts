@@ -42,6 +42,7 @@ export function buildFindingLines(report: JudgedReport, selected: Selected, writ
     return {
       facet: "finding",
       value,
+      rule,
       label: write.say(finding.text),
       ...(status && { tag: write.say(STATUS_WORDS[status]) }),
       tone: selected.grouped.findings.has(value) ? severity : "muted",

@@ -52,7 +52,7 @@ function findingLines(findings: readonly Finding[], write: TableWriter): Sentenc
     ({ text: found, severity, address, ...finding }, index): Sentence => ({
       text: write.say(found),
       tone: severity,
-      ...(!repeats(finding, findings[index - 1]) && { note: write.say(finding.fix), tag: finding.rule }),
+      ...(!repeats(finding, findings[index - 1]) && { note: write.say(finding.fix), rules: [finding.rule] }),
       ...(address && {
         link: { label: write.say(text("Show in Tree")), action: "revealFinding", row: formatAddress(address) },
       }),

@@ -1,10 +1,12 @@
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
-import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
+import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint, Verdict } from "../../../features/lag/snapshot";
+import { listLagRules } from "../../../features/rules/catalog";
 import type { Section, Sentence, Series } from "../../../webview/panel/protocol";
 import { writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
+import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
 import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
 import { headline, isStoppedGroup } from "./group-rows";
@@ -40,13 +42,15 @@ export function groupDetails(
 /** The verdict, and what it does not cover: one sentence for each other kind of trouble, and the topics that were left. */
 function verdictSection(group: GroupLag, write: TableWriter): Section {
   const { verdict, partitions, sample } = group;
-  const line = (message: Text | undefined, tone: Sentence["tone"]): Sentence[] =>
-    message ? [{ text: write.say(message), tone }] : [];
+  const line = (message: Text | undefined, tone: Sentence["tone"], stated?: Verdict): Sentence[] =>
+    message ? [{ text: write.say(message), tone, ...(stated && linkRules(listLagRules({ verdict: stated }))) }] : [];
   const verdicts = partitions.map((partition) => partition.verdict);
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
   const lines = [
-    ...line(headline(group), sample.failure ? "error" : groupTone(group)),
-    ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) => line(first?.text, VERDICT[state].tone)),
+    ...line(headline(group), sample.failure ? "error" : groupTone(group), verdict),
+    ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
+      line(first?.text, VERDICT[state].tone, first),
+    ),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
     // Without partitions, the verdict itself gives the reason.
     ...line(partitions.length ? sample.problem?.why : undefined, "warning"),

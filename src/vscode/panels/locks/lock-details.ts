@@ -4,9 +4,11 @@ import { listHolders, lockName, shortLockName } from "../../../features/locks/la
 import { clockDifference } from "../../../features/locks/observe";
 import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
+import { listLockRules } from "../../../features/rules/catalog";
 import type { LockChange } from "../../../observer/edits/lock-edits";
 import type { Section, Tone } from "../../../webview/panel/protocol";
 import type { Details } from "../kind";
+import { linkRules } from "../rule-links";
 import { type StateWord, TableWriter } from "../table-writer";
 import { databaseName, quorumText, stateWord, typeText, verdictText, waitersText } from "./lock-rows";
 import { clientTable, holderTable, listHolderFacts, masterTable, queueTable } from "./lock-tables";
@@ -31,7 +33,7 @@ export function lockDetails(
   const verdict: Section = {
     kind: "sentences",
     id: "rule",
-    lines: [{ text: write.say(verdictText(lock)), tone: stateWord(lock).tone }],
+    lines: [{ text: write.say(verdictText(lock)), tone: stateWord(lock).tone, ...linkRules(listLockRules(lock)) }],
   };
   const holders = listHolders(lock);
   const masters = masterTable(lock, snapshot, write);

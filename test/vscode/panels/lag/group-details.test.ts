@@ -31,6 +31,10 @@ describe("an open group", () => {
       section(lag, "sentences", "verdict").lines.map((line) => line.text),
       ["why it is STALLED", "why it is REWOUND"],
     );
+    assert.deepEqual(
+      section(lag, "sentences", "verdict").lines.map((line) => line.rules),
+      [["lag-stalled"], ["lag-rewound"]],
+    );
     const why = section(lag, "sentences", "why");
     assert.deepEqual(
       why.lines.map((line) => line.text),

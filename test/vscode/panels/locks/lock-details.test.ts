@@ -19,7 +19,9 @@ function section<K extends Section["kind"]>(sections: readonly Section[], id: st
 describe("the details of a lock", () => {
   it("begin with the rule of its state, and end with the facts behind it", () => {
     const sections = details(held("a", "x", null));
-    assert.deepEqual(section(sections, "rule", "sentences").lines, [{ text: "why it is leaked", tone: "error" }]);
+    assert.deepEqual(section(sections, "rule", "sentences").lines, [
+      { text: "why it is leaked", tone: "error", rules: ["lock-leaked"] },
+    ]);
     assert.deepEqual([sections[0]?.id, sections.at(-1)?.id], ["rule", "why"]);
     const { lines, collapsed } = section(sections, "why", "sentences");
     assert.deepEqual([lines, collapsed], [[{ text: "a fact" }], true]);
