@@ -1,4 +1,5 @@
-// Builds the extension into dist/. `--production` minifies and leaves out the source maps; `--watch` builds on change.
+// Builds the extension into dist/. `--no-maps` leaves out the source maps, `--production` also minifies, and `--watch`
+// builds on change.
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,6 +9,7 @@ import { writeNotices } from "./notices.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
 const production = process.argv.includes("--production");
+const hasMaps = !production && !process.argv.includes("--no-maps");
 
 /** The entry points share one copy of every module. The target of a dynamic import is loaded on first use. */
 const entryPoints = { extension: "src/extension.ts", observer: "src/standalone.ts", cli: "src/cli.ts" };
@@ -42,7 +44,7 @@ const shared = {
   bundle: true,
   outdir: "dist",
   minify: production,
-  sourcemap: production ? false : "linked",
+  sourcemap: hasMaps && "linked",
   legalComments: "none",
   metafile: true,
 };
@@ -63,7 +65,7 @@ const host = {
   outExtension: { ".js": ".mjs" },
   write: false,
   minify: false,
-  sourcemap: production ? false : "inline",
+  sourcemap: hasMaps && "inline",
   plugins: [
     allocateBuffers,
     {

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type BrowserContext, chromium } from "playwright-core";
+import type { BrowserContext } from "playwright-core";
 import { freePort } from "../../dev/servers/process";
 import { tally } from "../../dev/servers/tally";
 import { atExit, exitOnSignals, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
@@ -8,7 +8,7 @@ import { REPOSITORY } from "../../dev/workbench/install";
 import { type Settings, settingsFile, writeMachineSettings } from "../../dev/workbench/settings";
 import { type RunningWorkbench, startWorkbench } from "../../dev/workbench/workbench";
 import { TIMEOUT_MS } from "../support/eventually";
-import { chromiumOptions } from "./chromium";
+import { launchForWorkbench } from "./chromium";
 import { WorkbenchPage } from "./page";
 
 /** The title of the extension's icon in the activity bar. */
@@ -36,17 +36,6 @@ export const TEST_SETTINGS: Settings = {
 
 /** The settings of a file that reads tooltips. */
 export const TOOLTIPS: Settings = { "workbench.hover.delay": 500 };
-
-/** A window lives for a minute: optimising its code and collecting its garbage early would cost more than they save. */
-const SHORT_LIVED =
-  "--js-flags=--max-optimized-bytecode-size=0 --no-maglev --min-semi-space-size=32 --initial-old-space-size=256";
-
-/** Spinners ignore `reducedMotion`, and would take processor time from the work that they wait for. */
-const STOP_SPINNERS = `{
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync(".progress-bit, .codicon, .codicon::before { animation: none !important }");
-  document.adoptedStyleSheets.push(sheet);
-}`;
 
 /** The languages of our documents, and the themes. The other ninety take a fifth of each start. */
 const BUILT_IN = ["json", "log", "markdown-basics", "sql", "theme-defaults", "theme-seti", "xml"];
@@ -98,7 +87,6 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     forgetSignals();
   };
   try {
-    const chromiumStart = chromiumOptions(scratch);
     const folder = options.folder ?? join(scratch, "workspace");
     mkdirSync(folder, { recursive: true });
     const settings = { ...TEST_SETTINGS, ...options.settings };
@@ -109,14 +97,9 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
       builtIn: [...BUILT_IN, ...(options.builtIn ?? [])],
       idleLimit: 300,
     });
-    browser = await chromium.launchPersistentContext(join(scratch, "chromium"), {
-      ...chromiumStart,
+    browser = await launchForWorkbench(scratch, {
       viewport: options.viewport ?? VIEWPORT,
       locale: "en-US",
-      args: [...(chromiumStart.args ?? []), SHORT_LIVED],
-      // Animations would be drawn without a graphics card, and the server would compress 20 MB of script.
-      reducedMotion: "reduce",
-      extraHTTPHeaders: { "accept-encoding": "identity" },
       permissions: ["clipboard-read", "clipboard-write"],
     });
     // Playwright closes the browser when the process exits, and only then can the folder be deleted.
@@ -124,7 +107,6 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     forgetEnd = atExit(end);
     browser.setDefaultTimeout(TIMEOUT_MS);
     const page = browser.pages()[0] ?? (await browser.newPage());
-    await page.addInitScript(STOP_SPINNERS);
     await page.goto(server.url, { waitUntil: "commit" });
     const workbench = new WorkbenchPage(page, CONTAINER);
     await workbench.ready();

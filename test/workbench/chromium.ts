@@ -1,4 +1,5 @@
-import type { LaunchOptions } from "playwright-core";
+import { join } from "node:path";
+import { type BrowserContext, type BrowserContextOptions, chromium, type LaunchOptions } from "playwright-core";
 import { findChromium } from "../../scripts/programs.mjs";
 
 const FLAGS = [
@@ -11,6 +12,17 @@ const FLAGS = [
   "--disable-component-update",
   "--disable-sync",
 ];
+
+/** A window lives for a minute: optimising its code and collecting its garbage early would cost more than they save. */
+const SHORT_LIVED =
+  "--js-flags=--max-optimized-bytecode-size=0 --no-maglev --min-semi-space-size=32 --initial-old-space-size=256";
+
+/** Spinners ignore `reducedMotion`, and would take processor time from the work that they wait for. */
+const STOP_SPINNERS = `{
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(".progress-bit, .codicon, .codicon::before { animation: none !important }");
+  document.adoptedStyleSheets.push(sheet);
+}`;
 
 /**
  * Playwright's options for a headless Chromium without background requests. The caller closes it, also on signals.
@@ -28,4 +40,21 @@ export function chromiumOptions(scratch: string): LaunchOptions {
     handleSIGHUP: false,
     timeout: 120_000,
   };
+}
+
+/** Starts a browser with a new profile in `scratch`, tuned to run VS Code with little processor time. */
+export async function launchForWorkbench(
+  scratch: string,
+  options: BrowserContextOptions = {},
+): Promise<BrowserContext> {
+  const browser = await chromium.launchPersistentContext(join(scratch, "chromium"), {
+    ...chromiumOptions(scratch),
+    args: [...FLAGS, SHORT_LIVED],
+    // Animations would be drawn without a graphics card, and the server would compress 20 MB of script.
+    reducedMotion: "reduce",
+    extraHTTPHeaders: { "accept-encoding": "identity" },
+    ...options,
+  });
+  await browser.addInitScript(STOP_SPINNERS);
+  return browser;
 }

@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { chromium } from "playwright-core";
 import { freePort } from "../../dev/servers/process";
 import { tally } from "../../dev/servers/tally";
 import { atExit, interruption, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
@@ -7,7 +6,7 @@ import { startCodeServer } from "../../dev/workbench/code-server";
 import { installWorkbench } from "../../dev/workbench/install";
 import { writeLanguagePack } from "../../dev/workbench/language";
 import { address } from "../../dev/workbench/workbench";
-import { chromiumOptions } from "./chromium";
+import { launchForWorkbench } from "./chromium";
 import { type CodeArguments, readArguments } from "./code-arguments";
 import { expectOutcome, FAILED, INTERRUPTED, wrapSuite } from "./outcome";
 
@@ -38,7 +37,6 @@ export async function runAsCode(argv: readonly string[]): Promise<number> {
 
 async function run(asked: CodeArguments, tests: string, scratch: string, interrupted: AbortSignal): Promise<number> {
   tally("window");
-  const options = chromiumOptions(scratch);
   const installation = await installWorkbench({ signal: interrupted, log: console.error });
   const { userData = join(scratch, "user-data"), extensions = join(scratch, "extensions"), locale } = asked;
   if (locale) writeLanguagePack(userData, locale);
@@ -48,7 +46,7 @@ async function run(asked: CodeArguments, tests: string, scratch: string, interru
   const server = await startCodeServer(installation, { ...place, smokeTestDriver: true, idleLimit: 300 });
   const forget = atExit(server.kill);
   try {
-    const browser = await chromium.launchPersistentContext(join(scratch, "chromium"), options);
+    const browser = await launchForWorkbench(scratch);
     try {
       const page = browser.pages()[0] ?? (await browser.newPage());
       const { code } = await expectOutcome({ page, suite, isServing: server.isAlive, limit: LIMIT, interrupted });

@@ -23,7 +23,8 @@ const MAX_CAPACITY = 4 * CORE_WEIGHT;
 const CAPACITY = Math.min(availableParallelism() * CORE_WEIGHT + 1, MAX_CAPACITY);
 /** How many files must start their own Kafka or HDFS. Writing class archives would only slow down a small run. */
 const MIN_FILES_FOR_ARCHIVES = 5;
-const TSC = ["node_modules/typescript/bin/tsc", "--noEmit"];
+/** Parallel checkers repeat each other's work, and tests keep the other cores busy. */
+const TSC = ["node_modules/typescript/bin/tsc", "--noEmit", "--singleThreaded"];
 const CHECKS: Readonly<Record<string, readonly string[]>> = {
   types: TSC,
   "types of the webviews": [...TSC, "-p", "src/webview"],
@@ -65,7 +66,10 @@ async function runTests(args: readonly string[]): Promise<void> {
     return runBatch(batch, await servers.get(batch), signal);
   };
 
-  [results.build] = await Promise.all([runScript("build", ["scripts/build.mjs"], signal), compileSources(compiled)]);
+  [results.build] = await Promise.all([
+    runScript("build", ["scripts/build.mjs", "--no-maps"], signal),
+    compileSources(compiled),
+  ]);
   const audited = check ? audit() : undefined;
   Object.assign(results, await runBatches(parallel, CAPACITY, run));
   if (audited) results["npm audit"] = await audited;
@@ -105,6 +109,8 @@ async function stop(): Promise<void> {
 async function main(): Promise<void> {
   process.env[TALLY_VARIABLE] = tallyFile;
   process.env[COMPILED_VARIABLE] = compiled;
+  // tsc and esbuild are short-lived Go programs, which by default collect their garbage whenever the heap has doubled.
+  process.env.GOGC ??= "400";
   process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
     process.on(name, () => void stop().finally(() => process.exit(130)));

@@ -13,6 +13,8 @@ import { failed, hasFailures, PASSED, type Result, type Results } from "./result
 
 /** How long all files of one extension host may run. */
 const SUITE_LIMIT_S = 3_600;
+/** Saves processor time while all cores are busy. Fault tests measure memory, so they keep the defaults. */
+const CHEAP_COLLECTION = ["--min-semi-space-size=32", "--single-threaded-gc"];
 
 interface Command {
   /** The path of Node. Default: that of the runner. */
@@ -50,7 +52,7 @@ async function commandOf({ stage, paths, node }: Batch): Promise<Command> {
     };
   }
   return {
-    args: [...MOCHA, ...paths],
+    args: [...(stage === "faults" ? [] : CHEAP_COLLECTION), ...MOCHA, ...paths],
     env: { CLUSTER_OBSERVER_TEST_ENDS: "1", ...(node && { CLUSTER_OBSERVER_TEST_NAME_NODE: "1" }) },
     node: node && (await fetchNode(node)),
   };
