@@ -94,6 +94,14 @@ describe("the findings of the previous run", () => {
     assert.deepEqual(await listPrevious([]), ["no-expiry stillThere"]);
   });
 
+  it("are not gone because an unmarked run has replaced their items", async () => {
+    await run(["set lock:order:7 first NX"]);
+    await redis.set("lock:order:7", "second");
+    assert.deepEqual(await listPrevious([]), ["lock-left unknown"]);
+    await redis.del("lock:order:7");
+    assert.deepEqual(await listPrevious([]), ["lock-left gone"]);
+  });
+
   it("are stored without values, and a damaged file is replaced", async () => {
     await run(["set session:1 canary"]);
     const file = join(folder, readdirSync(folder)[0] ?? "");

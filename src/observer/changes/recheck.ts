@@ -110,11 +110,12 @@ function hasUnchangedItem(
   const written = open.rule === "dead-letter" ? changes : items;
   if (mark instanceof LogMark) return written.some(({ record }) => record) ? false : undefined;
   const pairs = open.items.flatMap(([path, old]) => {
-    const state = present.items.get(toItemId({ path }))?.after;
-    return state ? { old, now: toFingerprint(state) } : [];
+    const { before, after } = present.items.get(toItemId({ path })) ?? {};
+    return after ? { old, now: toFingerprint(after), isWritten: before !== after } : [];
   });
   if (pairs.some(({ old, now }) => old === now)) return true;
-  return pairs.every(({ old, now }) => old && now) ? false : undefined;
+  // No rule has judged what was written between two runs, such as a lock that an unmarked run has left again.
+  return pairs.every(({ old, now, isWritten }) => old && now && isWritten) ? false : undefined;
 }
 
 /** Whether no part of a finding can hide in what was not marked, read, checked or remembered. */
