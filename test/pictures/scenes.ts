@@ -10,7 +10,7 @@ import type { Shop } from "./shop";
 
 type Scene = (workbench: OpenedWorkbench, shop: Shop) => Promise<void>;
 
-/** The consumer hangs two minutes after its start, and the verdict takes up to five more. */
+/** The consumer hangs soon after its start, and the verdict takes up to five minutes. */
 const STALL_TIMEOUT_MS = 480_000;
 
 const run = (workbench: OpenedWorkbench, title: string, choice?: string) =>
