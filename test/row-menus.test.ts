@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import manifest from "../package.json";
+import { getOrCreate } from "../src/core/group-by";
 import { systems } from "../src/systems/index";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { filesEnding } from "./support/files";
@@ -20,21 +21,27 @@ interface MenuRow {
 const PREFIX = "clusterObserver.";
 const menus: Readonly<Record<string, readonly MenuEntry[]>> = manifest.contributes.menus;
 
+const patterns = new Map<string, RegExp>();
+const evaluated = new Map<string, boolean>();
+const toDigit = (value: boolean) => (value ? "1" : "0");
+
 /** Evaluates a `when` clause. Keys such as `compareFrom` are true, which gives the longest menu. */
 function holds(when: string, row: MenuRow): boolean {
-  const toDigit = (value: boolean) => (value ? "1" : "0");
-  let rest = when
+  const digits = when
     .replace(/(view|viewItem) =~ \/([^/]*)\//g, (_, key: keyof MenuRow, source) =>
-      toDigit(new RegExp(source).test(row[key])),
+      toDigit(getOrCreate(patterns, source, () => new RegExp(source)).test(row[key])),
     )
     .replace(/view == ([\w.]+)/g, (_, view) => toDigit(view === row.view))
     .replace(/clusterObserver[\w.]+/g, "1");
-  const evaluateFlat = (flat: string) => {
-    assert.match(flat, /^!?[01]( (&&|\|\|) !?[01])*$/, when);
-    return flat.split(" || ").some((all) => all.split(" && ").every((one) => one === "1" || one === "!0"));
-  };
-  while (/\([^()]*\)/.test(rest)) rest = rest.replace(/\(([^()]*)\)/g, (_, flat) => toDigit(evaluateFlat(flat)));
-  return evaluateFlat(rest);
+  return getOrCreate(evaluated, digits, () => evaluate(digits));
+}
+
+/** Evaluates an expression of 0 and 1. */
+function evaluate(digits: string): boolean {
+  const reduced = digits.replace(/\(([^()]*)\)/g, (_, inner) => toDigit(evaluate(inner)));
+  if (reduced !== digits) return evaluate(reduced);
+  assert.match(digits, /^!?[01]( (&&|\|\|) !?[01])*$/);
+  return digits.split(" || ").some((all) => all.split(" && ").every((one) => one === "1" || one === "!0"));
 }
 
 /** The commands and the submenus with entries that a row has in a menu. */

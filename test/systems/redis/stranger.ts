@@ -61,8 +61,11 @@ export function almostRedis(answer: (request: string, socket: Socket) => void): 
   return (socket) =>
     socket.on("data", (chunk) => {
       const request = chunk.toString("latin1");
-      const answered = request.match(/\r\ninfo\r\n|\r\nsetname\r\n/gi) ?? [];
-      for (const name of answered) socket.write(/info/i.test(name) ? INFO : "+OK\r\n");
-      if (!answered.length) answer(request, socket);
+      const isKnown = (text: string) => /\r\n(info|setname)\r\n/i.test(text);
+      // Other commands can share a pipeline with INFO.
+      for (const part of isKnown(request) ? request.split(/^(?=\*\d+\r\n)/m) : [request]) {
+        if (isKnown(part)) socket.write(/info/i.test(part) ? INFO : "+OK\r\n");
+        else answer(part, socket);
+      }
     });
 }
