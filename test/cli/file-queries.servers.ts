@@ -1,4 +1,4 @@
-// @needs hdfs @core
+// @needs hdfs
 
 import assert from "node:assert/strict";
 import { mock } from "node:test";

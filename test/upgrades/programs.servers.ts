@@ -1,4 +1,4 @@
-// @needs own:redis kafka hdfs @core
+// @needs own:redis kafka hdfs
 
 import { groupBy } from "../../src/core/group-by";
 import { runMain } from "../cli/run-main";

@@ -1,3 +1,5 @@
+// @needs nothing
+
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { deflateRawSync, deflateSync, gzipSync } from "node:zlib";

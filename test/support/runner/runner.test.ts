@@ -32,7 +32,7 @@ describe("the test runner", () => {
   });
 
   it("counts the unit tests on the oldest Node beside the usual ones", async () => {
-    const all = [file("a", "nothing @core", "unit"), file("b", "redis @core")];
+    const all = [file("a", "nothing", "unit"), file("b", "redis @core")];
     const { files, oldest } = select(["unit", "oldest"], all);
     const results = await runBatches(planBatches(files, [], oldest), 1, async ({ node }) => ({
       a: node ? failed("no") : PASSED,

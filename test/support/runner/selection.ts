@@ -21,6 +21,9 @@ export interface Selection {
   readonly oldest: readonly TestFile[];
 }
 
+/** Runs only build tools, so the Node of the editor makes no difference to it. */
+const PACKAGE_TEST = "test/package.test.ts";
+
 const UNIT_DEFAULT: Declaration = { needs: [], optional: [], core: true, alone: false, exclusive: false };
 
 export const usesWorkbench = (stage: Stage | "check"): boolean =>
@@ -70,7 +73,9 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
       (file.stage !== "load" && names.includes(file.core ? "core" : "rest")) ||
       (names.includes("desktop") && runsOnDesktop(file, platform)),
   );
-  const oldest = matching.filter(({ stage, core }) => names.includes("oldest") && stage === "unit" && core);
+  const oldest = matching.filter(
+    ({ stage, path }) => names.includes("oldest") && stage === "unit" && path !== PACKAGE_TEST,
+  );
   const unmatched = parts.find((part) => ![...files, ...oldest].some(({ path }) => path.includes(part)));
   if (unmatched) throw new Error(`No test file matches ${unmatched}.`);
   if (names.includes("desktop") && !files.some(({ stage }) => stage === "host")) {

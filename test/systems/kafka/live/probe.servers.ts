@@ -1,4 +1,4 @@
-// @needs kafka @core
+// @needs kafka
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";

@@ -1,3 +1,5 @@
+// @needs nothing
+
 import assert from "node:assert/strict";
 import { compress } from "lz4js";
 import type { SearchFilter, SearchSource } from "../../../../src/core/contract/search";
