@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { onPath } from "../../scripts/programs.mjs";
+import { errorMessage } from "../../src/core/failure";
 import { DATA, REPOSITORY } from "../servers/folders";
 import { chosenPort, portProblem } from "../servers/ports";
 import { running, signalGroup, stop } from "../servers/process";
@@ -118,13 +119,11 @@ async function makeWorkspace(servers: Servers, progress: (line: string) => void)
   writeCheckout(WORKSPACE, servers);
   writeExamplePlaces(WORKSPACE_SETTINGS);
   await installCommandLine(WORKSPACE).catch((error: unknown) =>
-    progress(`Command line: it was not installed: ${error instanceof Error ? error.message : error}`),
+    progress(`Command line: it was not installed: ${errorMessage(error)}`),
   );
   await once("Checkout service", join(servers.kafka.dir, "checkout-is-in"), () => fillCheckout(servers), progress)
     .then(() => addCachedOrders(servers.redis))
-    .catch((error: unknown) =>
-      progress(`Checkout service: its data was not loaded: ${error instanceof Error ? error.message : error}`),
-    );
+    .catch((error: unknown) => progress(`Checkout service: its data was not loaded: ${errorMessage(error)}`));
 }
 
 function finished(command: string, args: readonly string[]): Promise<void> {

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { PassThrough } from "node:stream";
 import { createGrowthPolicy, EMPTY_HEAP, type HeapGrowth, type HeapSizes } from "../../src/cli/heap-growth";
-import { main } from "../../src/cli/main";
+import { runMain } from "./run-main";
 
 const MB = 1024 * 1024;
 
@@ -40,11 +39,7 @@ describe("the growth of the heap", () => {
 
   it("depends on the command, not on another argument that looks like one", async () => {
     const commands: string[] = [];
-    await main(["--text", "export", "search", "cluster://local"], {
-      stdout: new PassThrough(),
-      stderr: new PassThrough(),
-      environment: {},
-      signal: new AbortController().signal,
+    await runMain(["--text", "export", "search", "cluster://local"], {
       prepare: async (command) => void commands.push(command),
     });
     assert.deepEqual(commands, ["search"]);

@@ -28,7 +28,7 @@ export class FileKeys {
   /** 0: none; negative: absolute */
   private expiries = new Float64Array(MIN_KEYS);
   private positions = new Uint32Array(MIN_KEYS);
-  /** The number of each key plus 1. */
+  /** The number of each key. */
   private readonly numbers = new DigestMap();
   private readonly names = new Arena();
   private used = BLOCK_SIZE;
