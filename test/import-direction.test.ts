@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { filesEnding } from "./support/files";
 
@@ -33,4 +33,43 @@ describe("the direction of imports", () => {
       assert.deepEqual(wrong, []);
     });
   }
+});
+
+const REDIS = join("systems", "redis");
+
+/** The lower levels of Redis, from the bottom. Every other folder is a feature, and the top files assemble those. */
+const REDIS_LEVELS = [["allowed", "client", "permits", "replicas"], ["keys"], ["values"]];
+
+/** The features that build on others. Each comes after those that it imports, so they form no cycle. */
+const REDIS_FEATURES_BUILD_ON: Record<string, string[]> = {
+  reports: ["channels"],
+  tree: ["channels"],
+  changes: ["documents"],
+  search: ["documents", "tree"],
+  "command-files": ["transfer"],
+  edits: ["command-files", "documents", "transfer", "tree"],
+  console: ["command-files", "edits", "transfer", "tree"],
+};
+
+describe("the levels of Redis", () => {
+  const lower = REDIS_LEVELS.flat();
+  const folders = readdirSync(join(SRC, REDIS)).filter((name) => !name.endsWith(".ts"));
+
+  for (const folder of folders) {
+    it(`keep the imports of ${folder} from leading upwards or sideways`, () => {
+      const level = REDIS_LEVELS.findIndex((names) => names.includes(folder));
+      const below = level < 0 ? lower : REDIS_LEVELS.slice(0, level + 1).flat();
+      const imported = importsIn(join(REDIS, folder)).map(
+        ({ target }) => relative(join(SRC, REDIS), target).split(sep)[0],
+      );
+      const others = [...new Set(imported)].filter((name = "") => ![...below, folder, ".."].includes(name));
+      assert.deepEqual(others.sort(), REDIS_FEATURES_BUILD_ON[folder] ?? []);
+    });
+  }
+
+  it("have no cycle between features", () => {
+    const order = Object.keys(REDIS_FEATURES_BUILD_ON);
+    for (const [feature, bases] of Object.entries(REDIS_FEATURES_BUILD_ON))
+      for (const base of bases) assert.ok(order.indexOf(base) < order.indexOf(feature), `${feature} imports ${base}`);
+  });
 });

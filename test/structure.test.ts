@@ -92,8 +92,9 @@ for (const { id, fields } of systems) {
       assert.match(source, /^ {2}const session = \{$.+^ {2}\} satisfies Session;$/ms);
     });
 
-    it("parses addresses in tree/target.ts, where only requireTarget throws", () => {
-      const { parseTarget, requireTarget } = require(`../src/systems/${id}/tree/target`);
+    const target = id === "redis" ? "keys/target.ts" : "tree/target.ts";
+    it(`parses addresses in ${target}, where only requireTarget throws`, () => {
+      const { parseTarget, requireTarget } = require(`../src/systems/${id}/${target}`);
       const valid = root("local", id);
       const invalid = { ...valid, path: ["a", "", "b"] };
       assert.notEqual(parseTarget(valid), undefined);

@@ -37,8 +37,8 @@ import {
   scanIn,
 } from "../../src/systems/redis/client/replies";
 import { isLocation, parseUrl } from "../../src/systems/redis/client/servers";
+import { parseTyped as goToKey } from "../../src/systems/redis/keys/target";
 import { clientsIn } from "../../src/systems/redis/locks/server-state";
-import { parseTyped as goToKey } from "../../src/systems/redis/tree/target";
 import { Watches } from "../../src/vscode/panels/watches";
 
 const words = fc.string({ unit: "binary", maxLength: 200 });

@@ -10,7 +10,7 @@ export const GET_MIN_REPLICAS: Command = ["CONFIG", "GET", "min-replicas-to-writ
 /**
  * Everything that is sent for browsing, grouped by subject. All of these commands only read, and none of them blocks
  * the server: KEYS, SMEMBERS, HGETALL, MONITOR, the rest of CONFIG, SUBSCRIBE and the B… commands are omitted on
- * purpose. Commands that change something are in `edits/permit.ts`.
+ * purpose. Commands that change something are in `permits/`.
  */
 const LOOKS = {
   ourConnection: ["ASKING", "CLIENT NO-TOUCH", "CLIENT SETNAME", "HELLO", "PING", "READONLY", "SELECT"],

@@ -2,8 +2,8 @@
 
 import type { KeptState } from "../../core/contract/changes";
 import type { Member } from "../../core/contract/members";
-import { ReplyReader } from "./bulk/encoding";
 import { arrayIn, bytesIn, bytesListIn, pairsIn } from "./client/replies";
+import { ReplyReader } from "./values/encoding";
 
 export function listMembers({ type, value }: KeptState): readonly Member[] | undefined {
   const read = () => new ReplyReader(value).read();

@@ -8,12 +8,10 @@ import { withChannels } from "./channels/session";
 import { tryCommands } from "./client/rights";
 import { clusterServers } from "./client/servers";
 import { RedisConsole } from "./console/source";
+import { findEntry } from "./documents/entry";
 import { KeyDocuments } from "./documents/key-documents";
-import { KeyReader } from "./documents/key-reader";
 import { redisEdits } from "./edits/source";
-import { findEntry } from "./entries/document";
 import { RedisEntries } from "./entries/source";
-import { parseEntry } from "./entries/target";
 import { openDuringOutage } from "./health/open-during-outage";
 import { redisHealth } from "./health/source";
 import { RedisJobQueues } from "./job-queues/source";
@@ -30,6 +28,8 @@ import { redisExports } from "./transfer/source";
 import { probeLevels } from "./tree/probe";
 import { RedisTree } from "./tree/redis-tree";
 import { RedisUsage } from "./usage/source";
+import { parseEntry } from "./values/entry-target";
+import { KeyReader } from "./values/key-reader";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const opened = await openDuringOutage(connection, context, opening);

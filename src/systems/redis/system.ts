@@ -5,18 +5,19 @@ import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareKeyNames } from "../kit/names/code-names";
 import { declareKeys } from "../kit/names/name-address";
 import { listenShortcut, parseChannel } from "./channels/target";
+import { SENT_READS } from "./console/reads";
 import { EDITS_OF_REDIS } from "./edits/list";
-import { allowed } from "./edits/permit";
 import { connectionSchema } from "./fields";
+import { parseTarget, parseTyped } from "./keys/target";
 import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
-import { parseTarget, parseTyped } from "./tree/target";
+import { listAllowed } from "./permits/edits";
 
 export const redis: System = {
   id: "redis",
   title: "Redis",
   ...connectionSchema,
-  allowed,
+  allowed: listAllowed(SENT_READS),
   offers: {
     health: HEALTH_OFFER,
     entries: {

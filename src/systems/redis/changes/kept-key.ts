@@ -1,12 +1,12 @@
 import type { ItemState, KeptState } from "../../../core/contract/changes";
 import { count, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
-import { ReplyReader } from "../bulk/encoding";
 import type { Outcome } from "../client/client";
 import type { KeyCommand } from "../client/deployment";
 import { arrayIn, bytesListIn, pairsIn, type Reply, textIn, unexpected } from "../client/replies";
-import { MAX_ELEMENTS } from "../documents/key-reader";
-import { isCollection } from "../tree/keys";
+import { ReplyReader } from "../values/encoding";
+import { MAX_ELEMENTS } from "../values/key-reader";
+import { isCollection } from "../values/types";
 
 /** Responds to commands from a kept value as the server did, so that the usual code builds its document. */
 export class KeptKey {

@@ -9,12 +9,12 @@ import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { type Command, fullName } from "../allowed";
-import { type BulkReader, numberAt, textAt } from "../bulk/bulk-reader";
-import { ReplyReader, sortEntries } from "../bulk/encoding";
-import { READS, readShortStrings, readTypes, readValues, type StoredValue } from "../bulk/values";
 import { isKeyDenied, isLost, isRefusal, refusalText } from "../client/refusals";
 import { bytesListIn, numberIn } from "../client/replies";
-import { KeyReader } from "../documents/key-reader";
+import { type BulkReader, numberAt, textAt } from "../values/bulk-reader";
+import { ReplyReader, sortEntries } from "../values/encoding";
+import { KeyReader } from "../values/key-reader";
+import { READS, readShortStrings, readTypes, readValues, type StoredValue } from "../values/small-values";
 import { LargeValue, withExpiring } from "./large-value";
 
 /** Strings are read up to this length without asking for their lengths first. */

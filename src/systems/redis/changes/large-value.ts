@@ -3,14 +3,13 @@ import { type ItemState, MAX_ITEM_BYTES } from "../../../core/contract/changes";
 import { Failure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
-import type { BulkReader } from "../bulk/bulk-reader";
-import { readElements } from "../bulk/elements";
-import { encodeReply, ReplyReader, sortEntries } from "../bulk/encoding";
 import { arrayIn, bytesIn, numberIn } from "../client/replies";
-import { GET_JSON, MAX_JSON_BYTES } from "../documents/document";
-import { readTtls } from "../documents/field-ttls";
-import { elementsAtOnce, type KeyReader, MAX_ELEMENTS } from "../documents/key-reader";
-import { TYPES } from "../tree/keys";
+import type { BulkReader } from "../values/bulk-reader";
+import { readElements } from "../values/elements";
+import { encodeReply, ReplyReader, sortEntries } from "../values/encoding";
+import { readTtls } from "../values/field-ttls";
+import { elementsAtOnce, type KeyReader, MAX_ELEMENTS } from "../values/key-reader";
+import { GET_JSON, MAX_JSON_BYTES, TYPES } from "../values/types";
 
 /** Limits of a value that is compared. */
 const MAX_BYTES = 64 * 1024 * 1024;

@@ -16,15 +16,15 @@ import { count, type Text, text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { keyName, keyValue } from "../../kit/names/name-address";
 import { describeIdleReset } from "../../kit/search/trace";
-import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
 import { readKey } from "../documents/document";
-import { KeyReader } from "../documents/key-reader";
-import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../key-walk";
-import type { RedisLocks } from "../locks/source";
-import { countKeys, findUsedDatabases, readDatabases } from "../tree/databases";
-import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
+import { countKeys, findUsedDatabases, readDatabases } from "../keys/databases";
+import type { IdleTimeKeeper } from "../keys/idle-times";
+import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../keys/key-walk";
+import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
+import { BulkReader } from "../values/bulk-reader";
+import { KeyReader } from "../values/key-reader";
 import { describeHidden, KeptKey } from "./kept-key";
 import { KeyBatch } from "./key-batch";
 
@@ -55,7 +55,7 @@ export class RedisChanges implements ItemSource {
     private readonly opened: Opened,
     private readonly delimiter: () => string,
     private readonly timeout: () => number,
-    private readonly locks: Pick<RedisLocks, "beforeReading">,
+    private readonly locks: IdleTimeKeeper,
     private readonly decoder?: ValueDecoder,
   ) {}
 

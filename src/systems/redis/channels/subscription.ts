@@ -8,7 +8,7 @@ import type { Outcome } from "../client/client";
 import { type Opened, openDeployment } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
 import { redirection, serverMessage } from "../client/replies";
-import { allowSubscription } from "../edits/permit";
+import { allowSubscription } from "../permits/edits";
 import type { MessageLog } from "./message-log";
 import { type Channel, SUBSCRIBE_COMMANDS } from "./target";
 

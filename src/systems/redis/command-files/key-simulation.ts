@@ -1,5 +1,5 @@
 import { text } from "../../../core/text";
-import { showName } from "../transfer/byte-text";
+import { showName } from "../values/byte-text";
 import { CommandProblem, isDecimal, isInteger } from "./arguments";
 import { FileKeys } from "./file-keys";
 import type { ByteString } from "./split-line";

@@ -1,7 +1,7 @@
 import { utf8 } from "../../../core/bytes";
 import type { ConsoleCommand, ConsoleLanguage, TypedWord } from "../../../core/contract/console";
 import { type ByteString, COMMENT, type LineSpan, splitLine } from "../command-files/split-line";
-import { parseTarget } from "../tree/target";
+import { parseTarget } from "../keys/target";
 import { findName, fromByteString, parseLine, toByteString, WRITES } from "./parse-line";
 import { READS } from "./reads";
 import { matchSyntax } from "./syntax";

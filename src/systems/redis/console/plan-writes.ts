@@ -12,12 +12,12 @@ import { checkFile } from "../command-files/check-file";
 import { draftCommands } from "../command-files/plan";
 import type { ByteString } from "../command-files/split-line";
 import type { KeyStep } from "../command-files/steps";
-import { type RedisEditContext, resolveSpace } from "../edits/context";
 import { planAsImport, redisEdits } from "../edits/source";
-import { showName } from "../transfer/byte-text";
+import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { findExisting } from "../transfer/existing-keys";
 import { toImportDraft } from "../transfer/import-draft";
 import type { RedisTree } from "../tree/redis-tree";
+import { showName } from "../values/byte-text";
 import { parseLine } from "./parse-line";
 import { USE_TABLE } from "./refusals";
 

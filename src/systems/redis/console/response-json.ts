@@ -10,8 +10,8 @@ import {
   type Pair,
   scoredJson,
   streamEntryJson,
-} from "../documents/json-text";
-import type { KeyReader } from "../documents/key-reader";
+} from "../values/json-text";
+import type { KeyReader } from "../values/key-reader";
 import type { ReadCall } from "./read-call";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 

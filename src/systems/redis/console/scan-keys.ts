@@ -2,7 +2,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { formatReason, orFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
-import { KEYS_MOVED, KeyWalk, planWalk } from "../key-walk";
+import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import type { RedisTree } from "../tree/redis-tree";
 import { MAX_RESPONSE_ELEMENTS } from "./reads";
 import { MAX_RESPONSE_BYTES } from "./size-check";

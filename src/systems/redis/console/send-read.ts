@@ -6,7 +6,7 @@ import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
 import { ask, type Deployment, requireReply } from "../client/deployment";
 import { arrayIn, numberIn, type Reply, serverMessage, textIn } from "../client/replies";
-import type { KeyReader } from "../documents/key-reader";
+import type { KeyReader } from "../values/key-reader";
 import type { ReadCall } from "./read-call";
 
 /** One response, or in a cluster that of each primary, by its address. */

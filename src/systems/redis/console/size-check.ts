@@ -2,8 +2,8 @@
 import { count, size, type Text, text } from "../../../core/text";
 import { shownKey } from "../../kit/keys/edited-key";
 import { numberIn, textIn } from "../client/replies";
-import { MAX_MEMBER_BYTES } from "../documents/json-text";
-import type { KeyReader } from "../documents/key-reader";
+import { MAX_MEMBER_BYTES } from "../values/json-text";
+import type { KeyReader } from "../values/key-reader";
 import type { ReadCall } from "./read-call";
 import { MAX_RESPONSE_ELEMENTS } from "./reads";
 

@@ -8,12 +8,12 @@ import { describeIdleReset } from "../../kit/search/trace";
 import type { Command } from "../allowed";
 import type { Opened } from "../client/connect";
 import { arrayIn, bytesListIn, type Reply } from "../client/replies";
-import { memberJson } from "../documents/json-text";
-import { KeyReader } from "../documents/key-reader";
-import type { RedisLocks } from "../locks/source";
+import type { IdleTimeKeeper } from "../keys/idle-times";
+import { type KeyTarget, requireTarget } from "../keys/target";
 import { readsFromReplicas } from "../replicas/read-fields";
 import type { RedisTree } from "../tree/redis-tree";
-import { type KeyTarget, requireTarget } from "../tree/target";
+import { memberJson } from "../values/json-text";
+import { KeyReader } from "../values/key-reader";
 import { ConsoleConnection } from "./connection";
 import { parseLine } from "./parse-line";
 import type { ReadCall } from "./read-call";
@@ -31,7 +31,7 @@ export class RedisConsole implements ConsoleSource {
 
   constructor(
     private readonly tree: RedisTree,
-    private readonly locks: RedisLocks,
+    private readonly locks: IdleTimeKeeper,
     private readonly decoder?: ValueDecoder,
   ) {
     this.connection = new ConsoleConnection(tree.connection.values, tree.context);

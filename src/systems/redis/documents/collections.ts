@@ -4,9 +4,9 @@ import type { Piece } from "../../kit/document-part";
 import { compareBytes } from "../../kit/names/arena";
 import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, bytesListIn, pairsIn, scanIn, textIn } from "../client/replies";
-import { readFields } from "./hash-fields";
-import { clippedJson, listJson, type Pair, scoredJson } from "./json-text";
-import { elementsAtOnce, type KeyReader, MAX_ELEMENTS, MAX_PIECE_LENGTH, PieceBuilder } from "./key-reader";
+import { readFields } from "../values/hash-fields";
+import { clippedJson, listJson, type Pair, scoredJson } from "../values/json-text";
+import { elementsAtOnce, type KeyReader, MAX_ELEMENTS, MAX_PIECE_LENGTH, PieceBuilder } from "../values/key-reader";
 
 /** Elements of a list, by index. */
 export const readList = (reader: KeyReader, part: string): Promise<Piece> =>

@@ -1,22 +1,17 @@
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Range } from "../../../core/contract/system";
-import { Failure, orNothing } from "../../../core/failure";
+import { Failure } from "../../../core/failure";
 import { size, text } from "../../../core/text";
 import { type Piece, readPart, readPiece } from "../../kit/document-part";
 import { keyNotFound } from "../../kit/keys/not-found";
-import type { Command } from "../allowed";
 import { withFallback } from "../client/refusals";
-import { arrayIn, bytesIn, numberIn, textIn } from "../client/replies";
-import { isCollection, TYPES } from "../tree/keys";
+import { arrayIn, bytesIn, numberIn } from "../client/replies";
+import type { KeyReader } from "../values/key-reader";
+import { readType } from "../values/read-type";
+import { GET_JSON, isCollection, isWritable, MAX_JSON_BYTES } from "../values/types";
 import { readHash, readList, readSet, readSortedSet } from "./collections";
-import type { KeyReader } from "./key-reader";
 import { readModuleType } from "./module-types";
 import { readStream } from "./stream";
-
-/** Largest JSON document in bytes, since it cannot be read in parts. */
-export const MAX_JSON_BYTES = 4 * 1024 * 1024;
-
-export const GET_JSON: Command = ["JSON.GET", "INDENT", "  ", "NEWLINE", "\n", "SPACE", " "];
 
 /**
  * The document of a key.
@@ -36,27 +31,6 @@ export async function readKey(
     ...(reader.hasEncodedMembers ? { decodable: true } : {}),
     ...(isCollection(type) ? { hasEntries: true } : {}),
   };
-}
-
-export const readType = (reader: KeyReader): Promise<string> =>
-  withFallback(reader.ask("TYPE").then(textIn), () => inferType(reader));
-
-/** Finds the type without TYPE: the length commands of all other types fail with WRONGTYPE. */
-async function inferType(reader: KeyReader): Promise<string | undefined> {
-  let empty: string | undefined;
-  let isRejected = false;
-  for (const [type, { length: command }] of Object.entries(TYPES)) {
-    if (!command) continue;
-    const length = await reader.length(command).catch((error: unknown) => {
-      isRejected = true;
-      return orNothing(error);
-    });
-    if (length) return type;
-    // Only a missing key has a length as two types.
-    if (length === 0 && empty) return "none";
-    if (length === 0) empty = type;
-  }
-  return isRejected ? empty : undefined;
 }
 
 function readCollectionPiece(reader: KeyReader, type: string, part: string, namesOnly: boolean): Promise<Piece> {
@@ -135,12 +109,6 @@ const tooLargeWithout = (command: string): Failure =>
     ),
     fix: text("Read this value with redis-cli, which can write it to a file."),
   });
-
-/** The types that can be saved. Streams can only be extended by XADD, and modules have their own commands. */
-const WRITABLE = ["string", "hash", "list", "set", "zset", "ReJSON-RL"] as const;
-export type WritableType = (typeof WRITABLE)[number];
-
-export const isWritable = (type: string): type is WritableType => WRITABLE.some((known) => known === type);
 
 /** Marks the document as writable if it contains the complete value. */
 function markWritable(type: string, documentPart: DocumentPart): DocumentPart {

@@ -7,14 +7,14 @@ import { text } from "../../../core/text";
 import { keyValue } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
-import { readEntry } from "../entries/document";
-import { parseEntry } from "../entries/target";
+import { requireTarget } from "../keys/target";
 import { withOrigin } from "../replicas/origin";
 import { pinParts, unpinnedPart } from "../replicas/pins";
 import type { Reads, Route } from "../replicas/reads";
-import { requireTarget } from "../tree/target";
+import { parseEntry } from "../values/entry-target";
+import { KeyReader } from "../values/key-reader";
 import { readKey } from "./document";
-import { KeyReader } from "./key-reader";
+import { readEntry } from "./entry";
 
 const PIN_TTL_MS = 60_000;
 const MAX_PINS = 64;

@@ -3,8 +3,8 @@ import { count, text } from "../../../core/text";
 import type { Piece } from "../../kit/document-part";
 import { ifRefused } from "../client/refusals";
 import { bytesListIn } from "../client/replies";
-import { listJson, memberJson } from "./json-text";
-import { elementsAtOnce, type KeyReader } from "./key-reader";
+import { listJson, memberJson } from "../values/json-text";
+import { elementsAtOnce, type KeyReader } from "../values/key-reader";
 
 /** What the server tells about a key of a module type other than JSON. */
 export async function readModuleType(reader: KeyReader, type: string): Promise<Piece> {

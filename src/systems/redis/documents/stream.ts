@@ -1,9 +1,10 @@
 import { count, text } from "../../../core/text";
 import type { Piece } from "../../kit/document-part";
 import { arrayIn, bytesIn, pairsIn, type Reply, textIn } from "../client/replies";
+import { listJson, type Pair, streamEntryJson } from "../values/json-text";
+import { elementsAtOnce, type KeyReader, PieceBuilder } from "../values/key-reader";
+import { boundAfter } from "../values/stream-ids";
 import { invalidPart, totalText } from "./collections";
-import { listJson, type Pair, streamEntryJson } from "./json-text";
-import { elementsAtOnce, type KeyReader, PieceBuilder } from "./key-reader";
 
 interface Entry {
   readonly id: string;
@@ -13,9 +14,7 @@ interface Entry {
 type Where =
   | { readonly from: "start" }
   | { readonly from: "end" }
-  | { readonly from: "after" | "before"; readonly id: Id };
-type Id = readonly [milliseconds: bigint, sequence: bigint];
-
+  | { readonly from: "after" | "before"; readonly id: string };
 /**
  * Entries of a stream, oldest first.
  * @param part "" for the beginning, "end", or "after-<id>" and "before-<id>" for the entries next to one
@@ -26,7 +25,7 @@ export async function readStream(reader: KeyReader, part: string): Promise<Piece
   const step = await elementsAtOnce(reader, total);
   const back = where.from === "before" || where.from === "end";
   const filling = new PieceBuilder<Entry>();
-  let at = edge(where);
+  let at = "id" in where ? boundAfter(where.id, back) : back ? "+" : "-";
   let more = at !== undefined;
   while (at !== undefined && more && !filling.full) {
     // One more entry than fits shows whether there are more.
@@ -90,32 +89,7 @@ export async function writeStreamEntry(reader: KeyReader, id: string, items: rea
 function whereIn(part: string): Where {
   if (part === "") return { from: "start" };
   if (part === "end") return { from: "end" };
-  const [, from, id] = /^(after|before)-(\d+-\d+)$/.exec(part) ?? [];
+  const [, from, id] = /^(after|before)-(\d{1,20}-\d{1,20})$/.exec(part) ?? [];
   if (id === undefined) throw invalidPart(part);
-  return { from: from === "after" ? "after" : "before", id: idIn(id, part) };
-}
-
-function idIn(input: string, part: string): Id {
-  const [, milliseconds, sequence] = /^(\d{1,20})-(\d{1,20})$/.exec(input) ?? [];
-  if (milliseconds === undefined || sequence === undefined) throw invalidPart(part);
-  return [BigInt(milliseconds), BigInt(sequence)];
-}
-
-/** The bound of the range that follows an entry; undefined if no ID can follow. */
-export const boundAfter = (id: string, isBackward: boolean): string | undefined =>
-  edge({ from: isBackward ? "before" : "after", id: idIn(id, id) });
-
-const HIGHEST = 2n ** 64n - 1n;
-
-/** The limit of a range. Redis has no exclusive ranges before 6.2, so the next id is computed. */
-function edge(where: Where): string | undefined {
-  if (where.from === "start") return "-";
-  if (where.from === "end") return "+";
-  const [milliseconds, sequence] = where.id;
-  if (where.from === "after") {
-    if (sequence < HIGHEST) return `${milliseconds}-${sequence + 1n}`;
-    return milliseconds < HIGHEST ? `${milliseconds + 1n}-0` : undefined;
-  }
-  if (sequence > 0n) return `${milliseconds}-${sequence - 1n}`;
-  return milliseconds > 0n ? `${milliseconds - 1n}-${HIGHEST}` : undefined;
+  return { from: from === "after" ? "after" : "before", id };
 }

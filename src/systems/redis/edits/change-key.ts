@@ -11,8 +11,9 @@ import type { Command } from "../allowed";
 import { computeSlot } from "../client/cluster";
 import { ask } from "../client/deployment";
 import { numberIn, textIn } from "../client/replies";
-import type { KeyTarget } from "../tree/target";
-import { createReader, keyAt, type RedisEditContext, type RedisEditKind, requireKey } from "./context";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { KeyTarget } from "../keys/target";
+import { createReader, keyAt, type RedisEditKind, requireKey } from "./context";
 
 /** Sets the time to live of one or more keys; "none" removes it. */
 export const ttlChange: RedisEditKind = ttlSetting<RedisEditContext, KeyTarget>({

@@ -8,8 +8,8 @@ import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
 import { ask } from "../client/deployment";
 import { type Reply, redirection } from "../client/replies";
-import { scoreText } from "../documents/json-text";
-import type { RedisEditContext } from "./context";
+import type { RedisEditContext } from "../keys/edit-context";
+import { scoreText } from "../values/json-text";
 import type { Value } from "./value";
 
 /** Maximum number of arguments of one command: the server blocks all other clients while it runs. */

@@ -1,22 +1,14 @@
-import { type Address, child } from "../../../core/address";
+import type { Address } from "../../../core/address";
 import { hasCode } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { type EditKind, invalid } from "../../kit/edits";
-import { gone, type KeyEditContext, selectedKey } from "../../kit/keys/edited-key";
-import type { KnownNames } from "../../kit/names/name-tree";
-import type { Opened } from "../client/connect";
+import type { EditKind } from "../../kit/edits";
+import { gone, selectedKey } from "../../kit/keys/edited-key";
 import { textIn } from "../client/replies";
-import { isWritable, readKey, type WritableType } from "../documents/document";
-import { KeyReader } from "../documents/key-reader";
-import { type KeyTarget, parseTarget } from "../tree/target";
-
-export interface RedisEditContext extends KeyEditContext {
-  readonly opened: Opened;
-  /** see `RedisTree.mayTouch` */
-  readonly mayTouch: boolean;
-  /** the key names that the tree knows; without any, it scans for a moment */
-  readNames(db: number): Promise<KnownNames>;
-}
+import { readKey } from "../documents/document";
+import type { RedisEditContext } from "../keys/edit-context";
+import { type KeyTarget, parseTarget } from "../keys/target";
+import { KeyReader } from "../values/key-reader";
+import { isWritable, type WritableType } from "../values/types";
 
 export type RedisEditKind = EditKind<RedisEditContext>;
 
@@ -26,16 +18,6 @@ export function keyAt(address: Address): KeyTarget | undefined {
 }
 
 export const requireKey = (targets: readonly Address[]): KeyTarget => selectedKey(targets, keyAt);
-
-/** The selected database or namespace; for a connection, the database of its URL. */
-export function resolveSpace(targets: readonly Address[], { opened }: RedisEditContext) {
-  const [target, other] = targets;
-  const found = target && !other ? parseTarget({ ...target, part: undefined }) : undefined;
-  if (!target || !found || found.kind === "key") throw invalid(text("Choose one database or one namespace."));
-  if (found.kind === "root") return { db: opened.home, database: child(target, `${opened.home}`) };
-  const { db, database } = found;
-  return { db, database, prefix: found.kind === "namespace" ? found.prefix : undefined };
-}
 
 export const createReader = (
   { opened, signal }: RedisEditContext,

@@ -3,9 +3,10 @@ import { text } from "../../../core/text";
 import { type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
 import type { Outcome } from "../client/client";
 import { ifUnavailable, numberIn } from "../client/replies";
-import { KEYS_MOVED, KeyWalk, planWalk } from "../key-walk";
-import type { KeyTarget } from "../tree/target";
-import { createReader, keyAt, type RedisEditContext, resolveSpace } from "./context";
+import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
+import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
+import type { KeyTarget } from "../keys/target";
+import { createReader, keyAt } from "./context";
 import { readStored, storedText } from "./stored";
 
 type RedisKey = Pick<KeyTarget, "db" | "database" | "key">;

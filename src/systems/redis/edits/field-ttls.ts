@@ -1,8 +1,8 @@
 // HSET removes the time to live that a field has of its own (Redis 7.4, Valkey 9), so edits restore it.
 import { plural, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
-import { readTtls } from "../documents/field-ttls";
-import type { KeyReader } from "../documents/key-reader";
+import { readTtls } from "../values/field-ttls";
+import type { KeyReader } from "../values/key-reader";
 
 /** undefined if the user may not read them */
 type FieldTtls = readonly (readonly [field: Buffer, ms: number])[] | undefined;

@@ -9,12 +9,13 @@ import { type ComparedBytes, MAX_COMPARED_BYTES, MAX_NEIGHBORS, MIN_NEIGHBORS } 
 import type { Command } from "../allowed";
 import { ifRefused } from "../client/refusals";
 import { bytesIn, numberIn, type Reply, textIn } from "../client/replies";
-import { elementsAtOnce, type KeyReader } from "../documents/key-reader";
-import { readBatch } from "../entries/batches";
-import type { StoredEntry } from "../entries/stored-entry";
-import { isCollection } from "../tree/keys";
-import type { KeyTarget } from "../tree/target";
-import { createReader, type RedisEditContext } from "./context";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { KeyTarget } from "../keys/target";
+import { readBatch } from "../values/batches";
+import { elementsAtOnce, type KeyReader } from "../values/key-reader";
+import type { StoredEntry } from "../values/stored-entry";
+import { isCollection } from "../values/types";
+import { createReader } from "./context";
 import { readStored } from "./stored";
 
 /** A few entries of a collection: the newest of a stream, and those at the end of a list unless `atHead`. */

@@ -4,18 +4,20 @@ import { hasCode } from "../../../core/failure";
 import { type EditSourceOptions, editSource } from "../../kit/edits";
 import { allowLooking, type Permit } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
-import { parseEntry } from "../entries/target";
-import { allowImports } from "../transfer/permit";
+import type { RedisEditContext } from "../keys/edit-context";
+import { parseTarget } from "../keys/target";
+import { allowEdits } from "../permits/edits";
+import { allowImports } from "../permits/imports";
 import type { RedisTree } from "../tree/redis-tree";
-import { parseTarget } from "../tree/target";
+import { parseEntry } from "../values/entry-target";
 import { renaming, ttlChange } from "./change-key";
-import type { RedisEditContext, RedisEditKind } from "./context";
+import type { RedisEditKind } from "./context";
 import { deletion, deletionByPattern } from "./delete";
 import { entryAddition } from "./entry/add";
 import { entryChange, saveEntryPlan } from "./entry/change";
 import { entryDeletion } from "./entry/delete";
+import { draftFileImport } from "./import";
 import { EDITS_OF_REDIS } from "./list";
-import { allowEdits } from "./permit";
 import { savePlan } from "./save";
 import { keySetting, valueReplacement } from "./set-key";
 
@@ -40,7 +42,7 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
   // Imports have a permit of their own.
   const transfers = editSource<RedisEditContext>({
     ...buildOptions(tree, decoder, () => allowImports),
-    import: async (...request) => (await import("../transfer/import-keys")).draftImport(...request),
+    import: draftFileImport,
     restore: async (...request) => (await import("../transfer/restore-keys")).draftRestore(...request),
   });
   return {

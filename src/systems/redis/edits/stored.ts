@@ -3,9 +3,9 @@ import { gone } from "../../kit/keys/edited-key";
 import { isNearLimit } from "../../kit/overwrite";
 import { ask } from "../client/deployment";
 import { ifUnavailable, infoIn, numberIn, textIn } from "../client/replies";
-import type { KeyReader } from "../documents/key-reader";
-import { TYPES } from "../tree/keys";
-import type { RedisEditContext } from "./context";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { KeyReader } from "../values/key-reader";
+import { TYPES } from "../values/types";
 
 /** What a key holds on the server. */
 export interface Stored {

@@ -1,7 +1,7 @@
 import { encodeUtf8, utf8 } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
-import type { WritableType } from "../documents/document";
+import type { WritableType } from "../values/types";
 
 /** The value of a key to be written. Names and members are unique. */
 export type Value =

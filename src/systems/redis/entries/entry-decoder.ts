@@ -9,10 +9,10 @@ import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/pack
 import { DocumentDecoder, formatText, isAsWritten, mayBeEncoded } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { pairsIn } from "../client/replies";
-import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
-import type { KeyTarget } from "../tree/target";
-import type { StoredEntry } from "./stored-entry";
-import { computeVersion, digest, entryAddress } from "./target";
+import type { KeyTarget } from "../keys/target";
+import { computeVersion, digest, entryAddress } from "../values/entry-target";
+import { type FieldValue, MAX_FIELD_BYTES } from "../values/hash-fields";
+import type { StoredEntry } from "../values/stored-entry";
 
 /** Turns the stored entries of one step into what a user sees. */
 export class EntryDecoder {

@@ -1,6 +1,6 @@
 import { type Entry, listContents } from "../../../core/contract/entries";
 import { listIdEncodings, listWholeEncodings, nameMatcher } from "../../../core/stored-forms";
-import type { StoredEntry } from "./stored-entry";
+import type { StoredEntry } from "../values/stored-entry";
 
 /**
  * Compiles the test of “Find”: by the text that an entry shows, or by another stored form of the wanted text.

@@ -5,11 +5,11 @@ import { QueueReader } from "../../../core/frameworks/job-queues/queue-reader";
 import type { JobDatabase, RedisClient } from "../../../core/frameworks/job-queues/store";
 import { getOrCreate } from "../../../core/group-by";
 import { DocumentDecoder } from "../../kit/decoded-value";
+import { listClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import { isLost, Permissions } from "../client/refusals";
 import { arrayIn, numberIn } from "../client/replies";
-import { listClients } from "../lag/progress";
-import { RESCAN_MS } from "../lag/scan-rounds";
+import { RESCAN_MS } from "../keys/scan-rounds";
 import { BoundedReads, ReadHistory } from "./bounded-reads";
 
 /** Bytes that one reader keeps of all its responses. */

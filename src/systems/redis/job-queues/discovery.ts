@@ -8,7 +8,7 @@ import type { ByteList } from "../../kit/names/byte-list";
 import { LONG_NAME } from "../../kit/names/name-tree";
 import type { Opened } from "../client/connect";
 import { isKeyDenied, isLost } from "../client/refusals";
-import { type ScanGaps, ScanRounds } from "../lag/scan-rounds";
+import { type ScanGaps, ScanRounds } from "../keys/scan-rounds";
 import type { JobDatabases } from "./databases";
 import { UnnamedQueues } from "./unnamed-queues";
 

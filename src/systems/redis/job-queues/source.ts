@@ -27,7 +27,7 @@ import { count, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import type { Opened } from "../client/connect";
 import { isLost } from "../client/refusals";
-import type { ScanGaps } from "../lag/scan-rounds";
+import type { ScanGaps } from "../keys/scan-rounds";
 import { JobDatabases, MAX_READ_BYTES, type ReaderOptions } from "./databases";
 import { QueueDiscovery } from "./discovery";
 

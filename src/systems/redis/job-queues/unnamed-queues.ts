@@ -5,8 +5,8 @@ import { getWaitingKey } from "../../../core/frameworks/job-queues/queue-ids";
 import type { Text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import type { Opened } from "../client/connect";
-import { sendScan } from "../key-walk";
-import { type ScanGaps, ScanRounds } from "../lag/scan-rounds";
+import { sendScan } from "../keys/key-walk";
+import { type ScanGaps, ScanRounds } from "../keys/scan-rounds";
 
 /** Keys of any name that one round reads, and that are examined together. */
 const [MAX_CANDIDATES, CANDIDATES_AT_ONCE] = [1_000, 200];

@@ -1,6 +1,6 @@
 // What XINFO proves about a group. The stream is read before its groups, so a fast consumer never looks overtaken.
 import type { StreamFigures } from "../../../core/contract/lag";
-import type { GroupInfo, StreamInfo } from "./xinfo";
+import type { GroupInfo, StreamInfo } from "../values/xinfo";
 
 export interface Undelivered {
   /** undefined: unknown */

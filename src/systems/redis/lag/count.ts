@@ -3,9 +3,10 @@ import { count, type Text, text } from "../../../core/text";
 import type { Deployment, KeyCommand } from "../client/deployment";
 import { refusalText } from "../client/refusals";
 import { arrayIn } from "../client/replies";
+import type { StreamKey } from "../keys/target";
+import { type EntryId, entryIdIn, formatEntryId } from "../values/stream-ids";
+import { type GroupInfo, measureReply, type StreamInfo } from "../values/xinfo";
 import type { Undelivered } from "./backlog";
-import type { StreamKey } from "./names";
-import { type EntryId, entryIdIn, formatEntryId, type GroupInfo, measureReply, type StreamInfo } from "./xinfo";
 
 /** Redis cannot count a range without sending it, so one refresh reads about this many bytes at most. */
 const BUDGET_BYTES = 4 * 1024 * 1024;

@@ -7,9 +7,9 @@ import type { Opened } from "../client/connect";
 import { readKeyTypes, type ServerNode } from "../client/deployment";
 import { isRefusal } from "../client/refusals";
 import { type Scanned, serverMessage } from "../client/replies";
-import { sendScan, type WalkPart } from "../key-walk";
-import { type StreamKey, streamKey } from "./names";
-import { type ScanGaps, ScanRounds } from "./scan-rounds";
+import { sendScan, type WalkPart } from "../keys/key-walk";
+import { type ScanGaps, ScanRounds } from "../keys/scan-rounds";
+import { type StreamKey, streamKey } from "../keys/target";
 
 const MAX_STREAMS = 5_000;
 

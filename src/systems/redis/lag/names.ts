@@ -1,14 +1,7 @@
 import { segment, segmentBytes } from "../../../core/address";
 import type { Offers } from "../../../core/contract/system";
-
-export interface StreamKey {
-  /** `0/shop:events`: the database and the key, as in an address */
-  readonly id: string;
-  readonly db: number;
-  readonly key: Buffer;
-}
-
-export const streamKey = (db: number, key: Buffer): StreamKey => ({ id: `${db}/${segment(key)}`, db, key });
+import type { StreamKey } from "../keys/target";
+import { streamKey } from "../keys/target";
 
 /** `0/shop:events/dashboard`: a group's name is only unique within its stream. */
 export const groupId = (stream: StreamKey, name: Buffer): string => `${stream.id}/${segment(name)}`;

@@ -2,15 +2,14 @@
 
 import { shown } from "../../../core/bytes";
 import type { PendingEntry, StreamClient, StreamGroup } from "../../../core/contract/queue-progress";
-import { orFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
+import { listClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";
 import type { Permissions } from "../client/refusals";
 import { arrayIn, numberIn, type Reply, textIn } from "../client/replies";
-import { countClients, MAX_CLIENTS, otherClientsIn } from "../locks/server-state";
+import { entryIdIn } from "../values/stream-ids";
 import type { Backlog } from "./count";
-import { entryIdIn } from "./xinfo";
 
 /** Pending entries that are listed for one group, and for all groups of a database. */
 const [MAX_PENDING, MAX_TOTAL_PENDING] = [1_000, 50_000];
@@ -41,28 +40,6 @@ export const toStreamGroup = (
   pending: group.pending,
   entries,
 });
-
-/** The fields of other programs' connections to all masters; undefined if they may not be listed, or are too many. */
-export async function listClients(
-  opened: Opened,
-  permissions: Permissions,
-  signal: AbortSignal,
-): Promise<readonly ReadonlyMap<string, string>[] | undefined> {
-  if (!permissions.may("clients")) return undefined;
-  const connected = await countClients(opened, signal);
-  if (connected === undefined || connected > MAX_CLIENTS) return undefined;
-  const nodes = await opened.deployment.nodes(signal);
-  const lists: ReturnType<typeof otherClientsIn>[] = [];
-  for (const node of nodes) {
-    const outcome = await node
-      .callAmong(nodes.length, opened.home, ["CLIENT", "LIST"], signal)
-      .catch(orFailure(signal));
-    const listed = permissions.learn("clients", outcome, otherClientsIn);
-    if (!listed) return undefined;
-    lists.push(listed.map((fields) => new Map(fields).set("node", node.hostPort)));
-  }
-  return lists.flat();
-}
 
 /** The clients of `listClients` by database. */
 export async function readClients(

@@ -1,7 +1,7 @@
 import type { StreamFigures } from "../../../core/contract/lag";
+import type { EntryId } from "../values/stream-ids";
 import { countLost, isLossCertain } from "./backlog";
 import type { Backlog } from "./count";
-import type { EntryId } from "./xinfo";
 
 /** What one refresh knew about the entries that a group never got. */
 interface Reading {

@@ -22,14 +22,16 @@ import { correctsEntriesRead } from "../client/identity";
 import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused, isKeyDenied, Permissions, refusalText } from "../client/refusals";
 import { arrayIn, serverMessage } from "../client/replies";
+import { RESCAN_MS } from "../keys/scan-rounds";
+import type { StreamKey } from "../keys/target";
+import { entryIdIn, formatEntryId, parseIdTime } from "../values/stream-ids";
+import { consumersIn, groupsIn, streamIn } from "../values/xinfo";
 import { countLost, countUndelivered } from "./backlog";
 import { type Backlog, EntryCounter, rangeAfter } from "./count";
 import { StreamDiscovery } from "./discovery";
-import { groupId, parseStream, type StreamKey } from "./names";
+import { groupId, parseStream } from "./names";
 import { listPending, pendingIn, readClients, toStreamGroup } from "./progress";
-import { RESCAN_MS } from "./scan-rounds";
 import { SkippedEntries } from "./skipped";
-import { consumersIn, entryIdIn, formatEntryId, groupsIn, parseIdTime, streamIn } from "./xinfo";
 
 /** Streams per pipeline. XINFO STREAM returns two whole entries, so the responses must not pile up. */
 const BATCH = 100;

@@ -9,7 +9,7 @@ import { count, joinSentences, plural, type Text, text, verbatim } from "../../.
 import { readKeyTypes } from "../client/deployment";
 import { isRefusal } from "../client/refusals";
 import { numberIn, serverMessage } from "../client/replies";
-import { Scan } from "../tree/scanner";
+import { Scan } from "../keys/scanner";
 import { deniedAt, lookAt, type Scanned } from "./candidates";
 
 /** Databases of one server that are scanned at a time, each over its own connection. It is Redis' default number. */

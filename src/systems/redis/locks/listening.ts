@@ -6,7 +6,7 @@ import { type Opened, openDeployment } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { refusalText } from "../client/refusals";
 import { arrayIn, textIn } from "../client/replies";
-import { allowNotifications, NOTIFICATIONS } from "../edits/permit";
+import { allowNotifications, NOTIFICATIONS } from "../permits/edits";
 
 export interface LockServer {
   readonly id: string;

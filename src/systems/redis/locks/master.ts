@@ -4,16 +4,17 @@ import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../c
 import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { SharedTask } from "../../kit/recent-cache";
+import { countClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { type Role, readRole } from "../client/identity";
 import { Permissions } from "../client/refusals";
-import { type DatabaseFacts, parseKeyspace } from "../tree/databases";
+import { type DatabaseFacts, parseKeyspace } from "../keys/databases";
 import { KEYSPACE, type Scanned, type ScanRefusals } from "./candidates";
 import { toProblem } from "./entry-questions";
 import { EntryReader, type WantedEntry } from "./entry-reader";
 import { type Batch, IdleTimes } from "./idle-times";
-import { countClients, type OpenServers, readServerStates } from "./server-state";
+import { type OpenServers, readServerStates } from "./server-state";
 
 /** After a timeout, a master is not asked for this many times as long as the timeout, … */
 const REST_TIMES = 4;

@@ -5,14 +5,13 @@ import { isFailure, orFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
+import { connectedIn, MAX_CLIENTS, otherClientsIn } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { knowsShardedChannels, type Role, roleIn } from "../client/identity";
 import { type Permissions, refusalText } from "../client/refusals";
-import { arrayIn, bytesIn, infoIn, numberIn, pairsIn, type Reply, textIn } from "../client/replies";
+import { arrayIn, bytesIn, numberIn, pairsIn, type Reply } from "../client/replies";
 
-/** CLIENT LIST blocks the server while it runs, so it is not used if there are more clients than this. */
-export const MAX_CLIENTS = 2_000;
 /** number of channels per command */
 const CHANNELS = 200;
 
@@ -78,17 +77,6 @@ async function readServerState(
   };
 }
 
-/** The number of connected clients; undefined if the server does not report it. */
-export async function countClients({ node, home }: Opened, signal: AbortSignal): Promise<number | undefined> {
-  const [info] = await node.batch(home, [["INFO", "clients"]], signal);
-  return info === undefined || isFailure(info) ? undefined : connectedIn(info);
-}
-
-function connectedIn(info: Reply): number | undefined {
-  const told = Number(infoIn(info).get("connected_clients") ?? Number.NaN);
-  return Number.isNaN(told) ? undefined : told;
-}
-
 /** Subscribers of sharded channels are connected to the node with the channel's slot. */
 async function shardSubscribers(
   { deployment, home, identity }: Opened,
@@ -124,15 +112,6 @@ function subscribersIn(outcomes: readonly Outcome[]): ReadonlyMap<string, number
   return found;
 }
 
-/** The lines of CLIENT LIST without our own connections. */
-/** The fields of each line of CLIENT LIST, without our own connections. */
-export const otherClientsIn = (reply: Reply): readonly ReadonlyMap<string, string>[] =>
-  textIn(reply)
-    .split("\n")
-    .filter((line) => line.startsWith("id="))
-    .map(factsIn)
-    .filter((facts) => facts.get("name") !== "cluster-observer");
-
 export function clientsIn(reply: Reply): readonly LockClient[] {
   return otherClientsIn(reply).map((facts): LockClient => {
     const name = facts.get("name");
@@ -149,10 +128,6 @@ export function clientsIn(reply: Reply): readonly LockClient[] {
     };
   });
 }
-
-/** Splits `id=3 addr=127.0.0.1:50000 name=…`. The server does not allow spaces in values. */
-const factsIn = (line: string): ReadonlyMap<string, string> =>
-  new Map([...line.matchAll(/([^\s=]+)=(\S*)/g)].map(([, name = "", value = ""]) => [name, value]));
 
 /** A connected place, with what is remembered about it. */
 export interface OpenServers {

@@ -12,9 +12,9 @@ import { findFieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { rawContent } from "../../kit/search/read-value";
 import { toStoredJson } from "../../kit/stored-json";
-import { fromLatin1, readEntryAt, type TextEntry } from "../bulk/elements";
-import { ReplyReader } from "../bulk/encoding";
-import { NO_BYTES } from "../entries/stored-entry";
+import { fromLatin1, readEntryAt, type TextEntry } from "../values/elements";
+import { ReplyReader } from "../values/encoding";
+import { NO_BYTES } from "../values/stored-entry";
 import { maskEntries } from "./mask-entries";
 import { decodePlain, isAscii, toText } from "./plain-elements";
 

@@ -4,19 +4,19 @@ import { ByteList } from "../../kit/names/byte-list";
 import { keyValue } from "../../kit/names/name-address";
 import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { NO_KEY_FACTS, type WalkOptions } from "../../kit/search/walk-options";
-import { BulkReader } from "../bulk/bulk-reader";
-import { ClusterReader } from "../bulk/cluster-reader";
-import { readShortStrings, readTypes, readValues } from "../bulk/values";
-import type { RedisLocks } from "../locks/source";
-import { isCollection } from "../tree/keys";
+import type { IdleTimeKeeper } from "../keys/idle-times";
+import { parseTarget } from "../keys/target";
 import type { RedisTree } from "../tree/redis-tree";
-import { parseTarget } from "../tree/target";
+import { BulkReader } from "../values/bulk-reader";
+import { ClusterReader } from "../values/cluster-reader";
+import { readShortStrings, readTypes, readValues } from "../values/small-values";
+import { isCollection } from "../values/types";
 import { SmallCollection } from "./small-collection";
 
 /** The keys of a database or a prefix, and their facts, for a search. @param locks absent if it reads from replicas */
 export function keySource(
   tree: RedisTree,
-  locks?: Pick<RedisLocks, "beforeReading">,
+  locks?: IdleTimeKeeper,
 ): Pick<WalkOptions, "keys" | "keyFacts" | "prefetch"> {
   const accepted = new Set<string>();
   const openReader = async (db: number, signal: AbortSignal) => {

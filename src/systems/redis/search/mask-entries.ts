@@ -6,7 +6,7 @@ import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
 import { text } from "../../../core/text";
 import { type Content, type DecodedContent, NamedItem } from "../../kit/search/items";
-import { NO_BYTES } from "../entries/stored-entry";
+import { NO_BYTES } from "../values/stored-entry";
 
 /** Max characters that the entries of one batch are decoded to: a thousand compressed ones could fill the memory. */
 const MAX_DECODED_LENGTH = 32 * 1024 * 1024;

@@ -7,8 +7,8 @@ import { parseJson } from "../../../decoders/values/json";
 import type { FieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { toStoredJson } from "../../kit/stored-json";
-import { fromLatin1, listEntries, type TextEntry } from "../bulk/elements";
-import { listJson, numberJson, objectJson, scoredJson, streamEntryJson } from "../documents/json-text";
+import { fromLatin1, listEntries, type TextEntry } from "../values/elements";
+import { listJson, numberJson, objectJson, scoredJson, streamEntryJson } from "../values/json-text";
 import { decodePlain, toText } from "./plain-elements";
 
 type Fields = ReadonlyMap<string, Decoded>;

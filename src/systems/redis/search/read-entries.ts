@@ -6,7 +6,11 @@ import { keyNotFound } from "../../kit/keys/not-found";
 import type { Content } from "../../kit/search/items";
 import { MAX_VALUE_BYTES } from "../../kit/search/read-value";
 import type { Part } from "../../kit/search/reading";
-import type { BulkReader } from "../bulk/bulk-reader";
+import { readLongField } from "../documents/entry";
+import type { KeyTarget } from "../keys/target";
+import type { Route } from "../replicas/reads";
+import { readBatch } from "../values/batches";
+import type { BulkReader } from "../values/bulk-reader";
 import {
   type ElementRequest,
   type Elements,
@@ -16,15 +20,11 @@ import {
   readElements,
   readEntryAt,
   type TextEntry,
-} from "../bulk/elements";
-import { encodeReply } from "../bulk/encoding";
-import { readType } from "../documents/document";
-import { elementsAtOnce, KeyReader } from "../documents/key-reader";
-import { readBatch } from "../entries/batches";
-import { readLongField } from "../entries/document";
-import type { Route } from "../replicas/reads";
-import { isCollection, TYPES } from "../tree/keys";
-import type { KeyTarget } from "../tree/target";
+} from "../values/elements";
+import { encodeReply } from "../values/encoding";
+import { elementsAtOnce, KeyReader } from "../values/key-reader";
+import { readType } from "../values/read-type";
+import { isCollection, TYPES } from "../values/types";
 import { EntryContents } from "./entry-contents";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
 import { SeenNames } from "./seen-names";

@@ -1,6 +1,6 @@
 import { toDataView } from "../../../core/bytes";
 import { mix } from "../../../core/hash-bytes";
-import { ReplyReader } from "../bulk/encoding";
+import { ReplyReader } from "../values/encoding";
 
 /** Max names that are remembered. */
 const MAX_NAMES = 1_000_000;

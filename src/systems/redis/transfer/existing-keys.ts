@@ -1,7 +1,7 @@
 import { type Failure, isFailure } from "../../../core/failure";
 import type { TextCommand } from "../client/mixed-pipeline";
 import { isKeyDenied, isLost } from "../client/refusals";
-import type { RedisEditContext } from "../edits/context";
+import type { RedisEditContext } from "../keys/edit-context";
 import { sendPipeline } from "./pipeline";
 
 /** For each key, whether it exists, or why the user may not access it. This does not count as a use of the keys. */

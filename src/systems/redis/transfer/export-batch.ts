@@ -1,11 +1,11 @@
 import type { ExportPage } from "../../../core/contract/transfer";
 import { type Failure, isFailure } from "../../../core/failure";
 import type { ByteList } from "../../kit/names/byte-list";
-import { numberAt, textAt } from "../bulk/bulk-reader";
-import { listEntries } from "../bulk/elements";
-import { readShortStrings, readTypes, readValues } from "../bulk/values";
-import { isCollection } from "../tree/keys";
-import { formatBytes } from "./byte-text";
+import { numberAt, textAt } from "../values/bulk-reader";
+import { formatBytes } from "../values/byte-text";
+import { listEntries } from "../values/elements";
+import { readShortStrings, readTypes, readValues } from "../values/small-values";
+import { isCollection } from "../values/types";
 import type { ExportScope } from "./export-scope";
 import { formatSmallStreams } from "./export-stream";
 import { formatElement, formatKeyLine, toLineType } from "./key-line";

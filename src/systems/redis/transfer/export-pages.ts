@@ -1,8 +1,8 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { hasCode } from "../../../core/failure";
-import type { BulkReader } from "../bulk/bulk-reader";
-import { listEntries, readElements, type TextEntry } from "../bulk/elements";
-import { MAX_ELEMENTS } from "../documents/key-reader";
+import type { BulkReader } from "../values/bulk-reader";
+import { listEntries, readElements, type TextEntry } from "../values/elements";
+import { MAX_ELEMENTS } from "../values/key-reader";
 
 /** The size at which a response, and the value in a line, is full. */
 export const PIECE_BYTES = 256 * 1024;

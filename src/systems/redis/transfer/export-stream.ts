@@ -1,10 +1,10 @@
 import { isFailure } from "../../../core/failure";
 import { aboutKey, type Command } from "../allowed";
-import type { BulkReader } from "../bulk/bulk-reader";
-import { fromLatin1, listEntries, type TextEntry } from "../bulk/elements";
 import { arrayIn, bigIn, bytesIn, numberIn, pairsIn, type Reply, textIn } from "../client/replies";
-import { type KeyReader, MAX_ELEMENTS } from "../documents/key-reader";
-import { type EntryId, entryIdIn, formatEntryId } from "../lag/xinfo";
+import type { BulkReader } from "../values/bulk-reader";
+import { fromLatin1, listEntries, type TextEntry } from "../values/elements";
+import { type KeyReader, MAX_ELEMENTS } from "../values/key-reader";
+import { type EntryId, entryIdIn, formatEntryId } from "../values/stream-ids";
 import { joinElements, readElementPages } from "./export-pages";
 import {
   type Delivery,

@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import { plural, type Text, text } from "../../../core/text";
 import type { EditDraft } from "../../kit/edits";
-import { type RedisEditContext, resolveSpace } from "../edits/context";
+import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import type { KeyPlan } from "./key-plan";
 import type { KeyWriter } from "./key-writer";
 import { runWrites } from "./run-writes";

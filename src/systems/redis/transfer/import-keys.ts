@@ -5,7 +5,7 @@ import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { badLine } from "../../kit/transfer/lines";
-import { type RedisEditContext, resolveSpace } from "../edits/context";
+import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { checkKeys, type KeyRules, type LineAction } from "./check-keys";
 import { findExisting } from "./existing-keys";
 import { toImportDraft } from "./import-draft";
@@ -18,13 +18,6 @@ export async function draftImport(
   input: ImportInput,
   options: ImportOptions,
 ): Promise<EditDraft<RedisEditContext>> {
-  if (options.resumeAt !== undefined || options.newTimestamps)
-    throw invalid(
-      text("Only Kafka records have a position to resume at, or timestamps."),
-      text("To continue an import of keys, run it again."),
-    );
-  if (!input.summary && !(await hasKeyLines(input, context.signal)))
-    return (await import("../command-files/plan")).planCommandFile(context, target, input, options);
   const { db } = resolveSpace([target], context);
   const findDatabase = target.path.length ? requireOneDatabase(input, db) : (line: KeyLine) => line.db ?? db;
   const decide = async (lines: readonly KeyLine[]) => {
@@ -54,12 +47,6 @@ export async function draftImport(
     isCopy: options.copiedFrom !== undefined,
     feed: (applying, writer, flush) => writeLines(applying, keys, writer, flush, ttlsFrom),
   });
-}
-
-/** Whether a file begins with the line of a key, as one does that was written by hand or cut from an export. */
-async function hasKeyLines(input: ImportInput, signal: AbortSignal): Promise<boolean> {
-  for await (const chunk of input.readChunks(signal)) return /^\s*\{[^\r\n]*"key"\s*:/.test(chunk.toString("latin1"));
-  return false;
 }
 
 /** Merging databases would mix keys that only share their names. */

@@ -6,13 +6,13 @@ import { groupBy } from "../../../core/group-by";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
 import { DigestMap } from "../../kit/transfer/digest-map";
-import { BulkReader } from "../bulk/bulk-reader";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
-import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../key-walk";
-import type { RedisLocks } from "../locks/source";
-import { countKeys, findUsedDatabases } from "../tree/databases";
-import { type KeyTarget, type RedisTarget, requireTarget } from "../tree/target";
+import { countKeys, findUsedDatabases } from "../keys/databases";
+import type { IdleTimeKeeper } from "../keys/idle-times";
+import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../keys/key-walk";
+import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
+import { BulkReader } from "../values/bulk-reader";
 import { BATCH_KEYS, exportBatch } from "./export-batch";
 import { exportKey } from "./export-key";
 import { ExportScope } from "./export-scope";
@@ -30,7 +30,7 @@ export class KeyExport {
 
   constructor(
     private readonly opened: Opened,
-    private readonly locks: Pick<RedisLocks, "beforeReading">,
+    private readonly locks: IdleTimeKeeper,
     private readonly request: ExportRequest,
     private readonly startedAt: number,
     private readonly signal: AbortSignal,

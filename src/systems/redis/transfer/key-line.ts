@@ -2,8 +2,8 @@
 import { isUtf8 } from "node:buffer";
 import { isRecord } from "../../../core/is-record";
 import { tryParse } from "../../kit/transfer/lines";
-import { fromLatin1, type TextEntry } from "../bulk/elements";
-import { formatBytes } from "./byte-text";
+import { formatBytes } from "../values/byte-text";
+import { fromLatin1, type TextEntry } from "../values/elements";
 import { refuseField, requireBytes, requireFields, requireFlag, requireInteger, requireList } from "./line-fields";
 import { parseStreamEntry, parseStreamState, STREAM_FIELDS, type StreamEntry, type StreamState } from "./stream-line";
 

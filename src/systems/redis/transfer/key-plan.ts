@@ -1,6 +1,6 @@
 import type { EditPlan } from "../../../core/contract/edit";
 import { plural, text } from "../../../core/text";
-import { showName } from "./byte-text";
+import { showName } from "../values/byte-text";
 
 export type KeyAction = "add" | "replace" | "skip" | "delete";
 

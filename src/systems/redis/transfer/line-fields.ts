@@ -1,7 +1,7 @@
 // Checks for the fields of a line. They run twice for each of a million keys, which rules out a schema library.
 import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
-import { parseBytes, showName } from "./byte-text";
+import { parseBytes, showName } from "../values/byte-text";
 
 /** Why a line is invalid. Its reader adds the file and the number. */
 export class LineError extends Error {

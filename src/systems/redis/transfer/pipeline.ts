@@ -1,13 +1,13 @@
 import { isFailure, orFailure } from "../../../core/failure";
 import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
-import { fromLatin1 } from "../bulk/elements";
 import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
 import { redirection, replyFailure } from "../client/replies";
+import { findKeyArgument } from "../permits/imports";
+import { fromLatin1 } from "../values/elements";
 import { encodeCommands, type PlainValues } from "./encode-commands";
-import { findKeyArgument } from "./permit";
 import { listStrings } from "./plain-reader";
 
 /**

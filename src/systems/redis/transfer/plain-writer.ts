@@ -2,7 +2,7 @@
 // equal those of `formatKeyLine`.
 import { isUtf8 } from "node:buffer";
 import { type ByteList, copyBytes } from "../../kit/names/byte-list";
-import { ReplyReader } from "../bulk/encoding";
+import { ReplyReader } from "../values/encoding";
 import { UNESCAPED } from "./plain-reader";
 
 /** For each byte: 0 if it is copied, 1 if it needs the general path, or else the letter of its escape. */

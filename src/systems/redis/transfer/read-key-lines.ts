@@ -3,7 +3,7 @@ import { isRecord } from "../../../core/is-record";
 import { size, text } from "../../../core/text";
 import { badLine, parseLine } from "../../kit/transfer/lines";
 import { MAX_REPLY_BYTES } from "../client/client";
-import { parseByteJson, parseBytes } from "./byte-text";
+import { parseByteJson, parseBytes } from "../values/byte-text";
 import { assertJsonValue, type KeyLine, parseKeyLine } from "./key-line";
 import { LineError } from "./line-fields";
 import { PlainLineReader } from "./plain-reader";

@@ -4,7 +4,7 @@ import type { ImportInput, RestoreInput } from "../../../core/contract/transfer"
 import { plural, text } from "../../../core/text";
 import type { EditDraft } from "../../kit/edits";
 import { DigestMap } from "../../kit/transfer/digest-map";
-import type { RedisEditContext } from "../edits/context";
+import type { RedisEditContext } from "../keys/edit-context";
 import { checkKeys, type LineAction } from "./check-keys";
 import type { KeyLine } from "./key-line";
 import type { KeyWriter } from "./key-writer";

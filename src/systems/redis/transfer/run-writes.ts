@@ -4,7 +4,7 @@ import { throwIfAborted } from "../../../core/deadline";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { Meter } from "../../kit/edits";
-import type { RedisEditContext } from "../edits/context";
+import type { RedisEditContext } from "../keys/edit-context";
 import { watchEvictions } from "./eviction";
 import { KeyWriter } from "./key-writer";
 

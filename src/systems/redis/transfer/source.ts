@@ -1,10 +1,10 @@
 import type { ExportSource } from "../../../core/contract/transfer";
 import { describeIdleReset } from "../../kit/search/trace";
 import type { Opened } from "../client/connect";
-import type { RedisLocks } from "../locks/source";
+import type { IdleTimeKeeper } from "../keys/idle-times";
 
 /** Always reads from the primaries, since a replica may lack the newest writes. */
-export const redisExports = (opened: Opened, locks: Pick<RedisLocks, "beforeReading">): ExportSource => ({
+export const redisExports = (opened: Opened, locks: IdleTimeKeeper): ExportSource => ({
   trace: async () => (opened.noTouch ? undefined : describeIdleReset(0, true)),
   async *read(request, signal) {
     // The moment of the export's first line, from which its TTLs count.

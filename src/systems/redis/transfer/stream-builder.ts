@@ -1,5 +1,5 @@
 import type { TextCommand } from "../client/mixed-pipeline";
-import { formatEntryId } from "../lag/xinfo";
+import { formatEntryId } from "../values/stream-ids";
 import type { Delivery, StreamEntry, StreamState } from "./stream-line";
 import type { TargetFeatures } from "./target-features";
 

@@ -1,8 +1,8 @@
 // The parts of a line that only a stream has.
 import { text } from "../../../core/text";
 import { pairsIn } from "../client/replies";
-import { type EntryId, formatEntryId } from "../lag/xinfo";
-import { formatBytes, showName } from "./byte-text";
+import { formatBytes, showName } from "../values/byte-text";
+import { type EntryId, formatEntryId } from "../values/stream-ids";
 import { LineError, refuseField, requireBytes, requireFields, requireInteger, requireList } from "./line-fields";
 
 export const STREAM_FIELDS = ["lastId", "entriesAdded", "maxDeletedId", "groups"];

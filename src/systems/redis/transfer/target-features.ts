@@ -2,12 +2,12 @@ import type { ImportInput } from "../../../core/contract/transfer";
 import { isFailure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
-import { fromLatin1 } from "../bulk/elements";
 import { type Identity, isFrom, knowsFieldTtls } from "../client/identity";
 import { refusalText } from "../client/refusals";
-import type { RedisEditContext } from "../edits/context";
+import type { RedisEditContext } from "../keys/edit-context";
+import { TEMPORARY_MARK } from "../permits/imports";
+import { fromLatin1 } from "../values/elements";
 import type { KeyLine } from "./key-line";
-import { TEMPORARY_MARK } from "./permit";
 
 export type TargetFeatures = ReturnType<typeof listFeatures>;
 

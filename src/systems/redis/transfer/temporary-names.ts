@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { fromLatin1 } from "../bulk/elements";
 import { computeSlot, SLOTS } from "../client/cluster";
-import { TEMPORARY_MARK } from "./permit";
+import { TEMPORARY_MARK } from "../permits/imports";
+import { fromLatin1 } from "../values/elements";
 
 const NEUTRAL = "0000";
 

@@ -1,4 +1,4 @@
-import type { RedisEditContext } from "../edits/context";
+import type { RedisEditContext } from "../keys/edit-context";
 import type { CheckedKeys } from "./check-keys";
 import type { KeyLine } from "./key-line";
 import { formatTimeLeft, type KeyDraft, type KeyWriter } from "./key-writer";

@@ -4,8 +4,8 @@ import { getOrCreate } from "../../../core/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import { isKeyDenied } from "../client/refusals";
 import { serverMessage } from "../client/replies";
-import { showName } from "./byte-text";
-import { TEMPORARY_MARK } from "./permit";
+import { TEMPORARY_MARK } from "../permits/imports";
+import { showName } from "../values/byte-text";
 
 /** The number of failed keys after which no more are tried. */
 const MAX_FAILED = 10_000;

@@ -2,11 +2,11 @@ import type { LevelSignal, ShownLevel } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
 import type { WriteStamp } from "../../kit/names/keyspace";
 import { isInChannels } from "../channels/target";
+import { countKeys } from "../keys/databases";
+import { parseTarget } from "../keys/target";
 import { NoReplica } from "../replicas/failures";
 import type { Route } from "../replicas/reads";
-import { countKeys } from "./databases";
 import type { RedisTree } from "./redis-tree";
-import { parseTarget } from "./target";
 import type { WriteCounters } from "./write-counters";
 
 /** The largest level that is listed in every round. TYPE and PTTL count as hits, and PUBSUB CHANNELS has no pages. */

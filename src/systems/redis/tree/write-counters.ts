@@ -3,7 +3,7 @@ import type { WriteStamp } from "../../kit/names/keyspace";
 import type { KeyAccess } from "../client/deployment";
 import { isCommandRefused } from "../client/refusals";
 import { textIn } from "../client/replies";
-import { askNodes, parseKeyspace } from "./databases";
+import { askNodes, parseKeyspace } from "../keys/databases";
 
 /** Counts the writes to all databases of a server, also if it never saves. */
 const WRITES = "rdb_changes_since_last_save";

@@ -6,9 +6,10 @@ import { type Text, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
 import { refusalText } from "../client/refusals";
 import { numberIn } from "../client/replies";
+import { type KeySummaries, whyUnknown } from "../keys/summaries";
 import { NO_IDLE_TIME } from "../replicas/origin";
 import type { Route } from "../replicas/reads";
-import { type KeySummaries, TYPES, whyUnknown } from "../tree/keys";
+import { TYPES } from "../values/types";
 
 const DENIED = text("Your user is not authorized to access them.");
 

@@ -7,12 +7,12 @@ import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Opened, Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
-import { KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../key-walk";
+import { countKeys, readDatabases } from "../keys/databases";
+import { KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../keys/key-walk";
+import { KeySummaries } from "../keys/summaries";
+import { type RedisTarget, requireTarget } from "../keys/target";
 import { FROM_REPLICAS } from "../replicas/origin";
 import type { Reads } from "../replicas/reads";
-import { countKeys, readDatabases } from "../tree/databases";
-import { KeySummaries } from "../tree/keys";
-import { type RedisTarget, requireTarget } from "../tree/target";
 import { measureKeys } from "./measure";
 
 /** milliseconds per step */

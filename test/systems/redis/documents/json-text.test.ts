@@ -7,7 +7,7 @@ import {
   numberJson,
   type Pair,
   pairsJson,
-} from "../../../../src/systems/redis/documents/json-text";
+} from "../../../../src/systems/redis/values/json-text";
 
 /** The bytes that a member's JSON stands for. */
 function bytesOfJson(value: unknown): Buffer {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Command } from "../../../../src/systems/redis/allowed";
-import { allowEdits } from "../../../../src/systems/redis/edits/permit";
+import { allowEdits } from "../../../../src/systems/redis/permits/edits";
 
 const key = Buffer.from("k");
 const other = Buffer.from("o");

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
-import { listJson, memberJson, pairsJson } from "../../../../src/systems/redis/documents/json-text";
 import { changes } from "../../../../src/systems/redis/edits/commands";
 import { parseValue, repeatedName, type Value } from "../../../../src/systems/redis/edits/value";
+import { listJson, memberJson, pairsJson } from "../../../../src/systems/redis/values/json-text";
 
 const bytes = fc.uint8Array({ maxLength: 12 });
 const TYPES = ["string", "hash", "list", "set", "zset", "ReJSON-RL"] as const;

@@ -10,7 +10,7 @@ import type { LagRequest, LagSample } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
 import { LagJudge, LagMonitor } from "../../../../src/features/lag/monitor";
 import { apiLag } from "../../../../src/observer/operations/lag";
-import { Scan } from "../../../../src/systems/redis/tree/scanner";
+import { Scan } from "../../../../src/systems/redis/keys/scanner";
 import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
 import { joinCluster } from "../join-cluster";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { listEntryStarts } from "../../../../src/systems/redis/bulk/elements";
-import { encodeReply } from "../../../../src/systems/redis/bulk/encoding";
 import { SeenNames } from "../../../../src/systems/redis/search/seen-names";
+import { listEntryStarts } from "../../../../src/systems/redis/values/elements";
+import { encodeReply } from "../../../../src/systems/redis/values/encoding";
 
 describe("the names that a scan has returned", () => {
   it("are left out of later steps, unless their step has failed", () => {

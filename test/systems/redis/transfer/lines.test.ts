@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { ImportInput } from "../../../../src/core/contract/transfer";
 import { computeSlot } from "../../../../src/systems/redis/client/cluster";
-import { formatBytes, parseByteJson, parseBytes } from "../../../../src/systems/redis/transfer/byte-text";
-import { allowImports } from "../../../../src/systems/redis/transfer/permit";
+import { allowImports } from "../../../../src/systems/redis/permits/imports";
 import { readKeyLines } from "../../../../src/systems/redis/transfer/read-key-lines";
 import { createTemporaryNames } from "../../../../src/systems/redis/transfer/temporary-names";
+import { formatBytes, parseByteJson, parseBytes } from "../../../../src/systems/redis/values/byte-text";
 import { NEVER } from "../../../support/session";
 
 async function readItems(...lines: readonly string[]): Promise<readonly string[]> {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ByteList } from "../../../../src/systems/kit/names/byte-list";
-import { fromLatin1, listEntries } from "../../../../src/systems/redis/bulk/elements";
-import { encodeReply } from "../../../../src/systems/redis/bulk/encoding";
-import { formatBytes, parseByteJson } from "../../../../src/systems/redis/transfer/byte-text";
 import { encodeCommands } from "../../../../src/systems/redis/transfer/encode-commands";
 import { formatElement, formatKeyLine, parseKeyLine } from "../../../../src/systems/redis/transfer/key-line";
 import { listStrings, PlainLineReader } from "../../../../src/systems/redis/transfer/plain-reader";
 import { PlainLineWriter } from "../../../../src/systems/redis/transfer/plain-writer";
+import { formatBytes, parseByteJson } from "../../../../src/systems/redis/values/byte-text";
+import { fromLatin1, listEntries } from "../../../../src/systems/redis/values/elements";
+import { encodeReply } from "../../../../src/systems/redis/values/encoding";
 
 const RUNS = 600;
 const bytes = fc

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
 import type { KeyAccess } from "../../../../src/systems/redis/client/deployment";
-import { KeySummaries } from "../../../../src/systems/redis/tree/keys";
+import { KeySummaries } from "../../../../src/systems/redis/keys/summaries";
 import { NEVER } from "../../../support/session";
 
 describe("what rows say of keys in a cluster", () => {

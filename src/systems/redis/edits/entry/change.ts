@@ -9,9 +9,10 @@ import { shownKey } from "../../../kit/keys/edited-key";
 import { VALUE_INPUT } from "../../../kit/keys/inputs";
 import { keyValue } from "../../../kit/names/name-address";
 import { lineBreakChange, overwriteLoss, withEviction } from "../../../kit/overwrite";
-import type { FieldValue } from "../../documents/hash-fields";
-import { computeVersion } from "../../entries/target";
-import { createReader, type RedisEditContext, type RedisEditKind } from "../context";
+import type { RedisEditContext } from "../../keys/edit-context";
+import { computeVersion } from "../../values/entry-target";
+import type { FieldValue } from "../../values/hash-fields";
+import { createReader, type RedisEditKind } from "../context";
 import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "../field-ttls";
 import { mayEvict } from "../stored";
 import {

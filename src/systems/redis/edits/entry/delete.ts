@@ -7,7 +7,8 @@ import { unsure } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
 import { numberIn } from "../../client/replies";
-import { createReader, type RedisEditContext, type RedisEditKind } from "../context";
+import type { RedisEditContext } from "../../keys/edit-context";
+import { createReader, type RedisEditKind } from "../context";
 import { readStored } from "../stored";
 import { changeChecked, databaseLine, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
 

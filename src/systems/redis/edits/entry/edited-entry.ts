@@ -6,15 +6,16 @@ import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
-import { readType } from "../../documents/document";
-import type { FieldValue } from "../../documents/hash-fields";
-import type { KeyReader } from "../../documents/key-reader";
-import { readContent } from "../../entries/stored-entry";
-import { computeVersion, type EntryTarget, entryAddress, parseEntry } from "../../entries/target";
-import { isCollection } from "../../tree/keys";
-import type { KeyTarget } from "../../tree/target";
+import type { RedisEditContext } from "../../keys/edit-context";
+import type { KeyTarget } from "../../keys/target";
+import { computeVersion, type EntryTarget, entryAddress, parseEntry } from "../../values/entry-target";
+import type { FieldValue } from "../../values/hash-fields";
+import type { KeyReader } from "../../values/key-reader";
+import { readType } from "../../values/read-type";
+import { readContent } from "../../values/stored-entry";
+import { isCollection } from "../../values/types";
 import { inTransaction } from "../commands";
-import { createReader, type RedisEditContext } from "../context";
+import { createReader } from "../context";
 
 /** WATCH covers the whole key, so a write to any other entry aborts the transaction. */
 const MAX_ATTEMPTS = 20;

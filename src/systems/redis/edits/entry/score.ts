@@ -2,7 +2,7 @@ import type { Answers, EditInput } from "../../../../core/contract/edit";
 import { parseNumber } from "../../../../core/input/number";
 import { type Text, text } from "../../../../core/text";
 import { typed, unusable } from "../../../kit/edits";
-import { scoreText } from "../../documents/json-text";
+import { scoreText } from "../../values/json-text";
 
 export const SCORE_INPUT: EditInput = {
   name: "score",

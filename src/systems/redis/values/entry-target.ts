@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import { type Address, child, segmentBytes } from "../../../core/address";
 import type { CollectionType } from "../../../core/contract/entries";
-import { type FieldValue, MAX_FIELD_BYTES } from "../documents/hash-fields";
-import { type KeyTarget, parseTarget } from "../tree/target";
+import { type KeyTarget, parseTarget } from "../keys/target";
+import { type FieldValue, MAX_FIELD_BYTES } from "./hash-fields";
 
 /** One entry of a collection: `0/<key>/<field, member, index or ID>`. */
 export interface EntryTarget extends KeyTarget {

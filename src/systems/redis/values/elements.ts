@@ -1,10 +1,10 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { ByteList } from "../../kit/names/byte-list";
 import { ifRefused } from "../client/refusals";
-import { MAX_FIELD_BYTES } from "../documents/hash-fields";
-import { boundAfter } from "../documents/stream";
 import { type BulkReader, numberAt } from "./bulk-reader";
 import { ReplyReader } from "./encoding";
+import { MAX_FIELD_BYTES } from "./hash-fields";
+import { boundAfter } from "./stream-ids";
 
 export interface ElementRequest {
   readonly type: CollectionType;

@@ -1,12 +1,12 @@
 import type { CollectionType, EntryRequest } from "../../../core/contract/entries";
 import { ifRefused, withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, bytesListIn, numberIn, pairsIn, scanIn, textIn } from "../client/replies";
-import { readFields } from "../documents/hash-fields";
-import { scoreText } from "../documents/json-text";
-import type { KeyReader } from "../documents/key-reader";
-import { boundAfter } from "../documents/stream";
+import { shortestScore } from "./entry-target";
+import { readFields } from "./hash-fields";
+import { scoreText } from "./json-text";
+import type { KeyReader } from "./key-reader";
 import { NO_BYTES, type StoredEntry } from "./stored-entry";
-import { shortestScore } from "./target";
+import { boundAfter } from "./stream-ids";
 
 export interface BatchRequest extends Pick<EntryRequest, "reversed" | "start" | "cursor"> {
   readonly type: CollectionType;

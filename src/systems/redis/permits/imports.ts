@@ -1,11 +1,18 @@
 import { assertAllowed, type Permit } from "../allowed";
-import { FILE_WRITES } from "../command-files/names";
 
 /** Part of each name under which an import builds a value. */
 export const TEMPORARY_MARK = ":cluster-observer-import:";
 
 /** Commands that an import or a restore may send for the keys of its plan. Each is atomic. */
 export const KEY_WRITES: ReadonlySet<string> = new Set(["DEL", "SET", "UNLINK"]);
+
+/** The commands of a file that are sent as they are, but for a temporary key. */
+export const FILE_WRITES: readonly string[] = Object.values({
+  strings: ["APPEND", "DECR", "DECRBY", "INCR", "INCRBY", "INCRBYFLOAT", "PFADD", "SET", "SETBIT", "SETRANGE"],
+  hashes: ["HEXPIRE", "HINCRBY", "HINCRBYFLOAT", "HMSET", "HPEXPIRE", "HSET", "HSETNX"],
+  lists: ["LPUSH", "LPUSHX", "LTRIM", "RPUSH", "RPUSHX"],
+  others: ["GEOADD", "JSON.SET", "SADD", "XADD", "XGROUP", "ZADD", "ZINCRBY"],
+}).flat();
 
 /** Commands that are allowed only for a temporary name. */
 export const TEMPORARY_WRITES: ReadonlySet<string> = new Set([

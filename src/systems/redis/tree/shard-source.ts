@@ -4,9 +4,9 @@ import { formatReason } from "../../../core/failure";
 import type { Source } from "../../kit/names/scanner";
 import type { ServerNode } from "../client/deployment";
 import { numberIn } from "../client/replies";
-import { Scan } from "../tree/scanner";
-import { NoReplica, ScanInterrupted } from "./failures";
-import type { Route } from "./reads";
+import { Scan } from "../keys/scanner";
+import { NoReplica, ScanInterrupted } from "../replicas/failures";
+import type { Route } from "../replicas/reads";
 
 /**
  * Lists the keys of one shard. If the replica that it scans fails, it starts over on another one; the index of names

@@ -4,11 +4,10 @@ import { type Failure, hasCode } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
-import { GET_JSON } from "../documents/document";
-import { MAX_ELEMENTS } from "../documents/key-reader";
-import { TYPES } from "../tree/keys";
 import { type BulkReader, type BulkReplies, numberAt } from "./bulk-reader";
 import { ReplyReader } from "./encoding";
+import { MAX_ELEMENTS } from "./key-reader";
+import { GET_JSON, TYPES } from "./types";
 
 /** Max size in the server's memory of a collection, and max length of a string, that is read with one command. */
 const MAX_COLLECTION_BYTES = 128 * 1024;

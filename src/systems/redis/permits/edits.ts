@@ -1,8 +1,7 @@
 import type { AllowedRequests } from "../../../core/contract/system";
 import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
-import { SENT_READS } from "../console/reads";
-import { KEY_WRITES, TEMPORARY_WRITES } from "../transfer/permit";
+import { KEY_WRITES, TEMPORARY_WRITES } from "./imports";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
 const EDITS_ALONE = [
@@ -20,7 +19,7 @@ const IN_TRANSACTIONS = {
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 
 /**
- * The permit for one connection of an edit; only `source.ts` uses it. A value can only be written in a transaction,
+ * The permit for one connection of an edit; only `edits/source.ts` uses it. A value can only be written in a transaction,
  * which fails if the key has changed. Each connection needs its own permit, which remembers what is watched.
  */
 export function allowEdits(): Permit {
@@ -123,12 +122,15 @@ export const NOTIFICATIONS = "notify-keyspace-events";
 
 const TRANSACTION = ["WATCH", "UNWATCH", "MULTI", "EXEC"] as const;
 
-/** All commands that may ever be sent, for the declaration of the system. */
-export const allowed: readonly AllowedRequests[] = [
+/**
+ * All commands that may ever be sent, for the declaration of the system.
+ * @param consoleReads the commands that the console sends as they are typed
+ */
+export const listAllowed = (consoleReads: Iterable<string>): readonly AllowedRequests[] => [
   { names: [...HANDSHAKE, ...ALLOWED] },
   { when: "to be notified of changes to watched locks", names: [`CONFIG GET ${NOTIFICATIONS}`, "SUBSCRIBE"] },
   { when: "to listen to a channel, on request", names: ["PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"] },
-  { when: "for a line that you run in the console", names: [...SENT_READS].filter((name) => !ALLOWED.has(name)) },
+  { when: "for a line that you run in the console", names: [...consoleReads].filter((name) => !ALLOWED.has(name)) },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
   { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
   { when: `in an import or a restore ${MAY_EDIT}`, names: KEY_WRITES },

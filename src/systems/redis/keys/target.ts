@@ -1,4 +1,4 @@
-import { type Address, child, root, segmentText } from "../../../core/address";
+import { type Address, child, root, segment, segmentText } from "../../../core/address";
 import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -60,3 +60,12 @@ export function splitTyped(typed: string): { readonly db?: number; readonly name
   const [, db, name = ""] = /^(?:(\d{1,9})\/)?(.*)$/s.exec(typed) ?? [];
   return db === undefined ? { name } : { db: Number(db), name };
 }
+
+export interface StreamKey {
+  /** `0/shop:events`: the database and the key, as in an address */
+  readonly id: string;
+  readonly db: number;
+  readonly key: Buffer;
+}
+
+export const streamKey = (db: number, key: Buffer): StreamKey => ({ id: `${db}/${segment(key)}`, db, key });

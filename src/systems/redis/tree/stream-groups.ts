@@ -4,8 +4,8 @@ import { isFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import type { Deployment } from "../client/deployment";
 import { refusalText } from "../client/refusals";
-import type { StreamKey } from "./names";
-import { groupsIn } from "./xinfo";
+import type { StreamKey } from "../keys/target";
+import { groupsIn } from "../values/xinfo";
 
 const MAX_NAMES = 20;
 

@@ -3,28 +3,9 @@
 import { segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { MemberSample } from "../../../core/contract/lag";
-import { arrayIn, bigIn, bytesIn, numberIn, type Reply, textIn, unexpected } from "../client/replies";
-
-/** An entry id as one number, so that ids can be compared: the milliseconds, then 64 bits of sequence. */
-export type EntryId = bigint;
-
-export function entryIdIn(reply: Reply | undefined): EntryId {
-  const id = textIn(reply);
-  if (!/^\d{1,20}-\d{1,20}$/.test(id)) throw unexpected("an entry id");
-  const dash = id.indexOf("-");
-  return (BigInt(id.slice(0, dash)) << 64n) + BigInt(id.slice(dash + 1));
-}
-
-export const formatEntryId = (id: EntryId): string => `${id >> 64n}-${BigInt.asUintN(64, id)}`;
-
-const YEAR_2001 = 1e12;
-const DAY_MS = 86_400_000;
-
-/** Producers may choose ids that are no times, such as a counter. */
-export function parseIdTime(id: EntryId): number | undefined {
-  const milliseconds = Number(id >> 64n);
-  return milliseconds >= YEAR_2001 && milliseconds <= Date.now() + DAY_MS ? milliseconds : undefined;
-}
+import { arrayIn, bigIn, bytesIn, numberIn, type Reply } from "../client/replies";
+import type { EntryId } from "./stream-ids";
+import { entryIdIn } from "./stream-ids";
 
 export interface StreamInfo {
   readonly length: bigint;

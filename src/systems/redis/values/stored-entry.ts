@@ -1,7 +1,7 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { arrayIn, bytesIn, numberIn } from "../client/replies";
-import { type FieldValue, readFields } from "../documents/hash-fields";
-import type { KeyReader } from "../documents/key-reader";
+import { type FieldValue, readFields } from "./hash-fields";
+import type { KeyReader } from "./key-reader";
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 

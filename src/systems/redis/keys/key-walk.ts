@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { Failure } from "../../core/failure";
-import { text } from "../../core/text";
-import { literal } from "../kit/keys/deletion";
-import type { Command } from "./allowed";
-import type { Deployment, ServerNode } from "./client/deployment";
-import type { Scanned } from "./client/replies";
-import { Scan } from "./tree/scanner";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { literal } from "../../kit/keys/deletion";
+import type { Command } from "../allowed";
+import type { Deployment, ServerNode } from "../client/deployment";
+import type { Scanned } from "../client/replies";
+import { Scan } from "./scanner";
 
 export const KEYS_MOVED = text("Keys may have moved between the nodes of the cluster while they were read.");
 

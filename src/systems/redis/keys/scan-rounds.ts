@@ -4,8 +4,8 @@ import type { ByteList } from "../../kit/names/byte-list";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
 import { isRefusal, refusalText } from "../client/refusals";
-import { KEYS_MOVED, KeyWalk, type KeyWalkOptions, planWalk, type WalkPosition } from "../key-walk";
-import { readDatabases } from "../tree/databases";
+import { readDatabases } from "./databases";
+import { KEYS_MOVED, KeyWalk, type KeyWalkOptions, planWalk, type WalkPosition } from "./key-walk";
 
 /** One refresh scans this many keys, or for this long, and the next one continues. */
 const STEP_KEYS = 200_000;

@@ -7,12 +7,12 @@ import { size, text } from "../../../core/text";
 import { partOfBytes, readPiece } from "../../kit/document-part";
 import { keyValue } from "../../kit/names/name-address";
 import { arrayIn, bytesIn } from "../client/replies";
-import { readType } from "../documents/document";
-import type { KeyReader } from "../documents/key-reader";
-import { readStreamEntry } from "../documents/stream";
-import { isCollection } from "../tree/keys";
-import { readContent } from "./stored-entry";
-import type { EntryTarget } from "./target";
+import type { EntryTarget } from "../values/entry-target";
+import type { KeyReader } from "../values/key-reader";
+import { readType } from "../values/read-type";
+import { readContent } from "../values/stored-entry";
+import { isCollection } from "../values/types";
+import { readStreamEntry } from "./stream";
 
 /** Redis cannot return a part of a field. */
 const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;

@@ -1,0 +1,52 @@
+import { isFailure, orFailure } from "../../../core/failure";
+import type { Opened } from "./connect";
+import type { Permissions } from "./refusals";
+import { infoIn, type Reply, textIn } from "./replies";
+
+/** CLIENT LIST blocks the server while it runs, so it is not used if there are more clients than this. */
+export const MAX_CLIENTS = 2_000;
+
+/** The number of connected clients; undefined if the server does not report it. */
+export async function countClients({ node, home }: Opened, signal: AbortSignal): Promise<number | undefined> {
+  const [info] = await node.batch(home, [["INFO", "clients"]], signal);
+  return info === undefined || isFailure(info) ? undefined : connectedIn(info);
+}
+
+export function connectedIn(info: Reply): number | undefined {
+  const told = Number(infoIn(info).get("connected_clients") ?? Number.NaN);
+  return Number.isNaN(told) ? undefined : told;
+}
+
+/** The fields of each line of CLIENT LIST, without our own connections. */
+export const otherClientsIn = (reply: Reply): readonly ReadonlyMap<string, string>[] =>
+  textIn(reply)
+    .split("\n")
+    .filter((line) => line.startsWith("id="))
+    .map(factsIn)
+    .filter((facts) => facts.get("name") !== "cluster-observer");
+
+/** Splits `id=3 addr=127.0.0.1:50000 name=…`. The server does not allow spaces in values. */
+const factsIn = (line: string): ReadonlyMap<string, string> =>
+  new Map([...line.matchAll(/([^\s=]+)=(\S*)/g)].map(([, name = "", value = ""]) => [name, value]));
+
+/** The fields of other programs' connections to all masters; undefined if they may not be listed, or are too many. */
+export async function listClients(
+  opened: Opened,
+  permissions: Permissions,
+  signal: AbortSignal,
+): Promise<readonly ReadonlyMap<string, string>[] | undefined> {
+  if (!permissions.may("clients")) return undefined;
+  const connected = await countClients(opened, signal);
+  if (connected === undefined || connected > MAX_CLIENTS) return undefined;
+  const nodes = await opened.deployment.nodes(signal);
+  const lists: ReturnType<typeof otherClientsIn>[] = [];
+  for (const node of nodes) {
+    const outcome = await node
+      .callAmong(nodes.length, opened.home, ["CLIENT", "LIST"], signal)
+      .catch(orFailure(signal));
+    const listed = permissions.learn("clients", outcome, otherClientsIn);
+    if (!listed) return undefined;
+    lists.push(listed.map((fields) => new Map(fields).set("node", node.hostPort)));
+  }
+  return lists.flat();
+}

@@ -1,0 +1,25 @@
+import { type Address, child } from "../../../core/address";
+import { text } from "../../../core/text";
+import { invalid } from "../../kit/edits";
+import type { KeyEditContext } from "../../kit/keys/edited-key";
+import type { KnownNames } from "../../kit/names/name-tree";
+import type { Opened } from "../client/connect";
+import { parseTarget } from "./target";
+
+export interface RedisEditContext extends KeyEditContext {
+  readonly opened: Opened;
+  /** see `RedisTree.mayTouch` */
+  readonly mayTouch: boolean;
+  /** the key names that the tree knows; without any, it scans for a moment */
+  readNames(db: number): Promise<KnownNames>;
+}
+
+/** The selected database or namespace; for a connection, the database of its URL. */
+export function resolveSpace(targets: readonly Address[], { opened }: RedisEditContext) {
+  const [target, other] = targets;
+  const found = target && !other ? parseTarget({ ...target, part: undefined }) : undefined;
+  if (!target || !found || found.kind === "key") throw invalid(text("Choose one database or one namespace."));
+  if (found.kind === "root") return { db: opened.home, database: child(target, `${opened.home}`) };
+  const { db, database } = found;
+  return { db, database, prefix: found.kind === "namespace" ? found.prefix : undefined };
+}
