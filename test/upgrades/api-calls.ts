@@ -3,7 +3,7 @@ import { Uri } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
 import { isRecord } from "../../src/core/is-record";
-import { CHANGES, NAME, withFixedData } from "./fixed-data";
+import { CHANGES, NAME, withFixedData, writeJobQueue } from "./fixed-data";
 import { toStable } from "./stable-value";
 
 /** part of the example data */
@@ -99,6 +99,9 @@ function listCalls(api: ClusterObserverApi, redis: Redis): Record<string, () => 
       for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
       return [{ ...mark, id: typeof mark.id }, await api.changes(mark.id)];
     },
+
+    "lag of a job queue": () => writeJobQueue(redis).then(() => api.lag(key("mail:wait"))),
+    "jobs of a queue": () => api.jobs(key("mail:wait")),
 
     "reject an unknown mark": () => rejection(api.changes("none")),
     "reject an unknown profile": () => rejection(api.list(Uri.parse("cluster://nobody/redis"))),

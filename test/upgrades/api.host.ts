@@ -8,6 +8,7 @@ import second from "./releases/2d283405/api.json";
 import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
 import third from "./releases/e4db4f64/api.json";
+import fifth from "./releases/e8ff8c8a/api.json";
 
 const GZIP_RECORD = "read kafka/topics/upgrades/0/1";
 /** The calls for which the two releases contradict each other; see docs/reference/upgrading.md. */
@@ -19,6 +20,10 @@ describe("the API after an upgrade", () => {
   before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+  });
+
+  it("returns everything that e8ff8c8a returned", () => {
+    assertExtends(results, fifth, "results");
   });
 
   it("returns everything that 74dac142 returned", () => {

@@ -36,6 +36,19 @@ export const CHANGES = [
   ["SET", `${NAME}:run:lock:7`, "0123456789abcdef0123456789abcdef"],
 ] as const;
 
+const JOB_QUEUE = [
+  ["HSET", `${NAME}:mail:meta`, "version", "bullmq:5.0.0", "opts.maxLenEvents", 10_000],
+  ["SET", `${NAME}:mail:id`, 1],
+  ["HSET", `${NAME}:mail:1`, "name", "welcome", "data", '{"to":"ada"}', "opts", "{}", "timestamp", 1_700_000_000_000],
+  ["DEL", `${NAME}:mail:wait`],
+  ["LPUSH", `${NAME}:mail:wait`, 1],
+] as const;
+
+/** Writes a queue of BullMQ with one job. Its calls come last, because earlier results have the number of keys. */
+export async function writeJobQueue(redis: Redis): Promise<void> {
+  for (const [command, ...args] of JOB_QUEUE) await redis.call(command, ...args);
+}
+
 /** Writes the data to this Redis and to the shared Kafka and HDFS, and deletes it afterwards. */
 export async function withFixedData<T>(server: RedisServer, use: (redis: Redis) => Promise<T>): Promise<T> {
   const redis = new Redis(server.port, "127.0.0.1");

@@ -4,11 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RedisServer, servers } from "../../dev/servers/shared";
 import { type ParsedAnswer, startMcp } from "../support/mcp";
-import { CHANGES, CITIES, NAME, withFixedData } from "./fixed-data";
+import { CHANGES, CITIES, NAME, withFixedData, writeJobQueue } from "./fixed-data";
 import { toStable } from "./stable-value";
 
 const LOCAL = "cluster://local";
 const KEY = `${LOCAL}/redis/0/${NAME}`;
+const QUEUE = `${KEY}:mail:wait`;
 const TOPIC = `${LOCAL}/kafka/topics/${NAME}`;
 const DIRECTORY = `${LOCAL}/hdfs/${NAME}`;
 const CSV = `${DIRECTORY}/cities.csv`;
@@ -44,6 +45,8 @@ const JSON_LINES = [
   `lag ${KEY}:stream`,
   `locks $REDIS --patterns ${NAME}:lock:* --check`,
   "health $REDIS",
+  `search ${KEY}:stream --entries --text paid --values --allow-trace`,
+  `count ${KEY}:stream --entries --by value.state --allow-trace`,
 ];
 
 const COMMAND_LINES = [
@@ -56,10 +59,14 @@ const COMMAND_LINES = [
   "list cluster://nobody/redis",
   `list ${DIRECTORY} --no-such-flag`,
   `search ${TOPIC} --expression value.total>`,
+  `export ${KEY}:hash --allow-trace`,
+  `export ${KEY}:missing --allow-trace`,
+  `import ${LOCAL}/redis/0 $FILE --yes`,
   `changes ${KEY}:run:/ --allow-trace --check --json -- $NODE -e 0`,
   `changes ${KEY}:run:/ --allow-trace --check -- $NODE -e process.exit(7)`,
   `changes ${KEY}:run:/ --allow-trace --check --json -- $NODE $SEND ${CHANGES.map((one) => one.join()).join(" ")}`,
   `changes ${KEY}:run:/ --allow-trace --jsonl -- $NODE $SEND SET,${NAME}:run:order,sent`,
+  ...["lag", "jobs"].flatMap((name) => ["--json", "--jsonl"].map((flag) => `${name} ${QUEUE} ${flag}`)),
 ];
 
 const TOOL_CALLS: readonly (readonly [tool: string, input: Record<string, unknown>])[] = [
@@ -83,6 +90,7 @@ const TOOL_CALLS: readonly (readonly [tool: string, input: Record<string, unknow
   ["list", { address: "cluster://closed/redis" }],
   ["mark", { address: `${KEY}:run:/`, allowTrace: true }],
   ["changes", { address: `${KEY}:run:/` }],
+  ["jobs", { address: QUEUE, state: "waiting" }],
 ];
 
 function buildProfiles({ port }: RedisServer) {
@@ -117,9 +125,10 @@ export async function cliCalls(server: RedisServer, run: RunCli): Promise<Record
     $NODE: process.execPath,
     $SEND: write("send.cjs", buildSender(server)),
   };
-  return withFixedData(server, async () => {
+  return withFixedData(server, async (redis) => {
     const results: Record<string, unknown> = {};
     for (const line of COMMAND_LINES) {
+      if (line.includes(QUEUE)) await writeJobQueue(redis);
       const args = line.split(" ").map((word) => word.replace(/^\$[A-Z]+/, (name) => words[name] ?? name));
       const { code, stdout } = await run(args.toSpliced(1, 0, ...flags));
       const lines = stdout.replaceAll(folder, "$FOLDER").split("\n").slice(0, -1);
@@ -136,6 +145,7 @@ export async function toolCalls(server: RedisServer): Promise<Record<string, unk
   return withFixedData(server, async (redis) => {
     const results: Record<string, unknown> = {};
     for (const [tool, input] of TOOL_CALLS) {
+      if (tool === "jobs") await writeJobQueue(redis);
       if (tool === "changes") for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
       results[`${tool} ${JSON.stringify(input)}`] = (await mcp.readAll(tool, input)).pages.map(describePage);
     }

@@ -5,14 +5,16 @@ import { runMain } from "../cli/run-main";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { assertExtends } from "./assert-extends";
 import { cliCalls, toolCalls } from "./program-calls";
-import cli from "./releases/74dac142/cli.json";
-import mcp from "./releases/74dac142/mcp.json";
+import fourthCli from "./releases/74dac142/cli.json";
+import fourthMcp from "./releases/74dac142/mcp.json";
+import fifthCli from "./releases/e8ff8c8a/cli.json";
+import fifthMcp from "./releases/e8ff8c8a/mcp.json";
 
-for (const [program, released, call] of [
-  ["the command line", cli, (server: OwnServer) => cliCalls(server, runMain)],
-  ["the MCP server", mcp, toolCalls],
+for (const [program, releases, call] of [
+  ["the command line", { "74dac142": fourthCli, e8ff8c8a: fifthCli }, (server: OwnServer) => cliCalls(server, runMain)],
+  ["the MCP server", { "74dac142": fourthMcp, e8ff8c8a: fifthMcp }, toolCalls],
 ] as const) {
-  describe(`${program} after an upgrade from 74dac142`, () => {
+  describe(`${program} after an upgrade`, () => {
     let results: Record<string, unknown>;
 
     before(async () => {
@@ -20,8 +22,10 @@ for (const [program, released, call] of [
       results = await call(server).finally(server.stop);
     });
 
-    for (const [command, calls] of groupBy(Object.entries(released), ([line]) => line.split(" ")[0])) {
-      it(`keeps the results of ${command}`, () => assertExtends(results, Object.fromEntries(calls), "results"));
-    }
+    for (const [release, released] of Object.entries(releases))
+      for (const [command, calls] of groupBy(Object.entries(released), ([line]) => line.split(" ")[0])) {
+        it(`keeps the results of ${command} from ${release}`, () =>
+          assertExtends(results, Object.fromEntries(calls), "results"));
+      }
   });
 }

@@ -28,6 +28,8 @@ import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
 import thirdNames from "./releases/e4db4f64/manifest.json";
 import third from "./releases/e4db4f64/stored.json";
+import fifthNames from "./releases/e8ff8c8a/manifest.json";
+import fifth from "./releases/e8ff8c8a/stored.json";
 
 const labels = { label: verbatim("New"), help: verbatim("New") };
 const NEW_FIELDS: readonly Field[] = [
@@ -87,6 +89,8 @@ describe("an upgrade", () => {
     ["2d283405", second, secondNames],
     ["e4db4f64", { ...third, panel: third.panels.lag }, thirdNames],
     ["74dac142", { ...fourth, panel: fourth.panels.lag }, fourthNames],
+    // It has no other watches, panels or addresses than the release before it.
+    ["e8ff8c8a", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, fifthNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {

@@ -1,6 +1,6 @@
 /** Properties that depend on the server or the clock, and sentences, whose wording may change. Only their types are recorded. */
 const VOLATILE = new Set([
-  ...["takenAt", "ttlMs", "idleMs", "ms", "scanned", "cursor", "detail", "inputs", "heldForMs"],
+  ...["takenAt", "ttlMs", "idleMs", "ms", "scanned", "cursor", "detail", "inputs", "heldForMs", "oldestAgeMs"],
   ...["why", "problem", "summary", "text", "rule", "message", "hint", "note"],
 ]);
 

@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openFindingsFile } from "../../src/cli/findings-file";
+import { checkProfiles } from "../../src/connections/profile-check";
+import {
+  CHECKPOINTS_FOLDER,
+  CONSENT_KEY,
+  FINDINGS_FOLDER,
+  HOLDS_FOLDER,
+  OPEN_FINDINGS_KEY,
+} from "../../src/connections/stored";
+import { child, formatAddress, root } from "../../src/core/address";
+import { getOpenFindings } from "../../src/observer/changes/open-findings";
+import { hasSameServer, listPlaces } from "../../src/observer/checkpoints/checkpoint";
+import { CheckpointStore, getPartFile } from "../../src/observer/checkpoints/checkpoint-store";
+import { Consent } from "../../src/observer/consent";
+import { HoldsFolder } from "../../src/observer/monitors/holds-folder";
+import { StoredHolds } from "../../src/observer/monitors/stored-holds";
+import { createPlainObserver } from "../../src/observer/plain-host";
+import { openImportFile } from "../../src/observer/transfer/import-file";
+import { systems } from "../../src/systems/index";
+import { NEVER } from "../support/session";
+import stored from "./releases/e8ff8c8a/stored.json";
+import { buildSavedProfile, SAVED } from "./saved-data";
+
+describe("an upgrade from e8ff8c8a", () => {
+  const profiles = [buildSavedProfile()];
+  const store = new CheckpointStore(join(__dirname, "releases", "e8ff8c8a", CHECKPOINTS_FOLDER), {
+    id: "file:///home/ada/shop",
+    name: "shop",
+  });
+  let folder: string;
+
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+    for (const { name, content } of [stored.findingsFile, stored.holdsFile])
+      writeFileSync(join(folder, name), JSON.stringify(content));
+  });
+
+  after(() => rmSync(folder, { recursive: true, force: true }));
+
+  it("lists a checkpoint and its undo copy, as this workspace's", async () => {
+    const { checkpoints, unreadable } = await store.list();
+    const paths = ["redis/0", `kafka/topics/${SAVED}`, `mongodb/${SAVED}`, `hdfs/${SAVED}`];
+    const places = paths.map((path) => `cluster://shop/${path}`);
+    assert.deepEqual(unreadable, []);
+    assert.deepEqual(
+      checkpoints.map((one) => [one.isUndo, store.isOwn(one), listPlaces(one).map(formatAddress)]),
+      [true, false].map((isUndo) => [isUndo, true, places]),
+    );
+  });
+
+  it("knows the connections of their parts, and no others", async () => {
+    const parts = (await store.list()).checkpoints.flatMap((one) => one.parts);
+    const moved: unknown = JSON.parse(JSON.stringify(profiles).replaceAll(".invalid", "2.invalid"));
+    const [same, other] = [createPlainObserver({ profiles }), createPlainObserver({ profiles: moved })];
+    const known = parts.map((part) => [hasSameServer(same, part), hasSameServer(other, part)]);
+    await Promise.all([same.dispose(), other.dispose()]);
+    assert.deepEqual(known, new Array(8).fill([true, false]));
+  });
+
+  it("opens their parts whole", async () => {
+    const read: string[] = [];
+    for (const checkpoint of (await store.list()).checkpoints)
+      for (const index of checkpoint.parts.keys()) {
+        const input = await openImportFile(getPartFile(checkpoint.folder, index), NEVER);
+        assert.ok(input.summary?.isCheckpoint && input.summary.complete);
+        let count = 0;
+        for await (const lines of input.readLines(NEVER)) count += lines.length;
+        read.push(`${input.summary.system} ${count}`);
+      }
+    // HDFS has lines for the time of the listing, the directory and each file.
+    assert.deepEqual(
+      read,
+      [4, 3].flatMap((lines) => ["redis 10", "kafka 2", "mongodb 3", `hdfs ${lines}`]),
+    );
+  });
+
+  for (const [program, load] of [
+    ["the editor", () => stored.workspaceState[OPEN_FINDINGS_KEY]],
+    [
+      "the command line",
+      () => openFindingsFile(stored.findingsFile.directory, { CLUSTER_OBSERVER_FINDINGS_FOLDER: folder }).load(),
+    ],
+  ] as const) {
+    it(`reads the open findings of ${program}`, async () => {
+      const loaded = load();
+      assert.ok(Array.isArray(loaded));
+      // Findings expire after a week.
+      const recent = loaded.map((one) => ({ ...one, seenAt: Date.now() }));
+      const observer = createPlainObserver({ profiles, openFindings: { load: () => recent, store: async () => {} } });
+      const findings = getOpenFindings(observer);
+      const place = child(root("shop", "redis"), "0");
+      const open = findings.list([findings.locate(place)]).flat();
+      await observer.dispose();
+      assert.deepEqual(
+        open
+          .map((one) => findings.restore(one, place))
+          .map(({ rule, subject, items }) => [rule, subject, ...items.map(({ address }) => address.path.join("/"))]),
+        [
+          ["lock-left", "lock:order:*", "0/lock:order:7"],
+          ["no-expiry", "session:*", "0/session:1"],
+          ["changed-shape", "order:*", "0/order:30"],
+        ],
+      );
+    });
+  }
+
+  it("looks for findings and holds in the same folders", () => {
+    assert.deepEqual([FINDINGS_FOLDER, HOLDS_FOLDER], [stored.findingsFile.folder, stored.holdsFile.folder]);
+  });
+
+  it("remembers a hold that another process has stored", () => {
+    const { hold } = stored.holdsFile;
+    const file = new HoldsFolder({ CLUSTER_OBSERVER_LOCKS_FOLDER: folder });
+    assert.equal(new StoredHolds(file, { maxHolds: 1, minAgeMs: 0 }, assert.ifError).recall(hold), hold.since);
+  });
+
+  it("keeps the consent for traces, and for agents with exceptions", () => {
+    const [profile] = checkProfiles([{ origin: "workspace", value: [stored.profile] }], systems, {}).profiles;
+    const host = { load: () => stored.workspaceState[CONSENT_KEY], store: async () => {}, ask: async () => false };
+    const consent = new Consent(host, () => true);
+    assert.ok(profile?.connections[0] && consent.allowsTrace(profile.connections[0]));
+    consent.assertAgentsAllowed(profile);
+  });
+});
