@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import type { RegisteredSchema, ValueSource } from "../../core/contract/decoding";
+import type { ValueSource } from "../../core/contract/decoding";
 import { ORIGIN_HEADERS, toMainTopic } from "../../core/frameworks/dead-letters";
 import { headerValue } from "./wire-format";
 
@@ -12,7 +12,11 @@ export const withoutContext = (subject: string): string => subject.replace(/^:\.
 /** "possible": the subjects are unknown or name no topic, as under RecordNameStrategy. */
 export type SubjectFit = "own" | "possible" | "foreign";
 
-export function subjectFit({ subjects }: RegisteredSchema, { name, role }: ValueSource, topic = name): SubjectFit {
+export function subjectFit(
+  { subjects }: { readonly subjects: readonly { readonly subject: string }[] },
+  { name, role }: ValueSource,
+  topic = name,
+): SubjectFit {
   let fit: SubjectFit = subjects.length ? "foreign" : "possible";
   for (const { subject } of subjects) {
     // Record names have no hyphen, so this also splits subjects of TopicRecordNameStrategy.

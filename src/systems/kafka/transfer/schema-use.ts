@@ -7,6 +7,15 @@ export const ROLES: readonly Role[] = ["key", "value"];
 /** Binary numbers can look like another schema ID in every record. So many unknown ones are handled for each topic and role. */
 export const MAX_UNKNOWN_IDS = 200;
 
+/** A Long from 2²⁴ on begins like a schema ID, and its last three bytes may even decode with that schema. */
+export const LONG_BYTES = 8;
+
+/** Whether a part whose prefix names a schema may just as well be a Long. An ID in a header leaves no doubt. */
+export function mayBeLong(record: RecordContent, role: Role): boolean {
+  const [bytes, { headers }] = [record[role], record];
+  return bytes?.length === LONG_BYTES && namedSchema(bytes, { role, headers })?.begin !== 0;
+}
+
 /** The ID of a part's schema, if it belongs to a registry. Fingerprints and Glue's version IDs mean the same everywhere. */
 export function findSchemaId(record: RecordContent, role: Role): number | string | undefined {
   const bytes = role === "key" ? record.key : record.value;

@@ -45,6 +45,7 @@ export async function checkFile(context: KafkaEditContext, file: RecordFile, rou
       await checking;
       if (slice.isOver) await slice.next(context.signal);
     }
+  if (router.discardStaleRoutes()) return checkFile(context, file, router);
   for (const { topic } of router.destinations.values()) digest = crc32(`${topic.name} ${topic.id}`, digest >>> 0);
   return { topics: [...checks.values()], digest, aborted, routes: routes.length > MAX_LISTED_ROUTES ? [] : routes };
 }

@@ -92,6 +92,16 @@ export class Router {
     for (const lane of this.lanes) lane.seen = 0;
   }
 
+  /** Forgets the routes if a schema ID was proven late, since its earlier records then change. Returns whether it was. */
+  discardStaleRoutes(): boolean {
+    const maps = [...this.destinations.values()].flatMap(({ schemas }) => [...schemas.values()]);
+    if (!maps.some(({ hasLateChange }) => hasLateChange)) return false;
+    for (const map of maps) map.hasLateChange = false;
+    for (const lane of this.lanes) lane.total = 0;
+    this.rewind();
+    return true;
+  }
+
   addNote(note: Note): void {
     if ("partitionCount" in note) this.partitionCounts.set(note.topic, note.partitionCount);
     else if ("schemaId" in note) this.schemaNotes.set(`${note.topic} ${note.part} ${note.schemaId}`, note);

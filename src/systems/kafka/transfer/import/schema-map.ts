@@ -3,7 +3,7 @@ import { decodedJson } from "../../../../core/decoded-json";
 import { Failure, hasCode, isFailure, orFailure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { RegistryLookup } from "../../../../decoders/schemas/registry-lookup";
-import { defaultSubject } from "../../../../decoders/schemas/subjects";
+import { defaultSubject, sourceTopics, subjectFit } from "../../../../decoders/schemas/subjects";
 import { FRAME_BYTES, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
 import { endsAll } from "../../../kit/edits";
@@ -11,16 +11,32 @@ import type { Role } from "../../edits/compose/source";
 import type { KafkaEditContext } from "../../edits/context";
 import { recordValueSource } from "../../records/record-decoder";
 import { type FileRecord, type SchemaDefinition, type SchemaNote, toDefinition } from "../lines";
-import { findSchemaId, MAX_UNKNOWN_IDS, ROLES } from "../schema-use";
+import { findSchemaId, MAX_UNKNOWN_IDS, mayBeLong, ROLES } from "../schema-use";
 
 type SchemaId = number | string;
 
 /** The newest versions of a subject that are compared. Lookup by content is a POST, which is never sent to a registry. */
 const MAX_COMPARED_VERSIONS = 200;
 
+const KEPT_LONGS: Readonly<Record<Role, Text>> = {
+  key: text(
+    "Keys of 8 bytes are not changed, because they may be Longs. If they have a schema ID instead, and the registries differ, consumers misread them.",
+  ),
+  value: text(
+    "Values of 8 bytes are not changed, because they may be Longs. If they have a schema ID instead, and the registries differ, consumers misread them.",
+  ),
+};
+
 /** Translates the schema IDs of one topic to those of another. An ID belongs to one context of one registry. */
 export class SchemaMap {
+  /** true: an ID got its translation after records with it had been checked, so the check must be repeated */
+  hasLateChange = false;
   private readonly ids = { key: new Map<SchemaId, SchemaId>(), value: new Map<SchemaId, SchemaId>() };
+  /** The IDs that stay as they are unless a later record proves them. "long": all their parts may be Longs. */
+  private readonly unproven = {
+    key: new Map<SchemaId, "long" | "unknown">(),
+    value: new Map<SchemaId, "long" | "unknown">(),
+  };
   private readonly unknown = new Set<SchemaId>();
   private readonly changes: Text[] = [];
 
@@ -35,10 +51,11 @@ export class SchemaMap {
       const id = findSchemaId(record, role);
       if (id === undefined || this.ids[role].has(id)) continue;
       const note = this.findNote(role, id);
-      if (note) return this.lookUp(context, record, note).then(() => this.learn(context, record));
-      if (this.ids[role].size < MAX_UNKNOWN_IDS) this.ids[role].set(id, id);
-      // Eight bytes are probably a Long.
-      if (this.unknown.size < MAX_UNKNOWN_IDS && record[role]?.length !== 8) this.unknown.add(id);
+      const [unproven, isLong] = [this.unproven[role], mayBeLong(record, role)];
+      if (note && (!isLong || (!unproven.has(id) && isOwnSchema(note, record))))
+        return this.lookUp(context, record, note).then(() => this.learn(context, record));
+      if (!note && !unproven.has(id) && unproven.size >= MAX_UNKNOWN_IDS) continue;
+      if (!isLong || !unproven.has(id)) unproven.set(id, isLong ? "long" : "unknown");
     }
     return undefined;
   }
@@ -50,13 +67,23 @@ export class SchemaMap {
 
   /** @param isLocal true: there is one registry, so only a proven difference is worth reporting */
   describe(isLocal: boolean): readonly Text[] {
-    if (isLocal || !this.unknown.size) return this.changes;
-    const warning = plural(
-      this.unknown.size,
-      "1 schema ID could not be compared between the two registries. If they differ, consumers misread the records.",
-      "{0} schema IDs could not be compared between the two registries. If they differ, consumers misread the records.",
-    );
-    return [warning, ...this.changes];
+    if (isLocal) return this.changes;
+    const unknown = new Set(this.unknown);
+    const warnings = new Set<Text>();
+    for (const role of ROLES)
+      for (const [id, doubt] of this.unproven[role])
+        if (doubt === "unknown") unknown.add(id);
+        // Long keys are too common for a warning, unless one has decoded with a schema.
+        else if (role === "value" || this.findNote(role, id)) warnings.add(KEPT_LONGS[role]);
+    if (unknown.size)
+      warnings.add(
+        plural(
+          unknown.size,
+          "1 schema ID could not be compared between the two registries. If they differ, consumers misread the records.",
+          "{0} schema IDs could not be compared between the two registries. If they differ, consumers misread the records.",
+        ),
+      );
+    return [...warnings, ...this.changes];
   }
 
   private translatePart(record: FileRecord, role: Role): Uint8Array | null {
@@ -77,6 +104,7 @@ export class SchemaMap {
     // An outage passes, but a wrong ID stays in the log.
     if (isFailure(found) && endsAll(found)) throw found;
     this.ids[part].set(id, id);
+    const isLate = this.unproven[part].delete(id) || this.unproven[part].size >= MAX_UNKNOWN_IDS;
     if (!registry || !found || (isFailure(found) && found.code !== "notFound")) return void this.unknown.add(id);
     if (!isFailure(found) && isSame(found.schema, note)) return;
     if (typeof id !== "number") throw mismatch(notTranslatable(id));
@@ -86,6 +114,7 @@ export class SchemaMap {
       // Another subject may be in another context, whose IDs the topic's consumers do not use.
       if (typeof mapped !== "number" || !isSame(await registry.schema(mapped, signal, subject), note)) continue;
       this.ids[part].set(id, mapped);
+      this.hasLateChange ||= isLate;
       this.changes.push(
         part === "key"
           ? text(
@@ -108,6 +137,13 @@ export class SchemaMap {
       text("Register the schema under the subject {0}, and try again. An export has its text.", subject),
     );
   }
+}
+
+/** Whether the schema is registered for the record's topic, or for the one that a dead letter or a mirror comes from. */
+function isOwnSchema({ topic, part, subjects }: SchemaNote, record: FileRecord): boolean {
+  const source = recordValueSource(topic, record, part);
+  const schema = { subjects: subjects.map((subject) => ({ subject })) };
+  return [topic, ...sourceTopics(source)].some((owner) => subjectFit(schema, source, owner) === "own");
 }
 
 async function findVersion(registry: SchemaRegistry, subject: string, wanted: SchemaDefinition, signal: AbortSignal) {
