@@ -1,16 +1,18 @@
 import type { Gap } from "../../../../core/contract/coverage";
 import { gap } from "../../../../core/coverage";
+import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import type { RunCall } from "../../call-context";
 import { logChanged, skipOffsets } from "../../changes/read-page";
 import { readableEnd } from "../../client/fetch";
-import { type PartitionName, withLeader } from "../../client/metadata";
+import { needPartition, type PartitionName, withLeader } from "../../client/metadata";
 import { fetchExtents, lesser, needExtent } from "../../client/offsets";
 import { MalformedError } from "../../client/protocol/schema";
 import { decompressedRecords, LARGEST_BATCH, type RecordBatch, readBatchesBefore } from "../../client/records/batch";
 import { batchFailure, PartitionLog, Transactions } from "../../client/records/log";
 import { type LogRecord, RecordCursor } from "../../client/records/record-cursor";
 import { toLineStart } from "../lines";
+import { awaitLeader } from "./await-leader";
 import type { SelectedLog } from "./select-logs";
 
 /** What an export leaves out. */
@@ -157,9 +159,9 @@ export class CommittedLog {
   private fetch(from: bigint, bytes: number): Promise<Stretch> {
     const { name } = this;
     const { topic, partition, end } = this.log;
-    return this.run(this.signal, ({ cluster }) =>
-      withLeader(cluster, name, async (leader, { id }): Promise<Stretch> => {
-        if (id !== topic.id) throw logChanged(name);
+    return awaitLeader(this.run, this.signal, ({ cluster }) =>
+      withLeader(cluster, name, async (leader, current): Promise<Stretch> => {
+        if (current.id !== topic.id) throw logChanged(name);
         const fetched = await new PartitionLog(cluster, leader, name).fetch(from, bytes, 1);
         if (!fetched) {
           const extents = await fetchExtents(cluster, [
@@ -173,7 +175,12 @@ export class CommittedLog {
             why: text("Records of {0} were deleted during the export.", topic.name),
           };
         }
-        if (from >= fetched.highWatermark) throw logChanged(name);
+        if (from >= fetched.highWatermark) {
+          // A new leader learns only from its followers that the last records are committed.
+          const isNewLeader =
+            needPartition(current, partition).leaderEpoch !== needPartition(topic, partition).leaderEpoch;
+          throw isNewLeader ? new Failure({ code: "unavailable", what: logChanged(name).what }) : logChanged(name);
+        }
         const stable = lesser(readableEnd(fetched, 1), end);
         if (from >= stable)
           return { batches: [], next: end, why: text("A transaction in {0} is still open.", topic.name) };

@@ -21,6 +21,21 @@ const MERGE_BYTES = 8 * 1024 * 1024;
 export async function* exportRecords(
   run: RunCall,
   registry: SchemaRegistry | undefined,
+  request: ExportRequest,
+  signal: AbortSignal,
+): AsyncGenerator<ExportPage> {
+  const ended = new AbortController();
+  try {
+    yield* readRecords(run, registry, request, AbortSignal.any([signal, ended.signal]));
+  } finally {
+    // Requests that read ahead may still be waiting for a leader.
+    ended.abort();
+  }
+}
+
+async function* readRecords(
+  run: RunCall,
+  registry: SchemaRegistry | undefined,
   { places, hits }: ExportRequest,
   signal: AbortSignal,
 ): AsyncGenerator<ExportPage> {
