@@ -29,6 +29,12 @@ export function cursorAfter(
   return last ? { index: (cursor?.index ?? 0) + entries.length, name: last.name } : cursor;
 }
 
+/** Whether the NameNode lists one name after another. It compares signed bytes. */
+export function isListedAfter(name: string, other: string): boolean {
+  const toOrdered = (written: string) => Buffer.from(written).map((byte) => byte ^ 0x80);
+  return Buffer.compare(toOrdered(name), toOrdered(other)) > 0;
+}
+
 export interface Batch {
   readonly entries: readonly FileStatus[];
   /** number of entries that follow, if the server says so */
@@ -77,27 +83,31 @@ export class Lister implements Listing {
   }
 
   private async scannedBatch(path: Path, after: ListingCursor | undefined, call: Call): Promise<Batch> {
-    const batch = await this.scan(path, after && ((_, name) => name === after.name), call);
-    // The entry no longer exists: continue at the same index.
+    const batch = await this.scan(path, after && ((_, previous) => previous === after.name), call);
+    // The entry no longer exists, and others have moved up: continue where it would be.
     return (
-      batch ?? (await this.scan(path, after && ((index) => index >= after.index), call)) ?? { entries: [], more: false }
+      batch ??
+      (await this.scan(path, after && ((name) => isListedAfter(name, after.name)), call)) ?? {
+        entries: [],
+        more: false,
+      }
     );
   }
 
-  /** Undefined if `passed` never returned true. */
-  private scan(path: Path, passed: Passed | undefined, call: Call): Promise<Batch | undefined> {
+  /** Undefined if `isFirst` never returned true. */
+  private scan(path: Path, isFirst: IsFirst | undefined, call: Call): Promise<Batch | undefined> {
     return this.client.ask({ method: "GET", operation: "LISTSTATUS", path }, call, async (message, server) => {
       const scanner = new StatusScanner();
       const entries: FileStatus[] = [];
-      let begun = passed === undefined;
-      let index = 0;
+      let begun = isFirst === undefined;
+      let previous: string | undefined;
       try {
         for await (const chunk of message as AsyncIterable<Buffer>) {
           for (const source of scanner.push(chunk)) {
-            index++;
             const entry = this.entry(parseJson(source), path);
+            begun ||= isFirst?.(entry.name, previous) === true;
             if (begun) entries.push(entry);
-            else begun = passed?.(index, entry.name) ?? true;
+            previous = entry.name;
           }
           if (entries.length > SCANNED_BATCH) return { entries: entries.slice(0, SCANNED_BATCH), more: true };
         }
@@ -123,7 +133,8 @@ export class Lister implements Listing {
   }
 }
 
-type Passed = (index: number, name: string) => boolean;
+/** Whether a batch begins with an entry, given its name and that of the one before. */
+type IsFirst = (name: string, previous: string | undefined) => boolean;
 
 /** largest entry in bytes; a name has at most 8,000 */
 const MAX_ENTRY_BYTES = 1024 * 1024;

@@ -8,7 +8,7 @@ import { nameMatcher } from "../../../core/stored-forms";
 import { count, text } from "../../../core/text";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";
 import type { Call } from "../client/call";
-import { type Batch, cursorAfter, type Listing, type ListingCursor } from "../client/listing";
+import { type Batch, cursorAfter, isListedAfter, type Listing, type ListingCursor } from "../client/listing";
 import { type FileStatus, type Path, showPath } from "../client/path";
 import { childNode } from "./nodes";
 import { cacheKey, ReadAhead } from "./read-ahead";
@@ -164,7 +164,8 @@ export class Filters {
 
   constructor(private readonly lister: Listing) {}
 
-  async rows(path: Path, { filter, after, limit, resume, isPoll }: FilterRequest, call: Call): Promise<FilteredRows> {
+  async rows(path: Path, request: FilterRequest, call: Call): Promise<FilteredRows> {
+    const { filter, after, limit, resume, isPoll } = request;
     const begin = after?.index ?? 0;
     const wanted = begin + Math.max(1, limit) + (resume ? 1 : 0);
     const key = cacheKey(path, filter);
@@ -172,6 +173,8 @@ export class Filters {
     const walk = known ?? this.begin(key, filter);
     // Known matches are shown without a request; only a new filter or "continue" asks the server.
     if (!known || resume || after) await this.goOn(walk, path, wanted, isPoll ? call.timeout : BUDGET.ms, call);
+    const index = after ? findPosition(walk, after) : 0;
+    if (after && index !== begin) return this.rows(path, { ...request, after: { ...after, index } }, call);
     const isPaused = !walk.done && walk.matched.length < begin + limit;
     this.checked.set(key, isPaused ? Number.POSITIVE_INFINITY : (walk.cursor?.index ?? 0));
     const entries = walk.matched.slice(begin, begin + limit);
@@ -214,6 +217,14 @@ export class Filters {
     walk.remaining = batch.remaining;
     walk.done = !batch.more;
   }
+}
+
+/** Where a cursor continues. Its index may be from an earlier walk, and entries may have come or gone since. */
+function findPosition({ matched, done }: Walk, { index, name }: ListingCursor): number {
+  if (matched[index - 1]?.name === name) return index;
+  const next = matched.findIndex((entry) => isListedAfter(entry.name, name));
+  if (next >= 0) return next;
+  return done ? matched.length : Math.max(index, matched.length);
 }
 
 function describeGap({ cursor, remaining }: Walk): Gap {

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { sendException } from "../fake";
 
 /** `lose`: it is done, and the answer is cut off · the others: it is not done */
-export type Spoil = "lose" | "refuse" | "gatewayTimeout" | "webPage" | undefined;
+export type Spoil = "lose" | "refuse" | "gatewayTimeout" | "webPage" | "unknownOperation" | undefined;
 
 /** Stands in front of a NameNode, and spoils what it is told to. */
 export class NameNodeProxy {
@@ -39,6 +39,11 @@ export class NameNodeProxy {
     );
     if (spoil === "refuse") {
       sendException(answer, 403, "IOException", "spoilt");
+      return;
+    }
+    if (spoil === "unknownOperation") {
+      const message = `Invalid value for webhdfs parameter "op": ${searchParams.get("op")} is not a valid GET operation.`;
+      sendException(answer, 400, "IllegalArgumentException", message);
       return;
     }
     if (spoil === "gatewayTimeout" || spoil === "webPage") {

@@ -5,7 +5,8 @@ import type { FileStatus } from "../../client/path";
 import { type HdfsEditContext, pathKey, statusAt, userName } from "../changes";
 import type { UploadFile, UploadPlan } from "./upload-plan";
 
-export function uploadLoss({ replaced }: UploadPlan): Loss {
+export function uploadLoss({ files, replaced }: UploadPlan): Loss {
+  const leftovers = files.flatMap((file) => file.leftovers ?? []);
   const trashed = replaced.filter(({ trashPath }) => trashPath);
   const deleted = replaced.filter(({ trashPath }) => !trashPath);
   const bytes = (files: readonly UploadFile[]) =>
@@ -28,6 +29,15 @@ export function uploadLoss({ replaced }: UploadPlan): Loss {
             "Moves 1 replaced file ({1}) to the trash.",
             "Moves {0} replaced files ({1}) to the trash.",
             bytes(trashed),
+          ),
+        ]
+      : []),
+    ...(leftovers.length
+      ? [
+          plural(
+            leftovers.length,
+            "Permanently deletes 1 unfinished upload of the same name. If it is still running, it will fail.",
+            "Permanently deletes {0} unfinished uploads of the same names. Any that is still running will fail.",
           ),
         ]
       : []),

@@ -7,6 +7,7 @@ import { invalid } from "../../../kit/edits";
 import { type FileStatus, type Path, showPath } from "../../client/path";
 import { type HdfsEditContext, nameProblem, pathKey, statusAt } from "../changes";
 import { findTrashPath, readTrashSettings } from "../trash";
+import { isLeftoverOf, type Leftover, listLeftovers } from "./leftovers";
 import { openLocalFile } from "./local-content";
 import { assertNotTooMany, diskFailure, onDisk } from "./local-files";
 
@@ -17,6 +18,8 @@ export interface UploadFile extends SourceFile {
   readonly replaces?: FileStatus;
   /** where the existing file goes; without it, that file is deleted permanently */
   readonly trashPath?: Path;
+  /** of earlier uploads to this path; they are deleted once this one has succeeded */
+  readonly leftovers?: readonly Leftover[];
 }
 
 export interface UploadPlan {
@@ -51,6 +54,13 @@ export async function planUpload(
   }
   const trash = await readTrashSettings(context);
   const files: UploadFile[] = [];
+  const unfinished = new Map<string, readonly Leftover[]>();
+  const findLeftovers = async (to: Path) => {
+    const parent = to.slice(0, -1);
+    const all = unfinished.get(pathKey(parent)) ?? (isBelowAbsent(to) ? [] : await listLeftovers(context, parent));
+    unfinished.set(pathKey(parent), all);
+    return all.filter((leftover) => isLeftoverOf(to.at(-1) ?? "", leftover));
+  };
   for (const { source, size, open, to: relative } of tree.files) {
     const to = [...directory, ...relative];
     const status = isBelowAbsent(to) ? undefined : await statusAt(context, to);
@@ -60,7 +70,7 @@ export async function planUpload(
       );
     if (status && !replace) continue;
     const trashPath = status && trash.state === "on" ? await findTrashPath(context, to) : undefined;
-    files.push({ source, size, open, to, replaces: status, trashPath });
+    files.push({ source, size, open, to, replaces: status, trashPath, leftovers: await findLeftovers(to) });
   }
   return {
     files,

@@ -11,10 +11,12 @@ import {
   makeDirectory,
   requireDirectory,
   type Target,
+  uncancelled,
 } from "../changes";
 import { tableAdditionEffects, tableRemovalEffects } from "../dependents";
 import { asFailure } from "../problems";
 import { comparedWords, newSumKind } from "./checksum";
+import { deleteLeftover } from "./leftovers";
 import { uploadLoss, uploadSideEffects } from "./upload-effects";
 import { uploadOne } from "./upload-one";
 import { planUpload, readLocal, type UploadPlan } from "./upload-plan";
@@ -108,6 +110,10 @@ export async function draftUpload(
           const arrived = await uploadOne(now, file, sum, (bytes) => meter.add(bytes, describe));
           if (arrived.compared) compared++;
           if (arrived.cleanupFailure) tally.fail(arrived.cleanupFailure);
+          for (const leftover of file.leftovers ?? []) {
+            const failure = await deleteLeftover(uncancelled(now), leftover);
+            if (failure) tally.fail(failure);
+          }
         },
         (error, { to }) => asFailure(error, to),
         (rest) => words.left(portion(rest.length, plan.files.length, "files")),
