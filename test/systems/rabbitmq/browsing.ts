@@ -224,6 +224,19 @@ export function browses(server: () => OwnNeighbour): void {
     assert.equal(third.nodes[0]?.label, names[20 + second.nodes.length]);
   });
 
+  it("skips no queue if as many are created after a page as are deleted from it", async () => {
+    const list = child(TOP, "many", "queues");
+    const names = (await allRows(session, list)).map(({ label }) => label);
+    const { next } = await session.children(list, { limit: 10 }, NEVER);
+    await callManagement(server().port, "DELETE", `queues/many/${names[0]}`);
+    await callManagement(server().port, "PUT", "queues/many/zz", { durable: true });
+    const { nodes } = await session.children(list, { limit: 10, cursor: next }, NEVER);
+    assert.deepEqual(
+      nodes.map(({ label }) => label),
+      names.slice(10, 20),
+    );
+  });
+
   it("goes on where so many queues were deleted that the next page no longer exists", async () => {
     const list = child(TOP, "many", "queues");
     const names = (await allRows(session, list)).map(({ label }) => label);

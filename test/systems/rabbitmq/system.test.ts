@@ -47,23 +47,25 @@ describe("a connection to RabbitMQ", () => {
     );
   });
 
-  it("loses no queue silently if many are created or deleted between two pages", async () => {
-    let names = Array.from({ length: 30 }, (_, index) => `q${10 + index}`);
+  it("loses no queue silently if thousands are created or deleted between two pages", async () => {
+    const numbered = (prefix: string, length: number) =>
+      Array.from({ length }, (_, index) => `${prefix}${10_000 + index}`);
+    const original = numbered("q", 20_000);
+    let names = original;
     const answer: RequestListener = ({ url = "" }, response) => {
-      const page = Number(new URL(url, "http://localhost").searchParams.get("page"));
+      const { searchParams } = new URL(url, "http://localhost");
+      const [page, size] = [Number(searchParams.get("page")), Number(searchParams.get("page_size"))];
+      const items = names.slice((page - 1) * size, page * size).map((name) => ({ name }));
       response.setHeader("content-type", "application/json");
-      response.end(
-        page ? JSON.stringify({ items: [{ name: names[page - 1] }], filtered_count: names.length }) : OVERVIEW,
-      );
+      response.end(page ? JSON.stringify({ items, filtered_count: names.length }) : OVERVIEW);
     };
     await answering(answer, (port) =>
       using(openSystem(rabbitmq, "rabbitmq", { url: `http://127.0.0.1:${port}` }, {}), async (session) => {
         const list = (cursor?: string) => session.children(child(TOP, "/", "queues"), { limit: 1, cursor }, NEVER);
         const first = await list();
-        const original = names;
-        names = [...original.slice(0, 15).map((name) => `a${name}`), ...original];
+        names = [...numbered("a", 7_000), ...original];
         const second = await list((await list(first.next)).next);
-        assert.equal(second.nodes[0]?.label, "q11");
+        assert.equal(second.nodes[0]?.label, "q10001");
         names = original;
         assert.match(say((await list(second.next)).coverage.gaps[0]?.why), /others may be missing/);
       }),

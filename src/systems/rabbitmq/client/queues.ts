@@ -151,7 +151,7 @@ const MOVED = text("Many queues were deleted during the listing, so others may b
 
 /**
  * A page of queues in the order of their names. The API only knows numbers of pages, which mean other rows after queues
- * were created or deleted; so the cursor has the last name as well, and the page that follows it is looked for.
+ * were created or deleted. So the cursor has the last name as well, and a response must reach back to that name.
  */
 export async function queuePage(
   api: Api,
@@ -159,32 +159,46 @@ export async function queuePage(
   { limit, cursor, filter }: PageRequest,
   signal: AbortSignal,
 ): Promise<QueuePage> {
-  const size = Math.min(Math.max(1, limit), MAX_PAGE_SIZE);
-  const [, at = "0", before = "0", last] = /^(\d{1,16}) (\d{1,16}) (.*)$/s.exec(cursor ?? "") ?? [];
+  const wanted = Math.min(Math.max(1, limit), MAX_PAGE_SIZE);
+  const [, at = "0", last] = /^(\d{1,16}) \d{1,16} (.*)$/s.exec(cursor ?? "") ?? [];
   const regex = filter?.trim() ? filterToRegex(filter) : undefined;
-  const read = async (page: number) => {
+  const read = async (row: number, size: number) => {
+    const page = Math.floor(Math.max(0, row) / size) + 1;
     const { items, total } = await pageAt(api, "queues", vhost, { page, size, regex }, signal);
     const queues = items.map(queueIn);
     const fresh = last === undefined ? queues : queues.filter(({ name }) => isAfter(name, last));
-    return { page, total, fresh, isFollowing: fresh.length === queues.length };
+    const begin = (page - 1) * size;
+    return { begin, end: begin + queues.length, total, fresh, isJoined: page === 1 || fresh.length < queues.length };
   };
-  let found = await read(Math.floor(Number(at) / size) + 1).catch(async (error: unknown) => {
-    if (last === undefined || !hasCode(error, "notFound")) throw error;
-    // So many were deleted that there is no such page any more.
-    const { total } = await pageAt(api, "queues", vhost, { page: 1, size: 1, regex, namesOnly: true }, signal);
-    return read(Math.max(1, Math.ceil(total / size)));
-  });
-  const begin = found.page;
-  while (found.total < Number(before) && found.isFollowing && found.page > Math.max(1, begin - MAX_MOVED_PAGES))
-    found = await read(found.page - 1);
-  const isLost = found.total < Number(before) && found.isFollowing && found.page > 1;
-  const lastPage = Math.min(begin + MAX_MOVED_PAGES, Math.ceil(found.total / size));
-  while (!found.fresh.length && last !== undefined && found.page < lastPage) found = await read(found.page + 1);
-  const end = found.page * size;
-  const name = found.fresh.at(-1)?.name ?? last;
-  const page = { queues: found.fresh, total: found.total, ...(isLost && { skipped: gap(MOVED) }) };
+  const readFrom = (row: number, following: number) =>
+    read(row, last === undefined ? wanted : choosePageSize(Math.max(0, row), following)).catch(
+      async (error: unknown) => {
+        if (last === undefined || !hasCode(error, "notFound")) throw error;
+        // So many were deleted that there is no such page any more.
+        const { total } = await pageAt(api, "queues", vhost, { page: 1, size: 1, regex, namesOnly: true }, signal);
+        return read(total - 1, MAX_PAGE_SIZE);
+      },
+    );
+  let found = await readFrom(Number(at) - 1, wanted);
+  for (let moves = 0; moves < MAX_MOVED_PAGES; moves++) {
+    if (found.isJoined && (found.fresh.length || found.end >= found.total)) break;
+    found = await readFrom(found.isJoined ? found.end - 1 : found.begin - MAX_PAGE_SIZE / 2, MAX_PAGE_SIZE);
+  }
+  const queues = found.fresh.slice(0, wanted);
+  const end = found.end - (found.fresh.length - queues.length);
+  const name = queues.at(-1)?.name ?? last;
+  const page = { queues, total: found.total, ...(!found.isJoined && { skipped: gap(MOVED) }) };
   if (end >= found.total || name === undefined) return page;
   return { ...page, next: `${end} ${found.total} ${name}`, left: found.total - end };
+}
+
+/** The smallest size whose page with a row also has so many rows after it, or else the size with the most. */
+function choosePageSize(row: number, following: number): number {
+  const countFollowing = (size: number) => size - 1 - (row % size);
+  let best = 1;
+  for (let size = 2; size <= MAX_PAGE_SIZE && countFollowing(best) < following; size++)
+    if (countFollowing(size) > countFollowing(best)) best = size;
+  return best;
 }
 
 /** The server sorts names by their bytes. */
