@@ -18,6 +18,7 @@ import { mongodbChanges } from "./changes/source";
 import { Client } from "./client/client";
 import { isLocation, parseUrl, withTls } from "./client/location";
 import { type CollectionName, Queries } from "./client/queries";
+import { parseReadPreference } from "./client/read-preference";
 import { readRights, serverFacts } from "./client/server-facts";
 import { withUrlFacts } from "./client/url-facts";
 import { Documents } from "./documents/documents";
@@ -90,8 +91,11 @@ export async function openSession(connection: Connection, context: SessionContex
     exports: {
       async *read(request, signal) {
         const { DocumentExport } = await import("./transfer/export-documents");
+        const { withStalenessGap } = await import("./transfer/staleness");
         const own = (request.isCheckpoint ? primaryQueries : queries).withDeadlines();
-        yield* new DocumentExport({ queries: own, signal }, request, location.db).read();
+        const pages = new DocumentExport({ queries: own, signal }, request, location.db).read();
+        const mode = request.isCheckpoint ? "primary" : parseReadPreference(location).mode;
+        yield* withStalenessGap(pages, { queries: own, mode, primary: primaryQueries.withDeadlines() }, signal);
       },
     },
     probe: mongodbProbe(queries),

@@ -8,15 +8,15 @@ import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { type PlacePage, scanPlaces } from "../../kit/changes/scan-places";
 import { UNDECODED } from "../../kit/decoded-value";
-import { isTrue, readElements, TYPE, valueAt } from "../bson/elements";
-import { joinElements } from "../bson/write";
+import { isTrue, valueAt } from "../bson/elements";
+import { sortFields } from "../bson/sort-fields";
 import { ADMIN, type Queries } from "../client/queries";
 import { readDecodedJson } from "../documents/documents";
 import { fullName, isCollection, isDocument, notADocument, requireTarget } from "../tree/target";
 import { listCollections, listDatabases } from "./places";
 import { scanCollection, scanDocument } from "./scan-documents";
 
-const SECONDARY = gap(text("This member is a secondary, so recent changes may be missing."));
+export const SECONDARY = gap(text("This member is a secondary, so recent changes may be missing."));
 
 /**
  * @param queries of a client that selects the primary
@@ -62,7 +62,7 @@ export function mongodbChanges(
 }
 
 /** With `directConnection`, or after an election, the server need not be the primary. */
-export async function findSecondaryGaps(queries: Queries, signal: AbortSignal): Promise<readonly Gap[]> {
+async function findSecondaryGaps(queries: Queries, signal: AbortSignal): Promise<readonly Gap[]> {
   const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);
   return isTrue(valueAt(hello, "secondary")) ? [SECONDARY] : [];
 }
@@ -82,15 +82,3 @@ function describeChange(before: ItemState | undefined, after: ItemState | undefi
 
 /** The same in any order of the fields, and much cheaper than sorting them. */
 const sumBytes = (bytes: Buffer): number => bytes.reduce((sum, byte) => sum + byte, 0);
-
-/** The items of an array have their indexes as names, so they keep their meaning. */
-const sortFields = (document: Buffer): Buffer =>
-  joinElements(
-    readElements(document)
-      .map((field) =>
-        field.type === TYPE.document || field.type === TYPE.array
-          ? { ...field, bytes: sortFields(field.bytes) }
-          : field,
-      )
-      .sort((one, other) => one.name.compare(other.name)),
-  );

@@ -24,9 +24,10 @@ export interface Position {
    * key is an array.
    */
   readonly scan?: "key" | "all" | "arrays";
-  /** documents of the scan that were already read, and the digest of the last of them */
+  /** documents of the scan that were already read, and the digest of the last `overlap` of them (default 1) */
   readonly skip?: number;
   readonly previous?: string;
+  readonly overlap?: number;
   /** true: some keys are arrays. They come last, since an array sorts by its smallest item but matches by any. */
   readonly hasArrays?: boolean;
 }
@@ -48,6 +49,9 @@ export interface Batch {
 export const REORDERED = gap(
   text("The documents or their order changed between two pages, so some may be missing or repeated."),
 );
+
+/** Limits for what a scan reads twice. One document would not show a shift among equal ones, as a view without `_id` has. */
+const MAX_OVERLAP = { documents: 200, bytes: 256 * 1024 };
 
 const IS_ARRAY = { $type: TYPE.array };
 
@@ -120,16 +124,16 @@ export class BatchReader {
     const { scan, key = NULL, skip = 0, previous, hasArrays } = position;
     const ofKey = [hasKey(layout, key), ...this.withoutArrays(position)];
     const conditions = scan === "key" ? ofKey : scan === "arrays" ? [{ [layout.key]: IS_ARRAY }] : [];
-    // The last document of the previous batch is read again: if it has moved, so have others.
-    const overlap = previous === undefined ? 0 : 1;
+    // The end of the previous batch is read again: if it has moved, so have other documents.
+    const overlap = previous === undefined ? 0 : (position.overlap ?? 1);
     const response = await this.find(conditions, { skip: skip - overlap || undefined, limit: overlap + size + 1 });
     const [first] = response.documents;
     const documents = response.documents.slice(overlap, overlap + size);
     const isLast = response.isComplete && response.documents.length <= overlap + size;
     if (scan === "key" && !hasArrays && documents.some((document) => isArray(readKey(document, layout))))
       return this.scan({ ...position, hasArrays: true }, size);
-    const moved = overlap && (!first || digest(first) !== previous) ? { gap: REORDERED } : {};
-    const last = documents.at(-1);
+    const again = Buffer.concat(response.documents.slice(0, overlap));
+    const moved = overlap && digest(again) !== previous ? { gap: REORDERED } : {};
     const isWholeKey = scan === "key" && isLast && skip === 0;
     const entries =
       isWholeKey && (key.type !== TYPE.null || layout.isUnordered || documents.length === 1)
@@ -137,8 +141,10 @@ export class BatchReader {
         : documents.map((document, at) => ({ document, hasUniqueId: false, index: skip + at }));
     if (isLast) return { entries, next: scan === "key" ? await this.following(key, hasArrays) : undefined, ...moved };
     if (!first) return { entries, gap: REORDERED };
-    // Without `last`, the overlap has filled the response, and the next one does without it.
-    return { entries, next: { ...position, skip: skip + documents.length, previous: last && digest(last) }, ...moved };
+    // Without documents, the overlap has filled the response, and the next one does without it.
+    const end = documents.length ? takeOverlap(response.documents.slice(0, overlap + size)) : undefined;
+    const checked = { previous: end && digest(Buffer.concat(end)), overlap: end?.length };
+    return { entries, next: { ...position, skip: skip + documents.length, ...checked }, ...moved };
   }
 
   /** The position after the documents with a key; undefined if they are the last, so that no empty page follows. */
@@ -172,6 +178,14 @@ export class BatchReader {
     const filter = encodeDocument(all.length ? { $and: all } : {});
     return this.queries.find(this.name, { filter, projection: this.projection, ...options }, this.signal);
   }
+}
+
+/** The last documents, at least one. */
+function takeOverlap(documents: readonly Buffer[]): readonly Buffer[] {
+  const end = documents.slice(-MAX_OVERLAP.documents);
+  let bytes = end.reduce((sum, { length }) => sum + length, 0);
+  while (end.length > 1 && bytes > MAX_OVERLAP.bytes) bytes -= end.shift()?.length ?? 0;
+  return end;
 }
 
 const isArray = ({ type }: BsonValue): boolean => type === TYPE.array;

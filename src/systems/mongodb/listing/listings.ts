@@ -149,12 +149,14 @@ export function parseCursor(cursor: string | undefined): Cursor {
   if (bytes.length < 5 || bytes.readInt32LE() !== bytes.length)
     throw new Failure({ code: "invalid", what: text("“{0}” is not a valid document list cursor.", cursor) });
   const [scan, previous, returned] = ["scan", "previous", "returned"].map((name) => textIn(valueAt(bytes, name)));
-  const [skip, size, offset] = ["skip", "size", "offset"].map((name) => numberIn(valueAt(bytes, name)));
+  const [skip, overlap, size, offset] = ["skip", "overlap", "size", "offset"].map((name) =>
+    numberIn(valueAt(bytes, name)),
+  );
   return {
     key: valueAt(bytes, "key"),
     scan: (["key", "all", "arrays"] as const).find((known) => known === scan),
     previous: previous || undefined,
     hasArrays: isTrue(valueAt(bytes, "hasArrays")) || undefined,
-    ...{ skip, size, offset, returned },
+    ...{ skip, overlap, size, offset, returned },
   };
 }

@@ -10,7 +10,6 @@ import { DigestMap } from "../../kit/transfer/digest-map";
 import { findOutermostPlaces } from "../../kit/transfer/outermost-places";
 import { listCollections, listDatabases } from "../changes/places";
 import { exists } from "../changes/scan-documents";
-import { findSecondaryGaps } from "../changes/source";
 import { type CollectionName, cacheKey } from "../client/queries";
 import { identifyKey, parseId } from "../documents/id";
 import { DocumentLookup } from "../documents/lookup";
@@ -38,8 +37,7 @@ export class DocumentExport {
   ) {}
 
   async *read(): Pages {
-    const { queries, signal } = this.context;
-    const { hits, isCheckpoint } = this.request;
+    const { hits } = this.request;
     const places = findOutermostPlaces(this.request.places);
     if (hits) {
       const seen = new DigestMap();
@@ -50,7 +48,6 @@ export class DocumentExport {
     }
     for (const place of places) if (!isDocument(requireTarget(place))) yield* this.readPlace(place, true);
     yield* this.readSelected(places);
-    if (isCheckpoint) yield toGapPage(...(await findSecondaryGaps(queries, signal)));
   }
 
   private async *readPlace(place: Address, isTop: boolean): Pages {
