@@ -82,7 +82,11 @@ export class Transfer {
     const onRead = (fraction: number) =>
       isChecking && this.progress.update(`Checking the file… ${Math.floor(100 * fraction)}%`);
     const input = await openImportFile(expandHome(file), signal, { onRead });
-    const plan = await planImport(observer, address, input, options, signal);
+    const onResumable = (advice: Text) => {
+      this.progress.clear();
+      printWarning("note", this.render(advice), this.terminal);
+    };
+    const plan = await planImport(observer, address, input, { ...options, onResumable }, signal);
     isChecking = false;
     this.print([plan.question, ...planLines(plan)]);
     if (plan.skipsExisting) printWarning("hint", "--replace overwrites existing items.", this.terminal);

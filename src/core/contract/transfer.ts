@@ -64,6 +64,8 @@ export interface InputLine {
 export interface ImportInput {
   /** for messages */
   readonly name: string;
+  /** Set for a file: a CRC-32 of its content, which ties a position to resume at to that file. */
+  readonly checksum?: number;
   /** Set for an export, which is then known not to be cut off. */
   readonly summary?: ExportSummary;
   /** The lines that are not blank, without their ends, and without the first and last line of an export. */
@@ -78,6 +80,8 @@ export interface ImportOptions {
   readonly copiedFrom?: Address;
   /** Where an import that was stopped continues, as its report says. For what has no name to skip it by, such as records. */
   readonly resumeAt?: string;
+  /** Is told how to continue if the process is killed, before each write that the previous advice does not cover. */
+  readonly onResumable?: (advice: Text) => void;
   /** true: records get the time of the import instead of their own */
   readonly newTimestamps?: boolean;
   /** Set for a replay: records get new timestamps, and keep their partition only in a topic that they come from. */

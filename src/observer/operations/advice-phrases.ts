@@ -31,6 +31,8 @@ const readAs = (format: string): Wordings => ({
 
 /** By a phrase in the pattern of a message, with its placeholders. */
 export const ADVICE: Readonly<Record<string, Wordings>> = {
+  // imports
+  "New timestamps prevent that.": { all: "--new-timestamps prevents that." },
   // logins
   "Correct the user in the profile, or re-enter the password with “Edit Profile”.": {
     all: "Check the user and the password of the connection.",

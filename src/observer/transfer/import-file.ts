@@ -39,6 +39,7 @@ export async function openImportFile(
   const summary = parseSummary(name, head ?? "", Buffer.concat(tail).toString());
   return {
     name,
+    checksum: file.checksum,
     summary,
     readChunks: (inner) => file.read(inner, onRead),
     readLines(inner) {
@@ -56,6 +57,11 @@ class CheckedFile {
     private readonly path: string,
     private readonly name: string,
   ) {}
+
+  /** Covers the whole file once the first pass has ended. */
+  get checksum(): number {
+    return crc32(this.checksums.join());
+  }
 
   async *read(signal: AbortSignal, onRead?: ImportFileOptions["onRead"]): AsyncGenerator<Buffer> {
     let decoder: InstanceType<typeof TextDecoder> | undefined;

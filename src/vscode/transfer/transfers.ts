@@ -1,5 +1,6 @@
 import { commands, l10n, type Uri, window, workspace } from "vscode";
 import { type Address, containsAddress, findCommonPlace, shownPath } from "../../core/address";
+import { shown } from "../../core/bytes";
 import type { Coverage } from "../../core/contract/coverage";
 import { isComplete, warningLines } from "../../core/coverage";
 import { Failure } from "../../core/failure";
@@ -110,7 +111,10 @@ export class Transfers {
     if (!options || !(await saveIfEdited(file))) return;
     await this.host.editor.runPlan(IMPORTING, target, async (progress, signal) => {
       const onRead = (fraction: number) => progress({ text: text("Checking the items…"), fraction });
-      return planImport(observer, target, await openImportFile(path, signal, { onRead }), options, signal);
+      const input = await openImportFile(path, signal, { onRead });
+      // The log is a file, so it outlives a window that crashes.
+      const onResumable = (advice: Text) => this.host.services.log.info(`${shown(input.name)}: ${localize(advice)}`);
+      return planImport(observer, target, input, { ...options, onResumable }, signal);
     });
   }
 

@@ -1,10 +1,13 @@
 import { type Address, shownPath } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
+import { Failure } from "../../../core/failure";
 import { quantity } from "../../../core/quantity";
 import { plural, type Text, text } from "../../../core/text";
 import { type CheckedDraft, invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
+import { foreignResumePoint, LOOSE_POSITION } from "../../kit/transfer/resume";
+import { sortFields } from "../bson/sort-fields";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
 import { ADD, BatchWriter, SKIP } from "./batch-writer";
@@ -22,12 +25,12 @@ export async function draftImport(
   context: MongodbEditContext,
   address: Address,
   input: ImportInput,
-  { replace = false, resumeAt, copiedFrom }: ImportOptions,
+  { replace = false, resumeAt, copiedFrom, onResumable }: ImportOptions,
 ): Promise<CheckedDraft<MongodbEditContext>> {
-  const ids = new ImportIds(resumeAt);
+  const ids = new ImportIds(input, resumeAt);
   const job = { input, replace, ids, target: new ImportTarget(address, input), destinations: new Destinations() };
   const { target, destinations } = job;
-  const { decisions, tags } = await checkDocuments(context, job);
+  const { decisions, tags, isLooselyResumed } = await checkDocuments(context, job);
   const total = destinations.sum("added", "replaced");
   const skipped = decisions.length - total;
   const { generated, prepare } = ids;
@@ -35,7 +38,7 @@ export async function draftImport(
   const advice = generated
     ? text(
         "To continue without duplicates, import the unchanged file with “--resume-at {0}” on the command line.",
-        ids.prefix,
+        ids.position,
       )
     : text("Run it again to continue. Documents that were written are skipped.");
   const documents = quantity(total, "documents");
@@ -47,6 +50,7 @@ export async function draftImport(
     ...effects,
     question,
     sideEffects: [
+      ...(isLooselyResumed ? [LOOSE_POSITION] : []),
       ...effects.sideEffects,
       ...(generated
         ? [text("Generates an _id for {0}, which another import would add again.", quantity(generated, "documents"))]
@@ -58,6 +62,8 @@ export async function draftImport(
     detail: [...effects.detail, ...(skipped ? [describeSkipped(skipped, replace)] : [])],
     button: destinations.sum("replaced") ? replaceButton : addButton,
     async run(now, progress) {
+      if (generated && total)
+        onResumable?.(text("If this import is killed, continue without duplicates with --resume-at {0}", ids.position));
       const writer = new BatchWriter(now, progress, total);
       const outcome = await writer.run(destinations.listAddresses(address), advice, async () => {
         for await (const batch of readDocuments(input, now.signal, {
@@ -94,6 +100,7 @@ async function checkDocuments(context: MongodbEditContext, { input, replace, ids
   const decisions: number[] = [];
   const tags = new Set<string>();
   const lines = new DigestMap();
+  let isLooselyResumed = false;
   for await (const batch of readDocuments(input, context.signal, ids)) {
     const { documents } = batch;
     const destination = await destinations.find(context, target.resolve(batch));
@@ -105,15 +112,30 @@ async function checkDocuments(context: MongodbEditContext, { input, replace, ids
       decisions[index] = SKIP;
     }
     for await (const pairs of findStored(context, destination.name, documents, destination.narrow(documents)))
-      for (const [{ index, document }, stored] of pairs) {
+      for (const [{ index, document, id, line }, stored] of pairs) {
+        if (stored && ids.isLoose && ids.isGenerated(id)) {
+          // A time series returns the fields in another order.
+          if (!stored.equals(document) && !sortFields(stored).equals(sortFields(document)))
+            throw unprovenPosition(line);
+          isLooselyResumed = true;
+        }
         if (stored && (!replace || stored.equals(document))) continue;
         decisions[index] = stored ? digestValue(stored) : ADD;
         destination.noteWrite(document, stored ? "replaced" : "added");
         if (stored) destination.noteRemoval(stored);
       }
   }
-  return { decisions, tags };
+  return { decisions, tags, isLooselyResumed };
 }
+
+const unprovenPosition = (line: number): Failure =>
+  new Failure({
+    ...foreignResumePoint(),
+    why: text("The document that was imported for line {0} differs from that line.", `${line}`),
+    fix: text(
+      "Import another file without --resume-at. If it is the same file and the document has changed since, first remove the lines that were imported.",
+    ),
+  });
 
 function assertWritable({ title, type, isInternal }: Destination, replace: boolean): void {
   if (isInternal) throw invalid(text("{0} belongs to the server, so nothing is imported into it.", title));

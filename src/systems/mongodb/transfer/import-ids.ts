@@ -1,5 +1,8 @@
+import { crc32 } from "node:zlib";
+import type { ImportInput } from "../../../core/contract/transfer";
 import { text } from "../../../core/text";
 import { invalid, unusable } from "../../kit/edits";
+import { foreignResumePoint } from "../../kit/transfer/resume";
 import { type BsonValue, readElements, TYPE } from "../bson/elements";
 import { newObjectId } from "../bson/types";
 import { joinElements } from "../bson/write";
@@ -12,11 +15,24 @@ const FORBIDDEN_TYPES: readonly unknown[] = [TYPE.array, TYPE.regex, TYPE.undefi
 export class ImportIds {
   /** number of ObjectIds made so far */
   generated = 0;
+  /** The position to resume at: the prefix, and a checksum of it and the file. */
+  readonly position: string;
+  /** true: resumed at a position of release 0.4.0, which is only the prefix and so fits any file */
+  readonly isLoose: boolean;
+  /** the time and four random bytes, in hex */
+  private readonly prefix: string;
 
-  /** @param prefix the time and four random bytes, in hex */
-  constructor(readonly prefix = newObjectId().bytes.toString("hex", 0, 8)) {
-    if (!/^[\da-f]{16}$/.test(prefix))
-      throw unusable(prefix, text("Use the value from the report of the stopped import."));
+  constructor({ checksum }: Pick<ImportInput, "checksum">, resumeAt: string | undefined) {
+    if (resumeAt !== undefined && !/^[\da-f]{16}(?:_[\da-z]+)?$/.test(resumeAt))
+      throw unusable(resumeAt, text("Use the value from the report of the stopped import."));
+    this.prefix = resumeAt?.slice(0, 16) ?? newObjectId().bytes.toString("hex", 0, 8);
+    this.position = `${this.prefix}_${crc32(this.prefix, checksum).toString(36)}`;
+    this.isLoose = resumeAt === this.prefix;
+    if (resumeAt !== undefined && resumeAt !== this.position && !this.isLoose) throw foreignResumePoint();
+  }
+
+  isGenerated({ type, bytes }: BsonValue): boolean {
+    return type === TYPE.objectId && bytes.toString("hex", 0, 8) === this.prefix;
   }
 
   /** The document as the server would store it: with its `_id` first. */

@@ -1,9 +1,11 @@
+import { crc32 } from "node:zlib";
 import type { Address } from "../../../../core/address";
 import type { EditPlan, EditStep } from "../../../../core/contract/edit";
 import type { ImportInput, ImportOptions } from "../../../../core/contract/transfer";
 import { portion } from "../../../../core/quantity";
 import { count, plural, type Text, text, verbatim } from "../../../../core/text";
 import { type CheckedDraft, type DraftOutcome, invalid, Meter, reviewList } from "../../../kit/edits";
+import { foreignResumePoint, LOOSE_POSITION } from "../../../kit/transfer/resume";
 import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
 import { compactionLoss } from "../../edits/produce/compaction";
@@ -12,7 +14,7 @@ import { openRecordFile } from "../files/open-file";
 import type { RecordFile } from "../files/record-file";
 import { checkFile } from "./check-file";
 import { RecordSender } from "./record-sender";
-import { foreignResumePoint, formatResumePoint } from "./resume-point";
+import { formatResumePoint } from "./resume-point";
 import { type Lane, Router } from "./router";
 
 /** What planning has found out. It also holds for the rest of an interrupted import. */
@@ -37,9 +39,12 @@ export async function draftImport(
   const source =
     chosen && ({ topic: chosen.topic, sample: chosen.sample, decoder, registry, signal, role: "value" } as const);
   const file = await openRecordFile(input, source, signal);
-  const { topics, digest, aborted, routes } = await checkFile(context, file, router);
-  if (options.resumeAt !== undefined && options.resumeAt !== formatResumePoint(digest, router.listProgress()))
-    throw foreignResumePoint();
+  const { topics, digest: outline, aborted, routes } = await checkFile(context, file, router);
+  const digest = crc32(`${input.checksum}`, outline >>> 0);
+  const isResumedBy = (wanted: number) => options.resumeAt === formatResumePoint(wanted, router.listProgress());
+  // Release 0.4.0 left the content out, so its positions also fit another file with records of the same sizes.
+  const isLooselyResumed = isResumedBy(outline);
+  if (options.resumeAt !== undefined && !isResumedBy(digest) && !isLooselyResumed) throw foreignResumePoint();
   const sideEffects: Text[] = aborted
     ? [
         plural(
@@ -52,6 +57,7 @@ export async function draftImport(
   const [first] = topics;
   if (!first)
     throw invalid(text("There are no records to send."), sideEffects[0] ?? input.summary?.gaps.map(verbatim)[0]);
+  if (isLooselyResumed) sideEffects.push(LOOSE_POSITION);
   sideEffects.push(...file.describe());
   for (const topic of topics) sideEffects.push(...(await topic.describe(file.isEncoded)));
   sideEffects.push(
@@ -119,6 +125,30 @@ const FOLLOWS_UNCONFIRMED = text(
   "Unconfirmed records are not sent again. Check them first: if they are missing, these will arrive out of order.",
 );
 
+/** An import tells its position about this often, unless fewer than `MIN_POSITION_DISTANCE` records would lie between. */
+const POSITIONS_PER_IMPORT = 50;
+const MIN_POSITION_DISTANCE = 1_000;
+
+/** A killed process reports nothing, so each position is told before the records that it would repeat are sent. */
+function announcePositions({ router, digest }: PlannedImport, total: number): (records: number) => void {
+  const distance = Math.max(MIN_POSITION_DISTANCE, Math.ceil(total / POSITIONS_PER_IMPORT));
+  let covered = 0;
+  return (records) => {
+    if (records > covered) {
+      covered = Math.min(Math.max(distance, records), countUnsent(router.lanes));
+      router.options.onResumable?.(
+        plural(
+          covered,
+          "If this import is killed, 1 record may be sent twice when you continue with --resume-at {1}",
+          "If this import is killed, up to {0} records may be sent twice when you continue with --resume-at {1}",
+          formatResumePoint(digest, router.listProgress()),
+        ),
+      );
+    }
+    covered -= records;
+  };
+}
+
 async function applyImport(
   plan: PlannedImport,
   context: KafkaEditContext,
@@ -129,9 +159,11 @@ async function applyImport(
   const lanes = router.lanes.filter((lane) => lane.total > lane.passed);
   const total = countUnsent(lanes);
   const meter = new Meter(progress, total);
-  const sender: RecordSender = new RecordSender(context, router, signal, (records) =>
-    meter.add(records, () => plural(total, "{1} of 1 record", "{1} of {0} records", count(sender.sent))),
-  );
+  const sender: RecordSender = new RecordSender(context, router, signal, {
+    onSending: announcePositions(plan, total),
+    onSent: (records) =>
+      meter.add(records, () => plural(total, "{1} of 1 record", "{1} of {0} records", count(sender.sent))),
+  });
   await sender.send(plan.file);
   const { sent, failure, unconfirmed } = sender;
   const unsent = countUnsent(lanes);

@@ -22,6 +22,12 @@ interface Batch {
   readonly first: FileRecord;
 }
 
+/** Gets the number of records of each batch: before its request, and after its confirmation. */
+export interface SendListener {
+  onSending(records: number): void;
+  onSent(records: number): void;
+}
+
 /**
  * Sends each record at most once. One request is under way at a time and the first failure ends all, so no record
  * overtakes another, and at most one batch is in doubt.
@@ -44,7 +50,7 @@ export class RecordSender {
     private readonly context: KafkaEditContext,
     private readonly router: Router,
     private readonly signal: AbortSignal,
-    private readonly onSent: (records: number) => void,
+    private readonly listener: SendListener,
   ) {
     const used = router.lanes.filter(({ total, passed }) => total > passed);
     this.maxBytes = Math.min(MAX_BATCH_BYTES, Math.ceil(MAX_BUFFERED_BYTES / used.length));
@@ -112,12 +118,13 @@ export class RecordSender {
   private async sendBatch({ lane, builder, memory, first }: Batch): Promise<void> {
     if (this.isStopped) return;
     const { count, size } = builder;
+    this.listener.onSending(count);
     try {
       await this.write(lane, builder.finish());
       lane.passed += count;
       this.spareMemory.push(memory);
       this.sent += count;
-      this.onSent(count);
+      this.listener.onSent(count);
     } catch (error) {
       if (!isFailure(error)) throw error;
       const where = [lane.destination.topic.name, lane.partition, this.router.nameRecord(first)];

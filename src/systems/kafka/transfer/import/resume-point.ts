@@ -1,6 +1,5 @@
 import { crc32 } from "node:zlib";
-import { Failure } from "../../../../core/failure";
-import { text } from "../../../../core/text";
+import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { PARTITIONERS } from "../../client/partitioner";
 import type { KeyRule } from "../../edits/produce/key-placement";
 
@@ -39,10 +38,3 @@ export function parseResumePoint(typed: string): readonly TopicProgress[] {
       return { passed, keyRule: { partitioner, exceptions } };
     });
 }
-
-export const foreignResumePoint = (): Failure =>
-  new Failure({
-    code: "invalid",
-    what: text("The position to resume at does not belong to this import, so nothing was written."),
-    fix: text("Copy it whole from the report, and use the same file and topic, both unchanged."),
-  });

@@ -5,6 +5,7 @@ import { ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
 import { type Text, text, verbatim } from "../../../../core/text";
 import { assertUsable, invalid } from "../../../kit/edits";
 import { badLine } from "../../../kit/transfer/lines";
+import { foreignResumePoint } from "../../../kit/transfer/resume";
 import { needPartition, type Topic } from "../../client/metadata";
 import type { KafkaEditContext } from "../../edits/context";
 import { inferKeyRule, type KeyRule, placeKey } from "../../edits/produce/key-placement";
@@ -15,7 +16,7 @@ import { requireTarget } from "../../tree/target";
 import { needsTopic } from "../files/open-file";
 import type { FileRecord, Note, SchemaNote } from "../lines";
 import { readOrigin, removeFailureHeaders } from "./dead-letters";
-import { foreignResumePoint, parseResumePoint, type TopicProgress } from "./resume-point";
+import { parseResumePoint, type TopicProgress } from "./resume-point";
 import { SchemaMap } from "./schema-map";
 import { readLimits, type TopicLimits } from "./topic-limits";
 

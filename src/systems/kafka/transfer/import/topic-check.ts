@@ -18,11 +18,14 @@ import { recordValueSource } from "../../records/record-decoder";
 import type { FileRecord } from "../lines";
 import { ROLES } from "../schema-use";
 import { readOrigin } from "./dead-letters";
+import { KeyOrder } from "./key-order";
 import type { Destination, RoutedRecord, Router } from "./router";
 
 /** The first records of a topic that are compared with its newest ones. */
 const MAX_EXAMPLES = 200;
 const MAX_EXAMPLE_BYTES = 1024 * 1024;
+/** Clocks may differ by this much. Kafka 4 accepts as much by default. */
+const MAX_CLOCK_SKEW_MS = 3_600_000;
 
 interface Example extends RecordContent {
   /** true: the topic's consumers have seen its like */
@@ -43,6 +46,10 @@ export class TopicCheck {
   private keyless = 0;
   private timed = 0;
   private expired = 0;
+  private future = 0;
+  /** records that fit the topic only if the broker's codec compresses them well enough */
+  private recompressed = 0;
+  private keyOrder: KeyOrder | undefined;
   private isRepartitioned = false;
   private hasAttempts = false;
 
@@ -63,6 +70,10 @@ export class TopicCheck {
       throw router.refuse(record, text("{0} is compacted and rejects records without a key.", name));
     if (!record.key) this.keyless++;
     if (isCompacted !== false) this.keys.add(record);
+    if (isCompacted !== false && by !== "kept") {
+      this.keyOrder ??= new KeyOrder();
+      this.keyOrder.add(record, lane.partition);
+    }
     if (record.timestamp !== undefined && !router.options.newTimestamps)
       this.checkTime(record, Number(record.timestamp));
     if (router.options.sendAgain) this.hasAttempts ||= headerValue(record.headers, SPRING_ATTEMPT_HEADER) !== undefined;
@@ -92,11 +103,21 @@ export class TopicCheck {
     const schemas = isEncoded ? [] : [...this.destination.schemas.values()];
     const warnings = [
       ...this.describeRetention(),
+      ...this.describeKeyOrder(),
       ...schemas.flatMap((map) => map.describe(this.router.isLocal)),
       ...(await this.describeDifferences(isEncoded)),
       ...describeRepeatedIds(this.examples.filter(({ isOwn }) => isOwn)),
       ...this.describePlacement(),
     ];
+    if (this.recompressed)
+      warnings.push(
+        plural(
+          this.recompressed,
+          "1 record fits max.message.bytes only with gzip, but the broker converts it to {1} (compression.type). If it is too large then, sending stops there.",
+          "{0} records fit max.message.bytes only with gzip, but the broker converts them to {1} (compression.type). If one is too large then, sending stops there.",
+          this.destination.limits.compression,
+        ),
+      );
     if (this.hasAttempts)
       warnings.push(
         text(
@@ -124,6 +145,7 @@ export class TopicCheck {
     if (usesAppendTime || time === -1) return;
     const age = this.now - time;
     if (age > retentionMs) this.expired++;
+    if (-age > MAX_CLOCK_SKEW_MS) this.future++;
     const limit = age < 0 ? maxAheadMs : maxAgeMs;
     if (Math.abs(age) > limit)
       throw this.router.refuse(
@@ -138,13 +160,7 @@ export class TopicCheck {
 
   private async checkContent(record: FileRecord, isLarge: boolean, isRuled: boolean): Promise<void> {
     const { decoder, signal } = this.context;
-    const { maxBatchBytes } = this.destination.limits;
-    const batch = isLarge && writeBatch([{ ...record, timestamp: 0n }]);
-    if (batch && batch.length > maxBatchBytes && (await compressBatch(batch)).length > maxBatchBytes)
-      throw this.router.refuse(
-        record,
-        text("Even compressed, it exceeds max.message.bytes of {0}, which is {1}.", this.name, size(maxBatchBytes)),
-      );
+    if (isLarge) await this.checkSize(record);
     for (const part of isRuled ? this.listParts(record) : [])
       if (decoder.hasRule(part.source))
         await readBack(
@@ -152,6 +168,38 @@ export class TopicCheck {
           decoder,
           signal,
         );
+  }
+
+  /** The broker checks the size twice: as the batch arrives, and after converting it to the topic's codec. */
+  private async checkSize(record: FileRecord): Promise<void> {
+    const { maxBatchBytes, compression } = this.destination.limits;
+    const batch = writeBatch([{ ...record, timestamp: 0n }]);
+    if (batch.length <= maxBatchBytes) return;
+    const limit = [this.name, size(maxBatchBytes)];
+    if (compression === "uncompressed")
+      throw this.router.refuse(
+        record,
+        text("It exceeds max.message.bytes of {0}, which is {1}, and compression.type is uncompressed.", ...limit),
+      );
+    if ((await compressBatch(batch)).length > maxBatchBytes)
+      throw this.router.refuse(
+        record,
+        text("Even compressed, it exceeds max.message.bytes of {0}, which is {1}.", ...limit),
+      );
+    if (compression !== "producer" && compression !== "gzip") this.recompressed++;
+  }
+
+  private *describeKeyOrder(): Generator<Text> {
+    if (this.keyOrder?.outdated)
+      yield plural(
+        this.keyOrder.outdated,
+        "1 key ends with an older value, which compaction keeps: its newest record comes earlier, from another partition. A target with as many partitions as the source keeps them apart.",
+        "{0} keys end with an older value, which compaction keeps: their newest records come earlier, from other partitions. A target with as many partitions as the source keeps them apart.",
+      );
+    if (this.keyOrder?.isPartial)
+      yield text(
+        "There are too many keys to check all. One that is in several partitions may end with an older value.",
+      );
   }
 
   private *describeRetention(): Generator<Text> {
@@ -162,6 +210,12 @@ export class TopicCheck {
         "1 record is older than the retention of {1}, so Kafka may delete it within minutes. New timestamps prevent that.",
         "{0} records are older than the retention of {1}, so Kafka may delete them within minutes. New timestamps prevent that.",
         duration(retentionMs),
+      );
+    if (this.future && (Number.isFinite(retentionMs) || isCompacted === undefined))
+      yield plural(
+        this.future,
+        "1 record has a timestamp in the future. Until that time, retention.ms deletes neither it nor any later record of its partition. New timestamps prevent that.",
+        "{0} records have timestamps in the future. Until then, retention.ms deletes neither them nor any later record of their partitions. New timestamps prevent that.",
       );
     if (Number.isFinite(retentionBytes))
       yield text(

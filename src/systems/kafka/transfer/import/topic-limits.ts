@@ -10,6 +10,8 @@ export interface TopicLimits {
   readonly retentionMs: number;
   readonly retentionBytes: number;
   readonly maxBatchBytes: number;
+  /** the codec in which the broker stores batches; "producer": that in which they arrive */
+  readonly compression: string;
   readonly maxAgeMs: number;
   readonly maxAheadMs: number;
 }
@@ -30,6 +32,7 @@ export async function readLimits(context: KafkaEditContext, topic: string): Prom
     retentionMs: readLimit("retention.ms", policy?.includes("delete")),
     retentionBytes: readLimit("retention.bytes", policy?.includes("delete")),
     maxBatchBytes: readLimit("max.message.bytes"),
+    compression: read("compression.type") ?? "producer",
     maxAgeMs: orDifference(readLimit("message.timestamp.before.max.ms")),
     maxAheadMs: orDifference(readLimit("message.timestamp.after.max.ms")),
   };

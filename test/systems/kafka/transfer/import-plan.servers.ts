@@ -1,0 +1,131 @@
+// @needs kafka python
+
+import assert from "node:assert/strict";
+import { crc32 } from "node:zlib";
+import { servers } from "../../../../dev/servers/shared";
+import { inEnglish } from "../../../../src/core/text";
+import { planned, told } from "../../../support/editor";
+import { apply, Editor, toExport } from "../edits/editor";
+import { Librdkafka } from "../librdkafka";
+import { at } from "../opened";
+import { Tools } from "../tools";
+
+const { kafka } = servers();
+const tools = new Tools(kafka);
+const client = new Librdkafka(tools.bootstrap);
+const newTopic = tools.topicFactory("import-plan");
+const ANY_FUTURE = { "message.timestamp.after.max.ms": `${2n ** 63n - 1n}` };
+
+/** Lines of equal length, so that two files differ in nothing but their bytes. */
+const listValues = (month: string, length: number) =>
+  Array.from({ length }, (_, nth) => `${month} ${String(nth).padStart(5, "0")}`);
+
+describe("what an import into a topic foresees", () => {
+  let editor: Editor;
+
+  before(async () => {
+    editor = await Editor.open({ brokers: kafka.brokers });
+  });
+
+  after(async () => {
+    await editor.close();
+    await tools.cleanUp();
+  });
+
+  it("warns that a timestamp in the future stops retention", async () => {
+    const [expiring, endless] = [
+      await newTopic("future", 1, { ...ANY_FUTURE, "retention.ms": "86400000" }),
+      await newTopic("endless", 1, { ...ANY_FUTURE, "retention.ms": "-1" }),
+    ];
+    const times = [Date.now() * 1_000, Date.now() + 60_000, Date.now()];
+    const file = toExport(times.map((timestamp) => ({ timestamp, value: "v" })));
+    assert.match(
+      planned(await editor.planImport(file, expiring)),
+      /1 record has a timestamp in the future.*New timestamps/,
+    );
+    assert.doesNotMatch(planned(await editor.planImport(file, expiring, { newTimestamps: true })), /in the future/);
+    assert.doesNotMatch(planned(await editor.planImport(file, endless)), /in the future/);
+  });
+
+  it("checks the size of a record in the codec of the topic", async () => {
+    const values = ["a", "b", "c".repeat(1_500_000), "d"];
+    const plan = async (codec: string) =>
+      editor.planImport(values.join("\n"), await newTopic(codec, 1, { "compression.type": codec }));
+    await assert.rejects(plan("uncompressed"), /Line 3 .*max\.message\.bytes.*uncompressed/);
+    assert.match(planned(await plan("lz4")), /1 record fits max\.message\.bytes only with gzip.* lz4/);
+    for (const codec of ["gzip", "producer"]) {
+      const fitting = await plan(codec);
+      assert.doesNotMatch(planned(fitting), /max\.message\.bytes/);
+      assert.deepEqual(told(await apply(fitting)), ["Sent 4 records."]);
+    }
+  });
+
+  it("counts the keys of a grown topic that end with an older value in a compacted one", async () => {
+    const [source, target] = [
+      await newTopic("grown", 48),
+      await newTopic("latest", 3, { "cleanup.policy": "compact" }),
+    ];
+    const now = Date.now();
+    const write = (value: string, partitions: number, time: number) =>
+      Array.from({ length: 300 }, (_, nth) => ({
+        ...{ key: `${nth}`, value, headers: [] },
+        ...{ partition: nth % partitions, timestamp: `${time + nth}` },
+      }));
+    await client.write(source, [...write("old", 40, now - 2_000), ...write("new", 48, now - 1_000)]);
+    const file = await editor.export({ places: [at("topics", source)] });
+    const plan = await editor.planImport(file, target);
+    await apply(plan);
+    const latest = new Map((await client.read(target)).map(({ key, value }) => [key, value]));
+    const outdated = [...latest.values()].filter((value) => value === "old").length;
+    assert.match(planned(plan), new RegExp(`: ${outdated} keys end with an older value`));
+    const same = await newTopic("same", 48, { "cleanup.policy": "compact" });
+    assert.doesNotMatch(planned(await editor.planImport(file, same)), /older value/);
+    const unordered = toExport([2, 1].map((age) => ({ partition: 7, key: "k", value: "v", timestamp: now + age })));
+    assert.doesNotMatch(planned(await editor.planImport(unordered, at("topics", target, "0"))), /older value/);
+  });
+
+  it("refuses the position of another file whose records have the same sizes", async () => {
+    const topic = await newTopic("months", 1, { "max.message.bytes": "1000" });
+    const stop = new AbortController();
+    const plan = await editor.planImport(listValues("jan", 200).join("\n"), topic);
+    const resumeAt = /--resume-at (\S+)/.exec(told(await plan.apply(() => stop.abort(), stop.signal)).join(" "))?.[1];
+    await assert.rejects(editor.planImport(listValues("feb", 200).join("\n"), topic, { resumeAt }), /does not belong/);
+    const rest = await editor.planImport(listValues("jan", 200).join("\n"), topic, { resumeAt });
+    assert.doesNotMatch(planned(rest), /older version/);
+    await apply(rest);
+    assert.deepEqual(await client.values(topic), listValues("jan", 200));
+  });
+
+  it("takes a position of release 0.4.0, and says that it may be that of another file", async () => {
+    const topic = await newTopic("released");
+    const described = await tools.tool("TopicCommand", ["--describe", "--topic", topic]);
+    // As that release computes it: FNV-1a of each record's partition, size and time, then the topic, then the counts.
+    let digest = 0;
+    for (const value of [1, 4, 0, 1, 4, 0, 1, 4, 0]) digest = Math.imul(digest ^ value, 0x01000193);
+    digest = crc32(`${topic} ${/TopicId: (\S+)/.exec(described)?.[1]}`, digest >>> 0);
+    const plan = await editor.planImport("a\nb\nc", topic, { resumeAt: `${crc32("2-0", digest).toString(36)}_2-0` });
+    assert.match(planned(plan), /older version, and does not identify its file/);
+    await apply(plan);
+    assert.deepEqual(await client.values(topic), ["c"]);
+  });
+
+  it("tells positions from which a killed import loses nothing, and repeats no more than it says", async () => {
+    const topic = await newTopic("killed", 2, { "max.message.bytes": "5000" });
+    const values = listValues("jan", 5_000);
+    const advice: string[] = [];
+    // It ends without a report just before the third position, which is the worst moment.
+    const dying = await editor.planImport(values.join("\n"), topic, {
+      onResumable(line) {
+        if (advice.length === 2) throw new Error("killed");
+        advice.push(inEnglish(line));
+      },
+    });
+    await assert.rejects(apply(dying));
+    const [, limit = "", resumeAt] = /up to ([\d,]+) records .* --resume-at (\S+)$/.exec(advice[1] ?? "") ?? [];
+    await apply(await editor.planImport(values.join("\n"), topic, { resumeAt }));
+    const all = await client.values(topic);
+    assert.deepEqual([...new Set(all)].sort(), values);
+    assert.equal(limit, "1,000");
+    assert.ok(all.length > 5_000 && all.length <= 6_000, `${all.length} records`);
+  });
+});
