@@ -4,6 +4,7 @@ import type { KeptState } from "../../core/contract/changes";
 import type { Member } from "../../core/contract/members";
 import { arrayIn, bytesIn, bytesListIn, pairsIn } from "./client/replies";
 import { ReplyReader } from "./values/encoding";
+import { parseScore } from "./values/json-text";
 
 export function listMembers({ type, value }: KeptState): readonly Member[] | undefined {
   const read = () => new ReplyReader(value).read();
@@ -14,7 +15,7 @@ export function listMembers({ type, value }: KeptState): readonly Member[] | und
       return pairsIn(bytesListIn(read())).map(([id, score]) => ({
         id,
         content: id,
-        score: Number(`${score}`.replace("inf", "Infinity")),
+        score: parseScore(`${score}`),
       }));
     case "list":
     case "set":

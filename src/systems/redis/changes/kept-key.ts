@@ -1,84 +1,37 @@
+// Shows the value that a mark has kept of a key.
 import type { ItemState, KeptState } from "../../../core/contract/changes";
+import type { DocumentPart } from "../../../core/contract/document";
 import { count, type Text, text } from "../../../core/text";
-import type { Command } from "../allowed";
-import type { Outcome } from "../client/client";
-import type { KeyCommand } from "../client/deployment";
-import { arrayIn, bytesListIn, pairsIn, type Reply, textIn, unexpected } from "../client/replies";
+import { partOfBytes, readPiece } from "../../kit/document-part";
+import { arrayIn, numberIn } from "../client/replies";
+import { linkByIndex } from "../documents/collections";
+import { PieceWriter } from "../documents/piece-writer";
 import { ReplyReader } from "../values/encoding";
-import { MAX_ELEMENTS } from "../values/key-reader";
-import { isCollection } from "../values/types";
+import { listEntries } from "../values/entries";
+import type { MemberWriter } from "../values/member-writer";
+import { COLLECTIONS, isCollection, MAX_ELEMENTS } from "../values/types";
 
-/** Responds to commands from a kept value as the server did, so that the usual code builds its document. */
-export class KeptKey {
-  private readonly bytes: Buffer;
-  private readonly elements: readonly Reply[] = [];
-  /** of a stream of which only the newest entries were kept */
-  readonly total: string | undefined;
-  private fields: ReadonlyMap<string, Buffer> | undefined;
+/** More than the document of any kept value. */
+const WHOLE = { offset: 0, length: 16 * 1024 * 1024 };
 
-  constructor(private readonly state: KeptState) {
-    this.bytes = Buffer.from(state.value);
-    if (!isCollection(state.type)) return;
-    const reader = new ReplyReader(this.bytes);
-    this.elements = arrayIn(reader.read());
-    const [total] = state.type === "stream" ? arrayIn(reader.read()) : [];
-    this.total = total === undefined ? undefined : textIn(total);
-  }
-
-  async batch(_: number, commands: readonly KeyCommand[]): Promise<readonly Outcome[]> {
-    return commands.map(({ command }) => this.respond(command));
-  }
-
-  private respond([name, , ...args]: Command): Reply {
-    const { bytes, elements } = this;
-    const [start, end] = [Number(args[0]), Number(args[1]) + 1];
-    switch (name) {
-      case "TYPE":
-        return this.state.type;
-      // Small enough for each document to be read in one step.
-      case "MEMORY":
-        return "1";
-      case "STRLEN":
-        return `${bytes.length}`;
-      case "GETRANGE":
-        return bytes.subarray(start, end);
-      case "JSON.GET":
-        return bytes;
-      case "LLEN":
-      case "SCARD":
-      case "XLEN":
-        return this.total ?? `${elements.length}`;
-      case "HLEN":
-      case "ZCARD":
-        return `${elements.length / 2}`;
-      case "LRANGE":
-        return elements.slice(start, end);
-      case "ZRANGE":
-        return elements.slice(2 * start, 2 * end);
-      case "HSCAN":
-      case "SSCAN":
-        return ["0", elements];
-      case "HKEYS":
-        return elements.filter((_, at) => at % 2 === 0);
-      case "HSTRLEN":
-        return `${this.findField(args[0] ?? "")?.length ?? 0}`;
-      case "HMGET":
-        return args.map((field) => this.findField(field));
-      case "XRANGE":
-        return args[0] === "-" ? elements : [];
-      case "XREVRANGE":
-        return args[0] === "+" ? elements.toReversed() : [];
-      default:
-        throw unexpected(name);
-    }
-  }
-
-  private findField(name: string | Buffer): Buffer | null {
-    this.fields ??= new Map(
-      pairsIn(bytesListIn(this.elements)).map(([field, value]) => [field.toString("latin1"), value]),
-    );
-    return this.fields.get(name.toString("latin1")) ?? null;
-  }
+/** The first piece of the document that the key had. A set is shown whole. */
+export async function toKeptDocument(state: KeptState, members: MemberWriter): Promise<DocumentPart> {
+  const { type } = state;
+  const value = Buffer.from(state.value);
+  if (type === "string") return partOfBytes(value, "", WHOLE);
+  if (!isCollection(type)) return readPiece("", WHOLE, async () => ({ json: value.toString() }));
+  const entries = listEntries(type, value);
+  const writer = new PieceWriter(members, type);
+  if (type === "set") for (const entry of entries) await writer.add(entry);
+  else await writer.fill(entries);
+  const { length } = writer.lines;
+  // Of a long stream, only the newest entries are kept, and its length follows them.
+  const [total] = type === "stream" ? arrayIn(new ReplyReader(value, new ReplyReader(value).skip(1)).read()) : [];
+  const links = linkByIndex(0, length, entries.length, length < entries.length ? `${length}` : undefined);
+  const notice = total === undefined ? {} : { notice: text("The newest of {0} entries", count(numberIn(total))) };
+  const piece = { json: await writer.toJson(), ...links, ...notice };
+  const part = await readPiece("", WHOLE, async () => piece);
+  return { ...part, hasEntries: true, ...(members.hasEncodedMembers && { decodable: true }) };
 }
 
 /** Names a difference that the documents of the two states may not show. */
@@ -87,7 +40,7 @@ export function describeHidden(before: ItemState | undefined, after: ItemState |
   // That a time to live was set or removed matters more.
   if ((before.expiresAt === null) !== (after.expiresAt === null)) return undefined;
   const [one, other] = [new ReplyReader(before.value), new ReplyReader(after.value)];
-  const width = after.type === "hash" || after.type === "zset" ? 2 : 1;
+  const { width } = COLLECTIONS[after.type];
   const [from, to] = [arrayIn(one.read()).length / width, arrayIn(other.read()).length / width];
   const isSame = Buffer.compare(before.value.subarray(0, one.at), after.value.subarray(0, other.at)) === 0;
   if (isSame && Buffer.compare(before.value, after.value) !== 0)

@@ -13,8 +13,9 @@ import { isKeyDenied, isLost, isRefusal, refusalText } from "../client/refusals"
 import { bytesListIn, numberIn } from "../client/replies";
 import { type BulkReader, numberAt, textAt } from "../values/bulk-reader";
 import { ReplyReader, sortEntries } from "../values/encoding";
-import { KeyReader } from "../values/key-reader";
-import { READS, readShortStrings, readTypes, readValues, type StoredValue } from "../values/small-values";
+import { readShortStrings, readTypes, readValues, type StoredValue } from "../values/small-values";
+import { COLLECTIONS, isCollection, isUnordered, TYPES } from "../values/types";
+import { LARGE_PAGE_BYTES } from "../values/whole-read";
 import { LargeValue, withExpiring } from "./large-value";
 
 /** Strings are read up to this length without asking for their lengths first. */
@@ -34,6 +35,7 @@ const ESTIMATED: ReadonlySet<string> = new Set(["hashtable", "skiplist"]);
 
 const DENIED = text("Your user is not authorized to access them.");
 const UNSTABLE = text("They were deleted or replaced while they were read.");
+const TORN = text("They kept changing while they were read in parts.");
 const NO_SIZE = text(
   "The server only estimates the sizes of large hashes, sets and sorted sets, so they are not compared.",
 );
@@ -117,7 +119,7 @@ export class KeyBatch {
 
   private async readSizes(rows: readonly Row[]): Promise<void> {
     const exact = rows.filter(({ type }) => type === "string");
-    const collections = rows.filter(({ type }) => type !== "string" && READS.has(type));
+    const collections = rows.filter(({ type }) => type !== "string" && TYPES[type]?.readSmall);
     await this.send(["OBJECT", "ENCODING"], collections, (row, list, at) => {
       if (ESTIMATED.has(textAt(list, at))) this.skip(NO_SIZE);
       else exact.push(row);
@@ -147,11 +149,11 @@ export class KeyBatch {
   private take(row: Row, value: StoredValue): void {
     const { type } = row;
     if (Buffer.isBuffer(value))
-      row.value = type === "hash" || type === "set" ? sortEntries(value, 0, type === "hash" ? 2 : 1) : value;
+      row.value = isCollection(type) && isUnordered(type) ? sortEntries(value, 0, COLLECTIONS[type].width) : value;
     else if (value === "large") this.large.push(row);
     else if (value === "deferred") this.defer(row);
     else if (value === "changed") this.retry(row);
-    else if (value) this.fail(row, READS.get(type)?.[0] ?? "", value);
+    else if (value) this.fail(row, TYPES[type]?.readSmall?.[0] ?? "", value);
     else this.skip(this.reason(type, () => text("Values of the module type {0} cannot be read.", shown(type))));
   }
 
@@ -182,15 +184,20 @@ export class KeyBatch {
   }
 
   private async readLarge(row: Row): Promise<void> {
-    const { deployment, db, signal } = this.bulk;
     const { hasFieldTtls, timeout } = this.options;
-    const reader = new KeyReader(deployment, db, this.keys.at(row.index), signal);
-    const large = new LargeValue(this.bulk, reader, hasFieldTtls, this.startedAt + timeout * LARGE_SHARE);
-    const content = await large.read(row.type).catch(orFailure(signal));
+    const reader = this.bulk.open(this.keys.at(row.index));
+    const endsAt = this.startedAt + timeout * LARGE_SHARE;
+    let large = new LargeValue(reader, hasFieldTtls, endsAt);
+    let content = await large.read(row.type).catch(orFailure(reader.signal));
+    if (content && large.isTorn) {
+      large = new LargeValue(reader, hasFieldTtls, endsAt, LARGE_PAGE_BYTES);
+      content = await large.read(row.type).catch(orFailure(reader.signal));
+    }
     if (large.lacksFieldTtls) this.skip(NO_FIELD_TTLS);
-    if (isFailure(content)) this.fail(row, READS.get(row.type)?.[0] ?? "", content);
-    else if (content) Object.assign(row, content);
-    else this.retry(row);
+    if (isFailure(content)) this.fail(row, TYPES[row.type]?.readSmall?.[0] ?? "", content);
+    else if (!content) this.retry(row);
+    else if (large.isTorn) this.skip(TORN);
+    else Object.assign(row, content);
   }
 
   private async readExpiry(rows: readonly Row[]): Promise<void> {

@@ -1,15 +1,16 @@
 import { createHash, hash } from "node:crypto";
 import { type ItemState, MAX_ITEM_BYTES } from "../../../core/contract/changes";
+import type { CollectionType } from "../../../core/contract/entries";
 import { Failure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
-import type { ByteList } from "../../kit/names/byte-list";
-import { arrayIn, bytesIn, numberIn } from "../client/replies";
-import type { BulkReader } from "../values/bulk-reader";
-import { readElements } from "../values/elements";
+import { bytesIn, numberIn } from "../client/replies";
 import { encodeReply, ReplyReader, sortEntries } from "../values/encoding";
+import { joinEntries, sliceEntry, toTextEntries } from "../values/entries";
 import { readTtls } from "../values/field-ttls";
-import { elementsAtOnce, type KeyReader, MAX_ELEMENTS } from "../values/key-reader";
-import { GET_JSON, MAX_JSON_BYTES, TYPES } from "../values/types";
+import type { KeyReader } from "../values/key-reader";
+import { readPage } from "../values/pages";
+import { COLLECTIONS, GET_JSON, isCollection, isUnordered, MAX_ELEMENTS, MAX_JSON_BYTES, TYPES } from "../values/types";
+import { readStringParts, WholeRead } from "../values/whole-read";
 
 /** Limits of a value that is compared. */
 const MAX_BYTES = 64 * 1024 * 1024;
@@ -29,27 +30,32 @@ const tooLarge = (): Failure =>
 export class LargeValue {
   /** true: HPTTL was refused, so it is unknown which fields expire */
   lacksFieldTtls = false;
+  /** true: the parts do not belong together, so the result does not count */
+  isTorn = false;
   private bytes = 0;
 
   /** @param endsAt the `performance.now()` after which no further part is requested */
   constructor(
-    private readonly bulk: BulkReader,
     private readonly reader: KeyReader,
     private readonly hasFieldTtls: boolean,
     private readonly endsAt: number,
+    private readonly pageBytes?: number,
   ) {}
 
   /** Undefined if the key no longer exists. */
   async read(type: string): Promise<Content | undefined> {
+    const { reader, pageBytes } = this;
     const command = TYPES[type]?.length;
     if (!command) return this.readJson();
-    const length = await this.reader.length(command);
-    if (type === "string") return this.readString(length);
-    if (type !== "stream" && (length ?? 0) > MAX_LENGTH) throw tooLarge();
-    const step = await elementsAtOnce(this.reader, length);
-    if (type === "stream") return this.readStream(length, step);
-    if (type === "list" || type === "zset") return this.readOrdered(step, type);
-    return this.readUnordered(step, type === "hash");
+    const total = await reader.length(command);
+    if (!isCollection(type)) return this.readString(total);
+    if (type === "stream")
+      return this.readStream(await WholeRead.begin(reader, { type, total, isDescending: true }), total);
+    if ((total ?? 0) > MAX_LENGTH) throw tooLarge();
+    const read = await WholeRead.begin(reader, { type, total, pageBytes });
+    const content = await (isUnordered(type) ? this.readUnordered(read, type) : this.readOrdered(read, type));
+    this.isTorn = !read.isIntact;
+    return content;
   }
 
   private async readJson(): Promise<Content | undefined> {
@@ -63,102 +69,81 @@ export class LargeValue {
 
   private async readString(length = 0): Promise<Content> {
     if (length > MAX_BYTES) throw tooLarge();
-    const digest = createHash("sha256");
-    // One more byte than is kept shows whether there are more.
-    const step = MAX_ITEM_BYTES + 1;
-    for (let at = 0; ; at += step) {
-      const part = bytesIn(await this.reader.ask("GETRANGE", `${at}`, `${at + step - 1}`));
-      if (at === 0 && part.length < step) return { value: part };
-      this.account(part.length, 0);
-      digest.update(part);
-      if (part.length < step) return { digest: digest.digest() };
+    const content = new OrderedContent();
+    const parts = readStringParts(this.reader, this.pageBytes ?? MAX_ITEM_BYTES + 1);
+    for (let next = await parts.next(); ; next = await parts.next()) {
+      if (next.done) {
+        this.isTorn = !next.value;
+        return content.finish("");
+      }
+      this.account(next.value.length, 0);
+      content.add(next.value);
     }
   }
 
-  private async readOrdered(step: number, type: "list" | "zset"): Promise<Content | undefined> {
-    const digest = createHash("sha256");
-    const kept: Buffer[] = [];
-    let strings = 0;
-    for (let at = 0; ; at += step) {
-      const part = await readElements(this.bulk, this.reader.key, { type, count: step, cursor: `${at}` });
-      const encoded = withoutHead(part.value);
-      strings += part.length * (type === "zset" ? 2 : 1);
-      this.account(encoded.length, at);
-      digest.update(encoded);
-      if (this.bytes <= MAX_ITEM_BYTES) kept.push(encoded);
-      if (part.cursor === undefined) break;
+  private async readOrdered(read: WholeRead, type: CollectionType): Promise<Content | undefined> {
+    const content = new OrderedContent();
+    let entries = 0;
+    for await (const page of read.readAll(this.reader)) {
+      const encoded = joinEntries(page);
+      entries += page.starts.length;
+      this.account(encoded.length, entries);
+      content.add(encoded);
     }
-    if (strings === 0) return undefined;
-    if (this.bytes > MAX_ITEM_BYTES) return { digest: digest.digest() };
-    return toContent(Buffer.concat([Buffer.from(`*${strings}\r\n`), ...kept]));
+    return entries ? content.finish(`*${entries * COLLECTIONS[type].width}\r\n`) : undefined;
   }
 
-  /** The digest is the XOR of the entries' hashes, which needs no sorting. */
-  private async readUnordered(step: number, isHash: boolean): Promise<Content | undefined> {
-    const width = isHash ? 2 : 1;
+  /** The digest is the XOR of the entries' hashes, so the order of the scan does not matter. */
+  private async readUnordered(read: WholeRead, type: CollectionType): Promise<Content | undefined> {
+    const { width } = COLLECTIONS[type];
     const digest = Buffer.alloc(32);
-    /** A scan may return an entry twice. */
-    const seen = new Set<string>();
     const [kept, expiring]: [Buffer[], Buffer[]] = [[], []];
-    let cursor: string | undefined;
-    do {
-      const part = await readElements(this.bulk, this.reader.key, {
-        type: isHash ? "hash" : "set",
-        count: step,
-        cursor,
-      });
-      const strings = new ReplyReader(part.value).listStrings();
-      const listNames = () => Array.from({ length: part.length }, (_, index) => strings.at(2 * index));
-      const ttls = isHash && this.hasFieldTtls ? await readTtls(this.reader, listNames()) : [];
+    let entries = 0;
+    for await (const page of read.readAll(this.reader)) {
+      const encoded = Buffer.concat([Buffer.from(`*${page.starts.length * width}\r\n`), joinEntries(page)]);
+      const strings = new ReplyReader(encoded).listStrings();
+      const listNames = () => page.starts.map((_, index) => strings.at(2 * index));
+      const ttls = type === "hash" && this.hasFieldTtls ? await readTtls(this.reader, listNames()) : [];
       this.lacksFieldTtls ||= ttls === undefined;
-      for (let index = 0; index < part.length; index++) {
+      for (let index = 0; index < page.starts.length; index++) {
         const first = index * width;
         const last = first + width - 1;
         const expires = (ttls?.[index] ?? -1) >= 0;
         // It includes the length of the value, which separates that from the name.
-        const entry = part.value.subarray(strings.start(first), strings.end(last));
+        const entry = encoded.subarray(strings.start(first), strings.end(last));
         const own = hash("sha256", expires ? Buffer.concat([entry, EXPIRES]) : entry, "binary");
-        if (seen.size === seen.add(isHash ? identifyField(strings, first) : own).size) continue;
         for (let at = 0; at < digest.length; at++) digest[at] = (digest[at] as number) ^ own.charCodeAt(at);
         for (let at = first; at <= last; at++) this.bytes += strings.size(at) + MIN_FRAMING;
         if (this.bytes > MAX_ITEM_BYTES) continue;
         for (let at = first; at <= last; at++) kept.push(strings.at(at));
         if (expires) expiring.push(strings.at(first));
       }
-      this.account(0, seen.size);
-      cursor = part.cursor;
-    } while (cursor !== undefined);
-    if (seen.size === 0) return undefined;
+      entries += page.starts.length;
+      this.account(0, entries);
+    }
+    if (entries === 0) return undefined;
     if (this.bytes > MAX_ITEM_BYTES) return { digest };
     return toContent(withExpiring(sortEntries(encodeReply(kept), 0, width), expiring));
   }
 
   /** Entries never change, so the length and the first ID stand for those that are not among the newest. */
-  private async readStream(length: number | undefined, step: number): Promise<Content> {
+  private async readStream(read: WholeRead, length: number | undefined): Promise<Content> {
     const entries: Buffer[] = [];
-    let isCut = false;
-    for (let end: string | undefined = "+"; end !== undefined && !isCut; ) {
-      const part = await readElements(this.bulk, this.reader.key, {
-        type: "stream",
-        count: step,
-        cursor: end,
-        isNewestFirst: true,
-      });
-      const replies = new ReplyReader(part.value);
-      for (let left = replies.readArrayLength(); left > 0; left--) {
-        const entry = part.value.subarray(replies.at, replies.skip(1));
+    const joinNewest = () => Buffer.concat([Buffer.from(`*${entries.length}\r\n`), ...entries.reverse()]);
+    for await (const page of read.readAll(this.reader))
+      for (const start of page.starts) {
+        const entry = sliceEntry(page, start);
         this.account(entry.length, 0);
-        isCut = entries.length === MAX_ELEMENTS || (entries.length > 0 && this.bytes > MAX_STREAM_BYTES);
-        if (isCut) break;
-        entries.push(entry);
+        if (entries.length < MAX_ELEMENTS && (entries.length === 0 || this.bytes <= MAX_STREAM_BYTES)) {
+          entries.push(entry);
+          continue;
+        }
+        const [first] = toTextEntries(await readPage(this.reader, { type: "stream", count: 1 }));
+        const total = length ?? numberIn(await this.reader.ask("XLEN"));
+        return toContent(Buffer.concat([joinNewest(), encodeReply([`${total}`, first?.[0] ?? ""])]));
       }
-      end = part.cursor;
-    }
-    const newest = Buffer.concat([Buffer.from(`*${entries.length}\r\n`), ...entries.reverse()]);
-    if (!isCut) return toContent(newest);
-    const [first = []] = arrayIn(await this.reader.ask("XRANGE", "-", "+", "COUNT", "1"));
-    const total = length ?? numberIn(await this.reader.ask("XLEN"));
-    return toContent(Buffer.concat([newest, encodeReply([`${total}`, arrayIn(first)[0] ?? ""])]));
+    this.isTorn = !read.isIntact;
+    return toContent(joinNewest());
   }
 
   private account(bytes: number, elements: number): void {
@@ -169,20 +154,31 @@ export class LargeValue {
   }
 }
 
+/** Collects the parts of a value, or only their digest once they are too many to be kept. */
+class OrderedContent {
+  private readonly digest = createHash("sha256");
+  private readonly kept: Buffer[] = [];
+  private bytes = 0;
+
+  add(part: Buffer): void {
+    this.digest.update(part);
+    this.bytes += part.length;
+    if (this.bytes <= MAX_ITEM_BYTES) this.kept.push(part);
+  }
+
+  /** @param head precedes the parts in a value that is kept */
+  finish(head: string): Content {
+    if (this.bytes > MAX_ITEM_BYTES) return { digest: this.digest.digest() };
+    return toContent(Buffer.concat([Buffer.from(head), ...this.kept]));
+  }
+}
+
 /** Bytes that the encoding adds to a string, at least. */
 const MIN_FRAMING = 6;
 
 const EXPIRES = Buffer.from("expires");
-const DIGEST_BYTES = 32;
 
-const identifyField = (strings: ByteList, at: number): string =>
-  strings.size(at) < DIGEST_BYTES
-    ? strings.bytes.toString("latin1", strings.start(at), strings.end(at))
-    : hash("sha256", strings.at(at), "binary");
-
-const withoutHead = (array: Buffer): Buffer => array.subarray(array.indexOf("\n") + 1);
-
-export const toContent = (value: Buffer): Content =>
+const toContent = (value: Buffer): Content =>
   value.length > MAX_ITEM_BYTES ? { digest: hash("sha256", value, "buffer") } : { value };
 
 /** Appends the names of the fields that expire to the value of a hash. */

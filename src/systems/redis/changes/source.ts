@@ -12,29 +12,25 @@ import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import { gap } from "../../../core/coverage";
 import { type Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
-import { count, type Text, text } from "../../../core/text";
+import type { Text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { keyName, keyValue } from "../../kit/names/name-address";
 import { describeIdleReset } from "../../kit/search/trace";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
-import { readKey } from "../documents/document";
 import { countKeys, findUsedDatabases, readDatabases } from "../keys/databases";
 import type { IdleTimeKeeper } from "../keys/idle-times";
 import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } from "../keys/key-walk";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
 import { BulkReader } from "../values/bulk-reader";
-import { KeyReader } from "../values/key-reader";
-import { describeHidden, KeptKey } from "./kept-key";
+import { MemberWriter } from "../values/member-writer";
+import { describeHidden, toKeptDocument } from "./kept-key";
 import { KeyBatch } from "./key-batch";
 
 /** A page lists keys until it has this many, for this many milliseconds, or until a step has this many bytes. */
 const [PAGE_KEYS, LISTING_MS, LONG_NAMES_BYTES] = [8_000, 200, 1024 * 1024];
 /** Number of deferred keys in one batch. */
 const DEFERRED_AT_ONCE = 128;
-/** More than the document of any kept value. */
-const WHOLE = { offset: 0, length: 16 * 1024 * 1024 };
-
 /** Where a scan continues. */
 interface Position {
   readonly walk: WalkPosition;
@@ -93,12 +89,8 @@ export class RedisChanges implements ItemSource {
   }
 
   async toDocument(address: Address, state: KeptState, signal: AbortSignal): Promise<DocumentPart> {
-    const { db, key } = requireTarget(address) as KeyTarget;
-    const kept = new KeptKey(state);
-    const reader = new KeyReader(kept, db, key, signal, this.decoder);
-    const { writable: _, ...part } = await readKey(reader, undefined, WHOLE, false);
-    const notice = kept.total === undefined ? undefined : text("The newest of {0} entries", count(Number(kept.total)));
-    return { ...part, source: keyValue(key), ...(notice && { notice }) };
+    const { key } = requireTarget(address) as KeyTarget;
+    return { ...(await toKeptDocument(state, new MemberWriter(key, signal, this.decoder))), source: keyValue(key) };
   }
 
   private async begin(target: RedisTarget, signal: AbortSignal): Promise<{ position: Position; gaps: readonly Gap[] }> {

@@ -11,7 +11,7 @@ import {
   scoredJson,
   streamEntryJson,
 } from "../values/json-text";
-import type { KeyReader } from "../values/key-reader";
+import type { MemberWriter } from "../values/member-writer";
 import type { ReadCall } from "./read-call";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 
@@ -30,10 +30,10 @@ export class ResponseJson {
   private left = 2 * MAX_RESPONSE_BYTES;
   private isShortened = false;
 
-  /** @param readers one for each key of the call */
+  /** @param writers one for each key of the call */
   constructor(
     private readonly call: ReadCall,
-    private readonly readers: readonly KeyReader[],
+    private readonly writers: readonly MemberWriter[],
   ) {}
 
   get gaps(): readonly Gap[] {
@@ -47,81 +47,85 @@ export class ResponseJson {
   }
 
   private formatBody(reply: Reply): Promise<string> {
-    const { call, readers } = this;
-    const [reader] = readers;
+    const { call, writers } = this;
+    const [writer] = writers;
     const shape = call.has("WITHVALUES") ? "pairs" : call.has("NOVALUES") ? "fields" : call.spec.shape;
     if (shape === "lines") return this.formatAny(textIn(reply).split(/\r?\n/).filter(Boolean).map(bytesIn));
-    if (!reader || !shape || reply === null) return this.formatAny(reply);
+    if (!writer || !shape || reply === null) return this.formatAny(reply);
     if (call.has("WITHSCORES") || call.name === "ZSCAN")
       return this.formatEach(pairsIn(arrayIn(reply)), async ([member, score]) =>
-        scoredJson(await this.formatAny(member, reader), textIn(score)),
+        scoredJson(await this.formatAny(member, writer), textIn(score)),
       );
     switch (shape) {
       case "perKey":
-        return this.formatEach(arrayIn(reply), (value, at) => this.formatAny(value, readers[at]));
+        return this.formatEach(arrayIn(reply), (value, at) => this.formatAny(value, writers[at]));
       case "fields":
-        return this.formatAny(reply, { member: async (name) => (await reader.decodeName(name)) ?? memberJson(name) });
+        return this.formatAny(reply, { member: async (name) => (await writer.decodeName(name)) ?? memberJson(name) });
       case "pairs":
-        return this.formatPairs(arrayIn(reply), reader);
+        return this.formatPairs(arrayIn(reply), writer);
       case "places":
         return this.formatEach(arrayIn(reply), (place) =>
           Array.isArray(place)
-            ? this.formatEach(arrayIn(place), (part, at) => this.formatAny(part, at === 0 ? reader : undefined))
-            : this.formatAny(place, reader),
+            ? this.formatEach(arrayIn(place), (part, at) => this.formatAny(part, at === 0 ? writer : undefined))
+            : this.formatAny(place, writer),
         );
       case "entries":
-        return this.formatEntries(reply, reader);
+        return this.formatEntries(reply, writer);
       case "streams":
         return this.formatEach(arrayIn(reply).map(arrayIn), async ([name = null, entries = null]) => {
-          const own = readers.find(({ key }) => key.equals(bytesIn(name))) ?? reader;
+          const own = writers.find(({ key }) => key.equals(bytesIn(name))) ?? writer;
           return formatList([await this.formatAny(name), await this.formatEntries(entries, own)]);
         });
       case "facts":
-        return this.formatFacts(reply, reader);
+        return this.formatFacts(reply, writer);
       default:
-        return this.formatAny(reply, reader);
+        return this.formatAny(reply, writer);
     }
   }
 
-  /** @param reader absent: nothing is decoded */
-  private async formatAny(reply: Reply, reader?: Pick<KeyReader, "member">): Promise<string> {
+  /** @param writer absent: nothing is decoded */
+  private async formatAny(reply: Reply, writer?: Pick<MemberWriter, "member">): Promise<string> {
     if (reply === null) return "null";
     if (typeof reply === "string") return numberJson(reply);
-    if (!Buffer.isBuffer(reply)) return this.formatEach(reply, (item) => this.formatAny(item, reader));
+    if (!Buffer.isBuffer(reply)) return this.formatEach(reply, (item) => this.formatAny(item, writer));
     // A member comes indented for a list.
-    const json = reader ? (await reader.member(reply)).replaceAll("\n  ", "\n") : memberJson(reply);
+    const json = writer ? (await writer.member(reply)).replaceAll("\n  ", "\n") : memberJson(reply);
     this.left -= json.length;
     this.isShortened ||= json.startsWith('{ "clipped": ') || json.includes('"$omitted": ');
     return json;
   }
 
-  private async formatPairs(items: readonly Reply[], reader: KeyReader, added: readonly Pair[] = []): Promise<string> {
+  private async formatPairs(
+    items: readonly Reply[],
+    writer: MemberWriter,
+    added: readonly Pair[] = [],
+  ): Promise<string> {
     const toPair = async ([name, value]: readonly [Reply, Reply]): Promise<Pair> => [
       bytesIn(name),
-      indent(await this.formatAny(value, reader)),
+      indent(await this.formatAny(value, writer)),
     ];
-    return reader.pairs([...(await this.mapWithinLimits(pairsIn(items), toPair)), ...added]);
+    return writer.pairs([...(await this.mapWithinLimits(pairsIn(items), toPair)), ...added]);
   }
 
-  private formatEntries(entries: Reply, reader: KeyReader): Promise<string> {
-    return this.formatEach(arrayIn(entries), (entry) => this.formatEntry(entry, reader));
+  private formatEntries(entries: Reply, writer: MemberWriter): Promise<string> {
+    return this.formatEach(arrayIn(entries), (entry) => this.formatEntry(entry, writer));
   }
 
-  private async formatEntry(entry: Reply, reader: KeyReader): Promise<string> {
+  private async formatEntry(entry: Reply, writer: MemberWriter): Promise<string> {
     const [id, fields] = arrayIn(entry);
     const items = arrayIn(fields);
-    return streamEntryJson(textIn(id), await this.formatPairs(items, reader, await reader.unpacked(items)));
+    return streamEntryJson(textIn(id), await this.formatPairs(items, writer, await writer.unpacked(items)));
   }
 
   /** Names and values in turn, or a list of such lists, as XINFO has them. */
-  private async formatFacts(reply: Reply, reader: KeyReader): Promise<string> {
+  private async formatFacts(reply: Reply, writer: MemberWriter): Promise<string> {
     const items = arrayIn(reply);
-    if (items.every(Array.isArray)) return this.formatEach(items, (item) => this.formatFacts(item, reader));
+    if (items.every(Array.isArray)) return this.formatEach(items, (item) => this.formatFacts(item, writer));
     const formatFact = (name: string, value: Reply) => {
       if (!Array.isArray(value)) return this.formatAny(value);
-      if (name === "groups" || name === "consumers") return this.formatFacts(value, reader);
-      if (name === "entries") return this.formatEntries(value, reader);
-      return name.endsWith("-entry") ? this.formatEntry(value, reader) : this.formatAny(value);
+      if (name === "groups" || name === "consumers") return this.formatFacts(value, writer);
+      if (name === "entries") return this.formatEntries(value, writer);
+      return name.endsWith("-entry") ? this.formatEntry(value, writer) : this.formatAny(value);
     };
     return formatObject(
       await this.mapWithinLimits(

@@ -14,6 +14,7 @@ import { readsFromReplicas } from "../replicas/read-fields";
 import type { RedisTree } from "../tree/redis-tree";
 import { memberJson } from "../values/json-text";
 import { KeyReader } from "../values/key-reader";
+import { MemberWriter } from "../values/member-writer";
 import { ConsoleConnection } from "./connection";
 import { parseLine } from "./parse-line";
 import type { ReadCall } from "./read-call";
@@ -62,7 +63,7 @@ export class RedisConsole implements ConsoleSource {
         why: text("In a cluster, SCAN sees only one node. Use KEYS, which the console answers by scanning all."),
       };
     return this.connection.use(signal, async (opened) => {
-      const readers = call.keys.map((key) => new KeyReader(opened.deployment, place.db, key, signal, this.decoder));
+      const readers = call.keys.map((key) => new KeyReader(opened.deployment, place.db, key, signal));
       try {
         return await this.read(opened, place, call, readers, signal);
       } catch (error) {
@@ -110,7 +111,15 @@ export class RedisConsole implements ConsoleSource {
       readsFromReplicas(this.tree.connection.values) && text("The console does not use “readFrom”, except for KEYS."),
       leavesTrace && !this.tree.context.allowsTrace?.() && describeIdleReset(readers.length, true),
     ].filter((note) => note !== false);
-    return { ...(await toResponse(call, readers, database, outcome)), notes };
+    return {
+      ...(await toResponse(
+        call,
+        call.keys.map((key) => new MemberWriter(key, signal, this.decoder)),
+        database,
+        outcome,
+      )),
+      notes,
+    };
   }
 }
 
@@ -123,11 +132,11 @@ const offerPages = (database: Address, { key, why, hasEntries }: OversizedRead):
 
 async function toResponse(
   call: ReadCall,
-  readers: readonly KeyReader[],
+  writers: readonly MemberWriter[],
   database: Address,
   outcome: ReadOutcome,
 ): Promise<ConsoleResponse> {
-  const writer = new ResponseJson(call, readers);
+  const writer = new ResponseJson(call, writers);
   if ("reply" in outcome) {
     const json = await writer.format(outcome.reply);
     const links = call.spec.shape === "keys" ? linkKeys(call, outcome.reply, json, database) : [];

@@ -1,77 +1,80 @@
+// The pieces of hashes, lists, sets and sorted sets.
+import type { CollectionType } from "../../../core/contract/entries";
 import { Failure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Piece } from "../../kit/document-part";
 import { compareBytes } from "../../kit/names/arena";
 import { withFallback } from "../client/refusals";
-import { arrayIn, bytesIn, bytesListIn, pairsIn, scanIn, textIn } from "../client/replies";
+import { bytesListIn } from "../client/replies";
+import { compareNames, type TextEntry, toTextEntries } from "../values/entries";
 import { readFields } from "../values/hash-fields";
-import { clippedJson, listJson, type Pair, scoredJson } from "../values/json-text";
-import { elementsAtOnce, type KeyReader, MAX_ELEMENTS, MAX_PIECE_LENGTH, PieceBuilder } from "../values/key-reader";
+import { elementsAtOnce, type KeyReader } from "../values/key-reader";
+import type { MemberWriter } from "../values/member-writer";
+import { digestAnchor, formatPosition, parsePosition, readPage, SHIFTED } from "../values/pages";
+import { MAX_ELEMENTS } from "../values/types";
+import { MAX_PIECE_LENGTH, PieceWriter } from "./piece-writer";
 
-/** Elements of a list, by index. */
-export const readList = (reader: KeyReader, part: string): Promise<Piece> =>
-  readIndexed(reader, part, "LLEN", async (from, to) =>
-    reader.members(bytesListIn(await reader.ask("LRANGE", `${from}`, `${to}`))),
-  );
+export interface PieceRequest {
+  readonly reader: KeyReader;
+  readonly members: MemberWriter;
+  readonly type: CollectionType;
+  /** The `part` of the address. */
+  readonly part: string;
+  /** The number of entries, unless the server refuses to tell. */
+  readonly total: number | undefined;
+  /** Whether the server supports HSCAN … NOVALUES. */
+  readonly namesOnly: boolean;
+}
 
-/** Members of a sorted set with their scores, by rank. */
-export const readSortedSet = (reader: KeyReader, part: string): Promise<Piece> =>
-  readIndexed(reader, part, "ZCARD", async (from, to) => {
-    const pairs = pairsIn(arrayIn(await reader.ask("ZRANGE", `${from}`, `${to}`, "WITHSCORES")));
-    const members = await reader.members(pairs.map(([member]) => bytesIn(member)));
-    return pairs.map(([, score], index) => scoredJson(members[index] as string, textIn(score)));
-  });
+type Links = Omit<Piece, "json">;
 
-async function readIndexed(
-  reader: KeyReader,
-  part: string,
-  length: string,
-  read: (from: number, to: number) => Promise<readonly string[]>,
-): Promise<Piece> {
-  const begin = indexIn(part);
-  const total = await reader.length(length);
+/** An index, which the link to the next piece extends with an anchor. */
+const POSITION = /^(\d{1,15}(_[0-9a-f]{12,28})?)?$/;
+
+/** Elements of a list by index, or members of a sorted set by rank. */
+export async function readOrdered({ reader, members, type, part, total }: PieceRequest): Promise<Piece> {
+  if (!POSITION.test(part)) throw invalidPart(part);
   const step = await elementsAtOnce(reader, total);
-  const filling = new PieceBuilder<string>();
-  while (!filling.full && begin + filling.items.length < (total ?? Number.POSITIVE_INFINITY)) {
-    const from = begin + filling.items.length;
-    const lines = await read(from, from + Math.min(step, filling.room) - 1);
-    if (lines.length === 0) break;
-    for (const line of lines) if (!filling.take(line, line.length)) break;
+  const writer = new PieceWriter(members, type);
+  let cursor: string | undefined = part;
+  let begin: number | undefined;
+  let isShifted = false;
+  while (cursor !== undefined && !writer.isFull) {
+    const page = await readPage(reader, { type, cursor, count: writer.countWanted(step) });
+    begin ??= page.index;
+    isShifted ||= page.isShifted === true;
+    const taken = await writer.fill(toTextEntries(page));
+    if (taken === page.starts.length) cursor = page.cursor;
+    else if (taken > 0) cursor = page.cursorAfter?.(taken);
   }
-  const json = listJson(filling.items);
-  const end = begin + filling.items.length;
-  if (total !== undefined) return { json, ...positionAndLinks(begin, end, total) };
-  if (!filling.full && (end > begin || begin === 0)) return { json, ...positionAndLinks(begin, end, end) };
-  const previous = begin > 0 ? { previous: previousPart(begin) } : {};
-  if (end === begin) return { json, ...previous, notice: text("No entries") };
-  const notice = text("Elements {0} to {1} of {2}", count(begin + 1), count(end), totalText(total));
-  return { json, ...previous, next: `${end}`, notice };
+  const links = linkByIndex(begin ?? 0, writer.lines.length, total, cursor);
+  return { json: await writer.toJson(), ...(isShifted ? reportShift(links) : links) };
 }
 
 /** @param total undefined if the command that returns it is refused */
 export const totalText = (total: number | undefined): Text => (total === undefined ? verbatim("?") : count(total));
 
-/** The position of a piece, and the links to the others. */
-export function positionAndLinks(begin: number, end: number, total: number): Omit<Piece, "json"> {
-  if (begin === 0 && end >= total) return {};
-  const last = Math.max(0, Math.floor((total - 1) / MAX_ELEMENTS) * MAX_ELEMENTS);
+/** The position of a piece with `length` entries, and the links to the others. */
+export function linkByIndex(begin: number, length: number, known: number | undefined, next?: string): Links {
+  if (begin === 0 && next === undefined) return {};
+  const end = begin + length;
+  const total = known ?? (next === undefined && length > 0 ? end : undefined);
+  const last = Math.floor(((total ?? 0) - 1) / MAX_ELEMENTS) * MAX_ELEMENTS;
+  const previous = Math.min(begin, total ?? begin) - MAX_ELEMENTS;
+  const empty = total === undefined ? text("No entries") : text("It has fewer elements: {0}", count(total));
   return {
-    ...(begin > 0 ? { previous: previousPart(Math.min(begin, total)) } : {}),
-    ...(end < total ? { next: `${end}` } : {}),
-    ...(end < total && last > end ? { last: `${last}` } : {}),
-    notice:
-      end > begin
-        ? text("Elements {0} to {1} of {2}", count(begin + 1), count(end), count(total))
-        : text("It has fewer elements: {0}", count(total)),
+    ...(begin > 0 && { previous: previous > 0 ? `${previous}` : "" }),
+    ...(next !== undefined && { next, ...(last > end && { last: `${last}` }) }),
+    notice: length ? text("Elements {0} to {1} of {2}", count(begin + 1), count(end), totalText(total)) : empty,
   };
 }
 
-const previousPart = (begin: number): string => (begin > MAX_ELEMENTS ? `${begin - MAX_ELEMENTS}` : "");
-
-export function indexIn(part: string): number {
-  if (/^\d{0,15}$/.test(part)) return Number(part);
-  throw invalidPart(part);
-}
+/** Tells a reader by the notice, and a search by a gap. */
+const reportShift = (links: Links): Links => ({
+  ...links,
+  notice: links.notice ? text("{0} · {1}", links.notice, SHIFTED) : SHIFTED,
+  omitted: SHIFTED,
+});
 
 export function invalidPart(part: string): Failure {
   return new Failure({
@@ -81,54 +84,49 @@ export function invalidPart(part: string): Failure {
   });
 }
 
-/** A field and its value as JSON; undefined if the field no longer exists. */
-export type Read = readonly [name: Buffer, json: string | undefined];
+/** The cursor of a scan, the number of entries before it, and the length that the collection had there. */
+const SCAN_POSITION = /^(?:(\d{1,20})@(\d{1,15})(?:_(\d{1,15}))?)?$/;
 
 /**
- * Elements in the order of SCAN, sorted within each piece. The only links are to the next piece and to the beginning.
- * An element may appear twice if the collection grows meanwhile.
- * @param part of the address: `<cursor>@<number of elements before>`
+ * Entries in the order of a scan, sorted within each piece. The only link is to the next piece. A scan repeats entries
+ * if the server shrinks its table, so a piece says if the collection has become shorter.
  */
-export async function readScanned(
-  reader: KeyReader,
-  part: string,
-  total: number | undefined,
-  [command = "", ...options]: readonly string[],
-  read: (items: readonly Buffer[]) => Iterable<Read> | AsyncIterable<Read>,
-): Promise<{ readonly pairs: readonly Pair[]; readonly links: Omit<Piece, "json"> }> {
-  const [, begin = "0", before = "0"] = /^(?:(\d{1,20})@(\d{1,15}))?$/.exec(part) ?? [];
-  if (part !== "" && !part.startsWith(`${begin}@`)) throw invalidPart(part);
+export async function readScanned({ reader, members, type, part, total, namesOnly }: PieceRequest): Promise<Piece> {
+  const [match, begin = "0", before = "0", earlierTotal = "0"] = SCAN_POSITION.exec(part) ?? [];
+  if (match === undefined) throw invalidPart(part);
   const step = await elementsAtOnce(reader, total);
-  const pairs = new Map<string, readonly [Buffer, string]>();
-  let cursor = begin;
-  let length = 0;
-  do {
-    const scanned = scanIn(await reader.ask(command, cursor, "COUNT", `${step}`, ...options));
-    cursor = scanned.cursor;
-    for await (const [name, value] of read(scanned.items)) {
-      if (value === undefined) continue;
-      pairs.set(name.toString("latin1"), [name, value]);
-      length += name.length + value.length;
-    }
-  } while (cursor !== "0" && pairs.size + step / 2 < MAX_ELEMENTS && length < MAX_PIECE_LENGTH / 2);
-  const sorted = [...pairs.values()].sort(([a], [b]) => compareBytes(a, b));
-  if (begin === "0" && cursor === "0") return { pairs: sorted, links: {} };
-  const end = Number(before) + sorted.length;
+  const entries = new Map<string, TextEntry>();
+  const longFields = new Map<string, number>();
+  let cursor: string | undefined = begin;
+  for (
+    let bytes = 0;
+    cursor !== undefined && entries.size + step / 2 < MAX_ELEMENTS && bytes < MAX_PIECE_LENGTH / 2;
+  ) {
+    const page = await readPage(reader, { type, cursor, count: step, omitsLongFields: namesOnly });
+    for (const entry of toTextEntries(page)) entries.set(entry[0], entry);
+    for (const [name, length] of page.longFields ?? []) longFields.set(name, length);
+    bytes += page.value.length;
+    cursor = page.cursor;
+  }
+  const writer = new PieceWriter(members, type);
+  for (const entry of [...entries.values()].sort(compareNames)) await writer.add(entry, longFields);
+  const json = await writer.toJson();
+  if (begin === "0" && cursor === undefined) return { json };
+  const end = Number(before) + entries.size;
   const notice = text(
     "Elements {0} to {1} of about {2}, in server order",
     count(Number(before) + 1),
     count(end),
     totalText(total),
   );
-  return { pairs: sorted, links: { ...(cursor === "0" ? {} : { next: `${cursor}@${end}` }), notice } };
-}
-
-/** Members of a set. */
-export async function readSet(reader: KeyReader, part: string): Promise<Piece> {
-  const total = await reader.length("SCARD");
-  const read = (members: readonly Buffer[]) => members.map((member): Read => [member, ""]);
-  const { pairs, links } = await readScanned(reader, part, total, ["SSCAN"], read);
-  return { json: listJson(await reader.members(pairs.map(([member]) => member))), ...links };
+  const hasShrunk = total !== undefined && total < Number(earlierTotal);
+  return {
+    json,
+    ...(cursor !== undefined && { next: `${cursor}@${end}${total === undefined ? "" : `_${total}`}` }),
+    notice: hasShrunk
+      ? text("{0} · {1}", notice, text("Entries were removed meanwhile, so others may appear again."))
+      : notice,
+  };
 }
 
 /** Up to this number of fields, all names are read, so that they can be sorted and paged in both directions. */
@@ -138,51 +136,36 @@ const MAX_NAMED_HASH_BYTES = 64 * 1024 * 1024;
 /** Number of fields up to which a hash of unknown size counts as small. */
 const FEW = 1_000;
 
-/**
- * Fields of a hash.
- * @param namesOnly whether the server supports HSCAN … NOVALUES
- */
-export async function readHash(reader: KeyReader, part: string, namesOnly: boolean): Promise<Piece> {
-  const total = await reader.length("HLEN");
+/** Fields of a hash: sorted if they are few enough, and otherwise as a scan returns them. */
+export async function readHash(request: PieceRequest): Promise<Piece> {
+  const { reader, part, total } = request;
   const memory = await reader.memory();
-  const small =
+  const isSmall =
     total !== undefined && total <= MAX_NAMES && (memory === undefined ? total <= FEW : memory <= MAX_NAMED_HASH_BYTES);
+  if (!isSmall || part.includes("@")) return readScanned(request);
   // HSCAN with values needs no other command.
-  const scanWithValues = () => scanHash(reader, part, total, false);
-  if (small && !part.includes("@")) return withFallback(readSorted(reader, indexIn(part), total), scanWithValues);
-  return namesOnly ? withFallback(scanHash(reader, part, total, true), scanWithValues) : scanWithValues();
+  return withFallback(readSorted(request), () => readScanned({ ...request, namesOnly: false }));
 }
 
-async function scanHash(
-  reader: KeyReader,
-  part: string,
-  total: number | undefined,
-  namesOnly: boolean,
-): Promise<Piece> {
-  const command = ["HSCAN", ...(namesOnly ? ["NOVALUES"] : [])];
-  const read = (items: readonly Buffer[]) => (namesOnly ? readPairs(reader, items) : valuesIn(reader, items));
-  const { pairs, links } = await readScanned(reader, part, total, command, read);
-  return { json: await reader.pairs(pairs), ...links };
-}
-
-async function readSorted(reader: KeyReader, begin: number, total: number): Promise<Piece> {
+/** The anchor of a position is the digest of the name before it. */
+async function readSorted({ reader, members, part, total }: PieceRequest): Promise<Piece> {
+  if (!POSITION.test(part)) throw invalidPart(part);
   const names = [...bytesListIn(await reader.ask("HKEYS"))].sort(compareBytes);
-  const filling = new PieceBuilder<Pair>();
+  const { index, anchor } = parsePosition(part);
+  const isAnchor = (name?: Buffer) => name !== undefined && digestAnchor(name) === anchor;
+  const isInPlace = anchor === undefined || isAnchor(names[index - 1]);
+  const found = isInPlace ? index : names.findIndex(isAnchor) + 1;
+  const begin = found || index;
+  const writer = new PieceWriter(members, "hash");
   let end = begin;
-  for await (const pair of readPairs(reader, names.slice(begin, begin + MAX_ELEMENTS))) {
-    if (pair[1] !== undefined && !filling.take([pair[0], pair[1]], pair[0].length + pair[1].length)) break;
+  for await (const [bytes, value] of readFields(reader, names.slice(begin, begin + MAX_ELEMENTS))) {
+    const name = bytes.toString("latin1");
+    const longFields = typeof value === "number" ? new Map([[name, value]]) : undefined;
+    const entry: TextEntry = Buffer.isBuffer(value) ? [name, value.toString("latin1")] : [name];
+    if (value !== undefined && !(await writer.fill([entry], longFields))) break;
     end++;
   }
-  return { json: await reader.pairs(filling.items), ...positionAndLinks(begin, end, names.length || total) };
-}
-
-async function* valuesIn(reader: KeyReader, items: readonly Buffer[]): AsyncGenerator<Read> {
-  for (const [name, value] of pairsIn(items)) yield [name, await reader.member(value)];
-}
-
-async function* readPairs(reader: KeyReader, names: readonly Buffer[]): AsyncGenerator<Read> {
-  for await (const [name, value] of readFields(reader, names)) {
-    if (typeof value === "number") yield [name, clippedJson(new Uint8Array(), value)];
-    else yield [name, value && (await reader.member(value))];
-  }
+  const next = end < names.length ? formatPosition(end, digestAnchor(names[end - 1] as Buffer)) : undefined;
+  const links = linkByIndex(begin, end - begin, names.length || total, next);
+  return { json: await writer.toJson(), ...(isInPlace || found ? links : reportShift(links)) };
 }

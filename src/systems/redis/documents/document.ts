@@ -7,9 +7,10 @@ import { keyNotFound } from "../../kit/keys/not-found";
 import { withFallback } from "../client/refusals";
 import { arrayIn, bytesIn, numberIn } from "../client/replies";
 import type { KeyReader } from "../values/key-reader";
+import type { MemberWriter } from "../values/member-writer";
 import { readType } from "../values/read-type";
-import { GET_JSON, isCollection, isWritable, MAX_JSON_BYTES } from "../values/types";
-import { readHash, readList, readSet, readSortedSet } from "./collections";
+import { COLLECTIONS, GET_JSON, isCollection, isWritable, MAX_JSON_BYTES } from "../values/types";
+import { readHash, readOrdered, readScanned } from "./collections";
 import { readModuleType } from "./module-types";
 import { readStream } from "./stream";
 
@@ -19,40 +20,27 @@ import { readStream } from "./stream";
  */
 export async function readKey(
   reader: KeyReader,
+  members: MemberWriter,
   part: string | undefined,
   range: Range,
   namesOnly: boolean,
 ): Promise<DocumentPart> {
   const type = await readType(reader);
+  if (type === "none") throw keyNotFound(reader.key);
   if (type === "string") return markWritable(type, await readString(reader, part ?? "", range));
-  const documentPart = await readPiece(part, range, (piece) => readCollectionPiece(reader, type, piece, namesOnly));
+  const documentPart = await readPiece(part, range, async (piece) => {
+    if (!isCollection(type)) return type === "ReJSON-RL" ? readJson(reader) : readModuleType(reader, type);
+    const total = await reader.length(COLLECTIONS[type].length);
+    return PIECE_READERS[type]({ reader, members, type, part: piece, total, namesOnly });
+  });
   return {
     ...markWritable(type, documentPart),
-    ...(reader.hasEncodedMembers ? { decodable: true } : {}),
+    ...(members.hasEncodedMembers ? { decodable: true } : {}),
     ...(isCollection(type) ? { hasEntries: true } : {}),
   };
 }
 
-function readCollectionPiece(reader: KeyReader, type: string, part: string, namesOnly: boolean): Promise<Piece> {
-  switch (type) {
-    case "none":
-      throw keyNotFound(reader.key);
-    case "hash":
-      return readHash(reader, part, namesOnly);
-    case "list":
-      return readList(reader, part);
-    case "set":
-      return readSet(reader, part);
-    case "zset":
-      return readSortedSet(reader, part);
-    case "stream":
-      return readStream(reader, part);
-    case "ReJSON-RL":
-      return readJson(reader);
-    default:
-      return readModuleType(reader, type);
-  }
-}
+const PIECE_READERS = { hash: readHash, list: readOrdered, set: readScanned, zset: readOrdered, stream: readStream };
 
 /** A document of the JSON module, formatted by the server. */
 async function readJson(reader: KeyReader): Promise<Piece> {

@@ -9,6 +9,7 @@ import { keyValue } from "../../kit/names/name-address";
 import { arrayIn, bytesIn } from "../client/replies";
 import type { EntryTarget } from "../values/entry-target";
 import type { KeyReader } from "../values/key-reader";
+import type { MemberWriter } from "../values/member-writer";
 import { readType } from "../values/read-type";
 import { readContent } from "../values/stored-entry";
 import { isCollection } from "../values/types";
@@ -34,6 +35,7 @@ export async function findEntry(reader: KeyReader, address: Address, { name }: E
 /** The exact bytes of a field, a list element or a member, or a stream entry as JSON. */
 export async function readEntry(
   reader: KeyReader,
+  members: MemberWriter,
   address: Address,
   { name }: EntryTarget,
   range: Range,
@@ -41,7 +43,7 @@ export async function readEntry(
   const type = await readType(reader);
   const value = isCollection(type) ? await readContent(reader, type, name) : undefined;
   if (value === undefined) throw nothingAt(address);
-  if (type === "stream") return readPiece(address.part, range, () => readStreamEntry(reader, name));
+  if (type === "stream") return readPiece(address.part, range, () => readStreamEntry(reader, members, name.toString()));
   if (type === "set" || type === "zset")
     return { ...partOfBytes(name, address.part, range), source: keyValue(reader.key) };
   const bytes = typeof value === "number" ? await readLongField(reader, name, value) : value;

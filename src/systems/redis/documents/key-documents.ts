@@ -13,6 +13,7 @@ import { pinParts, unpinnedPart } from "../replicas/pins";
 import type { Reads, Route } from "../replicas/reads";
 import { parseEntry } from "../values/entry-target";
 import { KeyReader } from "../values/key-reader";
+import { MemberWriter } from "../values/member-writer";
 import { readKey } from "./document";
 import { readEntry } from "./entry";
 
@@ -61,17 +62,12 @@ export class KeyDocuments {
   private async readContent(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
     const { decoder } = this;
     const entry = parseEntry(address);
-    if (entry)
-      return readEntry(
-        new KeyReader(route, entry.db, entry.key, signal, range.decoded ? decoder : undefined),
-        address,
-        entry,
-        range,
-      );
-    const target = requireTarget(address);
+    const target = entry ?? requireTarget(address);
     if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
-    const reader = new KeyReader(route, target.db, target.key, signal, range.decoded ? decoder : undefined);
-    const { writable, ...read } = await readKey(reader, address.part, range, this.opened.namesOnly);
+    const reader = new KeyReader(route, target.db, target.key, signal);
+    const members = new MemberWriter(target.key, signal, range.decoded ? decoder : undefined);
+    if (entry) return readEntry(reader, members, address, entry, range);
+    const { writable, ...read } = await readKey(reader, members, address.part, range, this.opened.namesOnly);
     const source = keyValue(target.key);
     const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(source));
     return { ...read, source, writable: writable && !range.decoded, ...(decodable ? { decodable } : {}) };

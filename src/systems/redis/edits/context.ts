@@ -8,6 +8,7 @@ import { readKey } from "../documents/document";
 import type { RedisEditContext } from "../keys/edit-context";
 import { type KeyTarget, parseTarget } from "../keys/target";
 import { KeyReader } from "../values/key-reader";
+import { MemberWriter } from "../values/member-writer";
 import { isWritable, type WritableType } from "../values/types";
 
 export type RedisEditKind = EditKind<RedisEditContext>;
@@ -42,7 +43,13 @@ export async function readWhole(reader: KeyReader, namesOnly: boolean): Promise<
     const type = textIn(await reader.ask("TYPE"));
     if (type === "none") throw gone(reader.key, FROM_THE_EDITOR);
     if (!isWritable(type)) return undefined;
-    const documentPart = await readKey(reader, undefined, { offset: 0, length: MAX_EDITABLE_BYTES }, namesOnly);
+    const documentPart = await readKey(
+      reader,
+      new MemberWriter(reader.key, reader.signal),
+      undefined,
+      { offset: 0, length: MAX_EDITABLE_BYTES },
+      namesOnly,
+    );
     return documentPart.writable ? { type, bytes: documentPart.bytes } : undefined;
   } catch (error) {
     throw hasCode(error, "notFound") ? gone(reader.key, FROM_THE_EDITOR) : error;

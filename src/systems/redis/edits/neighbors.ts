@@ -11,9 +11,10 @@ import { ifRefused } from "../client/refusals";
 import { bytesIn, numberIn, type Reply, textIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import type { KeyTarget } from "../keys/target";
-import { readBatch } from "../values/batches";
 import { elementsAtOnce, type KeyReader } from "../values/key-reader";
+import { readPage } from "../values/pages";
 import type { StoredEntry } from "../values/stored-entry";
+import { listStored } from "../values/stored-entry";
 import { isCollection } from "../values/types";
 import { createReader } from "./context";
 import { readStored } from "./stored";
@@ -28,11 +29,14 @@ export async function sampleEntries(
   const reader = createReader(context, target);
   try {
     const limit = Math.min(MAX_NEIGHBORS, await readBatchSize(reader));
-    const request = { type, count: limit, scans: false, reversed: type === "list" && !atHead };
-    return (await readBatch(reader, { ...request, namesOnly: context.opened.namesOnly })).entries.slice(
-      0,
-      MAX_NEIGHBORS,
-    );
+    const isDescending = type !== "list" || !atHead;
+    const page = await readPage(reader, {
+      type,
+      count: limit,
+      isDescending,
+      omitsLongFields: context.opened.namesOnly,
+    });
+    return listStored(page, isDescending).slice(0, MAX_NEIGHBORS);
   } catch (error) {
     return hasCode(error, "tooLarge") ? [] : (ifRefused(error) ?? []);
   }

@@ -7,6 +7,7 @@ import {
   type EntryPage,
   type EntryRequest,
   type EntrySource,
+  type EntryStart,
   listContents,
 } from "../../../core/contract/entries";
 import type { Access } from "../../../core/contract/system";
@@ -20,17 +21,18 @@ import { keyNotFound } from "../../kit/keys/not-found";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
 import { ifRefused } from "../client/refusals";
+import { numberIn } from "../client/replies";
 import { type KeyTarget, requireTarget } from "../keys/target";
 import { withOrigin } from "../replicas/origin";
 import { pinned, unpinned } from "../replicas/pins";
 import type { Reads, Route } from "../replicas/reads";
-import { type BatchRequest, readBatch, withRanks } from "../values/batches";
 import { readTtls } from "../values/field-ttls";
 import { MAX_FIELD_BYTES } from "../values/hash-fields";
 import { elementsAtOnce, KeyReader } from "../values/key-reader";
+import { countBefore, type PageRequest, readPage, SHIFTED } from "../values/pages";
 import { readType } from "../values/read-type";
-import { readContent, type StoredEntry } from "../values/stored-entry";
-import { isCollection, TYPES } from "../values/types";
+import { listStored, readContent, type StoredEntry } from "../values/stored-entry";
+import { COLLECTIONS, isCollection } from "../values/types";
 import { ENTRY_EDITS } from "./edit-list";
 import { EntryDecoder } from "./entry-decoder";
 import { entryMatcher } from "./entry-matcher";
@@ -72,14 +74,20 @@ export class RedisEntries implements EntrySource {
     const type = await readType(reader);
     if (type === "none") throw keyNotFound(target.key);
     if (!isCollection(type)) throw noCollection(shown(target.key));
-    const total = await reader.length(TYPES[type]?.length ?? "");
+    const total = await reader.length(COLLECTIONS[type].length);
     const maxCount = await elementsAtOnce(reader, total);
     const step = new Step(reader, target, type, this.decoder, signal, knowsFieldTtls(this.opened.identity));
-    const { find = "", reversed, cursor, start } = request;
-    const batch = { type, reversed, cursor, namesOnly: this.opened.namesOnly };
+    const { find = "", reversed = false, cursor, start } = request;
+    // Lists begin with their first element, and the others with the highest score or the newest entry.
+    const batch = {
+      type,
+      cursor,
+      isDescending: reversed === (type === "list"),
+      omitsLongFields: this.opened.namesOnly,
+    };
     const read = find.trim()
       ? await step.find({ ...batch, count: maxCount, scans: true }, request, total)
-      : await step.list({ ...batch, start, count: Math.min(PAGE_ENTRIES, maxCount), scans: false });
+      : await step.list({ ...batch, count: Math.min(PAGE_ENTRIES, maxCount) }, start);
     return { type, total, edits: this.access === "edit" ? ENTRY_EDITS[type] : {}, ...read };
   }
 }
@@ -97,14 +105,27 @@ class Step {
     private readonly hasFieldTtls: boolean,
   ) {}
 
-  async list(request: BatchRequest): Promise<StepResult> {
-    const { entries, cursor } = await readBatch(this.reader, request);
-    return { entries: await this.buildEntries(entries), cursor };
+  async list(request: PageRequest, start: EntryRequest["start"]): Promise<StepResult> {
+    const cursor = request.cursor ?? (start && (await this.findStart(start, request)));
+    const page = await readPage(this.reader, { ...request, cursor });
+    const entries = await this.buildEntries(listStored(page, request.isDescending));
+    return { entries, cursor: page.cursor, ...(page.isShifted && { warning: SHIFTED }) };
   }
 
-  async find(batch: BatchRequest, { find = "", inValues }: EntryRequest, total = 0): Promise<StepResult> {
+  /** The cursor for a place that the user has asked for; undefined if the type has no such places. */
+  private async findStart(start: EntryStart, { isDescending }: PageRequest): Promise<string | undefined> {
+    const { order } = COLLECTIONS[this.type];
+    if ("id" in start) return order === "id" ? start.id : undefined;
+    if ("score" in start)
+      return order === "score" ? `${await countBefore(this.reader, start.score, isDescending)}` : undefined;
+    if (order === "index" && isDescending)
+      return start.position < numberIn(await this.reader.ask("LLEN")) ? `${start.position}` : undefined;
+    return order === "index" || order === "score" ? `${start.position}` : undefined;
+  }
+
+  async find(batch: PageRequest, { find = "", inValues }: EntryRequest, total = 0): Promise<StepResult> {
     const { type, reader } = this;
-    const hasNames = type !== "list" && type !== "stream";
+    const hasNames = "scan" in COLLECTIONS[type];
     const searchesValues = !hasNames || (type === "hash" && inValues === true);
     const pattern = searchesValues || (await this.hasEncodedNames(batch)) ? undefined : matchPattern(find);
     const matches = entryMatcher(find, searchesValues);
@@ -116,18 +137,27 @@ class Step {
     let { cursor } = batch;
     if (hasNames && cursor === undefined) found = await this.exactly(find.trim());
     do {
-      const next = await readBatch(reader, { ...batch, pattern, cursor });
-      for (const [at, entry] of (await this.decode(next.entries)).entries()) {
+      const next = await readPage(reader, { ...batch, pattern, cursor });
+      const read = listStored(next, batch.isDescending);
+      if (next.isShifted) warning = SHIFTED;
+      for (const [at, entry] of (await this.decode(read)).entries()) {
         const contents = searchesValues ? listContents(entry) : [entry.name];
-        const stored = next.entries[at];
+        const stored = read[at];
         if (stored && (matches(entry, stored) || (type === "stream" && matchesId(entry.id)))) found.push(stored);
-        else if (contents.some((one) => one?.isTruncated)) warning = LONG_VALUES;
+        else if (contents.some((one) => one?.isTruncated)) warning ??= LONG_VALUES;
       }
-      passed += pattern === undefined ? next.entries.length : batch.count;
+      passed += pattern === undefined ? read.length : batch.count;
       cursor = next.cursor;
     } while (cursor !== undefined && found.length === 0 && performance.now() < end);
-    const entries = await this.buildEntries(type === "zset" ? await withRanks(reader, found, batch.reversed) : found);
+    const entries = await this.buildEntries(type === "zset" ? await this.addRanks(found, batch) : found);
     return { entries, cursor, warning, ...(total ? { progress: passed / total } : {}) };
+  }
+
+  /** Adds the ranks to members that were found by name, if the user may read them. */
+  private async addRanks(entries: readonly StoredEntry[], { isDescending }: PageRequest): Promise<StoredEntry[]> {
+    const command = isDescending ? "ZREVRANK" : "ZRANK";
+    const ranks = await this.reader.askAll(entries.map(({ name }) => [command, name])).catch(ifRefused);
+    return entries.map((entry, at) => (ranks?.[at] ? { ...entry, position: numberIn(ranks[at]) } : entry));
   }
 
   /** The entry with exactly this name, so that it is shown before the scan reaches it. */
@@ -138,10 +168,10 @@ class Step {
   }
 
   /** The server can only match bytes, and a serializer's bytes need not contain the text that is shown. */
-  private async hasEncodedNames(batch: BatchRequest): Promise<boolean> {
-    const sample = await readBatch(this.reader, { ...batch, cursor: undefined, count: Math.min(20, batch.count) });
+  private async hasEncodedNames(batch: PageRequest): Promise<boolean> {
+    const sample = await readPage(this.reader, { ...batch, cursor: undefined, count: Math.min(20, batch.count) });
     const decoder = this.newDecoder();
-    return sample.entries.some((entry) => decoder.isEncoded(entry) || decodeName(entry.name) !== undefined);
+    return listStored(sample).some((entry) => decoder.isEncoded(entry) || decodeName(entry.name) !== undefined);
   }
 
   /** Decodes the entries of a page, and adds the expiry of fields. */

@@ -5,17 +5,16 @@ import type { Deployment } from "../client/deployment";
 import { type ByteBudget, Oversized, type TextCommand } from "../client/mixed-pipeline";
 import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
+import { COLLECTIONS, type Collection } from "../values/types";
 import { getKey, ReadSender } from "./read-sender";
 
 const MAX_REMEMBERED = 50_000;
 /** The commands that read several elements, each with the command that counts them. */
-const LENGTHS: ReadonlyMap<string, string> = new Map([
-  ["LRANGE", "LLEN"],
-  ["ZRANGE", "ZCARD"],
-  ["ZREVRANGE", "ZCARD"],
-  ["HSCAN", "HLEN"],
-  ["XREVRANGE", "XLEN"],
-]);
+const LENGTHS: ReadonlyMap<string, string> = new Map(
+  Object.values<Collection>(COLLECTIONS).flatMap(({ range = [], scan, length }) =>
+    [...range, scan].flatMap((command) => (command ? [[command, length] as const] : [])),
+  ),
+);
 
 /** What earlier reads of a database have shown. The server logs each refusal, and copies each large response. */
 export class ReadHistory {

@@ -19,7 +19,7 @@ import { skipPieces } from "./skip-pieces";
 
 /**
  * A search that reads the values from the nodes that have listed the names, and says which these are.
- * @param beforeOpening see `RedisLocks.beforeOpening`
+ * @param beforeOpening see `IdleTimeKeeper`
  */
 export function searchAlongScans(
   opened: Opened,
@@ -41,9 +41,15 @@ export function searchAlongScans(
     const route = tree.scanRoute(key.db).fork(undefined);
     // Only `batch` keeps a cursor on its replica.
     const isRouted = route instanceof ReplicaRoute;
-    const openBulk = async (signal: AbortSignal) =>
-      new BulkReader(route, isRouted ? undefined : (await route.locate(signal))(key.key), key.db, accepted, signal);
-    return { key, route, openBulk, decoder, namesOnly: opened.namesOnly };
+    const openReader = async (signal: AbortSignal) =>
+      new BulkReader(
+        route,
+        isRouted ? undefined : (await route.locate(signal))(key.key),
+        key.db,
+        accepted,
+        signal,
+      ).open(key.key);
+    return { key, getPin: () => route.pin, openReader, decoder, namesOnly: opened.namesOnly };
   }
   const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({
     ...session,

@@ -12,8 +12,9 @@ import { findFieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { rawContent } from "../../kit/search/read-value";
 import { toStoredJson } from "../../kit/stored-json";
-import { fromLatin1, readEntryAt, type TextEntry } from "../values/elements";
 import { ReplyReader } from "../values/encoding";
+import { fromLatin1, readEntryAt, type TextEntry } from "../values/entries";
+import { parseScore } from "../values/json-text";
 import { NO_BYTES } from "../values/stored-entry";
 import { maskEntries } from "./mask-entries";
 import { decodePlain, isAscii, toText } from "./plain-elements";
@@ -230,7 +231,7 @@ function joinWithSpaces(parts: readonly Buffer[]): Buffer {
 function listFacts(type: CollectionType, [name, score = ""]: TextEntry, position: number): Map<string, Decoded> {
   const facts = new Map<string, Decoded>();
   if (type === "list") facts.set("index", position);
-  else if (type === "zset") facts.set("score", Number(score.replace("inf", "Infinity")));
+  else if (type === "zset") facts.set("score", parseScore(score));
   else if (type === "stream") {
     const { time } = parseId(name);
     facts.set("id", name).set("time", time === undefined ? null : new Date(time).toJSON());

@@ -7,7 +7,7 @@ import { parseJson } from "../../../decoders/values/json";
 import type { FieldScreen } from "../../kit/search/field-screen";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { toStoredJson } from "../../kit/stored-json";
-import { fromLatin1, listEntries, type TextEntry } from "../values/elements";
+import { fromLatin1, listEntries, type TextEntry } from "../values/entries";
 import { listJson, numberJson, objectJson, scoredJson, streamEntryJson } from "../values/json-text";
 import { decodePlain, toText } from "./plain-elements";
 

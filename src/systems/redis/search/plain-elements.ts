@@ -7,7 +7,7 @@ import { isDamage } from "../../../decoders/budget";
 import { hasPackedFields } from "../../../decoders/frameworks/packed-fields";
 import { parseJson } from "../../../decoders/values/json";
 import { keyValue } from "../../kit/names/name-address";
-import { fromLatin1 } from "../values/elements";
+import { fromLatin1 } from "../values/entries";
 
 const NO_CONTROLS = /^[\t\n\r -~\x80-\xff]*$/;
 /** An element that begins like a number of Kryo, gzip in Base64, a value of PHP, or JSON after a space. */

@@ -8,26 +8,14 @@ import { MAX_VALUE_BYTES } from "../../kit/search/read-value";
 import type { Part } from "../../kit/search/reading";
 import { readLongField } from "../documents/entry";
 import type { KeyTarget } from "../keys/target";
-import type { Route } from "../replicas/reads";
-import { readBatch } from "../values/batches";
-import type { BulkReader } from "../values/bulk-reader";
-import {
-  type ElementRequest,
-  type Elements,
-  findLastId,
-  hasLongFields,
-  listEntryStarts,
-  readElements,
-  readEntryAt,
-  type TextEntry,
-} from "../values/elements";
-import { encodeReply } from "../values/encoding";
-import { elementsAtOnce, KeyReader } from "../values/key-reader";
+import { fromLatin1, readEntryAt, type TextEntry, toTextEntries } from "../values/entries";
+import type { KeyReader } from "../values/key-reader";
+import { type Page, type PageRequest, readPage, SHIFTED } from "../values/pages";
 import { readType } from "../values/read-type";
-import { isCollection, TYPES } from "../values/types";
+import { COLLECTIONS, isCollection } from "../values/types";
+import { WholeRead } from "../values/whole-read";
 import { EntryContents } from "./entry-contents";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
-import { SeenNames } from "./seen-names";
 
 /** A mask gets a hash with up to this many fields at once, since one of them may name what another one holds. */
 const MAX_RECORD_FIELDS = 100;
@@ -35,15 +23,16 @@ const MAX_RECORD_FIELDS = 100;
 const MAX_LONG_BYTES = 4 * MAX_VALUE_BYTES;
 
 const NO_TIMES = gap(text("Only the entries of streams have times, so other keys cannot be limited to a range."));
-const CHANGED = gap(text("A collection changed while it was read, so entries may be missing or repeated."));
 const NO_ENTRIES: Part = { contents: [], bytes: 0, hasEntries: true };
 
 export interface SearchedCollection {
   readonly key: KeyTarget;
-  readonly route: Pick<Route, "batch" | "pin">;
-  readonly openBulk: (signal: AbortSignal) => Promise<BulkReader>;
+  /** The server process that a cursor belongs to: see `Route.pin`. */
+  readonly getPin: () => string | undefined;
+  /** Each step of a search has its own signal, and so its own reader. */
+  readonly openReader: (signal: AbortSignal) => Promise<KeyReader>;
   readonly decoder: ValueDecoder;
-  /** see `BatchRequest` */
+  /** Whether the server supports HSCAN … NOVALUES. */
   readonly namesOnly: boolean;
 }
 
@@ -53,123 +42,91 @@ export async function readEntries(
   getRequest: () => SearchRequest,
   signal: AbortSignal,
 ): Promise<Part | undefined> {
-  const { key, route, decoder, openBulk } = collection;
+  const { key, decoder, namesOnly } = collection;
   const request = getRequest();
-  const reader = new KeyReader(route, key.db, key.key, signal);
+  const reader = await collection.openReader(signal);
   const type = await readType(reader);
   if (type === "none") throw keyNotFound(key.key);
   if (type !== "stream" && (request.from || request.to)) return { ...NO_ENTRIES, gaps: [NO_TIMES] };
   if (!isCollection(type)) return undefined;
   const { mask } = request.filter;
-  const total = await reader.length(TYPES[type]?.length ?? "");
-  const isRecord = mask && type === "hash" && (total ?? 0) <= MAX_RECORD_FIELDS;
-  const count = isRecord ? 2 * MAX_RECORD_FIELDS : await elementsAtOnce(reader, total);
-  const batch =
-    type === "stream" ? await limitStream(await openBulk(signal), key.key, count, request) : { type, count };
-  if (!batch) return NO_ENTRIES;
-  const contents = new EntryContents(key, type, decoder, mask);
-  return new EntryScan(collection, batch, contents, getRequest, request.from || request.to ? undefined : total).next(
-    signal,
-  );
+  const total = await reader.length(COLLECTIONS[type].length);
+  const range = type === "stream" ? await limitStream(reader, request) : {};
+  if (!range) return NO_ENTRIES;
+  const count = mask && type === "hash" && (total ?? 0) <= MAX_RECORD_FIELDS ? 2 * MAX_RECORD_FIELDS : undefined;
+  const read = await WholeRead.begin(reader, { type, total, count, omitsLongFields: namesOnly, ...range });
+  return new EntryScan(collection, read, new EntryContents(key, type, decoder, mask), getRequest).next(signal);
 }
 
 /** Limits a stream to the range, and to its current end, which a producer could keep moving. Undefined if that is empty. */
 async function limitStream(
-  bulk: BulkReader,
-  key: Buffer,
-  count: number,
+  reader: KeyReader,
   { from, to, order }: SearchRequest,
-): Promise<ElementRequest | undefined> {
+): Promise<Pick<PageRequest, "cursor" | "end" | "isDescending"> | undefined> {
   const toTime = (position?: SearchPosition) => (position && "time" in position ? position.time : undefined);
   const [first = 0, end] = [toTime(from), toTime(to)];
   if (end !== undefined && end <= 0) return undefined;
   const low = `${Math.max(0, first)}`;
-  const cursor = end === undefined ? "+" : `${end - 1}`;
-  const newestFirst = { type: "stream", count, cursor, end: low, isNewestFirst: true } as const;
+  const newestFirst = { cursor: end === undefined ? "+" : `${end - 1}`, end: low, isDescending: true };
   if (order !== "oldest") return newestFirst;
-  const last = await readElements(bulk, key, { ...newestFirst, count: 1 });
-  return last.length ? { type: "stream", count, cursor: low, end: findLastId(last.value) } : undefined;
+  const [last] = toTextEntries(await readPage(reader, { ...newestFirst, type: "stream", count: 1 }));
+  return last && { cursor: low, end: last[0] };
 }
 
-/** Reads a collection batch by batch, and notices if other clients have moved or removed entries in between. */
+/** Turns the pages of a read into the parts of a search. */
 class EntryScan {
-  private cursor: string | undefined;
-  private read = 0;
-  /** the last entry so far of a list or sorted set. The next batch begins with it, unless the positions have shifted. */
+  /** A page that was read for a step which then failed. */
+  private pending: Page | undefined;
+  /** The last entry so far of a list or a sorted set. A mask needs it, since it may name what the next one holds. */
   private last: TextEntry | undefined;
-  private readonly seen = new SeenNames();
 
-  /** @param total the number of entries at the beginning, if it is known */
   constructor(
     private readonly collection: SearchedCollection,
-    private readonly batch: ElementRequest,
+    private readonly read: WholeRead,
     private readonly contents: EntryContents,
     private readonly getRequest: () => SearchRequest,
-    private readonly total: number | undefined,
   ) {}
 
   /** It can be called again after a rejection. */
   async next(signal: AbortSignal): Promise<Part> {
-    const { collection, batch, last, seen, total } = this;
-    const { type, count } = batch;
-    const repeated = last ? 1 : 0;
-    const first = this.read - repeated;
-    const request = { ...batch, cursor: last ? `${first}` : (this.cursor ?? batch.cursor), count: count + repeated };
-    const { key } = collection.key;
-    const bulk = await collection.openBulk(signal);
-    const isLong = type === "hash" && collection.namesOnly && (await hasLongFields(bulk, key, request));
-    const { value, cursor } = await (isLong
-      ? readLongFields(collection, request, signal)
-      : readElements(bulk, key, request));
-    const stored = listEntryStarts(type, value);
-    const toEntry = (start: number) => readEntryAt(type, value, start);
-    const unseen = type === "hash" || type === "set" ? seen.selectNew(value, stored) : undefined;
-    const starts = unseen?.starts ?? stored;
+    const { collection, read } = this;
+    const reader = await collection.openReader(signal);
+    this.pending ??= await read.next(reader);
+    const page = this.pending;
+    const { type, value, starts, index = 0 } = page;
     const search = this.getRequest();
     let contents: readonly Content[] = [];
-    // A mask needs the repeated entry, too: it may name the next one.
-    if (search.filter.mask || isLong || !isPlain(key, value, collection.decoder))
-      contents = (await this.contents.build(starts.map(toEntry), first, signal)).slice(repeated);
-    else if (!lacksLiteral(value, findTextLiteral(search.filter)))
-      contents = this.contents.buildPlain(value, starts.slice(repeated), this.read, search);
-    const length = Math.max(0, starts.length - repeated);
-    unseen?.remember();
-    this.cursor = cursor;
-    this.read += length;
-    this.last = type === "list" || type === "zset" ? stored.slice(-1).map(toEntry)[0] : undefined;
-    // What is appended to a list meanwhile could keep the search from ever ending.
-    const isEnd = cursor === undefined || (batch.type === "list" && total !== undefined && this.read >= total);
-    const isOff = isEnd && total !== undefined && (this.read < total || (this.read > total && seen.isFull));
+    if (search.filter.mask || page.longFields || !isPlain(reader.key, value, collection.decoder)) {
+      const before = search.filter.mask && this.last ? [this.last] : [];
+      const entries = [...before, ...(await addLongFields(reader, page))];
+      contents = (await this.contents.build(entries, index - before.length, signal)).slice(before.length);
+    } else if (!lacksLiteral(value, findTextLiteral(search.filter)))
+      contents = this.contents.buildPlain(value, starts, index, search);
+    const end = starts.at(-1);
+    this.last = page.index === undefined || end === undefined ? undefined : readEntryAt(type, value, end);
+    this.pending = undefined;
     return {
       contents,
       hasEntries: true,
-      ruledOut: length - contents.length,
-      bytes: value.length,
-      gaps: isOff || (last && !isSame(last, stored.slice(0, 1).map(toEntry)[0])) ? [CHANGED] : [],
-      ...(!isEnd && { next: (inner) => this.next(inner), nextSize: MAX_VALUE_BYTES }),
+      ruledOut: starts.length - contents.length,
+      bytes: starts.length ? value.length : 0,
+      // A search may end before the read does, so the shift of a list is reported at once.
+      gaps: (read.isDone && !read.isIntact) || (type === "list" && page.isShifted) ? [gap(SHIFTED)] : [],
+      ...(!read.isDone && { next: (inner) => this.next(inner), nextSize: MAX_VALUE_BYTES }),
     };
   }
 }
 
-/** The next fields of a hash, with a request for each long value. One that is too long is a null. */
-async function readLongFields(
-  { route, key }: SearchedCollection,
-  request: ElementRequest,
-  signal: AbortSignal,
-): Promise<Omit<Elements, "length">> {
-  const reader = new KeyReader(route, key.db, key.key, signal);
-  const { entries, cursor } = await readBatch(reader, { ...request, namesOnly: true, scans: true });
-  const strings: (Buffer | null)[] = [];
+/** The entries of a page, with a request for each value that it has left out. One that is too long stays out. */
+async function addLongFields(reader: KeyReader, page: Page): Promise<readonly TextEntry[]> {
+  const entries = toTextEntries(page);
   let room = MAX_LONG_BYTES;
-  for (const { name, content } of entries) {
-    if (typeof content !== "number") strings.push(name, content);
-    else if (content > Math.min(room, MAX_VALUE_BYTES)) strings.push(name, null);
-    else {
-      room -= content;
-      strings.push(name, (await readLongField(reader, name, content)) ?? null);
-    }
+  for (const [at, [name]] of entries.entries()) {
+    const length = page.longFields?.get(name);
+    if (length === undefined || length > Math.min(room, MAX_VALUE_BYTES)) continue;
+    room -= length;
+    const value = await readLongField(reader, fromLatin1(name), length);
+    if (value) entries[at] = [name, value.toString("latin1")];
   }
-  return { value: encodeReply(strings), cursor };
+  return entries;
 }
-
-const isSame = (one: TextEntry, other: TextEntry | undefined): boolean => one[0] === other?.[0] && one[1] === other[1];

@@ -6,11 +6,12 @@ import { ifRefused } from "../client/refusals";
 import { numberIn } from "../client/replies";
 import { MAX_NAMES } from "../documents/collections";
 import { pinned } from "../replicas/pins";
-import { type ElementRequest, findLastId, hasLongFields, readElements } from "../values/elements";
 import { ReplyReader } from "../values/encoding";
+import { readEntryAt } from "../values/entries";
 import { MAX_MEMBER_BYTES } from "../values/json-text";
-import { elementsAtOnce, KeyReader } from "../values/key-reader";
-import { TYPES } from "../values/types";
+import { elementsAtOnce } from "../values/key-reader";
+import { type PageRequest, readPage } from "../values/pages";
+import { COLLECTIONS, isUnordered } from "../values/types";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
 import type { SearchedCollection } from "./read-entries";
 
@@ -19,15 +20,15 @@ import type { SearchedCollection } from "./read-entries";
  * takes ten times as long as reading them. From the first that may have it, the document is searched.
  */
 export async function skipPieces(
-  { key: { db, key }, route, openBulk, decoder, namesOnly }: SearchedCollection,
+  { key: { key }, getPin, openReader, decoder, namesOnly }: SearchedCollection,
   type: CollectionType,
   getFilter: () => SearchFilter,
   readFrom: ReadFromPiece,
   opening: AbortSignal,
 ): Promise<Part | undefined> {
   if (!findTextLiteral(getFilter())) return undefined;
-  const reader = new KeyReader(route, db, key, opening);
-  const total = await reader.length(TYPES[type]?.length ?? "");
+  const reader = await openReader(opening);
+  const total = await reader.length(COLLECTIONS[type].length);
   if (!total) return undefined;
   // The document of such a hash is sorted, and asks for the length of each field.
   const isSorted = type === "hash" && total <= MAX_NAMES;
@@ -37,23 +38,22 @@ export async function skipPieces(
   }
 
   /** @param piece the part of the document that begins at the cursor, after `skipped` entries */
-  async function readNext(request: ElementRequest, piece: string, skipped: number, signal: AbortSignal): Promise<Part> {
-    const bulk = await openBulk(signal);
-    const isLong = type === "hash" && namesOnly && (await hasLongFields(bulk, key, request));
-    const elements = isLong ? undefined : await readElements(bulk, key, request).catch(ifRefused);
-    if (!elements || !canSkip(elements.value)) return readFrom(isSorted ? "" : pinned(piece, route.pin), signal);
-    const { value, cursor, length } = elements;
+  async function readNext(request: PageRequest, piece: string, skipped: number, signal: AbortSignal): Promise<Part> {
+    const page = await readPage(await openReader(signal), request).catch(ifRefused);
+    if (!page || page.longFields || page.isShifted || !canSkip(page.value))
+      return readFrom(isSorted ? "" : pinned(piece, getPin()), signal);
+    const { value, cursor, starts } = page;
     if (cursor === undefined) return { contents: [], bytes: value.length };
-    const isScanned = type === "hash" || type === "set";
-    const next = isScanned
-      ? `${cursor}@${skipped + length}`
+    const passed = skipped + starts.length;
+    const next = isUnordered(type)
+      ? `${cursor}@${passed}`
       : type === "stream"
-        ? `after-${findLastId(value)}`
+        ? `after-${readEntryAt(type, value, starts.at(-1) as number)[0]}`
         : cursor;
     return {
       contents: [],
       bytes: value.length,
-      next: (inner) => readNext({ ...request, cursor }, next, skipped + length, inner),
+      next: (inner) => readNext({ ...request, cursor }, next, passed, inner),
       nextSize: MAX_VALUE_BYTES,
     };
   }
@@ -61,7 +61,7 @@ export async function skipPieces(
   const canSkip = (value: Buffer) =>
     lacksLiteral(value, findTextLiteral(getFilter())) && isPlain(key, value, decoder) && !hasLongMember(value);
 
-  return readNext({ type, count: await elementsAtOnce(reader, total) }, "", 0, opening);
+  return readNext({ type, count: await elementsAtOnce(reader, total), omitsLongFields: namesOnly }, "", 0, opening);
 }
 
 /** A hash with more memory for each field may have a huge one. */

@@ -6,15 +6,13 @@ import type { SearchRequest } from "../../../core/contract/search";
 import { keyValue } from "../../kit/names/name-address";
 import { findFieldScreen } from "../../kit/search/field-screen";
 import type { Part, PrefetchedCollection } from "../../kit/search/reading";
-import { writeStreamEntry } from "../documents/stream";
-import { countEntries, fromLatin1, listEntries, listEntryStarts, type TextEntry } from "../values/elements";
-import { listJson, scoredJson } from "../values/json-text";
-import { KeyReader, MAX_PIECE_LENGTH } from "../values/key-reader";
+import { MAX_PIECE_LENGTH, PieceWriter } from "../documents/piece-writer";
+import { compareNames, countEntries, listEntries, listEntryStarts, type TextEntry } from "../values/entries";
+import { MemberWriter } from "../values/member-writer";
+import { isUnordered } from "../values/types";
 import { EntryContents } from "./entry-contents";
 import { PlainDocument, projectHash } from "./plain-document";
 import { findTextLiteral, isPlain, lacksLiteral } from "./plain-elements";
-
-const NO_SERVER = { batch: async () => [] };
 
 /** A collection that was read whole, as a search sees it. */
 export class SmallCollection implements PrefetchedCollection {
@@ -56,24 +54,10 @@ export class SmallCollection implements PrefetchedCollection {
   /** The same bytes as `readKey` gives. Undefined if that may have several pieces. */
   async read(signal: AbortSignal): Promise<DocumentPart | undefined> {
     const { type, key } = this;
-    const reader = new KeyReader(NO_SERVER, 0, Buffer.from(key), signal, this.decoder);
-    const entries = this.listShown();
-    const lines: string[] = [];
-    let room = MAX_PIECE_LENGTH / 2;
-    for (const entry of entries) {
-      const [first, second = ""] = entry;
-      const json = await (type === "stream"
-        ? writeStreamEntry(reader, first, entry.slice(1).map(fromLatin1))
-        : reader.member(fromLatin1(type === "hash" ? second : first)));
-      room -= json.length;
-      if (room < 0) return undefined;
-      lines.push(type === "zset" ? scoredJson(json, second) : json);
-    }
-    const json =
-      type === "hash"
-        ? await reader.pairs(entries.map(([name], at) => [fromLatin1(name), lines[at] as string]))
-        : listJson(lines);
-    const bytes = Buffer.from(`${json}\n`);
+    const writer = new PieceWriter(new MemberWriter(Buffer.from(key), signal, this.decoder), type);
+    await writer.fill(this.listShown());
+    if (writer.length > MAX_PIECE_LENGTH / 2) return undefined;
+    const bytes = Buffer.from(`${await writer.toJson()}\n`);
     if (bytes.length >= MAX_PIECE_LENGTH) return undefined;
     return { bytes, source: keyValue(key), language: "json", hasEntries: true };
   }
@@ -89,7 +73,6 @@ export class SmallCollection implements PrefetchedCollection {
   /** The entries in the order of the document. */
   private listShown(): readonly TextEntry[] {
     const entries = listEntries(this.type, this.value);
-    const isSorted = this.type === "hash" || this.type === "set";
-    return isSorted ? entries.sort((one, other) => (one[0] < other[0] ? -1 : 1)) : entries;
+    return isUnordered(this.type) ? entries.sort(compareNames) : entries;
   }
 }

@@ -3,7 +3,7 @@ import { type Failure, isFailure } from "../../../core/failure";
 import type { ByteList } from "../../kit/names/byte-list";
 import { numberAt, textAt } from "../values/bulk-reader";
 import { formatBytes } from "../values/byte-text";
-import { listEntries } from "../values/elements";
+import { listEntries } from "../values/entries";
 import { readShortStrings, readTypes, readValues } from "../values/small-values";
 import { isCollection } from "../values/types";
 import type { ExportScope } from "./export-scope";

@@ -9,7 +9,7 @@ import type { TextCommand } from "../client/mixed-pipeline";
 import { isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage, unexpected } from "../client/replies";
 import type { BulkReader } from "../values/bulk-reader";
-import type { TextEntry } from "../values/elements";
+import type { TextEntry } from "../values/entries";
 import { formatElement } from "./key-line";
 import { sendPipeline } from "./pipeline";
 import { listFeatures } from "./target-features";

@@ -2,10 +2,12 @@ import { isFailure } from "../../../core/failure";
 import { aboutKey, type Command } from "../allowed";
 import { arrayIn, bigIn, bytesIn, numberIn, pairsIn, type Reply, textIn } from "../client/replies";
 import type { BulkReader } from "../values/bulk-reader";
-import { fromLatin1, listEntries, type TextEntry } from "../values/elements";
-import { type KeyReader, MAX_ELEMENTS } from "../values/key-reader";
+import { fromLatin1, listEntries, type TextEntry, toTextEntries } from "../values/entries";
+import type { KeyReader } from "../values/key-reader";
 import { type EntryId, entryIdIn, formatEntryId } from "../values/stream-ids";
-import { joinElements, readElementPages } from "./export-pages";
+import { MAX_ELEMENTS } from "../values/types";
+import { WholeRead } from "../values/whole-read";
+import { joinElements, type Pieces } from "./export-pieces";
 import {
   type Delivery,
   formatStreamEntry,
@@ -90,17 +92,19 @@ export async function formatSmallStreams(
   });
 }
 
-/** The JSON for each line of a stream, up to the ID that is last now. Returns whether it has all entries that it had. */
-export async function* readStreamPieces(bulk: BulkReader, reader: KeyReader): AsyncGenerator<string, boolean> {
+/** The JSON for each line of a stream, up to the ID that is last now. */
+export async function* readStreamPieces(reader: KeyReader): Pieces {
   const info = parseInfo(await reader.ask(...INFO));
   const lists = info.groups
     .filter(({ pendingCount }) => pendingCount > 0)
     .map((group) => new PendingList(reader, group));
+  const read = await WholeRead.begin(reader, { type: "stream", total: info.length, end: formatEntryId(info.lastId) });
   let length = 0;
   async function* formatPages() {
-    for await (const page of readElementPages(bulk, reader.key, "stream", formatEntryId(info.lastId))) {
-      length += page.length;
-      yield* mergePending(page.map(toEntry), lists, entryIdIn(page.at(-1)?.[0]));
+    for await (const page of read.readAll(reader)) {
+      const entries = toTextEntries(page);
+      length += entries.length;
+      yield* mergePending(entries.map(toEntry), lists, entryIdIn(entries.at(-1)?.[0]));
     }
     yield* mergePending([], lists, info.lastId);
   }
@@ -110,8 +114,14 @@ export async function* readStreamPieces(bulk: BulkReader, reader: KeyReader): As
     state = "";
   }
   if (state) yield `[]${state}`;
-  return length === info.length;
+  return read.isIntact && (length === info.length || isSameStream(info, parseInfo(await reader.ask(...INFO))));
 }
+
+/** Whether a stream that has lost entries was trimmed, and not replaced. The counters of a new one begin again. */
+const isSameStream = (before: FullInfo, after: FullInfo): boolean =>
+  after.lastId >= before.lastId &&
+  (after.entriesAdded === undefined ||
+    (after.entriesAdded > after.length && after.entriesAdded >= (before.entriesAdded ?? 0n)));
 
 /** Formats entries with their deliveries up to an ID, and between them the deleted entries that are still pending. */
 async function* mergePending(

@@ -3,6 +3,7 @@ import type { ExportPage, ExportRequest } from "../../../core/contract/transfer"
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
+import { plural } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
 import { DigestMap } from "../../kit/transfer/digest-map";
@@ -13,6 +14,7 @@ import type { IdleTimeKeeper } from "../keys/idle-times";
 import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../keys/key-walk";
 import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
 import { BulkReader } from "../values/bulk-reader";
+import { countEvicted, findReplyRoom } from "../values/reply-room";
 import { BATCH_KEYS, exportBatch } from "./export-batch";
 import { exportKey } from "./export-key";
 import { ExportScope } from "./export-scope";
@@ -25,6 +27,8 @@ export class KeyExport {
   /** SCAN may repeat keys, places may overlap, and a key may have several hits. */
   private readonly seen = new DigestMap();
   private readonly accepted = new Set<string>();
+  /** The counter of evicted keys before the first read, for each node that evicts. */
+  private readonly evictedBefore = new Map<ServerNode, number>();
   private readonly targets: readonly RedisTarget[];
   private readonly namesDatabases: boolean;
 
@@ -41,6 +45,20 @@ export class KeyExport {
   }
 
   async *read(): AsyncGenerator<ExportPage> {
+    yield* this.readKeys();
+    let evicted = 0;
+    for (const [node, before] of this.evictedBefore)
+      evicted += (await countEvicted(node, this.opened.home, this.signal)) - before;
+    if (evicted <= 0) return;
+    const why = plural(
+      evicted,
+      "The server evicted 1 key meanwhile, which may be missing.",
+      "The server evicted {0} keys meanwhile, which may be missing.",
+    );
+    yield { lines: [], items: 0, gaps: [gap(why)] };
+  }
+
+  private async *readKeys(): AsyncGenerator<ExportPage> {
     const { hits, isCheckpoint } = this.request;
     if (hits) {
       // The hit of an entry stands for its key.
@@ -64,7 +82,7 @@ export class KeyExport {
         locate,
       ))
         for (const batch of chunks(keys, BATCH_KEYS)) {
-          const scope = this.openScope(node, db);
+          const scope = await this.openScope(node, db);
           yield* this.readBatches(scope, [ByteList.of(batch)]);
           const missing = mustExist ? scope.missing.map(keyNotFound) : [];
           if (missing.length === targets.length) throw missing[0];
@@ -83,7 +101,7 @@ export class KeyExport {
       send: ({ node, db }, command, inner) => node.scan(1, db, command, inner),
     });
     while (!walk.isDone) {
-      const scope = this.openScope((await walk.findPart(signal)).node, walk.db);
+      const scope = await this.openScope((await walk.findPart(signal)).node, walk.db);
       const first = await this.listBatch(walk, scope).catch((error: unknown) => {
         // Without INFO, the databases are guessed.
         if (gaps.length === 0 || !hasCode(error, "notFound")) throw error;
@@ -119,7 +137,7 @@ export class KeyExport {
       const results = await Promise.all(batches.map((keys) => exportBatch(scope, keys)));
       for (const { page, alone } of results) {
         yield page;
-        for (const key of alone) yield* exportKey(scope, key);
+        for (const key of alone) yield* exportKey(scope, key, this.request.isCheckpoint);
       }
       batches = results.map(({ deferred }) => deferred).filter(({ length }) => length > 0);
     }
@@ -133,7 +151,10 @@ export class KeyExport {
     return fresh;
   }
 
-  private openScope(node: ServerNode, db: number): ExportScope {
+  private async openScope(node: ServerNode, db: number): Promise<ExportScope> {
+    const { home } = this.opened;
+    if (!this.evictedBefore.has(node) && Number.isFinite(await findReplyRoom(node, home, this.signal)))
+      this.evictedBefore.set(node, await countEvicted(node, home, this.signal));
     const bulk = new BulkReader(this.opened.deployment, node, db, this.accepted, this.signal);
     return new ExportScope(this.opened, bulk, this.namesDatabases ? db : undefined, this.startedAt);
   }

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { isRecord } from "../../../core/is-record";
 import { tryParse } from "../../kit/transfer/lines";
 import { formatBytes } from "../values/byte-text";
-import { fromLatin1, type TextEntry } from "../values/elements";
+import { fromLatin1, type TextEntry } from "../values/entries";
 import { refuseField, requireBytes, requireFields, requireFlag, requireInteger, requireList } from "./line-fields";
 import { parseStreamEntry, parseStreamState, STREAM_FIELDS, type StreamEntry, type StreamState } from "./stream-line";
 

@@ -6,7 +6,7 @@ import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
 import { redirection, replyFailure } from "../client/replies";
 import { findKeyArgument } from "../permits/imports";
-import { fromLatin1 } from "../values/elements";
+import { fromLatin1 } from "../values/entries";
 import { encodeCommands, type PlainValues } from "./encode-commands";
 import { listStrings } from "./plain-reader";
 

@@ -6,7 +6,7 @@ import { type Identity, isFrom, knowsFieldTtls } from "../client/identity";
 import { refusalText } from "../client/refusals";
 import type { RedisEditContext } from "../keys/edit-context";
 import { TEMPORARY_MARK } from "../permits/imports";
-import { fromLatin1 } from "../values/elements";
+import { fromLatin1 } from "../values/entries";
 import type { KeyLine } from "./key-line";
 
 export type TargetFeatures = ReturnType<typeof listFeatures>;

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { computeSlot, SLOTS } from "../client/cluster";
 import { TEMPORARY_MARK } from "../permits/imports";
-import { fromLatin1 } from "../values/elements";
+import { fromLatin1 } from "../values/entries";
 
 const NEUTRAL = "0000";
 

@@ -10,6 +10,8 @@ import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused } from "../client/refusals";
 import { bytesIn, redirection, replyFailure } from "../client/replies";
 import { encodeReply } from "./encoding";
+import { KeyReader, PAGE_BYTES } from "./key-reader";
+import { findReplyRoom } from "./reply-room";
 
 /** One reply for each key, in the form of `KeyPipeline`. */
 export interface BulkReplies {
@@ -24,7 +26,17 @@ export interface TimedReplies extends BulkReplies {
   readonly receivedAt: number;
 }
 
-/** Sends one command for each of many keys of one database, for searches, counts and marks. */
+interface SendOptions {
+  /** see `KeyPipeline` */
+  readonly fields?: ByteList;
+  /** The expected bytes of the reply for a key, if it is more than a number or a word. */
+  readonly sizeAt?: (index: number) => number;
+}
+
+/** Bytes of a command beside its key, and of a short reply. */
+const COMMAND_BYTES = 48;
+
+/** Sends one command for each of many keys of one database, for searches, counts, marks and exports. */
 export class BulkReader {
   private queue: Promise<unknown> = Promise.resolve();
 
@@ -50,20 +62,32 @@ export class BulkReader {
     return result;
   }
 
-  /** The encoded reply for one key. Rejects with an error of the server, too. */
-  async ask(key: Buffer, command: Command): Promise<Buffer> {
-    const { list, failures } = await this.send(command, ByteList.of([key]));
-    if (failures.size) throw failures.get(0);
-    return list.at(0);
+  /** A reader of one key, whose pages take the same fast path. */
+  open(key: Buffer): KeyReader {
+    return new PipelinedKeyReader(this, key);
   }
 
-  /** @param fields see `KeyPipeline` */
-  async send(command: Command, keys: ByteList, fields?: ByteList): Promise<TimedReplies> {
-    const exchange = async () => ({
-      sentAt: Date.now(),
-      ...(await this.exchange(command, keys, fields)),
-      receivedAt: Date.now(),
-    });
+  /** How many bytes of responses about these keys may be requested at once. A replica evicts nothing by itself. */
+  async findRoom(_keys: ByteList): Promise<number> {
+    return this.findRoomAt(this.node);
+  }
+
+  protected async findRoomAt(node: BulkReader["node"]): Promise<number> {
+    return node?.hostPort ? findReplyRoom(node, this.db, this.signal) : Number.POSITIVE_INFINITY;
+  }
+
+  /** Sends a command for each key: in one pipeline, or in as many as the server has room for. */
+  async send(command: Command, keys: ByteList, { fields, sizeAt }: SendOptions = {}): Promise<TimedReplies> {
+    const exchange = async () => {
+      const room = keys.length > 1 ? await this.findRoom(keys) : Number.POSITIVE_INFINITY;
+      const sentAt = Date.now();
+      if (room === Number.POSITIVE_INFINITY)
+        return { sentAt, ...(await this.exchange(command, keys, fields)), receivedAt: Date.now() };
+      const parts: BulkReplies[] = [];
+      for (const indexes of splitBySize(keys.length, (at) => COMMAND_BYTES + keys.size(at) + (sizeAt?.(at) ?? 0), room))
+        parts.push(await this.exchange(command, keys.select(indexes), fields?.select(indexes)));
+      return { sentAt, ...concatReplies(parts), receivedAt: Date.now() };
+    };
     if (keys.length === 0) return exchange();
     const replies = await this.inTurn(exchange);
     // Lets the next request leave before the caller goes on.
@@ -111,6 +135,53 @@ export class BulkReader {
     const toFailure = (message: string) => getOrCreate(known, message, () => replyFailure(message, server));
     return new Map([...errors].map(([index, message]) => [index, toFailure(message)]));
   }
+}
+
+class PipelinedKeyReader extends KeyReader {
+  private readonly keys: ByteList;
+
+  constructor(
+    private readonly bulk: BulkReader,
+    key: Buffer,
+  ) {
+    super(bulk.deployment, bulk.db, key, bulk.signal);
+    this.keys = ByteList.of([key]);
+  }
+
+  override async askEncoded(command: Command): Promise<Buffer> {
+    const { list, failures } = await this.bulk.send(command, this.keys);
+    if (failures.size) throw failures.get(0);
+    return list.at(0);
+  }
+
+  override async measureFields(fields: ByteList): Promise<readonly number[]> {
+    const { list } = await this.bulk.send(["HSTRLEN"], this.keys.select(new Array(fields.length).fill(0)), { fields });
+    return Array.from({ length: list.length }, (_, at) => numberAt(list, at) ?? 0);
+  }
+
+  override async limitBytes(wanted = PAGE_BYTES): Promise<number> {
+    return Math.min(wanted, await this.bulk.findRoom(this.keys));
+  }
+}
+
+/** Groups the indexes below `length` so that each group has at most `maxBytes`, or else one index. */
+function* splitBySize(length: number, sizeAt: (index: number) => number, maxBytes: number): Generator<number[]> {
+  for (let next = 0; next < length; ) {
+    const group = [next];
+    for (let bytes = sizeAt(next++); next < length && bytes + sizeAt(next) <= maxBytes; bytes += sizeAt(next++))
+      group.push(next);
+    yield group;
+  }
+}
+
+function concatReplies(parts: readonly BulkReplies[]): BulkReplies {
+  const failures = new Map<number, Failure>();
+  let offset = 0;
+  for (const part of parts) {
+    for (const [at, failure] of part.failures) failures.set(offset + at, failure);
+    offset += part.list.length;
+  }
+  return { list: ByteList.concat(parts.map(({ list }) => list)), failures };
 }
 
 export function toReplies(outcomes: readonly Outcome[]): BulkReplies {

@@ -3,7 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { showBeginning } from "../../../core/bytes";
 import { parseLineBytes, toLineBytes, tryParse } from "../../kit/transfer/lines";
-import { fromLatin1 } from "./elements";
+import { fromLatin1 } from "./entries";
 
 const UNESCAPED = /^[ !#-[\]-~]*$/;
 const NOT_ASCII = /[^ -~\t\r\n]/;

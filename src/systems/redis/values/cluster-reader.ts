@@ -16,6 +16,16 @@ export class ClusterReader extends BulkReader {
     super(route, undefined, db, accepted, signal);
   }
 
+  /** That of the fullest shard. One that fails is reported when its keys are read. */
+  override async findRoom(keys: ByteList): Promise<number> {
+    const { route, signal } = this;
+    const primaries = new Set(keys.toArray().map(await route.locate(signal)));
+    const rooms = await Promise.all(
+      [...primaries].map((primary) => this.findRoomAt(route.at(primary)).catch(orFailure(signal))),
+    );
+    return Math.min(...rooms.filter((room) => typeof room === "number"));
+  }
+
   protected override async sendAccepted(command: Command, keys: ByteList, fields?: ByteList): Promise<BulkReplies> {
     const { route, signal } = this;
     const findPrimary = await route.locate(signal);

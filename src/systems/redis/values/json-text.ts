@@ -49,6 +49,9 @@ export function numberJson(digits: string): string {
   return /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/.test(digits) ? digits : JSON.stringify(digits);
 }
 
+/** Reads a score as the server writes it. */
+export const parseScore = (written: string): number => Number(written.replace("inf", "Infinity"));
+
 /** A score as the server reads it. */
 export const scoreText = (score: number): string =>
   Number.isFinite(score) ? (Object.is(score, -0) ? "-0" : `${score}`) : score > 0 ? "+inf" : "-inf";

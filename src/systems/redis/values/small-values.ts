@@ -1,17 +1,15 @@
 // Reads the stored bytes of many keys, for searches, counts and marks. Each response has a known bound before it is
-// requested. What is too large for that is read with `readElements`.
+// requested. What is too large for that is read with `whole-read.ts`.
 import { type Failure, hasCode } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
 import { type BulkReader, type BulkReplies, numberAt } from "./bulk-reader";
 import { ReplyReader } from "./encoding";
-import { MAX_ELEMENTS } from "./key-reader";
-import { GET_JSON, TYPES } from "./types";
+import { COLLECTIONS, isCollection, isUnordered, MAX_ELEMENTS, MAX_STRING_BYTES, TYPES } from "./types";
 
-/** Max size in the server's memory of a collection, and max length of a string, that is read with one command. */
+/** Max size in the server's memory of a collection that is read with one command. */
 const MAX_COLLECTION_BYTES = 128 * 1024;
-const MAX_STRING_BYTES = 1024 * 1024;
 /** Max expected bytes of one pipeline, and the bytes of values after which a call sends no further one. */
 const MAX_PIPELINE_BYTES = 4 * 1024 * 1024;
 const MAX_TOTAL_BYTES = 8 * 1024 * 1024;
@@ -19,24 +17,13 @@ const MAX_TOTAL_BYTES = 8 * 1024 * 1024;
 const MAX_UNMEASURED_ELEMENTS = 100;
 const ASSUMED_BYTES = 16 * 1024;
 
-/** Reads a whole value within these limits. */
-export const READS: ReadonlyMap<string, Command> = new Map([
-  ["string", ["GETRANGE", "0", `${MAX_STRING_BYTES}`]],
-  ["hash", ["HSCAN", "0", "COUNT", `${MAX_ELEMENTS}`]],
-  ["set", ["SSCAN", "0", "COUNT", `${MAX_ELEMENTS}`]],
-  ["list", ["LRANGE", "0", `${MAX_ELEMENTS - 1}`]],
-  ["zset", ["ZRANGE", "0", `${MAX_ELEMENTS - 1}`, "WITHSCORES"]],
-  ["stream", ["XRANGE", "-", "+", "COUNT", `${MAX_ELEMENTS}`]],
-  ["ReJSON-RL", GET_JSON],
-]);
-
 /** By default the server samples five elements, and would overlook a huge one among the others. */
 const EXACT_MEMORY: Command = ["MEMORY", "USAGE", "SAMPLES", `${MAX_ELEMENTS}`];
 /** How the last reply of HSCAN or SSCAN begins: with the cursor 0. */
 const LAST_STEP = Buffer.from("*2\r\n$1\r\n0\r\n");
 const ONE_EMPTY_STRING = Buffer.from("*1\r\n$0\r\n\r\n");
 /** Equal constants are compared without looking at their characters. */
-const TYPE_NAMES = new Map([...READS.keys()].map((type) => [type, type]));
+const TYPE_NAMES = new Map(Object.keys(TYPES).map((type) => [type, type]));
 
 /**
  * The bytes of a string or a JSON key, or all elements of a collection as an encoded array in the server's order. They
@@ -44,7 +31,7 @@ const TYPE_NAMES = new Map([...READS.keys()].map((type) => [type, type]));
  * - "large": it has to be read in parts.
  * - "deferred": the call had no room left. Every call decides on at least one key.
  * - "changed": it was deleted after its type was read.
- * - undefined: its type is not in `READS`.
+ * - undefined: its type cannot be read.
  */
 export type StoredValue = Buffer | "large" | "deferred" | "changed" | Failure | undefined;
 
@@ -77,7 +64,11 @@ export async function readShortStrings(
   // GETRANGE on another type would count in the server's error statistics.
   const strings = new ByteList(keys.bytes);
   for (let at = 0; at < keys.length; at++) if (types[at] === "string") strings.push(keys.start(at), keys.end(at));
-  const { list: read } = await bulk.send(["GETRANGE", "0", `${maxBytes}`], strings);
+  // Where the longest possible response has no room, the real lengths allow larger pipelines.
+  const isTight = strings.length * maxBytes > (await bulk.findRoom(strings));
+  const lengths = isTight ? (await bulk.send(["STRLEN"], strings)).list : undefined;
+  const sizeAt = (at: number) => Math.min(maxBytes, (lengths && numberAt(lengths, at)) ?? maxBytes);
+  const { list: read } = await bulk.send(["GETRANGE", "0", `${maxBytes}`], strings, { sizeAt });
   if (strings.length === keys.length) return read;
   const values = new ByteList(read.bytes);
   for (let at = 0, next = 0, end = 0; at < keys.length; at++) {
@@ -94,22 +85,24 @@ export async function readValues(
   keys: ByteList,
   types: readonly string[],
 ): Promise<readonly StoredValue[]> {
-  const values = types.map((type): StoredValue => (READS.has(type) ? "deferred" : undefined));
+  const values = types.map((type): StoredValue => (TYPES[type]?.readSmall ? "deferred" : undefined));
   let room = MAX_TOTAL_BYTES;
   for (const [type, indexes] of groupBy(types.keys(), (index) => types[index] as string)) {
-    if (!READS.has(type) || room <= 0) continue;
+    if (!TYPES[type]?.readSmall || room <= 0) continue;
     const sizes = await measureValues(bulk, keys.select(indexes), type);
-    const maxBytes = type === "string" ? MAX_STRING_BYTES : MAX_COLLECTION_BYTES;
+    const maxBytes = Math.min(type === "string" ? MAX_STRING_BYTES : MAX_COLLECTION_BYTES, await bulk.findRoom(keys));
     for (let next = 0; next < indexes.length && room > 0; ) {
       const admitted: number[] = [];
+      const admittedSizes: number[] = [];
       for (let bytes = 0; next < indexes.length && bytes < MAX_PIPELINE_BYTES; next++) {
         const size = sizes[next] ?? Number.POSITIVE_INFINITY;
         values[indexes[next] as number] = "large";
         if (size > maxBytes) continue;
         admitted.push(indexes[next] as number);
+        admittedSizes.push(size);
         bytes += size;
       }
-      const read = await readAdmitted(bulk, keys.select(admitted), type);
+      const read = await readAdmitted(bulk, keys.select(admitted), type, (at) => admittedSizes[at] as number);
       for (let at = 0; at < read.values.length; at++) values[admitted[at] as number] = read.values[at];
       room -= read.bytes;
     }
@@ -148,7 +141,7 @@ async function measureHashes(bulk: BulkReader, keys: ByteList): Promise<readonly
     if (list.size(at)) new ReplyReader(list.bytes, list.start(at)).listStrings(fields);
     while (owners.length < fields.length) owners.push(at);
   }
-  const { list: lengths } = await bulk.send(["HSTRLEN"], keys.select(owners), fields);
+  const { list: lengths } = await bulk.send(["HSTRLEN"], keys.select(owners), { fields });
   for (const [at, owner] of owners.entries())
     sums[owner] = (sums[owner] as number) + (numberAt(lengths, at) ?? Number.POSITIVE_INFINITY);
   return sums;
@@ -162,9 +155,10 @@ async function readAdmitted(
   bulk: BulkReader,
   keys: ByteList,
   type: string,
+  sizeAt: (index: number) => number,
 ): Promise<{ readonly values: readonly StoredValue[]; readonly bytes: number }> {
   // A value may have grown meanwhile, or be compressed in the server's memory.
-  const replies = await bulk.send(READS.get(type) as Command, keys).catch(ifTooLarge);
+  const replies = await bulk.send(TYPES[type]?.readSmall as Command, keys, { sizeAt }).catch(ifTooLarge);
   if (!replies) return { values: [], bytes: MAX_TOTAL_BYTES };
   const { list, failures } = replies;
   const values: StoredValue[] = [];
@@ -185,11 +179,11 @@ function toValue(type: string, list: ByteList, index: number): StoredValue {
   if (type === "string") return size > MAX_STRING_BYTES ? "large" : list.at(index);
   if (size === 0) return "changed";
   if (size > 2 * MAX_COLLECTION_BYTES) return "large";
-  if (type === "ReJSON-RL") return list.at(index);
+  if (!isCollection(type)) return list.at(index);
   let start = list.start(index);
-  if (type === "hash" || type === "set")
+  if (isUnordered(type))
     for (let at = 0; at < LAST_STEP.length; at++) if (list.bytes[start++] !== LAST_STEP[at]) return "large";
   const length = new ReplyReader(list.bytes, start).readLength();
-  if (length >= MAX_ELEMENTS * (type === "zset" || type === "hash" ? 2 : 1)) return "large";
+  if (length >= MAX_ELEMENTS * COLLECTIONS[type].width) return "large";
   return length > 0 || type === "stream" ? list.bytes.subarray(start, list.end(index)) : "changed";
 }

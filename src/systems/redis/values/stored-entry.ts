@@ -1,7 +1,10 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { arrayIn, bytesIn, numberIn } from "../client/replies";
+import { fromLatin1, toTextEntries } from "./entries";
+import { shortestScore } from "./entry-target";
 import { type FieldValue, readFields } from "./hash-fields";
 import type { KeyReader } from "./key-reader";
+import type { Page } from "./pages";
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 
@@ -14,6 +17,21 @@ export interface StoredEntry {
   /** of a stream entry: names and values in turn */
   readonly fields?: readonly Buffer[];
   readonly position?: number;
+}
+
+/** The entries of a page, for a table. @param isDescending as in the request of the page */
+export function listStored(page: Page, isDescending = false): readonly StoredEntry[] {
+  const { type, index, longFields } = page;
+  return toTextEntries(page).map(([first, ...rest], at): StoredEntry => {
+    const [name, second] = [fromLatin1(first), rest[0] === undefined ? undefined : fromLatin1(rest[0])];
+    if (type === "stream") return { name, content: NO_BYTES, fields: rest.map(fromLatin1) };
+    if (index === undefined && type === "zset")
+      return { name, content: Buffer.from(shortestScore(second ?? NO_BYTES)) };
+    if (index === undefined) return { name, content: second ?? longFields?.get(first) ?? NO_BYTES };
+    if (type === "zset") return { name, content: second ?? NO_BYTES, position: index + at };
+    const position = isDescending ? index - at : index + at;
+    return { name: Buffer.from(`${position}`), content: name, position };
+  });
 }
 
 /** The content of one entry, as in `StoredEntry`; undefined if it does not exist. */

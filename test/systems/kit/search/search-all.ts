@@ -10,20 +10,20 @@ export async function searchAll(
   source: SearchSource | undefined,
   address: Address,
   query: SearchQuery,
-  { limit = 50, retries = 0 } = {},
+  { limit = 50, retries = 0, entries = false } = {},
 ) {
   assert.ok(source);
   const filter = compileFilter(query);
   const names: string[] = [];
   // A step without room for hits only returns the cursor, with which a failed first step can be repeated.
-  let step: SearchStep = await source.search(address, { filter, limit: 0 }, NEVER);
+  let step: SearchStep = await source.search(address, { filter, entries, limit: 0 }, NEVER);
   for (let left = retries; step.cursor !== undefined; ) {
     try {
-      step = await source.search(address, { filter, limit, cursor: step.cursor }, NEVER);
+      step = await source.search(address, { filter, entries, limit, cursor: step.cursor }, NEVER);
       names.push(...step.hits.map((hit) => Buffer.from(segmentBytes(hit.address.path.at(-1) ?? "")).toString()));
     } catch (error) {
       if (!isUnanswered(error) || left-- <= 0) throw error;
     }
   }
-  return { ...step, filter, names: names.sort(), why: say(step.why) };
+  return { ...step, filter, found: names, names: names.toSorted(), why: say(step.why) };
 }

@@ -6,8 +6,8 @@ import { formatElement, formatKeyLine, parseKeyLine } from "../../../../src/syst
 import { listStrings, PlainLineReader } from "../../../../src/systems/redis/transfer/plain-reader";
 import { PlainLineWriter } from "../../../../src/systems/redis/transfer/plain-writer";
 import { formatBytes, parseByteJson } from "../../../../src/systems/redis/values/byte-text";
-import { fromLatin1, listEntries } from "../../../../src/systems/redis/values/elements";
 import { encodeReply } from "../../../../src/systems/redis/values/encoding";
+import { fromLatin1, listEntries } from "../../../../src/systems/redis/values/entries";
 
 const RUNS = 600;
 const bytes = fc

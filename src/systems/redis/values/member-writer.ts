@@ -1,0 +1,85 @@
+import { isReadable, utf8 } from "../../../core/bytes";
+import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
+import { DECODED_MEMBER, decodesToItself } from "../../../core/decoded";
+import { decodedJson } from "../../../core/decoded-json";
+import { isJsonText } from "../../../core/json-layout";
+import { toBuffer } from "../../../core/stored-forms";
+import { isBase64Gzip, mayBeKryoNumber } from "../../../decoders/frameworks/location";
+import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
+import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
+import { keyValue } from "../../kit/names/name-address";
+import { bytesListIn, type Reply } from "../client/replies";
+import { decodedMemberJson, MAX_MEMBER_BYTES, memberJson, type Pair, pairsJson } from "./json-text";
+
+/** Printable ASCII that JSON does not escape, except gzip in Base64 and the bar of a PHP session. */
+const UNESCAPED = /^(?!H4sI)[ !#-[\]-{}~]*$/;
+
+/** Writes the members of one key as JSON. */
+export class MemberWriter {
+  /** whether the document contains binary or JSON members, undecoded */
+  hasEncodedMembers = false;
+  private readonly decoder?: DocumentDecoder;
+  private readonly rules?: Pick<ValueDecoder, "hasRule">;
+  private source?: ValueSource;
+  private hasRule?: boolean;
+  private isPacked?: boolean;
+
+  /** @param decoder decodes binary members; absent: the document shows their exact bytes */
+  constructor(
+    readonly key: Buffer,
+    signal: AbortSignal,
+    decoder?: ValueDecoder,
+  ) {
+    this.rules = decoder;
+    this.decoder = decoder && new DocumentDecoder(decoder, signal);
+  }
+
+  /** A member as JSON. */
+  async member(bytes: Uint8Array): Promise<string> {
+    if (!this.decoder) {
+      this.hasEncodedMembers ||=
+        !isReadable(bytes) || mayBeKryoNumber(bytes, { isCached: true }) || isBase64Gzip(bytes) || isJson(bytes);
+      return memberJson(bytes);
+    }
+    this.source ??= keyValue(this.key);
+    this.hasRule ??= this.rules?.hasRule(this.source);
+    const text = this.hasRule || bytes.length > MAX_MEMBER_BYTES ? "" : toBuffer(bytes).toString("latin1");
+    if (decodesToItself(text) && UNESCAPED.test(text)) return `"${text}"`;
+    return decodedMemberJson(bytes, await this.decoder.decode(bytes, this.source));
+  }
+
+  /** The member that a decoded stream entry has beside its fields, if some of them are packed. */
+  async unpacked(fields: readonly Reply[]): Promise<readonly Pair[]> {
+    const { decoder } = this;
+    this.isPacked ??= hasPackedFields(keyValue(this.key));
+    if (!this.isPacked) return [];
+    this.hasEncodedMembers ||= !decoder;
+    const source = { ...keyValue(this.key), role: "header" } as const;
+    const contents = decoder && (await unpackFields(bytesListIn(fields), (bytes) => decoder.decode(bytes, source)));
+    if (!contents) return [];
+    return [[Buffer.from(DECODED_MEMBER), decodedJson(contents, { indent: "    ", maxLength: MAX_MEMBER_BYTES })]];
+  }
+
+  /** The name of a field as JSON; undefined if decoding adds nothing. Rules do not apply to names. */
+  async decodeName(name: Uint8Array): Promise<string | undefined> {
+    const source = { ...keyValue(this.key), role: "header" } as const;
+    if (!mayBeEncoded(name, source, UNDECODED)) return undefined;
+    const decoding = await this.decoder?.decode(name, source);
+    this.hasEncodedMembers ||= !decoding;
+    return decoding && !isAsWritten(decoding) ? decodedMemberJson(name, decoding) : undefined;
+  }
+
+  /** Fields and values as JSON. The values are JSON already. */
+  async pairs(pairs: readonly Pair[], indent?: string): Promise<string> {
+    const source = { ...keyValue(this.key), role: "header" } as const;
+    const decoded = new Map<Uint8Array, string>();
+    for (const [name] of pairs.filter(([name]) => mayBeEncoded(name, source, UNDECODED))) {
+      const json = await this.decodeName(name);
+      if (json) decoded.set(name, json);
+    }
+    return pairsJson(pairs, indent, decoded);
+  }
+}
+
+const isJson = (bytes: Uint8Array): boolean =>
+  (bytes[0] === 0x7b || bytes[0] === 0x5b) && bytes.length <= MAX_MEMBER_BYTES && isJsonText(utf8(bytes) ?? "");
