@@ -30,6 +30,8 @@ export interface Position {
   readonly overlap?: number;
   /** true: some keys are arrays. They come last, since an array sorts by its smallest item but matches by any. */
   readonly hasArrays?: boolean;
+  /** true: `key` is a time, and not an `_id` */
+  readonly isTimed?: boolean;
 }
 
 export interface Entry {
@@ -53,6 +55,7 @@ export const REORDERED = gap(
 /** Limits for what a scan reads twice. One document would not show a shift among equal ones, as a view without `_id` has. */
 const MAX_OVERLAP = { documents: 200, bytes: 256 * 1024 };
 
+const TIME_TYPES: readonly number[] = [TYPE.date, TYPE.timestamp];
 const IS_ARRAY = { $type: TYPE.array };
 
 /** Reads the documents that match a query, batch by batch, each of them once. */
@@ -68,6 +71,18 @@ export class BatchReader {
 
   /** @param size the wanted number of documents. Those with one key stay together, so a batch can have more or fewer. */
   async read(position: Position, size: number): Promise<Batch> {
+    const isTimed = this.layout.kind === "timed";
+    // The layout is looked up again from time to time, and is a guess if the server is slow to tell it. A key of another
+    // layout would match nothing, which looks like the end.
+    const { key } = position;
+    // Cursors of release 0.4.0 lack `isTimed`.
+    const wasTimed = position.isTimed ?? (isTimed && TIME_TYPES.includes(key?.type ?? TYPE.null));
+    if (key && wasTimed !== isTimed) return { entries: [], gap: REORDERED };
+    const batch = await this.readInLayout(position, size);
+    return isTimed && batch.next ? { ...batch, next: { ...batch.next, isTimed } } : batch;
+  }
+
+  private async readInLayout(position: Position, size: number): Promise<Batch> {
     const { kind, isGrouped } = this.layout;
     if (position.scan) return this.scan(position, position.scan === "all" ? size : MAX_BATCH);
     if (kind === "natural") return this.scan({ scan: "all" }, size);

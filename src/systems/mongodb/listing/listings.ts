@@ -157,6 +157,7 @@ export function parseCursor(cursor: string | undefined): Cursor {
     scan: (["key", "all", "arrays"] as const).find((known) => known === scan),
     previous: previous || undefined,
     hasArrays: isTrue(valueAt(bytes, "hasArrays")) || undefined,
+    isTimed: isTrue(valueAt(bytes, "isTimed")) || undefined,
     ...{ skip, overlap, size, offset, returned },
   };
 }

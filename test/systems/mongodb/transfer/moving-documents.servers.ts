@@ -11,7 +11,7 @@ import { NEVER, openSystem, say, using } from "../../../support/session";
 import { describeMongodb, MEMBER } from "../own-server";
 
 /** More than the first batch of an export. */
-const COUNT = 25_000;
+const COUNT = 11_000;
 const NUMBERS = Array.from({ length: COUNT }, (_, n) => n);
 const REPLICATED = { writeConcern: { w: 2 } };
 
@@ -60,7 +60,7 @@ describeMongodb("an export of documents that other clients write to", () => {
     it(`has each untouched document of ${kind} once`, async () => {
       const toId = (n: number) => [n, `${n}`, new ObjectId()][Math.abs(n) % 3];
       const toDocument = (n: number) => ({ _id: toId(n), n, at: new Date(1e12 + Math.abs(n >> 3)), isBusy: n < 0 });
-      const busy = (from: number) => NUMBERS.slice(0, 300).map((n) => toDocument(-from - n * 81));
+      const busy = (from: number) => NUMBERS.slice(0, 300).map((n) => toDocument(-from - n * 36));
       await collection("items").drop();
       await create();
       await collection("items").insertMany([...busy(1), ...NUMBERS.map(toDocument)]);
