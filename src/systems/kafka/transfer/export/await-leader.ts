@@ -5,8 +5,8 @@ import type { CallContext, RunCall } from "../../call-context";
 import { DelayFailure } from "../../client/delays";
 
 /** By default, a cluster replaces a dead leader after 9 seconds, or after 18 with ZooKeeper. */
-const MIN_PATIENCE_MS = 30_000;
-const PATIENCE_IN_TIMEOUTS = 3;
+const MIN_WAIT_MS = 30_000;
+const WAIT_IN_TIMEOUTS = 3;
 const PAUSE_MS = 500;
 const LEADER_GONE: readonly FailureCode[] = [
   "closed",
@@ -34,7 +34,7 @@ export async function awaitLeader<T>(
       if (signal.aborted || !isFailure(error) || error instanceof DelayFailure || !LEADER_GONE.includes(error.code))
         throw error;
       failedAt = Math.min(failedAt, performance.now());
-      if (performance.now() - failedAt > Math.max(MIN_PATIENCE_MS, PATIENCE_IN_TIMEOUTS * timeout)) {
+      if (performance.now() - failedAt > Math.max(MIN_WAIT_MS, WAIT_IN_TIMEOUTS * timeout)) {
         // The address has worked, so the usual advice to correct or map it would mislead.
         const fix = text("The partition was readable when the export began. Check its brokers, and export again.");
         throw new Failure({ code: error.code, what: error.what, why: error.why, fix, cause: error });
