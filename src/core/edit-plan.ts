@@ -1,5 +1,6 @@
 import { clip } from "./bytes";
 import type { EditOutcome, EditPlan, Loss } from "./contract/edit";
+import type { RestoreWarning } from "./contract/restore";
 import { plural, type Text, text } from "./text";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
@@ -12,6 +13,10 @@ export function knownLoss(...what: readonly Text[]): Loss {
 
 /** @param why a full sentence that says why the amount is unknown */
 export const unknownLoss = (what: Text, why: Text): Loss => ({ kind: "unknown", what, why });
+
+/** The warnings of a restore, without those that do not apply. */
+export const toWarnings = (level: RestoreWarning["level"], texts: readonly (Text | false)[]): RestoreWarning[] =>
+  texts.flatMap((one) => (one ? { text: one, level } : []));
 
 export const NO_OUTCOME: EditOutcome = { done: [], failed: [], left: [], changed: [] };
 

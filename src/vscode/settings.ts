@@ -4,6 +4,7 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
+export const CHECKPOINT_BEFORE_FIRST_RUN = "changes.checkpointBeforeFirstRun";
 export const EXCLUDED_PLACES = "changes.exclude";
 
 /** Largest page of a tree: more rows would make the workbench stutter. */
@@ -35,7 +36,7 @@ export const settings = {
   /** the profiles and places that are marked before a debug session */
   markOnDebug: (): readonly string[] => readEntries(MARK_ON_DEBUG),
   /** true: a run first saves a checkpoint of its places, unless there is one */
-  checkpointBeforeFirstRun: (): boolean => read<boolean>("changes.checkpointBeforeFirstRun", false),
+  checkpointBeforeFirstRun: (): boolean => read<boolean>(CHECKPOINT_BEFORE_FIRST_RUN, false),
   /** the places that the Changes panel leaves out */
   excludedPlaces: (): readonly string[] => readEntries(EXCLUDED_PLACES),
   of: <T extends string | number | boolean>(system: string, name: string, fallback: T): T =>

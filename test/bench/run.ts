@@ -31,6 +31,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   live: () => import("./live/live"),
   matrix: () => import("./matrix/matrix"),
   transfer: () => import("./transfer/transfer"),
+  restore: () => import("./transfer/restore"),
   cli: () => import("./cli"),
 };
 

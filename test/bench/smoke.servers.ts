@@ -26,6 +26,7 @@ describe("npm run bench", function () {
     "tables",
     "changes",
     "live",
+    "restore",
   ];
   let result: Record<string, unknown>;
 

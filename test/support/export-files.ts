@@ -2,16 +2,18 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { EditPlan } from "../../src/core/contract/edit";
+import type { EditPlan, RestorePlan } from "../../src/core/contract/edit";
 import type { ImportInput } from "../../src/core/contract/transfer";
-import { planEdit } from "../../src/observer/edits/plan-edit";
+import { RestoreGroups } from "../../src/core/restore-groups";
 import type { Observer } from "../../src/observer/observer";
 import { exportToFile } from "../../src/observer/transfer/export-file";
 import type { Selection } from "../../src/observer/transfer/export-items";
 import { openImportFile } from "../../src/observer/transfer/import-file";
 import { NEVER } from "./session";
 
-export const applyPlan = async (plan: EditPlan | Promise<EditPlan>) => (await plan).apply(() => {}, NEVER);
+type Applicable = Pick<EditPlan, "apply">;
+
+export const applyPlan = async (plan: Applicable | Promise<Applicable>) => (await plan).apply(() => {}, NEVER);
 
 /** Exports and other inputs, in a folder that is deleted after the suite. */
 export function useExportFiles(getObserver: () => Observer) {
@@ -33,14 +35,12 @@ export function useExportFiles(getObserver: () => Observer) {
   return {
     save,
     toInput: (content: string | Buffer) => create((path) => writeFile(path, content)),
-    async planRestore(places: Selection["places"], saved: ImportInput): Promise<EditPlan> {
+    /** The part of a restore that writes, without the undo copy and the check. */
+    async planRestore(places: Selection["places"], saved: ImportInput): Promise<RestorePlan> {
       const current = await save({ places, isCheckpoint: true });
-      return planEdit(
-        getObserver(),
-        places[0],
-        NEVER,
-        (edits) => edits.restore?.({ places, saved, current }, NEVER) ?? assert.fail(),
-      );
+      const source = await getObserver().withEdits(places[0], NEVER, async ({ restore }) => restore ?? assert.fail());
+      const identity = await source.identify(NEVER);
+      return source.plan({ places, saved, current, identity, groups: new RestoreGroups() }, NEVER);
     },
   };
 }

@@ -1,7 +1,8 @@
 import type { Address } from "../address";
 import type { Failure } from "../failure";
 import type { Text } from "../text";
-import type { ImportInput, ImportOptions, RestoreInput } from "./transfer";
+import type { RestoreComparison, RestoreInput } from "./restore";
+import type { ImportInput, ImportOptions } from "./transfer";
 
 /**
  * The declaration of an edit, which is known before a session is open. Its palette command, its entry in the rows' menu
@@ -52,14 +53,30 @@ export interface EditSource {
   write?(address: Address, content: Uint8Array, loaded: Uint8Array, signal: AbortSignal): Promise<EditPlan>;
   /** Checks the whole input, and plans to write its items to a place. A failure names the first bad line. */
   import?(target: Address, input: ImportInput, options: ImportOptions, signal: AbortSignal): Promise<EditPlan>;
-  /** Plans to return to a checkpoint. `sideEffects` list what cannot be taken back. */
-  restore?(input: RestoreInput, signal: AbortSignal): Promise<EditPlan>;
+  /** Present in a system that has checkpoints. */
+  readonly restore?: RestoreSource;
   /** The JSON with comments that an edit with `inEditor` starts from. */
   template?(target: Address, signal: AbortSignal): Promise<Template>;
   /**
    * Checks the document of an edit with `inEditor`. Called after each change, so it sends as few requests as possible.
    */
   validate?(target: Address, document: string, signal: AbortSignal): Promise<readonly InputProblem[]>;
+}
+
+/** Compares a connection with a checkpoint, and returns it to that. */
+export interface RestoreSource {
+  /**
+   * What the server calls itself, such as its cluster ID. It tells apart two servers that answer at one address.
+   * Undefined if the server does not tell this user.
+   */
+  identify(signal: AbortSignal): Promise<string | undefined>;
+  /** Changes nothing. A restore calls it for the confirmation, for the writes, and to check the result. */
+  plan(input: RestoreInput, signal: AbortSignal): Promise<RestorePlan>;
+}
+
+export interface RestorePlan extends RestoreComparison {
+  /** Like that of an edit. The outcome's `changed` is empty only if nothing can have been written. */
+  readonly apply: EditPlan["apply"];
 }
 
 export interface Template {
@@ -139,7 +156,7 @@ export interface EditPlan {
    * done or when `signal` is aborted. Rejects only if the server confirmed no change; a failure half-way is part of the
    * outcome.
    */
-  apply(progress: (step: EditStep) => void, signal: AbortSignal): Promise<AppliedEdit>;
+  readonly apply: (progress: (step: EditStep) => void, signal: AbortSignal) => Promise<AppliedEdit>;
 }
 
 export interface AppliedEdit extends EditOutcome {

@@ -17,7 +17,7 @@ export interface ExportRequest {
   /** If set, only the items of these hits in `places` are read. Records come in the order of their log. */
   readonly hits?: AsyncIterable<readonly SearchHit[]>;
   /**
-   * true: the lines are what `EditSource.restore` needs, such as a topic's offsets instead of its records. A place that does
+   * true: the lines are what a `RestoreSource` needs, such as a topic's offsets instead of its records. A place that does
    * not exist is then empty.
    */
   readonly isCheckpoint?: boolean;
@@ -91,15 +91,4 @@ export interface ImportOptions {
     /** true: retry and error headers are removed */
     readonly asFirstAttempt?: boolean;
   };
-}
-
-/** Two exports of the same places, both with `isCheckpoint`. */
-export interface RestoreInput {
-  readonly places: readonly Address[];
-  /** Unless it is complete, nothing may be deleted. */
-  readonly saved: ImportInput;
-  /** The state that is kept for undoing the restore. Nothing may be replaced or deleted that it lacks. */
-  readonly current: ImportInput;
-  /** For logs. true: a group that had nothing to read at the checkpoint goes past the newer records, instead of back. */
-  readonly skipsNewRecords?: boolean;
 }

@@ -1,25 +1,28 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { access, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import * as v from "valibot";
 import { type Address, formatAddress } from "../../core/address";
 import { errorMessage, Failure } from "../../core/failure";
+import { groupBy } from "../../core/group-by";
 import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
 import { tryParse } from "../../systems/kit/transfer/lines";
-import { withTemporaryFolder } from "../transfer/temporary-folder";
+import { removeLeftovers, withTemporaryFolder } from "../transfer/temporary-folder";
 import { type Checkpoint, type CheckpointContent, type CheckpointManifest, manifestSchema } from "./checkpoint";
 
-/** Number of undo copies that a workspace keeps. */
-const MAX_UNDO_COPIES = 5;
+/** Number of restores whose undo copies a workspace keeps. All attempts at one restore count as one. */
+const MAX_RESTORES = 5;
 const MANIFEST = "checkpoint.json";
+/** An empty file in an undo copy, until its restore has succeeded. It is written first, so that it outlasts a crash. */
+const UNFINISHED = "unfinished";
 const FOLDER_NAME = /^[\da-f-]{36}$/;
 
 export const getPartFile = (folder: string, index: number): string => join(folder, `${index}.jsonl`);
 
 /**
- * The checkpoints of all windows, in a folder each. A folder appears whole, by a rename, and never changes, so windows
- * need no lock.
+ * The checkpoints of all windows, in a folder each. A folder appears whole, by a rename, and its data never changes, so
+ * windows need no lock.
  */
 export class CheckpointStore {
   constructor(
@@ -31,6 +34,8 @@ export class CheckpointStore {
   async list(): Promise<{ readonly checkpoints: readonly Checkpoint[]; readonly unreadable: readonly string[] }> {
     const checkpoints: Checkpoint[] = [];
     const unreadable: string[] = [];
+    // They hold data too, and no list would offer to delete them.
+    await removeLeftovers(this.root);
     const names = await readdir(this.root).catch((error: unknown) =>
       isRecord(error) && error.code === "ENOENT" ? [] : this.fail(error),
     );
@@ -38,7 +43,7 @@ export class CheckpointStore {
       const folder = join(this.root, name);
       const json = await readFile(join(folder, MANIFEST), "utf8").catch(() => "");
       const { success, output } = v.safeParse(manifestSchema, tryParse(json.trim()));
-      if (success) checkpoints.push({ ...output, folder });
+      if (success) checkpoints.push({ ...output, id: name, folder });
       else unreadable.push(folder);
     }
     checkpoints.sort(
@@ -52,12 +57,15 @@ export class CheckpointStore {
   }
 
   /** @param write puts the exports into a folder; if it rejects, nothing is kept */
-  add(isUndo: boolean, write: (folder: string) => Promise<CheckpointContent>): Promise<Checkpoint> {
+  add(
+    kind: Pick<CheckpointManifest, "isUndo" | "restored" | "firstCopy">,
+    write: (folder: string) => Promise<CheckpointContent>,
+  ): Promise<Checkpoint> {
     return this.withDraft(async (draft) => {
       const manifest = {
         version: 1,
         savedAt: Date.now(),
-        isUndo,
+        ...kind,
         workspace: this.workspace,
         ...(await write(draft)),
       } as const;
@@ -66,10 +74,12 @@ export class CheckpointStore {
         parts: manifest.parts.map(toStoredPart),
         omitted: manifest.omitted.map(toStoredPart),
       };
-      const folder = join(this.root, randomUUID());
+      const id = randomUUID();
+      const folder = join(this.root, id);
+      if (kind.isUndo) await writeFile(join(draft, UNFINISHED), "", { mode: 0o600 }).catch(this.fail);
       await writeFile(join(draft, MANIFEST), JSON.stringify(stored), { mode: 0o600, flush: true }).catch(this.fail);
       await rename(draft, folder).catch(this.fail);
-      return { ...manifest, folder };
+      return { ...manifest, id, folder };
     });
   }
 
@@ -83,11 +93,31 @@ export class CheckpointStore {
     await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(this.fail);
   }
 
-  /** Deletes this workspace's oldest undo copies, but none of `kept`. */
-  async prune(...kept: readonly Checkpoint[]): Promise<void> {
-    const copies = (await this.list()).checkpoints.filter((one) => one.isUndo && this.isOwn(one));
-    for (const { folder } of copies.slice(MAX_UNDO_COPIES))
-      if (!kept.some((one) => one.folder === folder)) await this.delete(folder);
+  /** The undo copy of the first attempt, if this workspace's last restore was of this checkpoint and has not succeeded. */
+  async findFirstAttempt({ id }: Checkpoint): Promise<Checkpoint | undefined> {
+    const copies = await this.listUndoCopies();
+    const first = copies.find((one) => one.id === (copies[0] && getRestoreId(copies[0])));
+    if (first?.restored !== id) return undefined;
+    return access(join(first.folder, UNFINISHED)).then(
+      () => first,
+      () => undefined,
+    );
+  }
+
+  /** Ends the attempts at a restore, so that the next one counts by itself. */
+  async finish(firstAttempt: Checkpoint): Promise<void> {
+    await rm(join(firstAttempt.folder, UNFINISHED), { force: true }).catch(this.fail);
+  }
+
+  /** Deletes the undo copies of this workspace's oldest restores, unless one of them is `kept`. */
+  async prune(kept: Checkpoint): Promise<void> {
+    const restores = [...groupBy(await this.listUndoCopies(), getRestoreId)];
+    for (const [id, copies] of restores.slice(MAX_RESTORES))
+      if (id !== getRestoreId(kept)) for (const { folder } of copies) await this.delete(folder);
+  }
+
+  private async listUndoCopies(): Promise<readonly Checkpoint[]> {
+    return (await this.list()).checkpoints.filter((one) => one.isUndo && this.isOwn(one));
   }
 
   private readonly fail = (error: unknown): never => {
@@ -95,6 +125,9 @@ export class CheckpointStore {
     throw new Failure({ code: "unavailable", what, why: verbatim(errorMessage(error)) });
   };
 }
+
+/** The same for the undo copies of all attempts at one restore. */
+const getRestoreId = ({ id, firstCopy = id }: Checkpoint): string => firstCopy;
 
 const toStoredPart = (part: { readonly places: readonly Address[] }) => ({
   ...part,

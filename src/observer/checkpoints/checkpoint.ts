@@ -1,8 +1,9 @@
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import * as v from "valibot";
 import { pickRouteFields } from "../../connections/secret-keys";
 import { type Address, containsAddress, parseAddress } from "../../core/address";
 import { Failure } from "../../core/failure";
+import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import type { Observer } from "../observer";
@@ -23,12 +24,20 @@ export const manifestSchema = v.object({
   savedAt: v.number(),
   /** true: the state that a restore replaced */
   isUndo: v.boolean(),
+  /** Of an undo copy since 0.5.0: the ID of what was restored. */
+  restored: v.optional(v.string()),
+  /** Of the undo copy of a later attempt at one restore: the ID of the first attempt's copy. */
+  firstCopy: v.optional(v.string()),
   workspace: v.object({ id: v.string(), name: v.string() }),
-  /** One export for each connection. `server` is from `identifyServer`. */
+  /** One export for each connection. */
   parts: v.array(
     v.object({
       places: placesSchema,
+      /** See `digestRoute`. 0.4.0 wrote only `server`. */
       server: v.string(),
+      mapping: v.optional(v.string()),
+      /** See `RestoreSource.identify`. */
+      identity: v.optional(v.string()),
       items: v.number(),
       bytes: v.number(),
       gaps: v.array(v.string()),
@@ -43,6 +52,8 @@ export type CheckpointContent = Pick<CheckpointManifest, "parts" | "omitted">;
 export type CheckpointPart = CheckpointContent["parts"][number];
 
 export interface Checkpoint extends CheckpointManifest {
+  /** The name of its folder. */
+  readonly id: string;
   readonly folder: string;
 }
 
@@ -55,18 +66,34 @@ export const isPartial = ({ parts, omitted }: CheckpointContent): boolean =>
 export const isCovered = (place: Address, places: readonly Address[]): boolean =>
   places.some((outer) => containsAddress(outer, place));
 
+/** The fields that send an address elsewhere, or choose the server behind it. */
+const MAPPING_FIELDS = ["hostMap", "natMap", "master"];
+
 /**
- * Differs once the connection of a place leads to another server. Another database in the URL or another user counts too:
- * a restore would delete as new what only they can see. It is a digest, since a URL may have a password.
+ * Digests that differ once the connection of a place leads to another server. Another database in the URL or another user
+ * counts too: a restore would delete as new what only they can see. They are digests, since a URL may have a password.
  */
-export function identifyServer(observer: Observer, place: Address): string {
+export function digestRoute(observer: Observer, place: Address): Required<Pick<CheckpointPart, "server" | "mapping">> {
   const { system = "", values = {} } = observer.connection(place) ?? {};
-  const facts = [system, findSystem(system)?.endpoint(values), pickRouteFields(values), values.url, values.user];
-  return createHash("sha256").update(JSON.stringify(facts)).digest("hex");
+  const mappings = MAPPING_FIELDS.flatMap((field) => listEntries(values[field]).map((entry) => `${field} ${entry}`));
+  return {
+    server: digest([system, findSystem(system)?.endpoint(values), pickRouteFields(values), values.url, values.user]),
+    mapping: digest(mappings.sort()),
+  };
 }
 
-export const hasSameServer = (observer: Observer, { places, server }: CheckpointPart): boolean =>
-  server === identifyServer(observer, places[0]);
+const digest = (facts: readonly unknown[]): string => hash("sha256", JSON.stringify(facts));
+
+/** The entries of a field, so that neither their order nor an empty field changes a digest. */
+function listEntries(value: unknown): readonly string[] {
+  if (isRecord(value)) return Object.entries(value).map((entry) => JSON.stringify(entry));
+  return value ? [String(value)] : [];
+}
+
+export function hasSameServer(observer: Observer, { places, server, mapping }: CheckpointPart): boolean {
+  const now = digestRoute(observer, places[0]);
+  return server === now.server && (mapping ?? now.mapping) === now.mapping;
+}
 
 export function refuseProduction({ profiles }: Observer, places: readonly Address[]): void {
   const profile = places.map((place) => profiles.byId(place.profile)).find((one) => one?.production);

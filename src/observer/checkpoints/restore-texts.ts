@@ -1,22 +1,24 @@
-import type { EditPlan } from "../../core/contract/edit";
-import { knownLoss, planLines } from "../../core/edit-plan";
-import { type Text, text, time, verbatim } from "../../core/text";
+import { clip } from "../../core/bytes";
+import type { RestoreWarning } from "../../core/contract/restore";
+import { toWarnings } from "../../core/edit-plan";
+import { groupBy } from "../../core/group-by";
+import { quantity } from "../../core/quantity";
+import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/restore-groups";
+import { count, joinSentences, type Text, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
-import type { Checkpoint, CheckpointContent, CheckpointPart } from "./checkpoint";
+import type { Checkpoint, CheckpointContent } from "./checkpoint";
+import type { PlannedRestore } from "./plan-restore";
 
-export interface RestorePlan extends EditPlan {
-  /** The `review` of each connection. They are shown only on request, so that a restore takes one confirmation. */
-  readonly lists: readonly NonNullable<EditPlan["review"]>[];
+/** Lines of a confirmation below its question. The whole plan opens as a table. */
+const MAX_LINES = 7;
+/** Names in one list of a sentence, and characters of each. */
+const [MAX_NAMES, MAX_NAME_LENGTH] = [3, 60];
+const LEVELS: readonly RestoreWarning["level"][] = ["loss", "warning", "note"];
+
+/** A difference with the database or connection that it is in, such as `redis db0`. */
+export interface LocatedDifference extends Difference {
+  readonly location: string;
 }
-
-/** One connection's share of a restore. */
-export interface PlannedPart {
-  readonly saved: CheckpointPart;
-  readonly current: CheckpointPart;
-  readonly plan: EditPlan;
-}
-
-const BLANK_LINE = verbatim("");
 
 /** What a checkpoint lacks, and what follows from that. */
 export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Text[] => [
@@ -32,29 +34,112 @@ export const describeGaps = ({ parts, omitted }: CheckpointContent): readonly Te
   ),
 ];
 
-/** The confirmation, with one paragraph for each connection. */
-export function describeRestore(checkpoint: Checkpoint, parts: readonly PlannedPart[]): Omit<RestorePlan, "apply"> {
-  const lists = parts.flatMap(({ saved, plan }) =>
-    plan.review ? { ...plan.review, title: text("{0}: {1}", formatPlaces(saved.places), plan.review.title) } : [],
-  );
-  return {
-    question: checkpoint.isUndo
-      ? text("Undo the restore of {0}?", time(checkpoint.savedAt))
-      : text("Restore the checkpoint of {0}?", time(checkpoint.savedAt)),
-    destroys: knownLoss(
-      text("This also reverts what other people and programs have written to these places."),
-      BLANK_LINE,
-      ...parts.flatMap(describePart),
-    ),
-    sideEffects: describeGaps(checkpoint),
-    writes: [],
-    detail: [text("The present state is first saved as an undo copy, which “Restore Checkpoint…” lists.")],
-    button: text("Restore"),
-    lists,
-  };
+export const formatQuestion = ({ isUndo, savedAt }: Checkpoint): Text =>
+  isUndo ? text("Undo the restore of {0}?", time(savedAt)) : text("Restore the checkpoint of {0}?", time(savedAt));
+
+export function listDifferences({ parts }: PlannedRestore): readonly LocatedDifference[] {
+  const hasProfiles = new Set(parts.map(({ part }) => part.places[0].profile)).size > 1;
+  return parts.flatMap(({ part, differences }) => {
+    const { profile, connection } = part.places[0];
+    const owner = hasProfiles ? `${profile} › ${connection}` : connection;
+    return differences.all.map((one) => ({ ...one, location: `${owner} ${one.group.database}`.trimEnd() }));
+  });
 }
 
-function describePart({ current: { places, gaps }, plan }: PlannedPart): readonly Text[] {
-  const unread = gaps.slice(0, 1).map((gap) => text("What cannot be read now stays as it is. {0}", gap));
-  return [verbatim(formatPlaces(places)), ...planLines({ ...plan, writes: [] }), ...unread, BLANK_LINE];
+/** The most serious first. @param own those of the caller */
+export function listWarnings({ checkpoint, parts }: PlannedRestore, own: readonly Text[]): readonly RestoreWarning[] {
+  const unread = parts.flatMap(({ part, gaps: [gap] }) =>
+    gap === undefined ? [] : text("What cannot be read now in {0} stays as it is. {1}", formatPlaces(part.places), gap),
+  );
+  return [
+    ...toWarnings("warning", [...own, ...describeGaps(checkpoint), ...unread]),
+    ...parts.flatMap(({ warnings }) => warnings),
+    ...toWarnings("note", [text("The undo copy lacks what is written during the restore. Stop your program first.")]),
+  ].sort((one, other) => LEVELS.indexOf(one.level) - LEVELS.indexOf(other.level));
+}
+
+/** The lines of the confirmation: what is deleted, what is written, what is left out, and the first warnings. */
+export function describeRestore(planned: PlannedRestore, own: readonly Text[] = []): readonly Text[] {
+  const effects = describeEffects(listDifferences(planned));
+  const warnings = listWarnings(planned, own).filter(({ level }) => level !== "note");
+  const room = MAX_LINES - effects.length - 1;
+  const shown = warnings.length > room ? warnings.slice(0, room - 1) : warnings;
+  const profiles = [...new Set(planned.parts.map(({ part }) => part.places[0].profile))];
+  const hidden = warnings.slice(shown.length);
+  return [
+    ...effects,
+    ...shown.map((warning) => warning.text),
+    ...(hidden.length ? [describeHidden(hidden)] : []),
+    text("Saves an undo copy, then reverts everybody's writes in {0}.", profiles.join(", ")),
+  ];
+}
+
+const describeHidden = (hidden: readonly RestoreWarning[]): Text =>
+  hidden.some(({ level }) => level === "loss")
+    ? text("“Show Plan” has {0} more warnings, also of what an undo cannot bring back.", count(hidden.length))
+    : text("“Show Plan” has {0} more warnings.", count(hidden.length));
+
+/** At most four lines. */
+function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
+  const included = all.filter(({ group }) => !group.isLeftOut);
+  const say = (
+    action: RestoreAction,
+    sentence: (what: Text) => Text,
+    format: typeof formatLocated = formatAmount,
+  ): readonly Text[] => {
+    const own = included.filter((one) => one.action === action);
+    return own.length ? [sentence(format(own))] : [];
+  };
+  const leftOut = all.filter(({ group }) => group.isLeftOut);
+  const lines = [
+    [
+      ...say("delete", (what) => text("Deletes {0}.", what), formatLocated),
+      ...say("trash", (what) => text("Moves {0} to the trash.", what), formatLocated),
+    ],
+    [
+      ...say("replace", (what) => text("Replaces {0}.", what)),
+      ...say("add", (what) => text("Brings back {0}.", what)),
+      ...say("move", (what) => text("Moves {0}.", what), formatLocated),
+    ],
+    say("expire", (what) => text("Winds back the TTL of {0}, whose values stay.", what)),
+  ].flatMap((sentences) => (sentences.length ? sentences.reduce(joinSentences) : []));
+  return [
+    ...(lines.length ? lines : [text("Nothing is changed.")]),
+    ...(leftOut.length ? [text("Leaves out {0}.", formatLocated(leftOut))] : []),
+  ];
+}
+
+/** What a check has found after the writes. */
+export function describeRemaining(places: string, remaining: readonly Difference[]): Text {
+  const names = remaining.flatMap(({ items }) => items).map(({ name }) => verbatim(clip(name, MAX_NAME_LENGTH)));
+  const total = sumCounts(remaining);
+  return text("Still different in {0}: {1} ({2}).", places, formatAmount(remaining), abbreviate(names, total));
+}
+
+/** `3 keys, 1 document` */
+export const formatAmount = (differences: readonly Difference[]): Text =>
+  joinNames([...groupBy(differences, ({ noun }) => noun)].map(([noun, own]) => quantity(sumCounts(own), noun)));
+
+export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("(other)"));
+
+/** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. */
+function formatLocated(differences: readonly LocatedDifference[]): Text {
+  const locations = sortBySize(groupBy(differences, ({ location }) => location)).map(([location, own]) => {
+    const groups = sortBySize(groupBy(own, ({ group }) => group)).map(([group]) =>
+      nameGroup({ ...group, name: clip(group.name, MAX_NAME_LENGTH) }),
+    );
+    return text("{0} in {1} ({2})", formatAmount(own), location, abbreviate(groups));
+  });
+  return abbreviate(locations, locations.length, 2 * MAX_NAMES);
+}
+
+const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>
+  [...groups].sort(([, one], [, other]) => sumCounts(other) - sumCounts(one));
+
+const joinNames = (names: readonly Text[]): Text => names.reduce((first, second) => text("{0}, {1}", first, second));
+
+function abbreviate(names: readonly Text[], total = names.length, max = MAX_NAMES): Text {
+  const shown = names.slice(0, max);
+  const rest = total - shown.length;
+  return rest ? text("{0} and {1} more", joinNames(shown), count(rest)) : joinNames(shown);
 }

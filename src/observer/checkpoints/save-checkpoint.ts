@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import { type Address, formatAddress, root } from "../../core/address";
-import type { EditStep } from "../../core/contract/edit";
+import type { EditStep, RestoreSource } from "../../core/contract/edit";
 import { gapText } from "../../core/coverage";
 import { Failure, formatReason, hasCode, orFailure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
@@ -13,8 +13,8 @@ import {
   type Checkpoint,
   type CheckpointContent,
   type CheckpointPart,
+  digestRoute,
   hasSameServer,
-  identifyServer,
   isCovered,
   listPlaces,
   refuseProduction,
@@ -40,12 +40,12 @@ export async function saveCheckpoint(
 ): Promise<Checkpoint> {
   const { observer, store, signal } = call;
   refuseProduction(observer, all);
-  return store.add(false, async (folder) => {
+  return store.add({ isUndo: false }, async (folder) => {
     const { parts, omitted }: CheckpointContent = { parts: [], omitted: [] };
     let failure: Failure | undefined;
     for (const places of groupByConnection(all))
       try {
-        if (!(await hasCheckpoints(call, places[0]))) {
+        if (!(await findRestoreSource(call, places[0]))) {
           omitted.push({ places });
           continue;
         }
@@ -58,20 +58,19 @@ export async function saveCheckpoint(
         omitted.push({ places, why: inEnglish(formatReason(failure)) });
       }
     if (parts.length) return { parts, omitted };
-    throw (
-      failure ??
-      new Failure({ code: "unsupported", what: text("Only Redis, Kafka, MongoDB and HDFS have checkpoints.") })
-    );
+    throw failure ?? noCheckpoints();
   });
 }
 
 /** Exports the places of one connection. The user has accepted the trace, at the latest when saving the checkpoint. */
 export async function exportPart(
-  { observer, progress, signal }: CheckpointCall,
+  call: CheckpointCall,
   places: CheckpointPart["places"],
   file: string,
 ): Promise<CheckpointPart> {
-  const server = identifyServer(observer, places[0]);
+  const { observer, progress, signal } = call;
+  const route = digestRoute(observer, places[0]);
+  const identity = await identifyServer(call, places[0]);
   const report = (step: EditStep) => progress({ text: text("{0}: {1}", places[0].connection, step.text) });
   const { read, gaps } = await exportToFile(
     observer,
@@ -80,8 +79,12 @@ export async function exportPart(
     report,
     signal,
   );
-  return { places, server, items: read, bytes: (await stat(file)).size, gaps: gaps.map(gapText).map(inEnglish) };
+  const { size: bytes } = await stat(file);
+  return { places, ...route, identity, items: read, bytes, gaps: gaps.map(gapText).map(inEnglish) };
 }
+
+export const identifyServer = async (call: CheckpointCall, place: Address): Promise<string | undefined> =>
+  (await findRestoreSource(call, place))?.identify(call.signal);
 
 /** The newest checkpoint that this workspace has saved of exactly these places, on their present servers. */
 export async function findCheckpoint(
@@ -100,11 +103,18 @@ const groupByConnection = (places: readonly Address[]): readonly CheckpointPart[
     ...groupBy(withoutNested(places), ({ profile, connection }) => formatAddress(root(profile, connection))).values(),
   ].flatMap(([first, ...rest]): CheckpointPart["places"][] => (first ? [[first, ...rest]] : []));
 
-async function hasCheckpoints({ observer, signal }: CheckpointCall, place: Address): Promise<boolean> {
+/** Undefined if the system has no checkpoints. */
+export async function findRestoreSource(
+  { observer, signal }: CheckpointCall,
+  place: Address,
+): Promise<RestoreSource | undefined> {
   try {
-    return await observer.withEdits(place, signal, async ({ restore }) => restore !== undefined);
+    return await observer.withEdits(place, signal, async ({ restore }) => restore);
   } catch (error) {
-    if (hasCode(error, "unsupported")) return false;
+    if (hasCode(error, "unsupported")) return undefined;
     throw error;
   }
 }
+
+export const noCheckpoints = (): Failure =>
+  new Failure({ code: "unsupported", what: text("Only Redis, Kafka, MongoDB and HDFS have checkpoints.") });

@@ -29,14 +29,21 @@ export function requireEditable(sessions: Sessions, at: Address): Connection {
 }
 
 /** A plan that applies only to the connection that it was made for, which may change while the confirmation is open. */
-export function guardPlan(sessions: Sessions, at: Address, planned: Connection, plan: EditPlan): EditPlan {
-  return {
-    ...plan,
-    async apply(progress, signal) {
-      if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
-      const outcome = await plan.apply(progress, signal).catch((error: unknown) => unconfirmedOutcome(error, at));
-      return outcome.rest ? { ...outcome, rest: guardPlan(sessions, at, planned, outcome.rest) } : outcome;
-    },
+export const guardPlan = (sessions: Sessions, at: Address, planned: Connection, plan: EditPlan): EditPlan => ({
+  ...plan,
+  apply: guardApply(sessions, at, planned, plan.apply),
+});
+
+export function guardApply(
+  sessions: Sessions,
+  at: Address,
+  planned: Connection,
+  apply: EditPlan["apply"],
+): EditPlan["apply"] {
+  return async (progress, signal) => {
+    if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
+    const outcome = await apply(progress, signal).catch((error: unknown) => unconfirmedOutcome(error, at));
+    return outcome.rest ? { ...outcome, rest: guardPlan(sessions, at, planned, outcome.rest) } : outcome;
   };
 }
 

@@ -16,9 +16,8 @@ const WHOLE = { recursive: true, force: true, maxRetries: 3 };
 
 /** Lends a folder that only the user can read. It is removed after `use`, at exit, or after a crash by the next call. */
 export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>, parent = tmpdir()): Promise<T> {
+  await removeLeftovers(parent);
   const host = crc32(hostname());
-  for (const name of await readdir(parent).catch(() => []))
-    if (NAME.test(name)) await removeIfLeftOver(parent, name, host).catch(() => {});
   const folder = await mkdtemp(join(parent, `${PREFIX}-${host}-${process.pid}-`)).catch((error: unknown) => {
     throw new Failure({
       code: "unavailable",
@@ -43,6 +42,12 @@ export async function withTemporaryFolder<T>(use: (folder: string) => Promise<T>
       () => {},
     );
   }
+}
+
+/** Removes the temporary folders of processes that have crashed. Never rejects. */
+export async function removeLeftovers(parent: string): Promise<void> {
+  for (const name of await readdir(parent).catch(() => []))
+    if (NAME.test(name)) await removeIfLeftOver(parent, name, crc32(hostname())).catch(() => {});
 }
 
 async function removeIfLeftOver(parent: string, name: string, ownHost: number): Promise<void> {

@@ -12,8 +12,9 @@ import type {
   Template,
   ValuePreview,
 } from "../../core/contract/edit";
+import type { RestoreComparison, RestoreInput } from "../../core/contract/restore";
 import type { Access } from "../../core/contract/system";
-import type { ImportInput, ImportOptions, RestoreInput } from "../../core/contract/transfer";
+import type { ImportInput, ImportOptions } from "../../core/contract/transfer";
 import { TimeSlice } from "../../core/deadline";
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../core/failure";
 import { type Argument, count, type Text, text } from "../../core/text";
@@ -90,10 +91,19 @@ export interface EditSourceOptions<Context> {
     input: ImportInput,
     options: ImportOptions,
   ) => Promise<EditDraft<Context>>;
-  readonly restore?: (context: Context, input: RestoreInput) => Promise<EditDraft<Context>>;
+  /** Loads the code of restores, in a system that has checkpoints. */
+  readonly restore?: () => Promise<RestoreSupport<Context>>;
   /** Provides the template and the validation for edits with `inEditor`. */
   readonly editor?: EditorSupport<Context>;
 }
+
+/** The parts of a `RestoreSource`. */
+export interface RestoreSupport<Context> {
+  identifyServer(context: Context): Promise<string | undefined>;
+  draftRestore(context: Context, input: RestoreInput): Promise<RestoreDraft<Context>>;
+}
+
+export type RestoreDraft<Context> = RestoreComparison & Pick<EditDraft<Context>, "run">;
 
 export interface EditorSupport<Context> {
   template(context: Context, target: Address): Promise<Template>;
@@ -118,21 +128,23 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     throw new Failure({ code: "unsupported", what: text("{0} has no edit “{1}”.", system, id) });
   };
 
-  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean): EditPlan => {
+  const toApply = (run: EditDraft<Context>["run"], reads = false): EditPlan["apply"] => {
     let begun = false;
-    return {
-      ...plan,
-      async apply(progress, signal) {
-        if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
-        begun = true;
-        const { rest, ...outcome } = await withContext({ step: "apply", reads }, signal, (context) =>
-          run(context, progress),
-        );
-        forget?.(outcome.changed);
-        return rest ? { ...outcome, rest: toPlan(rest, reads) } : outcome;
-      },
+    return async (progress, signal) => {
+      if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
+      begun = true;
+      const { rest, ...outcome } = await withContext({ step: "apply", reads }, signal, (context) =>
+        run(context, progress),
+      );
+      forget?.(outcome.changed);
+      return rest ? { ...outcome, rest: toPlan(rest, reads) } : outcome;
     };
   };
+
+  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean): EditPlan => ({
+    ...plan,
+    apply: toApply(run, reads),
+  });
 
   type Planner = (context: Context) => Promise<EditDraft<Context>>;
 
@@ -179,13 +191,36 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
       import: (target, input, chosen, signal) =>
         planChange(signal, (context) => draftImport(context, target, input, chosen)),
     }),
-    ...(restore && { restore: (input, signal) => planChange(signal, (context) => restore(context, input)) }),
+    ...(restore && {
+      restore: {
+        // A read-only profile can save checkpoints, which record the identity.
+        identify: async (signal) =>
+          withContext({ step: "plan", reads: false }, signal, (await restore()).identifyServer),
+        async plan(input, signal) {
+          const { identifyServer, draftRestore } = await restore();
+          const { run, ...plan } = await prepare(signal, (context) => draftRestore(context, input));
+          const apply = toApply(async (context, progress) => {
+            // The connection that writes is a new one, which a tunnel may have led elsewhere.
+            if ((await identifyServer(context)) !== input.identity) throw serverChanged();
+            return run(context, progress);
+          });
+          return { ...plan, apply };
+        },
+      },
+    }),
     ...(editor && {
       template: (target, signal) => prepare(signal, (context) => editor.template(context, target)),
       validate: (target, document, signal) => prepare(signal, (context) => editor.validate(context, target, document)),
     }),
   };
 }
+
+export const serverChanged = (): Failure =>
+  new Failure({
+    code: "changed",
+    what: text("Another server now responds at this address, or it was restarted, so nothing was written to it."),
+    fix: text("Start again to see a new plan."),
+  });
 
 function assertMayEdit(access: Access, system: string): void {
   if (access === "edit") return;

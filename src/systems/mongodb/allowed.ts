@@ -90,14 +90,14 @@ const EDITING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   [
     "insert",
     {
-      fields: ["documents", "ordered", "maxTimeMS", "writeConcern"],
+      fields: ["documents", "bypassDocumentValidation", "ordered", "maxTimeMS", "writeConcern"],
       accepts: (command) => acceptsAll(command, "documents", () => true),
     },
   ],
   [
     "update",
     {
-      fields: ["updates", "ordered", "maxTimeMS", "writeConcern"],
+      fields: ["updates", "bypassDocumentValidation", "ordered", "maxTimeMS", "writeConcern"],
       accepts: (command) =>
         acceptsAll(
           command,

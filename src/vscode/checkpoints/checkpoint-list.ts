@@ -7,16 +7,27 @@ import { pickOne } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
+import { CHECKPOINT_BEFORE_FIRST_RUN, saveProjectSetting, settings } from "../settings";
 
 const sayNone = (): string => l10n.t("There is no checkpoint. Choose “Save Checkpoint” before you run your program.");
 
-/** Undo copies come last: they are always newer, and Enter should take the checkpoint. */
+/** Says that there is none, and offers the setting that saves one. */
+async function offerFirstCheckpoint(): Promise<void> {
+  const offer = settings.checkpointBeforeFirstRun() ? [] : [l10n.t("Save One Before the Next Run")];
+  if (await inform(sayNone(), ...offer)) await saveProjectSetting(CHECKPOINT_BEFORE_FIRST_RUN, true);
+}
+
+/**
+ * Undo copies come last: they are always newer, and Enter should take the checkpoint. Those of later attempts follow the
+ * others, since they have a half-restored state.
+ */
 export async function pickCheckpoint(store: CheckpointStore, placeHolder: string): Promise<Checkpoint | undefined> {
-  const rank = (one: Checkpoint) => (store.isOwn(one) ? 0 : 2) + Number(one.isUndo);
+  const rank = (one: Checkpoint) =>
+    (store.isOwn(one) ? 0 : 3) + Number(one.isUndo) + Number(one.firstCopy !== undefined);
   const items = (await store.list()).checkpoints
     .toSorted((one, other) => rank(one) - rank(other))
     .map((checkpoint) => ({ ...toItem(store, checkpoint), checkpoint }));
-  if (items.length === 0) void inform(sayNone());
+  if (items.length === 0) void offerFirstCheckpoint();
   return (await pickOne(items, { title: l10n.t("Restore Checkpoint"), placeHolder, matchOnDetail: true }))?.checkpoint;
 }
 
@@ -50,10 +61,11 @@ export function formatAmount({ parts }: Checkpoint): string {
 }
 
 function toItem(store: CheckpointStore, checkpoint: Checkpoint): QuickPickItem {
-  const { savedAt, isUndo, workspace } = checkpoint;
+  const { savedAt, isUndo, firstCopy, workspace } = checkpoint;
   const facts = [
     age(savedAt),
     verbatim(formatAmount(checkpoint)),
+    ...(firstCopy ? [text("of a later attempt")] : []),
     ...(isPartial(checkpoint) ? [text("partial")] : []),
     ...(store.isOwn(checkpoint) ? [] : [text("from the workspace “{0}”", workspace.name)]),
   ];

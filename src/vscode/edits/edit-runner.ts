@@ -7,7 +7,13 @@ import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, formatSummary } from "../../observer/edits/outcome";
-import { guardPlan, type Planner, profileChanged, requireEditable } from "../../observer/edits/plan-edit";
+import {
+  guardPlan,
+  type LongTask,
+  type Planner,
+  profileChanged,
+  requireEditable,
+} from "../../observer/edits/plan-edit";
 import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { toUri } from "../documents/uris";
@@ -106,9 +112,9 @@ export class EditRunner {
   }
 
   /** Applies and reports a plan that the caller has guarded and the user has confirmed. */
-  async applyConfirmed(title: Text, at: Address, plan: EditPlan): Promise<EditOutcome> {
+  async applyConfirmed<T extends EditOutcome>(title: Text, at: Address, apply: LongTask<T>): Promise<T> {
     const edit = { id: inEnglish(title), title };
-    const outcome = await this.execute(edit, at, plan);
+    const outcome = await this.execute(edit, at, apply);
     void this.followUp(edit, at, outcome);
     return outcome;
   }
@@ -135,11 +141,11 @@ export class EditRunner {
   /** @returns undefined if the plan was not confirmed */
   private async apply(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
     if ((plan.asks || !edit.reads) && !(await this.confirmed(edit, at, plan))) return undefined;
-    return this.execute(edit, at, plan);
+    return this.execute(edit, at, plan.apply);
   }
 
-  private async execute(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit> {
-    const outcome = await withSteps(formatTitle(edit), (progress, signal) => plan.apply(progress, signal));
+  private async execute<T extends EditOutcome>(edit: EditAction, at: Address, apply: LongTask<T>): Promise<T> {
+    const outcome = await withSteps(formatTitle(edit), apply);
     const { done, failed, left, result } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);

@@ -22,7 +22,7 @@ import type {
  */
 export interface PanelKind<S> {
   /** such as `lag`: used in the id of the webview (`clusterObserver.lag`) and in the names of exported files */
-  readonly id: FeatureId | "changes";
+  readonly id: FeatureId | "changes" | "restore";
   /** the beginning of the tab's title and of an exported file's name */
   readonly title: Text;
   /** A more specific title for what one panel shows; undefined: `title`. */

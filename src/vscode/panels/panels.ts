@@ -136,7 +136,7 @@ export class Panels<S> implements Disposable {
   /** The system's title, if the profile has other connections that can have such a panel. */
   private ambiguousSystem(connection: Address): string | undefined {
     const { id } = this.kind;
-    if (id === "changes") return undefined;
+    if (id === "changes" || id === "restore") return undefined;
     const { observer } = this.context.services;
     const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);
     const known = observer.connection(connection);

@@ -7,6 +7,7 @@ import { type CheckpointContent, listPlaces } from "../../../src/observer/checkp
 import { CheckpointStore } from "../../../src/observer/checkpoints/checkpoint-store";
 
 const PLACE = { ...child(root("dev", "redis"), "0", Uint8Array.of(0xff, 0x2f)), part: undefined };
+const [CHECKPOINT, UNDO] = [{ isUndo: false }, { isUndo: true }];
 const write = async (): Promise<CheckpointContent> => ({
   parts: [{ places: [PLACE], server: "", items: 1, bytes: 2, gaps: [] }],
   omitted: [],
@@ -23,8 +24,8 @@ describe("the store of checkpoints", () => {
 
   it("shows another window only whole checkpoints, its own first, and keeps them private", async () => {
     assert.deepEqual((await open("a").list()).checkpoints, []);
-    const first = await open("a").add(false, write);
-    const second = await open("b").add(false, async () => {
+    const first = await open("a").add(CHECKPOINT, write);
+    const second = await open("b").add(CHECKPOINT, async () => {
       assert.deepEqual(await open("a").list(), { checkpoints: [first], unreadable: [] });
       return write();
     });
@@ -36,17 +37,17 @@ describe("the store of checkpoints", () => {
 
   it("keeps nothing of a failed save", async () => {
     await assert.rejects(
-      open("a").add(false, () => Promise.reject(new Error("stopped"))),
+      open("a").add(CHECKPOINT, () => Promise.reject(new Error("stopped"))),
       /stopped/,
     );
     assert.deepEqual(readdirSync(join(dir, "all")), []);
   });
 
   it("prunes only its workspace's undo copies", async () => {
-    await open("a").add(false, write);
-    await open("b").add(true, write);
-    for (let n = 0; n < 7; n++) await open("a").add(true, write);
-    await open("a").prune();
+    const checkpoint = await open("a").add(CHECKPOINT, write);
+    await open("b").add(UNDO, write);
+    for (let n = 0; n < 7; n++) await open("a").add(UNDO, write);
+    await open("a").prune(checkpoint);
     const kinds = (await open("a").list()).checkpoints.map(({ workspace, isUndo }) => `${workspace.id} ${isUndo}`);
     assert.deepEqual(kinds.sort(), ["a false", ...Array(5).fill("a true"), "b true"]);
   });

@@ -6,10 +6,12 @@ import { join } from "node:path";
 import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
 import { servers } from "../../../dev/servers/shared";
 import { child, root } from "../../../src/core/address";
+import { inEnglish } from "../../../src/core/text";
 import type { Observer } from "../../../src/observer/observer";
 import { createPlainObserver } from "../../../src/observer/plain-host";
 import { planFileCopy } from "../../../src/observer/transfer/copy-files";
 import { openImportFile } from "../../../src/observer/transfer/import-file";
+import { Checkpoints, itemsOf } from "../../support/checkpoints";
 import { CutProxy } from "../../support/cut-proxy";
 import { planned, told } from "../../support/editor";
 import { applyPlan, useExportFiles } from "../../support/export-files";
@@ -22,6 +24,7 @@ describe("checkpoints and copies of a real HDFS", () => {
   const TOP = `transfer-${randomUUID()}`;
   let files: Files;
   let observer: Observer;
+  let saves: Checkpoints;
   let cut: CutProxy;
   let dataCut: CutProxy;
   let spoiler: NameNodeProxy;
@@ -37,6 +40,7 @@ describe("checkpoints and copies of a real HDFS", () => {
   before(async () => {
     const { url } = servers().hdfs;
     files = new Files(servers().hdfs);
+    saves = new Checkpoints([{ system: "hdfs", url, user: SUPERUSER }]);
     cut = await new CutProxy(Number(new URL(url).port)).start();
     const port = dataPort(servers().hdfs);
     dataCut = await new CutProxy(port).start();
@@ -59,6 +63,7 @@ describe("checkpoints and copies of a real HDFS", () => {
 
   after(async () => {
     await observer.dispose();
+    await saves.close();
     await Promise.all([cut.stop(), dataCut.stop(), spoiler.stop(), files.remove(TOP), files.remove(...trash)]);
   });
 
@@ -68,30 +73,62 @@ describe("checkpoints and copies of a real HDFS", () => {
 
   it("trashes new files, keeps old ones wherever they are, and lists what it cannot take back", async () => {
     for (const name of ["r/same", "r/renamed", "r/replaced", "r/deleted", "outside"]) await write(name);
-    const saved = await save({
-      places: [at("r", "read"), at("r/same", "read"), at("later", "read")],
-      isCheckpoint: true,
-    });
-    assert.equal(saved.summary?.items, 5);
+    const checkpoint = await saves.save(at("r", "p"), at("r/same", "p"), at("later", "p"));
+    assert.equal(checkpoint.parts[0]?.items, 5);
     for (const name of ["r/new 中%", "r/mixed/new", "later/deep/new", "r/replaced"]) await write(name, "run");
     await move("r/renamed", "r/mixed/old");
     await move("outside", "r/inside");
     await files.remove(...path("r/deleted"));
-    const plan = await planRestore([at("r"), at("later")], saved);
-    const lasting = ["replaced", "deleted", "renamed", "inside", "mixed/old"].map((name) => `≠ /${TOP}/r/${name}`);
-    assert.deepEqual(plan.review?.text.split("\n").slice(3), lasting);
-    assert.deepEqual(told(await applyPlan(plan)), ["Moved 3 files and 2 directories (9 B) to the trash."]);
+    const plan = await saves.plan(checkpoint);
+    const lasting = ["deleted", "inside", "mixed/old", "renamed", "replaced"].map((name) => `keep /${TOP}/r/${name}`);
+    assert.deepEqual(itemsOf(plan).slice(0, 5), lasting);
+    assert.deepEqual(told(await saves.apply(plan)), [
+      "Moved 3 files and 2 directories (9 B) to the trash.",
+      "Not restored, as the plan said: 5 files.",
+    ]);
     assert.deepEqual([await names("r"), await names("r/mixed")], [["inside", "mixed", "replaced", "same"], ["old"]]);
     assert.equal(await files.content(...trash, "later", "deep", "new"), "run");
   });
 
-  it("keeps what has changed since the plan, and everything if the checkpoint has a gap", async () => {
+  it("fetches the files of an undo from the trash, also beside namesakes and after HDFS has aged the trash", async () => {
+    await write("u/old");
+    const checkpoint = await saves.save(at("u", "p"));
+    const run = async (name: string) => {
+      for (const file of ["u/result", "u/out/part-0", `u/only-${name}`]) await write(file, name);
+    };
+    await run("first");
+    await saves.restore(checkpoint);
+    await run("second");
+    const plan = await saves.plan(checkpoint);
+    await write("u/late", "second");
+    const outcome = await saves.apply(plan);
+    assert.deepEqual(await names("u"), ["old"]);
+    const aged = [...trash.slice(0, -2), "261229100000", TOP];
+    await files.mkdir(...aged);
+    await files.set("RENAME", [...trash, "u"], { destination: `/${aged.join("/")}/u` });
+    await run("third");
+    const undone = await saves.undo(outcome).finally(() => files.remove(...aged));
+    assert.deepEqual([undone.state, await names("u")], ["restored", ["late", "old", "only-second", "out", "result"]]);
+    assert.deepEqual([await content("u/result"), await content("u/out/part-0")], ["second", "second"]);
+    assert.equal(await files.content(...trash, "u", "result"), "third");
+  });
+
+  it("leaves an excluded directory, also inside a new one", async () => {
+    await files.mkdir(...path("x"));
+    const checkpoint = await saves.save(at("x", "p"));
+    for (const name of ["x/new/ours", "x/new/logs/theirs"]) await write(name);
+    const { state } = await saves.restore(checkpoint, { excluded: [at("x/new/logs", "p")] });
+    assert.deepEqual([state, await names("x/new"), await names("x/new/logs")], ["restored", ["logs"], ["theirs"]]);
+  });
+
+  it("keeps what has changed since the undo copy, and everything if the checkpoint has a gap", async () => {
     await write("g/private/old");
     await files.set("SETPERMISSION", path("g/private"), { permission: "700" });
     const partial = await save({ places: [at("g", "guest")], isCheckpoint: true });
     const saved = await save({ places: [at("g")], isCheckpoint: true });
     await files.mkdir(...path("g/new/deep"));
-    assert.match(planned(await planRestore([at("g")], partial)), /Nothing is deleted.*Keeps 3 entries that may be new/);
+    const { differences } = await planRestore([at("g")], partial);
+    assert.deepEqual([differences.count("trash"), differences.count("keep")], [0, 3]);
     const plan = await planRestore([at("g")], saved);
     await move("g/private/old", "g/new/deep/old");
     assert.match(told(await applyPlan(plan)).join(), /new has changed in the meantime/);
@@ -100,8 +137,9 @@ describe("checkpoints and copies of a real HDFS", () => {
 
   it("reads a stored checkpoint", async () => {
     const saved = await openImportFile(join(__dirname, "checkpoint.jsonl"), NEVER);
-    const plan = await planRestore([child(root("edit", "hdfs"), "stored-checkpoint")], saved);
-    assert.match(planned(plan), /Cannot bring back .*2 entries.*\/stored-checkpoint\/part-0/);
+    const { warnings } = await planRestore([child(root("edit", "hdfs"), "stored-checkpoint")], saved);
+    const said = warnings.map(({ text }) => inEnglish(text)).join();
+    assert.match(said, /Cannot bring back .*2 entries.*\/stored-checkpoint\/part-0/);
   });
 
   it("loses no file, wherever a restore is cut", async () => {
@@ -112,7 +150,7 @@ describe("checkpoints and copies of a real HDFS", () => {
       await write(`c${step}/new`, "");
       const plan = await planRestore([place], saved);
       arm();
-      const { done, failed } = await applyPlan(plan);
+      const { done, failed } = await applyPlan(plan).catch((error) => ({ done: [], failed: [error] }));
       if ((await names(`c${step}`)).length) return assert.deepEqual([done.length, failed.length], [0, 1]);
       assert.deepEqual(await files.names(...trash, `c${step}`), ["new"]);
       assert.ok(done.length || failed[0]?.unconfirmed);

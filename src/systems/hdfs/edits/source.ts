@@ -35,7 +35,7 @@ export const hdfsEdits = (options: HdfsEditOptions, kinds = KINDS): EditSource =
     access: options.access,
     edits: EDITS_OF_HDFS,
     kinds,
-    restore: async (context, input) => (await import("../transfer/restore-files")).draftRestore(context, input),
+    restore: () => import("../transfer/restore-files"),
     withContext: (use, signal, run) => withEditContext(options, use, signal, run),
     forget(changed) {
       for (const address of changed) {

@@ -1,21 +1,9 @@
-import type { RestoreInput } from "../../../core/contract/transfer";
+import type { RestoreInput } from "../../../core/contract/restore";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { joinPath, splitPath } from "../client/path";
 import { assertNotTooMany } from "../edits/transfer/local-files";
 import { requireTarget } from "../tree/target";
 import { type ListedEntry, readListing } from "./lines";
-
-const MAX_NAMED_PATHS = 1_000;
-
-/** Counts paths, and keeps the first ones. */
-export class PathSample {
-  count = 0;
-  readonly paths: string[] = [];
-
-  add(path: string): void {
-    if (this.count++ < MAX_NAMED_PATHS) this.paths.push(path);
-  }
-}
 
 /** A new file, or a new directory with only new content. */
 export interface Addition {
@@ -23,21 +11,36 @@ export interface Addition {
   readonly content: { files: bigint; directories: bigint; bytes: bigint };
 }
 
-export interface ListingDifference {
-  readonly additions: readonly Addition[];
-  readonly changed: PathSample;
-  readonly missing: PathSample;
-  /** entries at new paths that are older than the checkpoint */
-  readonly moved: PathSample;
-  /** entries at new paths that a gap leaves in doubt */
-  readonly unproven: PathSample;
+/** A saved entry that is no longer at its path. */
+export interface Absence {
+  readonly entry: ListedEntry;
+  /** The new file that has its path now. */
+  readonly successor?: ListedEntry;
 }
 
+/**
+ * Why an entry stays as it is. changed: its content or attributes differ · moved: it is at a new path, but older than the
+ * checkpoint · unproven: it is at a new path, but a gap leaves that in doubt · missing: it is not found
+ */
+export type KeptReason = "changed" | "moved" | "unproven" | "missing";
+
+export interface ListingVisitor {
+  /** Whether a new entry must stay, and with it the directories above. */
+  isLeftOut(entry: ListedEntry): boolean;
+  onKept(entry: ListedEntry, reason: KeptReason): void;
+  /** @param top the entry itself, or the new directory that it is in */
+  onNew(entry: ListedEntry, top: ListedEntry): void;
+}
+
+/** Max absences that are looked for in the trash. Further ones count as missing. */
+const MAX_ABSENCES = 100_000;
+
+/** Both results have directories before their content. */
 export async function compareListings(
   { places, saved, current }: RestoreInput,
+  { isLeftOut, onKept, onNew }: ListingVisitor,
   signal: AbortSignal,
-): Promise<ListingDifference> {
-  const [changed, missing, moved, unproven] = [new PathSample(), new PathSample(), new PathSample(), new PathSample()];
+): Promise<{ readonly additions: readonly Addition[]; readonly absences: readonly Absence[] }> {
   const tops = new Set(places.map((place) => joinPath(requireTarget(place))));
   const isCompared = ({ path }: ListedEntry) =>
     !/\/\.Trash(\/|$)/.test(path) && [path, ...listParents(path)].some((one) => tops.has(one));
@@ -52,17 +55,22 @@ export async function compareListings(
     (fileId !== undefined && BigInt(fileId) <= lastId) || Math.min(modified, accessed) <= listedAt;
 
   const kept = new DigestMap();
+  const keep = (paths: readonly string[]) => paths.some((one) => kept.set(one, 1));
+  const successors = new Map<string, ListedEntry>();
   await readListing(current, signal, (entry) => {
     const { path, type } = entry;
     if (isCompared(entry)) {
       const state = states.get(path);
-      if (state !== undefined) {
-        if (state !== digestState(entry)) changed.add(path);
-      } else if (!saved.summary?.complete || (type === "directory" && !current.summary?.complete)) unproven.add(path);
-      else if (isOld(entry)) moved.add(path);
-      else return;
+      if (state === undefined) {
+        if (!saved.summary?.complete || (type === "directory" && !current.summary?.complete)) onKept(entry, "unproven");
+        else if (isOld(entry)) onKept(entry, "moved");
+        else return void (isLeftOut(entry) && keep(listParents(path)));
+      } else if (state !== digestState(entry)) {
+        if (type === "file" && !isOld(entry) && successors.size < MAX_ABSENCES) successors.set(path, entry);
+        else onKept(entry, "changed");
+      }
     }
-    for (const one of [path, ...listParents(path)]) if (kept.set(one, 1)) break;
+    keep([path, ...listParents(path)]);
   });
 
   const additions = new Map<string, Addition>();
@@ -73,15 +81,22 @@ export async function compareListings(
     addition.content[entry.type === "directory" ? "directories" : "files"]++;
     addition.content.bytes += BigInt(entry.length ?? 0);
     assertNotTooMany(additions.set(top, addition).size);
+    onNew(entry, addition.entry);
   });
+
+  const absences: Absence[] = [];
   await readListing(saved, signal, (entry) => {
-    if (!kept.get(entry.path) && isCompared(entry)) missing.add(entry.path);
+    const successor = successors.get(entry.path);
+    if (successor) absences.push({ entry, successor });
+    else if (kept.get(entry.path) || !isCompared(entry)) return;
+    else if (absences.length < MAX_ABSENCES) absences.push({ entry });
+    else onKept(entry, "missing");
   });
-  return { additions: [...additions.values()], changed, missing, moved, unproven };
+  return { additions: [...additions.values()], absences };
 }
 
 /** The nearest comes first. */
-const listParents = (path: string): readonly string[] =>
+export const listParents = (path: string): readonly string[] =>
   splitPath(path).map((_, up, names) => joinPath(names.slice(0, -1 - up)));
 
 /** A directory counts as the same if its entries have changed, or if it was created again. */

@@ -1,119 +1,134 @@
+// A checkpoint has no contents. So a restore moves what is new to the trash, fetches from there what is missing, and
+// only lists all else.
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { RestoreInput } from "../../../core/contract/transfer";
-import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
-import { portion, quantity } from "../../../core/quantity";
-import { size, type Text, text } from "../../../core/text";
-import { type EditDraft, invalid, Meter, Tally } from "../../kit/edits";
+import type { RestoreInput } from "../../../core/contract/restore";
+import { toWarnings } from "../../../core/edit-plan";
+import { getOrCreate } from "../../../core/group-by";
+import { quantity } from "../../../core/quantity";
+import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/restore-groups";
+import { joinSentences, type Text, text } from "../../../core/text";
+import { invalid, type RestoreDraft } from "../../kit/edits";
 import { showPath, splitPath } from "../client/path";
-import { changedMeanwhile, type HdfsEditContext, statusAt } from "../edits/changes";
-import { keptWords, trashPathFor } from "../edits/delete";
-import { assertMayTrash } from "../edits/delete-permission";
-import { assertNotGrown } from "../edits/delete-totals";
+import type { HdfsEditContext } from "../edits/changes";
+import { keptWords } from "../edits/delete";
 import { tableRemovalEffects } from "../edits/dependents";
-import { asFailure } from "../edits/problems";
-import { moveToTrash, readTrashSettings } from "../edits/trash";
-import { type Addition, compareListings, type ListingDifference, type PathSample } from "./compare-listings";
-import { toEntryLine } from "./lines";
+import { readTrashSettings } from "../edits/trash";
+import { type Absence, compareListings, type KeptReason, type ListingVisitor, listParents } from "./compare-listings";
+import type { ListedEntry } from "./lines";
+import { type Fetch, moveFiles } from "./restore-moves";
+import { TrashSearch } from "./trash-search";
 
 const MAX_EXAMPLES = 3;
 
-/** Moves what is new since a checkpoint to the trash. A checkpoint has no contents, so all else is only listed. */
-export async function draftRestore(context: HdfsEditContext, input: RestoreInput): Promise<EditDraft<HdfsEditContext>> {
+/** For each reason: the detail of an entry, and the warning about all. */
+const KEPT: Readonly<Record<KeptReason, readonly [Text, (amount: Text, examples: string) => Text]>> = {
+  changed: [
+    text("content or attributes changed"),
+    (...args) => text("Cannot take back changes to the content or attributes of {0}: {1}", ...args),
+  ],
+  missing: [
+    text("neither at its path nor in the trash"),
+    (...args) => text("Cannot bring back what is no longer found at its path ({0}): {1}", ...args),
+  ],
+  moved: [
+    text("older than the checkpoint"),
+    (...args) => text("Keeps what has a new path but is older than the checkpoint ({0}): {1}", ...args),
+  ],
+  unproven: [
+    text("may be new"),
+    (...args) => text("Keeps {0} that may be new, because a listing is incomplete: {1}", ...args),
+  ],
+};
+
+/** A block pool belongs to one namespace, and gets a new ID when that is formatted. */
+export const identifyServer = ({ client, call }: HdfsEditContext): Promise<string | undefined> =>
+  client.nameNodeInfo("BlockPoolId", call());
+
+export async function draftRestore(
+  context: HdfsEditContext,
+  input: RestoreInput,
+): Promise<RestoreDraft<HdfsEditContext>> {
   const [place] = input.places;
   if (!place) throw invalid(text("No file was selected."));
   const top = { ...place, path: [] };
-  const difference = await compareListings(input, context.signal);
-  const { additions } = difference;
-  const paths = additions.map(({ entry }) => splitPath(entry.path));
-  const lasting = listLasting(difference);
-  const lines = [
-    ...paths.map((path) => `× ${showPath(path)}`),
-    ...lasting.flatMap(([{ paths, count }]) => [
-      ...paths.map((path) => `≠ ${shown(path)}`),
-      ...(count > paths.length ? ["≠ …"] : []),
-    ]),
-  ];
+  const found = new FileDifferences(top, input);
+  const compared = await compareListings(input, found, context.signal);
+  const additions = compared.additions.filter(({ entry }) => !found.findGroup(entry).isLeftOut);
+  const fetches = await planFetches(context, compared.absences, found);
+  const trashed = additions.map(({ entry }) => splitPath(entry.path));
   return {
-    question: text("Move the new HDFS files to the trash?"),
-    destroys: additions.length
-      ? knownLoss(text("Moves what is new to the trash: {0}.", describeContent(additions)))
-      : NO_LOSS,
-    sideEffects: [
-      ...lasting.map(([{ count, paths }, describe]) =>
-        describe(
-          quantity(count, "entries"),
-          paths.slice(0, MAX_EXAMPLES).map(shown).join(", ") + (count > MAX_EXAMPLES ? ", …" : ""),
-        ),
-      ),
-      ...(await tableRemovalEffects(context, paths)),
+    differences: found.differences,
+    warnings: [
+      ...toWarnings("warning", [...found.describeKept(), ...(await tableRemovalEffects(context, trashed))]),
+      ...toWarnings("note", [
+        additions.length > 0 &&
+          joinSentences(text("What is new goes to the trash."), keptWords(await readTrashSettings(context))),
+      ]),
     ],
-    writes: [],
-    detail: additions.length ? [keptWords(await readTrashSettings(context))] : [],
-    button: text("Move to Trash"),
-    review: lines.length
-      ? { title: text("Files to trash (×) and differences that remain (≠)"), text: lines.join("\n") }
-      : undefined,
-    async run(now, progress) {
-      const tally = new Tally();
-      const meter = new Meter(progress, additions.length);
-      const trashed: Addition[] = [];
-      await tally.each(
-        additions,
-        now.signal,
-        async (addition) => {
-          const path = splitPath(addition.entry.path);
-          meter.add(1, () => text("Deleting {0}", showPath(path)));
-          tally.change(child(top, ...path.slice(0, -1)));
-          if (await trashAddition(now, top, addition)) trashed.push(addition);
-        },
-        (error, { entry }) => asFailure(error, splitPath(entry.path)),
-        (rest) =>
-          text(
-            "Did not move {0} to the trash. Restore again to continue.",
-            portion(rest.length, additions.length, "entries"),
-          ),
-      );
-      return tally.outcome(trashed.length ? [text("Moved {0} to the trash.", describeContent(trashed))] : []);
-    },
+    run: (now, progress) => moveFiles(now, top, { additions, fetches }, progress),
   };
 }
 
-/** Returns false if it is gone already. */
-async function trashAddition(context: HdfsEditContext, top: Address, { entry, content }: Addition): Promise<boolean> {
-  const path = splitPath(entry.path);
-  const status = await statusAt(context, path);
-  if (!status) return false;
-  const now = toEntryLine(path, status);
-  if ((["type", "fileId", "length", "modified"] as const).some((field) => now[field] !== entry[field]))
-    throw changedMeanwhile(path);
-  const target = { address: child(top, ...path), path, status };
-  const trashPath = await trashPathFor(context, target);
-  await assertMayTrash(context, target);
-  await assertNotGrown(context, target, new Map([[target, content]]));
-  await moveToTrash(context, path, trashPath);
-  return true;
+/** A directory that comes back from the trash brings its content along. */
+async function planFetches(
+  context: HdfsEditContext,
+  absences: readonly Absence[],
+  found: FileDifferences,
+): Promise<readonly Fetch[]> {
+  const search = new TrashSearch(context);
+  const fetches = new Map<string, Fetch>();
+  for (const absence of absences) {
+    const { entry, successor } = absence;
+    const [parent] = listParents(entry.path).flatMap((path) => fetches.get(path) ?? []);
+    const from = parent?.from ?? (await search.find(entry));
+    if (!from) found.onKept(entry, successor ? "changed" : "missing");
+    else found.add(entry, successor ? "replace" : "add", text("from the trash"), parent?.entry);
+    if (from && !parent) fetches.set(entry.path, { ...absence, from });
+  }
+  return [...fetches.values()].filter(({ entry }) => !found.findGroup(entry).isLeftOut);
 }
 
-function describeContent(additions: readonly Addition[]): Text {
-  const sum = (figure: keyof Addition["content"]) => additions.reduce((all, { content }) => all + content[figure], 0n);
-  return text(
-    "{0} and {1} ({2})",
-    quantity(sum("files"), "files"),
-    quantity(sum("directories"), "directories"),
-    size(sum("bytes")),
-  );
-}
+/** Sorts entries into groups, which are directories. */
+class FileDifferences implements ListingVisitor {
+  readonly differences = new Differences();
+  private readonly kept = new Map<KeptReason, { count: number; readonly examples: string[] }>();
 
-type Lasting = readonly [PathSample, describe: (amount: Text, examples: string) => Text];
+  constructor(
+    private readonly top: Address,
+    private readonly input: RestoreInput,
+  ) {}
 
-/** The differences that a restore cannot take back. */
-function listLasting({ changed, missing, moved, unproven }: ListingDifference): readonly Lasting[] {
-  const all: readonly Lasting[] = [
-    [changed, (...args) => text("Cannot take back changes to the content or attributes of {0}: {1}", ...args)],
-    [missing, (...args) => text("Cannot bring back what is no longer found at its path ({0}): {1}", ...args)],
-    [moved, (...args) => text("Keeps what has a new path but is older than the checkpoint ({0}): {1}", ...args)],
-    [unproven, (...args) => text("Keeps {0} that may be new, because a listing is incomplete: {1}", ...args)],
-  ];
-  return all.filter(([{ count }]) => count > 0);
+  readonly isLeftOut = (entry: ListedEntry): boolean =>
+    this.input.groups.findExcluded(this.locate(entry)) !== undefined && this.findGroup(entry).isLeftOut;
+
+  readonly onNew = (entry: ListedEntry, moved: ListedEntry): void => void this.add(entry, "trash", undefined, moved);
+
+  readonly onKept = (entry: ListedEntry, reason: KeptReason): void => {
+    if (!this.add(entry, "keep", KEPT[reason][0])) return;
+    const sample = getOrCreate(this.kept, reason, () => ({ count: 0, examples: [] }));
+    if (sample.count++ <= MAX_EXAMPLES) sample.examples.push(sample.count > MAX_EXAMPLES ? "…" : shown(entry.path));
+  };
+
+  /** @param moved the entry itself, or the directory that it moves with */
+  add(entry: ListedEntry, action: RestoreAction, detail: Text | undefined, moved = entry): boolean {
+    const noun = entry.type === "directory" ? "directories" : "files";
+    return this.differences.add(this.findGroup(moved), action, noun, () => ({ name: shown(entry.path), detail }));
+  }
+
+  findGroup(entry: ListedEntry): RestoreGroup {
+    const path = splitPath(entry.path);
+    const directory = entry.type === "directory" ? path : path.slice(0, -1);
+    return this.input.groups.find("", showPath(directory), () => this.locate(entry));
+  }
+
+  describeKept(): readonly Text[] {
+    return [...this.kept].map(([reason, { count, examples }]) =>
+      KEPT[reason][1](quantity(count, "entries"), examples.join(", ")),
+    );
+  }
+
+  private locate({ path }: ListedEntry): readonly Address[] {
+    return [child(this.top, ...splitPath(path))];
+  }
 }

@@ -1,20 +1,30 @@
 import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
-import type { RestoreInput } from "../../../core/contract/transfer";
-import { joinOutcomes, knownLoss, NO_OUTCOME } from "../../../core/edit-plan";
-import { formatReason, hasCode, isFailure, isUnanswered, orFailure, orUnknown } from "../../../core/failure";
+import type { RestoreInput } from "../../../core/contract/restore";
+import { joinOutcomes, NO_OUTCOME, toWarnings } from "../../../core/edit-plan";
+import {
+  type Failure,
+  formatReason,
+  hasCode,
+  isFailure,
+  isUnanswered,
+  orFailure,
+  orUnknown,
+} from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { plural, type Text, text } from "../../../core/text";
-import type { EditDraft } from "../../kit/edits";
+import { Differences, type DifferingItem } from "../../../core/restore-groups";
+import { plural, type Text, text, verbatim } from "../../../core/text";
+import type { RestoreDraft } from "../../kit/edits";
+import { addressIn } from "../call-context";
 import { readPage } from "../changes/read-page";
+import { fetchMetadata } from "../client/metadata";
 import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
 import { idleGroup } from "../edits/offsets/commit-offsets";
 import { applyMoves } from "../edits/offsets/reset-offsets";
-import { showReset } from "../edits/offsets/reset-plan";
 import { abbreviateNames } from "../edits/topic-groups";
 import { describeStreamsState } from "../edits/topic-owner";
-import { readPartitions, type SavedPartition } from "./offset-lines";
+import { formatPartition, readPartitions, type SavedPartition } from "./offset-lines";
 import { type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
 
 /** The largest lag that is read to see whether it has only transaction markers. */
@@ -25,46 +35,66 @@ type Positions = readonly RestoredPosition[];
 /** Plans to move the groups of a checkpoint's topics back. A group that cannot be moved is named, and stays. */
 export async function draftRestore(
   context: KafkaEditContext,
-  { saved, current, skipsNewRecords = false }: RestoreInput,
-): Promise<EditDraft<KafkaEditContext>> {
+  { saved, current, groups, skipsNewRecords = false }: RestoreInput,
+): Promise<RestoreDraft<KafkaEditContext>> {
   const [before, now] = [await readPartitions(saved, context.signal), await readPartitions(current, context.signal)];
   const isSavedComplete = saved.summary?.complete === true;
   const isComplete = isSavedComplete && current.summary?.complete === true;
   const { pairs, lost } = pairLogs(before, now, isSavedComplete);
-  const planned = await planPositions(pairs, {
+  const rewinding = await planPositions(pairs, { isComplete, skips: async () => false });
+  const skipping = await planPositions(pairs, {
     isComplete,
-    skips: async (log, offset) => skipsNewRecords && (await wasCaughtUp(context, log, offset)),
+    skips: (log, offset) => wasCaughtUp(context, log, offset),
   });
-  const { positions, refusals } = await dropUnmovable(context, planned);
+  const obstacles = await findObstacles(context, [...rewinding, ...skipping]);
+  const findGroup = ({ group, topic }: RestoredPosition) =>
+    groups.find("", shown(group), () => [addressIn(context, "groups", group), addressIn(context, "topics", topic)]);
+
+  const planned = skipsNewRecords ? skipping : rewinding;
+  const differences = new Differences();
+  for (const move of planned.filter(isMove))
+    differences.add(findGroup(move), obstacles.has(move.group) ? "keep" : "move", "offsets", () => describeMove(move));
+  const included = planned.filter((position) => !findGroup(position).isLeftOut);
+  const positions = included.filter(({ group }) => !obstacles.has(group));
   const moves = positions.filter(isMove);
-  const byGroup = [...groupBy(moves, ({ group }) => group)];
   const rewound = moves.filter(({ now, then }) => now !== undefined && then < now);
+  const isIncluded = (topic: string) => !groups.findExcluded([addressIn(context, "topics", topic)]);
+  const logs = pairs.filter(({ current }) => isIncluded(current.topic));
   const oldTopics = new Set([...before.values()].map(({ topic }) => topic));
-  const added = pairs.map(({ current }) => current.topic).filter((topic) => !oldTopics.has(topic));
-  const tables = byGroup.map(([id, own]) => `${shown(id)}\n${showReset({ moves: own, same: [], unknown: [] })}`);
+  const added = logs.map(({ current }) => current.topic).filter((topic) => !oldTopics.has(topic));
+  const warnings = [
+    ...describeObstacles(obstacles, included.filter(isMove)),
+    ...(isComplete
+      ? []
+      : [text("Because of a gap, offsets that exist only at the checkpoint or only now are not restored.")]),
+    ...sayOf(lost.filter(isIncluded), (names) =>
+      text("Not restored: {0}. The topic was deleted or replaced, or could not be read.", names),
+    ),
+    ...describeInput(positions),
+    ...(await describeStreamsState(context, [...new Set(listGroups(rewound))])),
+  ];
+  const notes = [
+    ...sayOfSum(moves, "skipped", (sum) =>
+      plural(sum, "Skips up to 1 unread record.", "Skips up to {0} unread records."),
+    ),
+    ...describeNewRecords(logs),
+    ...sayOf(added, (names) => text("New topics stay: {0}.", names)),
+  ];
   return {
-    question: text("Restore the offsets of the groups?"),
-    destroys: knownLoss(...describeMoves(moves)),
-    sideEffects: [
-      ...refusals,
-      ...(isComplete
-        ? []
-        : [text("Because of a gap, offsets that exist only at the checkpoint or only now are not restored.")]),
-      ...sayOf(lost, (names) =>
-        text("Not restored: {0}. The topic was deleted or replaced, or could not be read.", names),
-      ),
-      ...describeInput(positions),
-      ...describeNewRecords(pairs),
-      ...sayOf(added, (names) => text("New topics stay: {0}.", names)),
-      ...(await describeStreamsState(context, [...new Set(listGroups(rewound))])),
-    ],
-    writes: [],
-    detail: [],
-    button: text("Restore"),
-    review: tables.length ? { title: text("New offsets"), text: tables.join("\n\n") } : undefined,
-    run: (fresh, progress) => moveGroups(fresh, byGroup, progress),
+    differences,
+    warnings: [...toWarnings("warning", warnings), ...toWarnings("note", notes)],
+    hasNewRecords: skipping.some(({ group, newBehind }) => newBehind > 0n && !obstacles.has(group)),
+    run: (fresh, progress) => moveGroups(fresh, [...groupBy(moves, ({ group }) => group)], progress),
   };
 }
+
+export const identifyServer = async (context: KafkaEditContext): Promise<string | undefined> =>
+  (await context.look((cluster) => fetchMetadata(cluster, []))).clusterId;
+
+const describeMove = ({ topic, partition, now, then }: RestoredPosition): DifferingItem => ({
+  name: formatPartition(shown(topic), partition),
+  detail: verbatim(`${now ?? "–"} → ${then}`),
+});
 
 const isMove = ({ now, then }: RestoredPosition): boolean => now !== then;
 const listGroups = (positions: Positions): readonly string[] => positions.map(({ group }) => group);
@@ -81,26 +111,34 @@ async function wasCaughtUp(context: KafkaEditContext, log: SavedPartition, from:
   return page?.next === log.end && page.records.length === 0 && page.gaps.length === 0;
 }
 
-/** Other programs may read the same topics all the time, so their groups do not prevent the restore. */
-async function dropUnmovable(context: KafkaEditContext, planned: Positions) {
-  const active: string[] = [];
-  const others = new Map<string, Text>();
-  for (const id of new Set(listGroups(planned.filter(isMove)))) {
+/**
+ * Why groups cannot be moved, by their IDs. Other programs may read the same topics all the time, so their groups do not
+ * prevent the restore.
+ */
+async function findObstacles(context: KafkaEditContext, planned: Positions): Promise<ReadonlyMap<string, Failure>> {
+  const obstacles = new Map<string, Failure>();
+  for (const id of new Set(listGroups(planned))) {
     const found = await idleGroup(context, id, "changed").catch(orFailure(context.signal));
     if (isUnanswered(found)) throw found;
-    if (hasCode(found, "changed")) active.push(id);
-    else if (isFailure(found)) others.set(id, text("Not restored: {0}. {1}", shown(id), formatReason(found)));
+    if (isFailure(found)) obstacles.set(id, found);
   }
-  const busy = sayOf(active, (names) =>
-    text(
-      "Not restored: {0}. A group with members cannot be moved. Stop its consumers; a killed one stays a member until its session times out.",
-      names,
+  return obstacles;
+}
+
+function describeObstacles(obstacles: ReadonlyMap<string, Failure>, moves: Positions): readonly Text[] {
+  const blocked = [...obstacles].filter(([id]) => moves.some(({ group }) => group === id));
+  const active = blocked.filter(([, failure]) => hasCode(failure, "changed")).map(([id]) => id);
+  return [
+    ...sayOf(active, (names) =>
+      text(
+        "Not restored: {0}. A group with members cannot be moved. Stop its consumers; a killed one stays a member until its session times out.",
+        names,
+      ),
     ),
-  );
-  return {
-    positions: planned.filter(({ group }) => !active.includes(group) && !others.has(group)),
-    refusals: [...busy, ...others.values()],
-  };
+    ...blocked.flatMap(([id, failure]) =>
+      active.includes(id) ? [] : text("Not restored: {0}. {1}", shown(id), formatReason(failure)),
+    ),
+  ];
 }
 
 /** A sentence about the sum of a figure, and the groups that have it. */
@@ -113,15 +151,6 @@ function sayOfSum(
   const sum = some.reduce((total, position) => total + position[figure], 0n);
   return sayOf(listGroups(some), (names) => say(sum, names));
 }
-
-const describeMoves = (moves: Positions): readonly Text[] => [
-  ...sayOf(listGroups(moves), (names) =>
-    plural(moves.length, "Overwrites 1 offset of {1}.", "Overwrites {0} offsets of {1}.", names),
-  ),
-  ...sayOfSum(moves, "skipped", (sum) =>
-    plural(sum, "Skips up to 1 unread record.", "Skips up to {0} unread records."),
-  ),
-];
 
 /** What the next run will read. */
 const describeInput = (positions: Positions): readonly Text[] => [

@@ -38,6 +38,6 @@ export const kafkaEdits = (options: KafkaEditOptions): EditSource =>
     withContext: (_, signal, run) => withEditContext(options, signal, run),
     forget: () => options.caches.clear(),
     import: async (...request) => (await import("../transfer/import/import-records")).draftImport(options, ...request),
-    restore: async (context, input) => (await import("../checkpoints/restore-offsets")).draftRestore(context, input),
+    restore: () => import("../checkpoints/restore-offsets"),
     editor: recordEditor(options),
   });

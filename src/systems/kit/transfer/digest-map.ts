@@ -29,6 +29,11 @@ export class DigestMap {
     return this.access(key, scope, value, false);
   }
 
+  /** Frees the memory at once, which a collection would do only much later. The map must not be used afterwards. */
+  release(): void {
+    for (const shard of this.shards) shard.release();
+  }
+
   private access(key: string, scope: number, value: number | undefined, replaces: boolean): number | undefined {
     let a = SEED_A;
     let b = mix(SEED_B ^ key.length);
@@ -70,6 +75,10 @@ class Shard {
     return previous;
   }
 
+  release(): void {
+    free(this.words);
+  }
+
   private findSlot(a: number, b: number, c: number): number {
     const { words } = this;
     // Scaling keeps the order of the slots, so `grow` writes its memory in sequence.
@@ -90,8 +99,11 @@ class Shard {
       const to = this.findSlot(old[from] as number, old[from + 1] as number, old[from + 2] as number);
       for (let word = 0; word < WIDTH; word++) words[to + word] = old[from + word] as number;
     }
+    free(old);
   }
 }
+
+const free = ({ buffer }: Int32Array<ArrayBuffer>): void => void buffer.transfer(0);
 
 /** A positive number that tells two versions of a value apart. */
 export function digestValue(value: string | Uint8Array): number {

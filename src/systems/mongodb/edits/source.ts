@@ -45,7 +45,12 @@ export function mongodbEdits(
     save: savePlan,
     import: async (context, ...input) =>
       (await import("../transfer/import-documents")).draftImport(atPrimary(context), ...input),
-    restore: async (context, input) =>
-      (await import("../transfer/restore-documents")).draftRestore(atPrimary(context), input),
+    async restore() {
+      const { identifyServer, draftRestore } = await import("../transfer/restore-documents");
+      return {
+        identifyServer: (context) => identifyServer(context.queries === looking ? atPrimary(context) : context),
+        draftRestore: (context, input) => draftRestore(atPrimary(context), input),
+      };
+    },
   });
 }

@@ -17,7 +17,7 @@ import { MAX_DOCUMENT_BYTES } from "../edits/typed-document";
 import type { Destination } from "./destination";
 import { findStored } from "./find-stored";
 import type { InputDocument } from "./read-documents";
-import { Rejections } from "./rejections";
+import { mayBeInserted, Rejections } from "./rejections";
 
 /** What a plan does with a document, unless it has the positive `digestValue` of the stored one that may be replaced. */
 export const [SKIP, ADD] = [-1, 0];
@@ -28,14 +28,29 @@ const MAX_COMMAND_BYTES = 4 * 1024 * 1024;
 type Command = keyof typeof STATEMENTS;
 
 interface Statement {
-  readonly line: number;
+  readonly item: InputDocument;
   readonly bytes: Buffer;
+}
+
+/** The response to one command. Statements that are neither applied nor rejected have matched no document. */
+interface Sent {
+  readonly statements: readonly Statement[];
+  readonly applied: number;
+  readonly rejected: ReadonlyMap<Statement, { readonly error: Buffer; readonly failure: Failure }>;
 }
 
 /** Applies a plan in batches. It replaces or deletes only the version of a document that the plan saw, in one step. */
 export class BatchWriter {
   /** true if a failure or the user has ended it early */
   isStopped = false;
+  /**
+   * Set by a restore. It then gets the indexes of the documents that could not replace the stored ones, but may be
+   * inserted after `takeOut`.
+   */
+  blocked: Set<number> | undefined;
+  /** The indexes of the documents whose stored version has been taken out, and not yet been replaced. */
+  readonly takenOut = new Set<number>();
+  private hasWritten = false;
   private readonly counts = { insert: 0, update: 0, delete: 0, same: 0, changed: 0, rejected: 0, unconfirmed: 0 };
   private readonly rejections = new Rejections();
   private readonly checked = new Set<Destination>();
@@ -50,7 +65,7 @@ export class BatchWriter {
   }
 
   /** Runs `work`, which calls `write` and `delete`, and reports. @param advice how to continue after a stop */
-  async run(changed: readonly Address[], advice: Text, work: () => Promise<void>): Promise<EditOutcome> {
+  async run(changed: readonly Address[], advice: Text | undefined, work: () => Promise<void>): Promise<EditOutcome> {
     const tally = new Tally();
     const { counts, total } = this;
     try {
@@ -63,14 +78,17 @@ export class BatchWriter {
     for (const failure of this.rejections.list()) tally.fail(failure);
     const say = (amount: number, sentence: (documents: Text) => Text) =>
       amount ? [sentence(quantity(amount, "documents"))] : [];
-    tally.change(...changed);
+    if (this.hasWritten) tally.change(...changed);
     tally.leave(
       ...say(counts.changed, (documents) =>
         text("Kept {0} that another client changed after the plan was made.", documents),
       ),
+      ...say(this.takenOut.size, (documents) =>
+        text("Deleted {0} to insert the saved version, which may be missing now.", documents),
+      ),
       ...say(counts.unconfirmed, (documents) => text("The outcome is unknown for {0}.", documents)),
-      ...say(total - this.handled, (documents) => text("Did not send {0}.", documents)),
-      ...(this.isStopped ? [advice] : []),
+      ...say(Math.max(0, total - this.handled), (documents) => text("Did not send {0}.", documents)),
+      ...(this.isStopped && advice ? [advice] : []),
     );
     return tally.outcome([
       ...say(counts.insert, (documents) => text("Added {0}.", documents)),
@@ -91,28 +109,71 @@ export class BatchWriter {
     for await (const pairs of findStored(this.context, destination.name, documents, destination.narrow(documents))) {
       const [inserts, updates]: [Statement[], Statement[]] = [[], []];
       for (const [item, stored] of pairs) {
-        const { line, document, index } = item;
-        if (!stored) inserts.push({ line, bytes: document });
+        const { document, index } = item;
+        if (stored) this.takenOut.delete(index);
+        if (!stored) inserts.push({ item, bytes: document });
         else if (stored.equals(document)) this.counts.same++;
         else if (digestValue(stored) !== decisions[index]) this.counts.changed++;
-        else updates.push({ line, bytes: encodeDocument({ q: matchVersion(item, stored), u: document }) });
+        else updates.push({ item, bytes: encodeDocument({ q: matchVersion(item, stored), u: document }) });
       }
-      await this.sendAll(destination, "update", updates);
-      await this.sendAll(destination, "insert", inserts);
+      for await (const sent of this.sendAll(destination, "update", updates)) this.count(destination, "update", sent);
+      for await (const sent of this.sendAll(destination, "insert", inserts)) this.count(destination, "insert", sent);
     }
     this.showProgress(documents.length);
   }
 
   async delete(destination: Destination, documents: readonly InputDocument[]): Promise<void> {
     for await (const pairs of findStored(this.context, destination.name, documents)) {
-      const deletes: Statement[] = [];
       for (const [item, stored] of pairs)
         if (!stored) this.counts.same++;
         else if (!stored.equals(item.document)) this.counts.changed++;
-        else deletes.push({ line: item.line, bytes: encodeDocument({ q: matchVersion(item, stored), limit: 1 }) });
-      await this.sendAll(destination, "delete", deletes);
+      for await (const sent of this.sendAll(destination, "delete", toDeletes(pairs)))
+        this.count(destination, "delete", sent);
     }
     this.showProgress(documents.length);
+  }
+
+  /**
+   * Deletes stored versions, so that `write` inserts the blocked documents.
+   * @param findBlocked returns the index of the document that is to replace a stored one
+   */
+  async takeOut(
+    destination: Destination,
+    versions: readonly InputDocument[],
+    findBlocked: (version: InputDocument) => number,
+  ): Promise<void> {
+    for await (const pairs of findStored(this.context, destination.name, versions)) {
+      const deletes = toDeletes(pairs);
+      for (const { item } of deletes) this.takenOut.add(findBlocked(item));
+      for await (const { rejected } of this.sendAll(destination, "delete", deletes))
+        for (const { item } of rejected.keys()) this.takenOut.delete(findBlocked(item));
+    }
+  }
+
+  /** Reverses `takeOut` for documents whose insert was rejected, too. */
+  async putBack(
+    destination: Destination,
+    versions: readonly InputDocument[],
+    findBlocked: (version: InputDocument) => number,
+  ): Promise<void> {
+    const inserts = versions.map((item) => ({ item, bytes: item.document }));
+    for await (const { statements, rejected } of this.sendAll(destination, "insert", inserts))
+      for (const one of statements) if (!rejected.has(one)) this.takenOut.delete(findBlocked(one.item));
+  }
+
+  private count({ title }: Destination, command: Command, { statements, applied, rejected }: Sent): void {
+    const { counts, blocked, takenOut } = this;
+    for (const [{ item }, { error, failure }] of rejected)
+      if (blocked && command === "update" && mayBeInserted(error)) blocked.add(item.index);
+      else {
+        this.rejections.add(title, item.line, error, failure);
+        counts.rejected++;
+      }
+    const inserted = command === "insert" ? statements.filter((one) => !rejected.has(one)) : [];
+    const replacing = inserted.filter(({ item }) => takenOut.delete(item.index)).length;
+    counts.update += replacing;
+    counts[command] += applied - replacing;
+    counts.changed += Math.max(0, statements.length - applied - rejected.size);
   }
 
   private get handled(): number {
@@ -134,30 +195,37 @@ export class BatchWriter {
       });
   }
 
-  private async sendAll(destination: Destination, command: Command, statements: readonly Statement[]): Promise<void> {
+  private async *sendAll(
+    destination: Destination,
+    command: Command,
+    statements: readonly Statement[],
+  ): AsyncGenerator<Sent> {
     let [from, size] = [0, 0];
     for (const [index, { bytes }] of statements.entries()) {
       size += bytes.length;
       const next = statements[index + 1];
       if (next && size + next.bytes.length <= MAX_COMMAND_BYTES) continue;
-      await this.send(destination, command, statements.slice(from, index + 1));
+      yield await this.send(destination, command, statements.slice(from, index + 1));
       [from, size] = [index + 1, 0];
     }
   }
 
-  private async send({ name, title }: Destination, command: Command, statements: readonly Statement[]): Promise<void> {
+  private async send(destination: Destination, command: Command, statements: readonly Statement[]): Promise<Sent> {
+    const { name, title, bypassesValidation } = destination;
     const { counts } = this;
     const { queries, signal, writeConcern } = this.context;
     throwIfAborted(signal);
     const fail = (failure: Failure): never => {
       if (!failure.unconfirmed) throw failure;
       counts.unconfirmed += statements.length;
+      this.hasWritten = true;
       // The report says how to continue, which needs no check by hand.
       throw new Failure({ ...failure, fix: undefined });
     };
     const fields = {
       [command]: stringValue(name.collection),
       [STATEMENTS[command]]: statements.map(({ bytes }) => bytes),
+      bypassDocumentValidation: (bypassesValidation && command !== "delete") || undefined,
     };
     // A stop waits for this response, so that the report is exact.
     const response = await queries
@@ -176,14 +244,18 @@ export class BatchWriter {
       findConcernFailure(response, title);
     // Other statements of the batch may have been applied.
     if (fatal) fail(new Failure({ ...fatal, unconfirmed: true }));
-    for (const { error, failure } of errors)
-      this.rejections.add(title, statements[numberIn(valueAt(error, "index")) ?? 0]?.line ?? 0, error, failure);
     const applied = numberIn(valueAt(response, "n")) ?? 0;
-    counts[command] += applied;
-    counts.rejected += errors.length;
-    counts.changed += Math.max(0, statements.length - applied - errors.length);
+    this.hasWritten ||= applied > 0;
+    const findStatement = (error: Buffer) => statements[numberIn(valueAt(error, "index")) ?? 0] as Statement;
+    return { statements, applied, rejected: new Map(errors.map((one) => [findStatement(one.error), one])) };
   }
 }
+
+/** Deletes the documents that are stored as the plan saw them. */
+const toDeletes = (pairs: readonly (readonly [InputDocument, stored?: Buffer])[]): readonly Statement[] =>
+  pairs.flatMap(([item, stored]) =>
+    stored?.equals(item.document) ? { item, bytes: encodeDocument({ q: matchVersion(item, stored), limit: 1 }) } : [],
+  );
 
 /** If both versions do not fit into one command, only the comparison just before protects the stored one. */
 const matchVersion = ({ id, document }: InputDocument, stored: Buffer) => ({

@@ -26,6 +26,10 @@ export class Destination {
   readonly isCapped: boolean;
   /** true for the server's own collections, such as that of its users */
   readonly isInternal: boolean;
+  /** true if a validator can reject documents */
+  readonly validates: boolean;
+  /** Set by a restore whose user may write documents that the validator rejects. */
+  bypassesValidation = false;
   readonly title: string;
   /** the planned changes */
   readonly counts = { added: 0, replaced: 0, deleted: 0 };
@@ -49,6 +53,10 @@ export class Destination {
     this.isMissing = info === undefined;
     this.isCapped = isTrue(valueAt(this.options, "capped"));
     this.isInternal = isOwnDatabase(name.db) || cacheKey(name.collection).startsWith("system.");
+    this.validates =
+      valueAt(this.options, "validator") !== undefined &&
+      textIn(valueAt(this.options, "validationLevel")) !== "off" &&
+      textIn(valueAt(this.options, "validationAction")) !== "warn";
     this.isHidden = info === "denied" || listed === "denied";
     this.uniqueIndexes = indexes
       .filter((index) => isTrue(valueAt(index, "unique")) && !valueAt(index, "clustered"))
@@ -97,13 +105,10 @@ export class Destination {
       : text("{0} is capped. It has room now, but other clients can fill it.", title);
   }
 
-  listWarnings(): readonly Text[] {
-    const { title, counts, options, uniqueIndexes, stamped } = this;
+  /** @param wereStored true: the documents have been in this collection together, so its unique indexes accept them */
+  listWarnings(wereStored = false): readonly Text[] {
+    const { title, counts, validates, bypassesValidation, uniqueIndexes, stamped } = this;
     if (!counts.added && !counts.replaced) return [];
-    const validates =
-      valueAt(options, "validator") &&
-      textIn(valueAt(options, "validationLevel")) !== "off" &&
-      textIn(valueAt(options, "validationAction")) !== "warn";
     return [
       ...this.expiries.map(({ rule, dated, expired }) => {
         const args = [rule.path, title, quantity(dated, "documents"), count(expired)];
@@ -114,8 +119,9 @@ export class Destination {
       }),
       this.isHidden && text("Your user may not check whether a TTL deletes documents in {0}.", title),
       uniqueIndexes.length > 0 &&
+        !wereStored &&
         text("The unique indexes of {0} may reject documents: {1}", title, nameList(uniqueIndexes)),
-      validates && text("The validator of {0} may reject documents.", title),
+      validates && !bypassesValidation && text("The validator of {0} may reject documents.", title),
       stamped > 0 &&
         text(
           "MongoDB replaces Timestamp(0, 0) with the current time in {0} of {1}.",

@@ -10,6 +10,8 @@ import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
 import { type Destination, inspectDestination } from "./destination";
 
+export const CAPPING: Text = text("A capped collection deletes its oldest documents when it is full.");
+
 /** The collections of one plan, each inspected once. */
 export class Destinations {
   private readonly byName = new Map<string, Destination>();
@@ -43,23 +45,12 @@ export class Destinations {
       ...(replaced ? [text("Replaces {0}.", quantity(replaced, "documents"))] : []),
       ...(deleted ? [text("Deletes {0}.", quantity(deleted, "documents"))] : []),
     ];
-    const evictions: Text[] = [];
-    for (const destination of affected) {
-      const why = await destination.explainEviction(context);
-      if (why) evictions.push(why);
-    }
-    const capping: Text = text("A capped collection deletes its oldest documents when it is full.");
-    const created = nameList(affected.flatMap(({ title, isMissing }) => (isMissing ? title : [])));
+    const evictions = await this.explainEvictions(context);
     return {
       destroys: evictions.length
-        ? unknownLoss([...losses, capping].reduce(joinSentences), evictions.reduce(joinSentences))
+        ? unknownLoss([...losses, CAPPING].reduce(joinSentences), evictions.reduce(joinSentences))
         : knownLoss(...losses),
-      sideEffects: [
-        ...affected.flatMap((destination) => destination.listWarnings()),
-        ...(created
-          ? [text("Creates plain collections, without the indexes and options of their source: {0}", created)]
-          : []),
-      ],
+      sideEffects: this.listWarnings(),
       detail: added ? [text("Adds {0}.", quantity(added, "documents"))] : [],
       review: reviewList(
         text("Documents to add (+), replace (~) and delete (-)"),
@@ -68,7 +59,29 @@ export class Destinations {
     };
   }
 
-  private get affected(): readonly Destination[] {
+  /** Why the writes may evict documents. `CAPPING` introduces these. */
+  async explainEvictions(context: MongodbEditContext): Promise<readonly Text[]> {
+    const evictions: Text[] = [];
+    for (const destination of this.affected) {
+      const why = await destination.explainEviction(context);
+      if (why) evictions.push(why);
+    }
+    return evictions;
+  }
+
+  /** @param wereStored see `Destination.listWarnings` */
+  listWarnings(wereStored = false): readonly Text[] {
+    const created = nameList(this.affected.flatMap(({ title, isMissing }) => (isMissing ? title : [])));
+    return [
+      ...this.affected.flatMap((destination) => destination.listWarnings(wereStored)),
+      ...(created
+        ? [text("Creates plain collections, without the indexes and options of their source: {0}", created)]
+        : []),
+    ];
+  }
+
+  /** Those with planned changes. */
+  get affected(): readonly Destination[] {
     return [...this.byName.values()].filter(({ counts }) => Object.values(counts).some(Boolean));
   }
 }

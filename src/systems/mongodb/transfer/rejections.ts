@@ -5,7 +5,15 @@ import { documentIn, numberIn, readElements, TYPE, textIn, valueAt } from "../bs
 import { nameList, visitValues } from "../edits/fields";
 
 const [VALIDATION_FAILED, DUPLICATE_KEY] = [121, 11000];
+const DOLLAR_PREFIXED_FIELD = 52;
 const MAX_NAMED_LINES = 10;
+
+/**
+ * Whether the server may insert what it refuses as a replacement. Documents can block each other's unique values, and only
+ * an insert takes a field whose name begins with `$`.
+ */
+export const mayBeInserted = (error: Buffer): boolean =>
+  [DUPLICATE_KEY, DOLLAR_PREFIXED_FIELD].includes(numberIn(valueAt(error, "code")) ?? 0);
 
 interface Rejection {
   readonly collection: string;

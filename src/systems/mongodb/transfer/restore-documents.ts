@@ -1,126 +1,131 @@
-import type { ImportInput, RestoreInput } from "../../../core/contract/transfer";
+import { shown } from "../../../core/bytes";
+import type { RestoreInput, RestoreWarning } from "../../../core/contract/restore";
+import { toWarnings } from "../../../core/edit-plan";
 import { quantity } from "../../../core/quantity";
-import { text } from "../../../core/text";
-import { type EditDraft, invalid } from "../../kit/edits";
-import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
+import { joinSentences, text } from "../../../core/text";
+import type { RestoreDraft } from "../../kit/edits";
+import { documentsIn, textIn, valueAt } from "../bson/elements";
+import { ADMIN } from "../client/queries";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
 import { ADD, BatchWriter, SKIP } from "./batch-writer";
+import { type Comparison, compareExports, DELETED, readExport } from "./compare-exports";
 import type { Destination } from "./destination";
-import { Destinations } from "./destinations";
-import { type ReadOptions, readDocuments } from "./read-documents";
+import { CAPPING, Destinations } from "./destinations";
+import type { InputDocument } from "./read-documents";
+
+/** The process of the primary, or of the router. Servers before 4.4 do not tell it. */
+export async function identifyServer({ queries, signal }: MongodbEditContext): Promise<string | undefined> {
+  const hello = await queries.askOptional(ADMIN, { hello: 1 }, signal);
+  return valueAt(hello, "topologyVersion", "processId")?.bytes.toString("hex");
+}
 
 /** Returns documents to a checkpoint. Only those that differ are written. */
 export async function draftRestore(
   context: MongodbEditContext,
   input: RestoreInput,
-): Promise<EditDraft<MongodbEditContext>> {
-  const { places, saved, current } = input;
+): Promise<RestoreDraft<MongodbEditContext>> {
   const destinations = new Destinations();
-  const { decisions, isDeleted, excluded, lasting, kept } = await compareExports(context, input, destinations);
-  const total = destinations.sum("added", "replaced", "deleted");
-  const effects = await destinations.describe(context);
+  const comparison = await compareExports(context, input, destinations);
+  for (const destination of destinations.affected)
+    destination.bypassesValidation = destination.validates && (await mayBypassValidation(context, destination));
   return {
-    ...effects,
-    question: text("Restore the MongoDB documents?"),
-    sideEffects: [
-      ...(lasting.length
-        ? [
-            text(
-              "Cannot restore views, time series, the server's own collections, or those with a repeated _id: {0}",
-              nameList(lasting),
-            ),
-          ]
-        : []),
-      ...(kept
-        ? [text("Keeps {0} that may be new, because the checkpoint is incomplete.", quantity(kept, "documents"))]
-        : []),
-      ...effects.sideEffects,
-    ],
-    writes: [],
-    detail: total
-      ? [...effects.detail, text("Indexes and options are not restored, and new collections are not dropped.")]
-      : [],
-    button: text("Restore"),
+    differences: comparison.differences,
+    warnings: await listWarnings(context, destinations, comparison),
     run(now, progress) {
-      const writer = new BatchWriter(now, progress, total);
-      const changed = places.slice(0, 1).flatMap((place) => destinations.listAddresses(place));
-      return writer.run(changed, text("Restore again to continue."), async () => {
-        // Deleting, replacing and then adding frees the values of unique indexes before they are needed.
-        for await (const { destination, documents } of readExport(
-          now,
-          current,
-          destinations,
-          (index) => isDeleted[index] === true,
-        ))
-          if (!excluded.has(destination)) await writer.delete(destination, documents);
-        for (const isWanted of [
-          (index: number) => (decisions[index] ?? SKIP) > ADD,
-          (index: number) => decisions[index] === ADD,
-        ])
-          for await (const { destination, documents } of readExport(now, saved, destinations, isWanted))
-            if (!excluded.has(destination)) await writer.write(destination, documents, decisions);
-      });
+      const writer = new BatchWriter(now, progress, destinations.sum("added", "replaced", "deleted"));
+      const changed = input.places.slice(0, 1).flatMap((place) => destinations.listAddresses(place));
+      return writer.run(changed, undefined, () => writeDocuments(now, input, destinations, comparison, writer));
     },
   };
 }
 
-async function compareExports(
+/** Deleting, replacing and then adding frees the values of unique indexes before they are needed. */
+async function writeDocuments(
   context: MongodbEditContext,
   { saved, current }: RestoreInput,
   destinations: Destinations,
-) {
-  /** The index in `saved`, or -1 once the document was seen in `current`. */
-  const indexes = new DigestMap();
-  const [digests, decisions, isDeleted]: [number[], number[], boolean[]] = [[], [], []];
-  const excluded = new Set<Destination>();
-  /** Each digest is added for `saved` and subtracted for `current`, which leaves 0 for an unchanged collection. */
-  const balances = new Map<Destination, number>();
-  const weigh = (destination: Destination, digest: number) =>
-    balances.set(destination, ((balances.get(destination) ?? 0) + digest) % 2 ** 50);
-  let kept = 0;
-  for await (const { destination, documents } of readExport(context, saved, destinations))
-    for (const { key, index, document } of documents) {
-      if (indexes.set(`${destination.title}\0${key}`, index) !== undefined) excluded.add(destination);
-      digests[index] = digestValue(document);
-      decisions[index] = ADD;
-      weigh(destination, digests[index]);
-    }
-  for await (const { destination, documents } of readExport(context, current, destinations))
-    for (const { key, index, document } of documents) {
-      const [old, digest] = [indexes.set(`${destination.title}\0${key}`, -1), digestValue(document)];
-      weigh(destination, -digest);
-      isDeleted[index] = old === undefined && saved.summary?.complete === true;
-      if (old === -1) excluded.add(destination);
-      else if (old !== undefined) decisions[old] = digests[old] === digest ? SKIP : digest;
-      else if (isDeleted[index]) destination.counts.deleted++;
-      else kept++;
-      if (old === undefined ? isDeleted[index] : decisions[old] !== SKIP) destination.noteRemoval(document);
-    }
-  for (const destination of balances.keys())
-    if (destination.type !== "collection" || destination.isInternal) excluded.add(destination);
-  for (const { counts } of excluded) counts.deleted = 0;
-  for await (const { destination, documents } of readExport(
-    context,
-    saved,
-    destinations,
-    (index) => decisions[index] !== SKIP,
-  ))
-    if (!excluded.has(destination))
-      for (const { index, document } of documents)
-        destination.noteWrite(document, decisions[index] === ADD ? "added" : "replaced");
-  const lasting = [...excluded].flatMap((destination) => (balances.get(destination) ? destination.title : []));
-  return { decisions, isDeleted, excluded, lasting, kept };
+  { decisions, partners }: Comparison,
+  writer: BatchWriter,
+): Promise<void> {
+  const readCurrent = (isWanted: (partner: number) => boolean) =>
+    readExport(context, current, destinations, (index) => isWanted(partners[index] as number));
+  const writeSaved = async (isWanted: (index: number) => boolean) => {
+    for await (const { destination, documents } of readExport(context, saved, destinations, isWanted))
+      await writer.write(destination, documents, decisions);
+  };
+  const findPartner = ({ index }: InputDocument) => partners[index] as number;
+  const blocked = new Set<number>();
+  writer.blocked = blocked;
+  if (destinations.sum("deleted"))
+    for await (const { destination, documents } of readCurrent((partner) => partner === DELETED))
+      await writer.delete(destination, documents);
+  if (destinations.sum("replaced")) await writeSaved((index) => (decisions[index] ?? SKIP) > ADD);
+  writer.blocked = undefined;
+  if (blocked.size)
+    for await (const { destination, documents } of readCurrent((partner) => blocked.has(partner)))
+      await writer.takeOut(destination, documents, findPartner);
+  if (blocked.size + destinations.sum("added"))
+    await writeSaved((index) => decisions[index] === ADD || blocked.has(index));
+  if (writer.takenOut.size)
+    for await (const { destination, documents } of readCurrent((partner) => writer.takenOut.has(partner)))
+      await writer.putBack(destination, documents, findPartner);
 }
 
-async function* readExport(
+/** A validator can be newer than the documents of a checkpoint or an undo copy, or have let old ones stay. */
+async function mayBypassValidation({ queries, signal }: MongodbEditContext, { name }: Destination): Promise<boolean> {
+  const status = await queries.askOptional(ADMIN, { connectionStatus: 1, showPrivileges: true }, signal);
+  if (!status) return false;
+  if (documentsIn(valueAt(status, "authInfo", "authenticatedUsers")).length === 0) return true;
+  return documentsIn(valueAt(status, "authInfo", "authenticatedUserPrivileges")).some((privilege) => {
+    const covers = (field: "db" | "collection") => {
+      const value = valueAt(privilege, "resource", field);
+      return value !== undefined && ["", shown(name[field])].includes(textIn(value));
+    };
+    const isCovered = valueAt(privilege, "resource", "anyResource") || (covers("db") && covers("collection"));
+    return isCovered && valueAt(privilege, "actions")?.bytes.includes("bypassDocumentValidation\0");
+  });
+}
+
+async function listWarnings(
   context: MongodbEditContext,
-  input: ImportInput,
   destinations: Destinations,
-  isWanted?: ReadOptions["isWanted"],
-) {
-  for await (const { source, documents } of readDocuments(input, context.signal, { isWanted })) {
-    if (!source) throw invalid(text("{0} does not name the collection of its documents.", input.name));
-    yield { destination: await destinations.find(context, source), documents };
-  }
+  { unrestorable, kept }: Comparison,
+): Promise<readonly RestoreWarning[]> {
+  const { affected } = destinations;
+  const listTitles = (has: (destination: Destination) => boolean) =>
+    nameList(affected.filter(has).map(({ title }) => title));
+  const validated = listTitles(
+    ({ validates, bypassesValidation, counts }) =>
+      validates && !bypassesValidation && counts.deleted + counts.replaced > 0,
+  );
+  const reordered = listTitles(({ isCapped, counts }) => isCapped && counts.added > 0);
+  const evictions = await destinations.explainEvictions(context);
+  return [
+    ...toWarnings("loss", [
+      validated !== "" &&
+        text(
+          "An undo cannot bring back documents that the validator of {0} rejects. Your user may not bypass it.",
+          validated,
+        ),
+      evictions.length > 0 && [CAPPING, ...evictions].reduce(joinSentences),
+    ]),
+    ...toWarnings("warning", [
+      reordered !== "" &&
+        text(
+          "The order of {0} is not restored: documents that come back are its newest, and are evicted last.",
+          reordered,
+        ),
+      unrestorable.length > 0 &&
+        text(
+          "Cannot restore time series, the server's own collections, or those with a repeated _id: {0}",
+          nameList(unrestorable),
+        ),
+      kept > 0 && text("Keeps {0} that may be new, because the checkpoint is incomplete.", quantity(kept, "documents")),
+      ...destinations.listWarnings(true),
+    ]),
+    ...toWarnings("note", [
+      affected.length > 0 && text("Indexes and options are not restored, and new collections are not dropped."),
+    ]),
+  ];
 }

@@ -43,7 +43,7 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
   const transfers = editSource<RedisEditContext>({
     ...buildOptions(tree, decoder, () => allowImports),
     import: draftFileImport,
-    restore: async (...request) => (await import("../transfer/restore-keys")).draftRestore(...request),
+    restore: () => import("../transfer/restore-keys"),
   });
   return {
     ...editSource(buildOptions(tree, decoder, allowEdits)),

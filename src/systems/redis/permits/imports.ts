@@ -4,7 +4,7 @@ import { assertAllowed, type Permit } from "../allowed";
 export const TEMPORARY_MARK = ":cluster-observer-import:";
 
 /** Commands that an import or a restore may send for the keys of its plan. Each is atomic. */
-export const KEY_WRITES: ReadonlySet<string> = new Set(["DEL", "SET", "UNLINK"]);
+export const KEY_WRITES: ReadonlySet<string> = new Set(["DEL", "EXEC", "MULTI", "PERSIST", "PEXPIRE", "SET", "UNLINK"]);
 
 /** The commands of a file that are sent as they are, but for a temporary key. */
 export const FILE_WRITES: readonly string[] = Object.values({
@@ -18,7 +18,7 @@ export const FILE_WRITES: readonly string[] = Object.values({
 export const TEMPORARY_WRITES: ReadonlySet<string> = new Set([
   ...["APPEND", "HPEXPIRE", "HSET", "JSON.SET", "RESTORE", "RPUSH", "SADD", "ZADD"],
   ...["XADD", "XCLAIM", "XDEL", "XGROUP", "XNACK", "XSETID", "XTRIM"],
-  ...["PERSIST", "PEXPIRE", "RENAME", "RENAMENX"],
+  ...["RENAME", "RENAMENX"],
   ...FILE_WRITES,
 ]);
 

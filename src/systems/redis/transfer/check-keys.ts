@@ -8,10 +8,10 @@ import { warnOfEviction } from "./eviction";
 import type { KeyLine } from "./key-line";
 import { type KeyAction, KeyPlan } from "./key-plan";
 import { readKeyLines } from "./read-key-lines";
-import { FeatureNeeds } from "./target-features";
+import { FeatureNeeds, warnOfTimeSeries } from "./target-features";
 
 /** undefined: the key is left out without mention */
-export type LineAction = Exclude<KeyAction, "delete"> | undefined;
+export type LineAction = KeyAction | undefined;
 
 export interface KeyRules {
   findDatabase(line: KeyLine): number;
@@ -71,6 +71,7 @@ export async function checkKeys(
     await deciding;
   }
   const warnings = [
+    ...warnOfTimeSeries(needs.timeSeries),
     ...(await needs.check(context, input)),
     ...(await warnOfEviction(opened, plan.written, needs.bytes, signal)),
   ];

@@ -1,4 +1,6 @@
 // A server that evicts confirms every write, and deletes other keys for it.
+import { setTimeout as sleep } from "node:timers/promises";
+import { throwIfAborted } from "../../../core/deadline";
 import { isFailure, orFailure } from "../../../core/failure";
 import { plural, size, type Text, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
@@ -6,9 +8,10 @@ import { infoIn } from "../client/replies";
 
 /** A key takes about this much memory beside its content, and a collection up to several times its bytes. */
 const [KEY_OVERHEAD, MARGIN] = [100, 4];
+const [FREEING_POLL_MS, MAX_FREEING_MS] = [20, 10_000];
 
 /** A section of INFO for each primary; empty where it cannot be read. */
-async function readInfo({ deployment, home }: Opened, section: string, signal: AbortSignal) {
+export async function readInfo({ deployment, home }: Opened, section: string, signal: AbortSignal) {
   const nodes = await deployment.nodes(signal);
   return Promise.all(
     nodes.map(async (node) => {
@@ -29,9 +32,8 @@ export async function warnOfEviction(
   const needed = bytes + keys * KEY_OVERHEAD;
   const nodes = await readInfo(opened, "memory", signal);
   const warnings = nodes.flatMap(({ hostPort, facts }) => {
-    const limit = Number(facts.get("maxmemory"));
-    const free = Math.max(0, limit - Number(facts.get("used_memory")));
-    if (!limit || free > MARGIN * needed) return [];
+    const free = findFreeBytes(facts);
+    if (free > MARGIN * needed) return [];
     const policy = facts.get("maxmemory_policy") ?? "?";
     const room = text("Redis at {0} has {1} free for about {2} of data.", hostPort, size(free), size(needed));
     return policy === "noeviction"
@@ -40,6 +42,25 @@ export async function warnOfEviction(
   });
   if (nodes.every(({ facts }) => facts.has("maxmemory"))) return warnings;
   return [...warnings, text("The server does not report its memory limit, so it may evict keys to make room.")];
+}
+
+/** Infinite without a known limit. */
+function findFreeBytes(memory: ReadonlyMap<string, string>): number {
+  const limit = Number(memory.get("maxmemory"));
+  return limit ? Math.max(0, limit - Number(memory.get("used_memory"))) : Number.POSITIVE_INFINITY;
+}
+
+/** Whether this much data fits. UNLINK frees large values in the background, so it waits a moment for that. */
+export async function waitForRoom(opened: Opened, keys: number, bytes: number, signal: AbortSignal): Promise<boolean> {
+  for (let waited = 0; ; waited += FREEING_POLL_MS) {
+    const tight = (await readInfo(opened, "memory", signal)).filter(
+      ({ facts }) => findFreeBytes(facts) < bytes + keys * KEY_OVERHEAD,
+    );
+    const isFreeing = tight.some(({ facts }) => Number(facts.get("lazyfree_pending_objects")) > 0);
+    if (!isFreeing || waited >= MAX_FREEING_MS) return tight.length === 0;
+    await sleep(FREEING_POLL_MS);
+    throwIfAborted(signal);
+  }
 }
 
 /** Returns a function that reports the evictions since this call, also after a stop. */

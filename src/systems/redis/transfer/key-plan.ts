@@ -1,25 +1,26 @@
 import type { EditPlan } from "../../../core/contract/edit";
+import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
 import { plural, text } from "../../../core/text";
 import { showName } from "../values/byte-text";
 
-export type KeyAction = "add" | "replace" | "skip" | "delete";
+export type KeyAction = "add" | "replace" | "skip";
 
 /** Max names of each action in the list to review. */
 const MAX_LISTED = 1_000;
-const SIGNS: Readonly<Record<KeyAction, string>> = { delete: "-", replace: "~", add: "+", skip: "=" };
+const SIGNS: Readonly<Record<KeyAction, string>> = { replace: "~", add: "+", skip: "=" };
 
-/** Counts what an import or a restore will do, and words it. */
+/** Counts what an import will do, and words it. */
 export class KeyPlan {
-  readonly counts: Record<KeyAction, number> = { add: 0, replace: 0, skip: 0, delete: 0 };
+  readonly counts: Record<KeyAction, number> = { add: 0, replace: 0, skip: 0 };
   readonly databases = new Set<number>();
-  private readonly names: Record<KeyAction, string[]> = { add: [], replace: [], skip: [], delete: [] };
+  private readonly names: Record<KeyAction, string[]> = { add: [], replace: [], skip: [] };
 
   get written(): number {
     return this.counts.add + this.counts.replace;
   }
 
   get total(): number {
-    return this.written + this.counts.skip + this.counts.delete;
+    return this.written + this.counts.skip;
   }
 
   /** @param key one character for each byte */
@@ -30,18 +31,9 @@ export class KeyPlan {
 
   describe(): Pick<EditPlan, "destroys" | "detail" | "review" | "skipsExisting"> {
     const { counts, names } = this;
-    const { add, replace, skip, delete: remove } = counts;
-    const [loss, ...losses] = [
-      replace > 0 &&
-        plural(
-          replace,
-          "Replaces 1 existing key: {1}.",
-          "Replaces {0} existing keys, such as {1}.",
-          names.replace[0] ?? "",
-        ),
-      remove > 0 &&
-        plural(remove, "Deletes 1 new key: {1}.", "Deletes {0} new keys, such as {1}.", names.delete[0] ?? ""),
-    ].filter((line) => line !== false);
+    const { add, replace, skip } = counts;
+    const [first = ""] = names.replace;
+    const loss = plural(replace, "Replaces 1 existing key: {1}.", "Replaces {0} existing keys, such as {1}.", first);
     const detail = [
       add > 0 && plural(add, "Adds 1 key.", "Adds {0} keys."),
       skip > 0 && plural(skip, "Skips 1 key that already exists.", "Skips {0} keys that already exist."),
@@ -49,9 +41,9 @@ export class KeyPlan {
     const lines = (Object.keys(SIGNS) as KeyAction[]).flatMap((action) =>
       [...names[action], ...(counts[action] > MAX_LISTED ? ["…"] : [])].map((name) => `${SIGNS[action]} ${name}`),
     );
-    const title = text("Keys (- deleted, ~ replaced, + added, = skipped)");
+    const title = text("Keys (~ replaced, + added, = skipped)");
     return {
-      destroys: loss ? { kind: "known", what: [loss, ...losses] } : { kind: "nothing" },
+      destroys: replace ? knownLoss(loss) : NO_LOSS,
       detail,
       skipsExisting: skip > 0,
       review: lines.length ? { title, text: lines.join("\n") } : undefined,

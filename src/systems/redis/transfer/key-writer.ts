@@ -9,6 +9,7 @@ import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
 import type { PlainValue } from "./key-line";
 import { sendPipeline } from "./pipeline";
+import type { Replacement } from "./replacement";
 import { createTemporaryNames } from "./temporary-names";
 import { WriteReport } from "./write-report";
 
@@ -61,7 +62,10 @@ export class KeyWriter {
   private underWay: Promise<void> | undefined;
   private mayPersist = false;
 
-  constructor(private readonly deployment: Deployment) {
+  constructor(
+    private readonly deployment: Deployment,
+    private readonly replacement: Replacement = "rename",
+  ) {
     this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
   }
 
@@ -82,6 +86,22 @@ export class KeyWriter {
     this.unlink(db, key, (response) => {
       if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
       else this.report.deleted++;
+    });
+  }
+
+  /** Deletes a key that is about to be replaced. If that is refused, the replacement reports why. */
+  clear(db: number, key: string): void {
+    this.unlink(db, key, (response) => {
+      if (!isFailure(response) || isOutcomeUnknown(response)) this.report.cleared++;
+    });
+  }
+
+  /** @param onMissing is called if the key has expired meanwhile */
+  setTtl(db: number, key: string, ttlMs: number | undefined, onMissing: () => void): void {
+    this.queue(db, ttlMs === undefined ? ["PERSIST", key] : ["PEXPIRE", key, `${ttlMs}`], (response) => {
+      if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
+      else if (Number(response) === 0) onMissing();
+      else this.report.rewound++;
     });
   }
 
@@ -176,22 +196,37 @@ export class KeyWriter {
   private rename(draft: KeyDraft): void {
     const { name, write } = draft;
     const { db, key, replaces, expiresAt } = write;
+    const isTransaction = replaces && this.replacement === "transaction";
     let refusal: Failure | undefined;
     const expiry: TextCommand =
       expiresAt === undefined ? ["PERSIST", name] : ["PEXPIRE", name, formatTimeLeft(expiresAt)];
     this.queue(db, expiry, (response) => {
       if (isFailure(response)) refusal = response;
     });
-    this.queue(db, [replaces ? "RENAME" : "RENAMENX", name, key], (response) => {
+    const take: Take = (response) => {
       const isTaken = !replaces && !isFailure(response) && Number(response) === 0;
       if (isTaken || isFailure(response)) this.discard(draft);
       else draft.isGone = true;
       if (isFailure(response) && /no such key/i.test(serverMessage(response))) {
         if (expiresAt !== undefined && expiresAt <= Date.now()) this.report.expired++;
-        else this.fail(key, vanished());
+        else this.fail(key, vanished(), isTransaction);
       } else if (refusal && !isFailure(response) && !isTaken) this.fail(key, refusal, true);
       else this.settle(write, response, isTaken);
-    });
+      this.report.mayHaveSpoiltIndex ||= replaces && !isFailure(response) && this.replacement === "unsafeRename";
+    };
+    const command: TextCommand = [replaces ? "RENAME" : "RENAMENX", name, key];
+    if (isTransaction) this.queueTransaction(db, [["DEL", key], command], take);
+    else this.queue(db, command, take);
+  }
+
+  /** @param take gets the response to the last command, or else the reason why none was run */
+  private queueTransaction(db: number, commands: readonly TextCommand[], take: Take): void {
+    let refusal: Failure | undefined;
+    for (const command of [["MULTI"] as const, ...commands])
+      this.queue(db, command, (response) => {
+        if (isFailure(response)) refusal ??= response;
+      });
+    this.queue(db, ["EXEC"], (response) => take(Array.isArray(response) ? response.at(-1) : (refusal ?? response)));
   }
 
   private settle({ key, replaces }: KeyWrite, response: unknown, isTaken: boolean): void {

@@ -10,6 +10,9 @@ import { fromLatin1 } from "../values/entries";
 import { encodeCommands, type PlainValues } from "./encode-commands";
 import { listStrings } from "./plain-reader";
 
+/** For the commands without a key: where the neighbor with that of their transaction is. */
+const KEYLESS: Readonly<Record<string, number>> = { MULTI: 1, EXEC: -1 };
+
 /**
  * Sends commands whose arguments have one character for each byte to the nodes of their keys. None runs twice.
  * A response is a `Failure` if the server refused it or its node was lost. Otherwise, `Number` or `String` reads it.
@@ -23,7 +26,8 @@ export async function sendPipeline(
 ): Promise<readonly unknown[]> {
   if (commands.length === 0) return [];
   const locate = await deployment.locate(signal);
-  const findNode = (at: number) => locate(toKey(commands[at] as TextCommand));
+  // MULTI and EXEC go to the node of the commands between them.
+  const findNode = (at: number) => locate(toKey(commands[at + (KEYLESS[commands[at]?.[0] ?? ""] ?? 0)] as TextCommand));
   if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, values, signal);
   const responses = new Array<unknown>(commands.length).fill(null);
   const send = async (
@@ -38,7 +42,14 @@ export async function sendPipeline(
   };
   const shards = [...groupBy(commands.keys(), findNode)];
   await Promise.all(shards.map(([node, indexes]) => send(indexes, (...own) => sendToNode(node, db, ...own, signal))));
-  const moved = [...commands.keys()].filter((at) => redirection(responses[at]));
+  // A redirection aborts a transaction, whose commands must not be repeated one by one.
+  let isInTransaction = false;
+  const moved = [...commands.keys()].filter((at) => {
+    const name = commands[at]?.[0];
+    const isPart = isInTransaction || name === "MULTI";
+    isInTransaction = isPart && name !== "EXEC";
+    return !isPart && redirection(responses[at]);
+  });
   if (moved.length)
     await send(moved, (...own) => deployment.batch(db, toKeyCommands(...own), signal).catch(failAll(own[0], signal)));
   return responses;
@@ -77,7 +88,13 @@ async function sendToNode(
   const known = new Map<string, unknown>();
   const explain = ({ message }: ErrorResponse) =>
     getOrCreate(known, message, () => replyFailure(message, text("Redis at {0}", node.hostPort)));
-  return responses.map((response) => (response instanceof ErrorResponse ? explain(response) : response));
+  const explainAll = (response: unknown): unknown =>
+    response instanceof ErrorResponse
+      ? explain(response)
+      : Array.isArray(response)
+        ? response.map(explainAll)
+        : response;
+  return responses.map(explainAll);
 }
 
 const failAll = (commands: readonly TextCommand[], signal: AbortSignal) => (error: unknown) =>

@@ -7,13 +7,14 @@ import { Meter } from "../../kit/edits";
 import type { RedisEditContext } from "../keys/edit-context";
 import { watchEvictions } from "./eviction";
 import { KeyWriter } from "./key-writer";
+import { chooseReplacement } from "./replacement";
 
 export interface WriteJob {
   /** The number of keys, including those that are skipped. */
   readonly total: number;
   readonly changed: readonly Address[];
-  /** How to go on after a stop. */
-  readonly advice: Text;
+  /** How to go on after a stop; absent if the caller says that. */
+  readonly advice?: Text;
   /** Queues the writes, and calls `flush` after each page. */
   feed(writer: KeyWriter, flush: () => Promise<void>): Promise<void>;
 }
@@ -25,7 +26,7 @@ export async function runWrites(
   progress: (step: EditStep) => void,
 ): Promise<EditOutcome> {
   const describeEvictions = await watchEvictions(opened, signal);
-  const writer = new KeyWriter(opened.deployment);
+  const writer = new KeyWriter(opened.deployment, await chooseReplacement(opened, signal));
   const { report } = writer;
   const meter = new Meter(progress, total);
   const others: Failure[] = [];
@@ -45,5 +46,10 @@ export async function runWrites(
     await writer.close();
   }
   const { done, failed, left } = report.describe(total, advice);
-  return { done, failed: [...failed, ...others], left: [...left, ...(await describeEvictions())], changed };
+  return {
+    done,
+    failed: [...failed, ...others],
+    left: [...left, ...(await describeEvictions())],
+    changed: report.hasChanged ? changed : [],
+  };
 }

@@ -22,10 +22,32 @@ export function listFeatures(identity: Identity) {
   };
 }
 
+/**
+ * How the DUMP of a time series begins: RDB_TYPE_MODULE_2, the mark of a 64-bit number, and the first 48 bits of that, which
+ * spell `TSDB-TYP` in Base64.
+ */
+const TIME_SERIES_DUMP = `\x07\x81${Buffer.from("TSDB-TYP", "base64url").toString("latin1")}`;
+
+export const isTimeSeries = ({ type, items }: KeyLine): boolean =>
+  type === "dump" && items[0]?.startsWith(TIME_SERIES_DUMP) === true;
+
+/** RedisTimeSeries drops the rules of a series that RESTORE creates, and those that lead to one that is deleted. */
+export const warnOfTimeSeries = (keys: number): readonly Text[] =>
+  keys === 0
+    ? []
+    : [
+        plural(
+          keys,
+          "1 time series loses its compaction rules for good. Create them again with TS.CREATERULE.",
+          "{0} time series lose their compaction rules for good. Create them again with TS.CREATERULE.",
+        ),
+      ];
+
 /** Collects what the lines to be written need from the server. */
 export class FeatureNeeds {
   bytes = 0;
   hasTtls = false;
+  timeSeries = 0;
   private fieldTtls = 0;
   private dumps = 0;
   private hasConsumers = false;
@@ -38,6 +60,7 @@ export class FeatureNeeds {
     this.fieldTtls += line.fieldTtls?.size ?? 0;
     if (line.type === "json") this.json ??= line;
     if (line.type === "dump" && line.isFirst) this.dumps++;
+    if (isTimeSeries(line)) this.timeSeries++;
     if (line.type !== "stream") return;
     this.hasConsumers ||= line.stream?.groups.some(({ consumers }) => consumers.length > 0) ?? false;
     this.hasReleased ||= line.entries.some(({ pending }) => pending.some(({ consumer }) => consumer === null));

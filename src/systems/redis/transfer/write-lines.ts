@@ -1,5 +1,5 @@
 import type { RedisEditContext } from "../keys/edit-context";
-import type { CheckedKeys } from "./check-keys";
+import type { CheckedKeys, LineAction } from "./check-keys";
 import type { KeyLine } from "./key-line";
 import { formatTimeLeft, type KeyDraft, type KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
@@ -13,7 +13,7 @@ const MAX_ARGUMENTS = 2_000;
 /** @param ttlsFrom the moment from which TTLs count; absent: when each key is written */
 export async function writeLines(
   { opened, signal }: RedisEditContext,
-  keys: CheckedKeys,
+  keys: Pick<CheckedKeys, "input" | "findDatabase"> & { readonly actions: readonly (LineAction | "expire")[] },
   writer: KeyWriter,
   flush: () => Promise<void>,
   ttlsFrom?: number,

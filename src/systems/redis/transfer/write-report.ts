@@ -22,16 +22,28 @@ export class WriteReport {
   added = 0;
   replaced = 0;
   deleted = 0;
+  /** Keys of which only the TTL was set. */
+  rewound = 0;
+  /** Keys that were deleted to make room for their new values. They are counted again when those are written. */
+  cleared = 0;
   skipped = 0;
   expired = 0;
   hasLeftovers = false;
+  /** true: a key was replaced in the way that leaves its old entry in a search index */
+  mayHaveSpoiltIndex = false;
   /** The failure, already counted, after which nothing more is written. */
   stoppedBy: Failure | undefined;
   private failed = 0;
   private readonly failures = new Map<string, FailedKeys>();
 
   get settled(): number {
-    return this.added + this.replaced + this.deleted + this.skipped + this.expired + this.failed;
+    return this.added + this.replaced + this.deleted + this.rewound + this.skipped + this.expired + this.failed;
+  }
+
+  /** Whether any key has been changed, or may have been. */
+  get hasChanged(): boolean {
+    const confirmed = this.added + this.replaced + this.deleted + this.rewound + this.cleared;
+    return confirmed > 0 || [...this.failures.values()].some(({ isUnconfirmed }) => isUnconfirmed);
   }
 
   get isHopeless(): boolean {
@@ -47,21 +59,30 @@ export class WriteReport {
   }
 
   /** @param advice how to go on, if some of the `total` keys are not written */
-  describe(total: number, advice: Text): Omit<EditOutcome, "changed"> {
-    const { added, replaced, deleted, skipped, expired, failed } = this;
+  describe(total: number, advice: Text | undefined): Omit<EditOutcome, "changed"> {
+    const { added, replaced, deleted, rewound, cleared, skipped, expired, failed } = this;
     const rest = total - this.settled;
     const done = [
-      added + replaced + deleted + failed === 0 && text("No key was changed."),
+      !this.hasChanged && failed === 0 && text("No key was changed."),
       added > 0 && plural(added, "1 key was added.", "{0} keys were added."),
       replaced > 0 && plural(replaced, "1 key was replaced.", "{0} keys were replaced."),
       deleted > 0 && plural(deleted, "1 key was deleted.", "{0} keys were deleted."),
+      rewound > 0 && plural(rewound, "The TTL of 1 key was wound back.", "The TTLs of {0} keys were wound back."),
       skipped > 0 && plural(skipped, "1 existing key was skipped.", "{0} existing keys were skipped."),
       expired > 0 &&
         plural(expired, "1 key expired before it was written.", "{0} keys expired before they were written."),
     ];
     const left = [
       rest > 0 && plural(rest, "1 key was not reached.", "{0} keys were not reached."),
-      (rest > 0 || [...this.failures.values()].some(({ failure }) => !isForeignDump(failure))) && advice,
+      (rest > 0 || [...this.failures.values()].some(({ failure }) => !isForeignDump(failure))) && (advice ?? false),
+      cleared > replaced &&
+        plural(
+          cleared - replaced,
+          "1 key is missing: it was deleted to make room for its saved value.",
+          "{0} keys are missing: they were deleted to make room for their saved values.",
+        ),
+      this.mayHaveSpoiltIndex &&
+        text("Search indexes may still list the old values, since your user may not run MULTI. Create them again."),
       this.hasLeftovers &&
         text("Temporary keys that match {0} may remain. Delete any that outlast an hour.", `*${TEMPORARY_MARK}*`),
     ];

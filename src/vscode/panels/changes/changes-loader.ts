@@ -54,7 +54,7 @@ export class ChangesLoader {
 
   loadCheckpoints(): Promise<EditorCheckpoints> {
     this.checkpoints ??= import("../../checkpoints/editor-checkpoints").then(
-      async ({ EditorCheckpoints }) => new EditorCheckpoints(this.host, this.reports, await this.load()),
+      async ({ EditorCheckpoints }) => new EditorCheckpoints(this.host, await this.load()),
     );
     return this.checkpoints;
   }

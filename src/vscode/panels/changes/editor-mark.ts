@@ -177,8 +177,8 @@ export class EditorMark implements Disposable {
     return this.isFromSetting ? undefined : this.addresses;
   }
 
-  allowsTrace(place: Address): boolean {
-    return this.traces.findAnswer(place) === true;
+  allowsTrace(place: Address): boolean | undefined {
+    return this.traces.findAnswer(place);
   }
 
   /** Marks the last places again, or else those of the setting, and shows that in the panel. */

@@ -279,40 +279,4 @@ describe("moving Redis keys", () => {
       }
     });
   });
-
-  describe("a restore", () => {
-    const PLACE = namespaceAt(DB, "app:");
-
-    it("reverts values, TTLs and groups, and deletes only the new keys that it has saved", async () => {
-      await client.mset("app:same", "1", "app:changed", "1", "app:deleted", "1", "app:lasting", "1");
-      await client.multi().xadd("app:s", "1-0", "f", "v").xgroup("CREATE", "app:s", "g", "0").exec();
-      const [original, saved] = [await takeSnapshot(client), await transfers.export(PLACE, { isCheckpoint: true })];
-      await client
-        .multi()
-        .mset("app:changed", "2", "app:new", "2", "outside", "2")
-        .del("app:deleted")
-        .pexpire("app:lasting", DAY_MS)
-        .exec();
-      await client.xreadgroup("GROUP", "g", "c", "STREAMS", "app:s", ">");
-      const plan = await transfers.planRestore(PLACE, saved);
-      assert.match(planned(plan), /Replaces 3 existing keys.* Deletes 1 new key: 0\/app:new/);
-      await client.set("app:later", "3");
-      assert.equal(await apply(plan), "1 key was added. 3 keys were replaced. 1 key was deleted.");
-      assert.equal(await client.del("outside", "app:later"), 2);
-      assert.deepEqual(await takeSnapshot(client), original);
-    });
-
-    it("deletes nothing after a gap, and replaces nothing that it could not save", async () => {
-      const place = at("dev", "0");
-      await restrict("~*", "-hscan");
-      await client.multi().hset("unread", "f", "v").set("a", "saved").exec();
-      const saved = await transfers.export(place, { isCheckpoint: true });
-      await client.multi().del("a").hset("a", "f", "v").set("new", "1").exec();
-      const before = await takeSnapshot(client);
-      const plan = await transfers.planRestore(place, saved);
-      assert.match(planned(plan), /1 key that may be new is kept.* could not be saved stay/);
-      await apply(plan);
-      assert.deepEqual(await takeSnapshot(client), before);
-    });
-  });
 });

@@ -1,4 +1,3 @@
-import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +5,6 @@ import { type Address, child, root } from "../../../../src/core/address";
 import type { EditPlan } from "../../../../src/core/contract/edit";
 import type { Values } from "../../../../src/core/contract/system";
 import type { ImportOptions } from "../../../../src/core/contract/transfer";
-import { planEdit } from "../../../../src/observer/edits/plan-edit";
 import type { Observer } from "../../../../src/observer/observer";
 import { createPlainObserver } from "../../../../src/observer/plain-host";
 import { exportItems, type Selection } from "../../../../src/observer/transfer/export-items";
@@ -55,19 +53,6 @@ export class Transfers {
 
   async import(target: Address, content: string, options?: ImportOptions): Promise<string> {
     return apply(await this.plan(target, content, options));
-  }
-
-  async planRestore(place: Address, checkpoint: string): Promise<EditPlan> {
-    const [saved, current] = [
-      await this.open(checkpoint),
-      await this.open(await this.export(place, { isCheckpoint: true })),
-    ];
-    return planEdit(
-      this.observer,
-      place,
-      NEVER,
-      (edits) => edits.restore?.({ places: [place], saved, current }, NEVER) ?? assert.fail(),
-    );
   }
 
   async close(): Promise<void> {

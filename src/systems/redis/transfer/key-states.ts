@@ -1,0 +1,124 @@
+// Reduces the keys of an export to what a restore compares. Two exports of one value can differ in the order of a scan,
+// and in where their lines end, so the digest is of the value and not of its lines.
+import { createHash, type Hash, hash } from "node:crypto";
+import type { ImportInput } from "../../../core/contract/transfer";
+import { mix } from "../../../core/hash-bytes";
+import type { KeyLine, LineType } from "./key-line";
+import { listStrings } from "./plain-reader";
+import { readKeyLines } from "./read-key-lines";
+import { formatStreamEntry, formatStreamState } from "./stream-line";
+
+export interface KeyState {
+  /** Its position among the keys of the file, from 0. Discarded keys count, too. */
+  readonly index: number;
+  /** Its last line, which has the whole value of a DUMP. */
+  readonly line: KeyLine;
+  /** Covers the type, the value, and which fields expire, but no time. */
+  readonly digest: number;
+  readonly ttlMs: number | undefined;
+  /** The shortest and the mean TTL of the fields of a hash. */
+  readonly fieldTtls: { readonly min: number; readonly mean: number } | undefined;
+}
+
+/** The states of all keys that were read to their end, in pages. */
+export async function* readKeyStates(input: ImportInput, signal: AbortSignal): AsyncGenerator<readonly KeyState[]> {
+  let index = -1;
+  let value: ValueDigest | undefined;
+  for await (const lines of readKeyLines(input, signal)) {
+    const states: KeyState[] = [];
+    for (const line of lines) {
+      if (line.isFirst) index++;
+      if (line.isFirst || !value) value = new ValueDigest(line);
+      if (line.discard) continue;
+      value.add(line);
+      if (!line.more) states.push({ index, line, digest: value.end(), ttlMs: value.ttlMs, fieldTtls: value.fieldTtls });
+    }
+    yield states;
+  }
+}
+
+/** Unknown to those who choose the values. */
+const [SEED_A = 0, SEED_B = 0] = crypto.getRandomValues(new Int32Array(2));
+
+/** The number of strings in an element of the types whose order means nothing. */
+const UNORDERED: Partial<Record<LineType, number>> = { hash: 2, set: 1, zset: 2 };
+
+/** A digest of 53 bits. Elements are mixed without a cryptographic hash, which would take a call for each of millions. */
+class ValueDigest {
+  readonly ttlMs: number | undefined;
+  private readonly type: LineType;
+  /** The state of the present element, and the sum of the finished ones. */
+  private a = SEED_A;
+  private b = SEED_B;
+  private sumA = 0;
+  private sumB = 0;
+  /** For a string in several lines. */
+  private pieces: Hash | undefined;
+  private expiring = 0;
+  private minFieldTtl = Number.POSITIVE_INFINITY;
+  private sumOfFieldTtls = 0;
+
+  constructor({ type, ttlMs }: KeyLine) {
+    this.type = type;
+    this.ttlMs = ttlMs;
+  }
+
+  get fieldTtls(): KeyState["fieldTtls"] {
+    return this.expiring ? { min: this.minFieldTtl, mean: this.sumOfFieldTtls / this.expiring } : undefined;
+  }
+
+  add(line: KeyLine): void {
+    const items = line.plain ? listStrings(line.plain) : line.items;
+    const width = UNORDERED[this.type];
+    if (width) this.addUnordered(items, width, line.fieldTtls);
+    else if (this.type === "string") this.addPiece(items[0] ?? "", line);
+    else if (this.type === "stream") this.addEntries(line);
+    else for (const item of items) this.mixIn(item);
+  }
+
+  end(): number {
+    this.mixIn(this.type);
+    return ((this.a + this.sumA) >>> 11) * 2 ** 32 + ((this.b + this.sumB) >>> 0);
+  }
+
+  private addUnordered(items: readonly string[], width: number, ttls: KeyLine["fieldTtls"]): void {
+    for (let first = 0; first < items.length; first += width) {
+      for (let at = first; at < first + width; at++) this.mixIn(items[at] ?? "");
+      const ttl = ttls?.get(first);
+      if (ttl !== undefined) {
+        this.mixIn("expires");
+        this.expiring++;
+        this.minFieldTtl = Math.min(this.minFieldTtl, ttl);
+        this.sumOfFieldTtls += ttl;
+      }
+      this.sumA = (this.sumA + this.a) | 0;
+      this.sumB = (this.sumB + this.b) | 0;
+      [this.a, this.b] = [SEED_A, SEED_B];
+    }
+  }
+
+  private addPiece(piece: string, { isFirst, more }: KeyLine): void {
+    if (isFirst && more) this.pieces = createHash("sha256");
+    this.pieces?.update(piece);
+    if (!more) this.mixIn(this.pieces?.digest("binary") ?? hash("sha256", piece, "binary"));
+  }
+
+  /** The time of a delivery is left out: an export derives it from an idle time, which is not always exact. */
+  private addEntries({ stream, entries }: KeyLine): void {
+    if (stream) this.mixIn(formatStreamState(stream));
+    for (const entry of entries)
+      this.mixIn(formatStreamEntry({ ...entry, pending: entry.pending.map((one) => ({ ...one, deliveredAt: 0 })) }));
+  }
+
+  private mixIn(item: string): void {
+    let a = mix(this.a ^ item.length);
+    let b = mix(this.b ^ a);
+    for (let at = 0; at < item.length; at++) {
+      a = mix(a ^ item.charCodeAt(at));
+      b = mix(b ^ a);
+      a = (a + b) | 0;
+    }
+    this.a = mix(a ^ b);
+    this.b = mix(b + this.a);
+  }
+}

@@ -1,0 +1,167 @@
+import { l10n, window } from "vscode";
+import { root } from "../../core/address";
+import { text } from "../../core/text";
+import { formatPlaces } from "../../observer/changes/place-names";
+import { applyRestore, type RestoreOutcome } from "../../observer/checkpoints/apply-restore";
+import type { Checkpoint } from "../../observer/checkpoints/checkpoint";
+import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
+import {
+  assertRestorable,
+  type DoubtedServer,
+  type PlannedRestore,
+  planAgain,
+  planRestore,
+} from "../../observer/checkpoints/plan-restore";
+import { describeRestore, formatQuestion } from "../../observer/checkpoints/restore-texts";
+import type { CheckpointCall } from "../../observer/checkpoints/save-checkpoint";
+import { parsePlace } from "../../observer/runs/run-places";
+import { ensureEditable } from "../edits/allow-editing";
+import { withStepsIfSlow } from "../edits/step-progress";
+import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
+import { confirm, report } from "../notifications";
+import type { FeatureHost } from "../panels/context";
+import { Panels } from "../panels/panels";
+import { settings } from "../settings";
+import { PlanPanel, type ShownPlan } from "./plan-panel";
+
+/** What a command wants of a restore. */
+export interface RestoreRequest extends Pick<ShownPlan, "button" | "warnings"> {
+  readonly skipsNewRecords: boolean;
+  /** Throws if the restore must not begin now. The plan may have been open for long. */
+  assertReady?(): void;
+  /** Runs after a restore in which no write has failed. */
+  readonly next?: (planned: PlannedRestore) => Promise<void>;
+}
+
+type PendingRestore = RestoreRequest & ShownPlan;
+
+const RESTORING = text("Restore Checkpoint");
+/** Every panel has an interval, although this one never polls. */
+const INTERVAL_MS = 1_000;
+const PANEL = root("window", "restore");
+
+/** Leads from a checkpoint to its restore: the plan, the confirmation or the table, the writes, and what follows. */
+export class EditorRestore {
+  private readonly panel: PlanPanel;
+  private readonly panels: Panels<ShownPlan>;
+  /** The restore that the panel shows. */
+  private shown: PendingRestore | undefined;
+  /** The servers that the user has accepted in this window, so that a restart is asked about once. */
+  private readonly accepted = new Set<string>();
+
+  /** @param runAlone keeps saves and other restores from running at the same time */
+  constructor(
+    private readonly host: FeatureHost,
+    private readonly store: CheckpointStore,
+    private readonly runAlone: <T>(work: () => Promise<T>) => Promise<T>,
+  ) {
+    const reportError = (error: unknown) => void report(error, host.services.log);
+    this.panel = new PlanPanel({
+      confirm: async () => this.confirm(await this.refresh()),
+      refresh: async (skipsNewRecords) => void (await this.refresh(skipsNewRecords)),
+      narrow: (choices) => this.panels.show(PANEL, choices),
+      report: reportError,
+    });
+    this.panels = new Panels(this.panel, { ...host, report: reportError }, () => INTERVAL_MS);
+    host.extension.subscriptions.push(this.panels);
+  }
+
+  async start(checkpoint: Checkpoint, request: RestoreRequest): Promise<void> {
+    const { observer, profiles } = this.host.services;
+    assertRestorable(observer, checkpoint);
+    for (const { places } of checkpoint.parts) if (!(await ensureEditable(profiles, places[0]))) return;
+    this.closePanel();
+    const planned = await this.plan((call) =>
+      planRestore(call, checkpoint, {
+        excluded: settings.excludedPlaces().flatMap((entry) => parsePlace(observer, entry) ?? []),
+        skipsNewRecords: request.skipsNewRecords,
+        acceptServer: (server) => this.acceptServer(checkpoint, server),
+      }),
+    );
+    await this.confirm({ ...request, planned });
+  }
+
+  /** The one confirmation of a restore. */
+  private async confirm(restore: PendingRestore | undefined): Promise<void> {
+    if (!restore) return;
+    const { planned, warnings } = restore;
+    const [button, showPlan] = [localize(restore.button), l10n.t("Show Plan")];
+    const chosen = await window.showWarningMessage(
+      escapeMarkup(localize(formatQuestion(planned.checkpoint))),
+      { modal: true, detail: escapeMarkup(describeRestore(planned, warnings).map(localize).join("\n")) },
+      button,
+      showPlan,
+    );
+    if (chosen === button) return this.apply(restore);
+    if (chosen !== showPlan) return;
+    this.show(restore);
+    this.panels.show(PANEL);
+  }
+
+  private async apply({ planned, assertReady, next }: PendingRestore): Promise<void> {
+    const { host, store } = this;
+    assertReady?.();
+    const profile = root(planned.parts[0]?.part.places[0].profile ?? "", "");
+    const outcome = await this.runAlone(() =>
+      host.editor.applyConfirmed(RESTORING, profile, (progress, signal) =>
+        applyRestore({ observer: host.services.observer, store, progress, signal }, planned),
+      ),
+    );
+    this.closePanel();
+    if (next && (await this.mayGoOn(outcome))) await next(planned);
+  }
+
+  /** Where other programs write all the time, something always differs again. That must not prevent every run. */
+  private async mayGoOn({ state, left, firstCopy }: RestoreOutcome): Promise<boolean> {
+    if (state !== "overtaken") return state === "restored";
+    const question = l10n.t("The data is not as at the checkpoint. Continue anyway?");
+    if (!(await confirm(question, left.map(localize).join("\n"), l10n.t("Continue")))) return false;
+    if (firstCopy) await this.store.finish(firstCopy);
+    return true;
+  }
+
+  private async acceptServer({ id }: Checkpoint, { places, identity, why }: DoubtedServer): Promise<boolean> {
+    const key = `${id} ${formatPlaces(places)} ${identity}`;
+    if (this.accepted.has(key)) return true;
+    const isAccepted = await confirm(
+      l10n.t("Is {0} the server that this checkpoint was saved from?", formatPlaces(places)),
+      localize(
+        text(
+          "{0} On another server, a restore would delete all that the checkpoint lacks. You see the plan next.",
+          why,
+        ),
+      ),
+      l10n.t("Yes, Use This Server"),
+    );
+    if (isAccepted && identity !== undefined) this.accepted.add(key);
+    return isAccepted;
+  }
+
+  /** Plans the restore in the panel again. */
+  private async refresh(skipsNewRecords?: boolean): Promise<PendingRestore | undefined> {
+    const { shown } = this;
+    if (!shown) return undefined;
+    return this.show({ ...shown, planned: await this.plan((call) => planAgain(call, shown.planned, skipsNewRecords)) });
+  }
+
+  private plan(planner: (call: CheckpointCall) => Promise<PlannedRestore>): Promise<PlannedRestore> {
+    const { host, store } = this;
+    return this.runAlone(() =>
+      withStepsIfSlow(localize(RESTORING), (progress, signal) =>
+        planner({ observer: host.services.observer, store, progress, signal }),
+      ),
+    );
+  }
+
+  private show(restore: PendingRestore): PendingRestore {
+    this.shown = restore;
+    this.panel.show(restore);
+    return restore;
+  }
+
+  private closePanel(): void {
+    this.shown = undefined;
+    this.panels.dispose();
+  }
+}

@@ -1,0 +1,111 @@
+// The table of a restore's plan: a row for each group, and below it the items that differ.
+import { groupBy } from "../../core/group-by";
+import { matcher } from "../../core/matcher";
+import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/restore-groups";
+import { count, type Text, text, verbatim } from "../../core/text";
+import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
+import { type LocatedDifference, listDifferences, nameGroup } from "../../observer/checkpoints/restore-texts";
+import type { Choices, Row, Tone } from "../../webview/panel/protocol";
+import type { TableWriter } from "../panels/table-writer";
+
+/** Items that a group shows for each action, until the table is narrowed to it. */
+const FIRST_ITEMS = 4;
+
+const ACTIONS: Readonly<Record<RestoreAction, { readonly word: Text; readonly tone: Tone }>> = {
+  delete: { word: text("delete"), tone: "error" },
+  trash: { word: text("move to trash"), tone: "warning" },
+  replace: { word: text("replace"), tone: "warning" },
+  move: { word: text("move offset"), tone: "warning" },
+  add: { word: text("bring back"), tone: "ok" },
+  expire: { word: text("wind back TTL"), tone: "info" },
+  keep: { word: text("cannot be restored"), tone: "muted" },
+};
+
+export interface PlanGroup {
+  /** The same in every plan of a restore. */
+  readonly id: string;
+  readonly group: RestoreGroup;
+  readonly location: string;
+  /** The most destructive first. */
+  readonly differences: readonly LocatedDifference[];
+}
+
+const rank = ({ action }: LocatedDifference): number => RESTORE_ACTIONS.indexOf(action);
+
+/** Groups with deletions come first, the largest on top. Leaving one out does not move it. */
+export function listGroups(planned: PlannedRestore): readonly PlanGroup[] {
+  const sorted = listDifferences(planned).toSorted((one, other) => rank(one) - rank(other) || other.count - one.count);
+  return [...groupBy(sorted, ({ group }) => group)].map(([group, differences]) => {
+    const location = differences[0]?.location ?? "";
+    return { id: JSON.stringify([location, group.name, group.isExcluded]), group, location, differences };
+  });
+}
+
+export function buildRows(groups: readonly PlanGroup[], { filter, facets }: Choices, write: TableWriter): Row[] {
+  const [only] = facets.group ?? [];
+  const matches = matcher(filter);
+  return groups.flatMap((one) => {
+    if (only !== undefined && one.id !== only) return [];
+    const isWhole = !filter.trim() || matches(one.group.name) || matches(one.location);
+    const items = one.differences.flatMap((difference) =>
+      isWhole
+        ? buildItemRows(one, difference, only === undefined ? FIRST_ITEMS : difference.count, write)
+        : buildItemRows(one, selectItems(difference, matches), difference.count, write),
+    );
+    return items.length ? [buildGroupRow(one, write), ...items] : [];
+  });
+}
+
+function selectItems(difference: LocatedDifference, matches: (name: string) => boolean): LocatedDifference {
+  const items = difference.items.filter(({ name }) => matches(name));
+  return { ...difference, items, count: items.length };
+}
+
+function buildGroupRow({ id, group, location, differences }: PlanGroup, write: TableWriter): Row {
+  const counts = [...groupBy(differences, ({ action }) => action)].map(([action, own]) =>
+    write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))),
+  );
+  const [action, label] = group.isLeftOut ? ["include", text("Include")] : ["leaveOut", text("Leave Out")];
+  const tone = group.isLeftOut ? "muted" : undefined;
+  return {
+    id,
+    cells: {
+      name: { ...write.cell(nameGroup(group), { tone }), suffix: location },
+      action: group.isLeftOut
+        ? write.cell(text("left out"), { tone, title: counts.join(" · ") })
+        : { text: counts.join(" · "), title: counts.join(" · ") },
+      choice: { text: write.say(label), link: action },
+    },
+    actions: [action],
+  };
+}
+
+function buildItemRows(
+  { id: parent, group }: PlanGroup,
+  { action, noun, count: total, items }: LocatedDifference,
+  max: number,
+  write: TableWriter,
+): Row[] {
+  const { word, tone: own } = ACTIONS[action];
+  const tone = group.isLeftOut ? "muted" : own;
+  const toId = (suffix: number | string) => `${parent}\n${action} ${noun} ${suffix}`;
+  const rows = items.slice(0, max).map(
+    ({ name, detail }, at): Row => ({
+      id: toId(at),
+      parent,
+      cells: {
+        name: write.cell(verbatim(name), { tone: group.isLeftOut ? tone : undefined }),
+        action: write.cell(detail ? text("{0} · {1}", word, detail) : word, { tone }),
+      },
+    }),
+  );
+  const rest = total - rows.length;
+  if (rest === 0) return rows;
+  const canShow = items.length > rows.length;
+  const more = canShow ? text("and {0} more", count(rest)) : text("and {0} more, which are not listed", count(rest));
+  const cells = { name: write.cell(more, { tone: canShow ? undefined : "muted" }), action: write.cell(word, { tone }) };
+  return [...rows, { id: toId("more"), parent, cells, ...(canShow && { link: "showGroup" }) }];
+}
+
+/** The ID of the group that a row is, or is in. */
+export const toGroupId = (row: string): string => row.split("\n")[0] ?? "";
