@@ -79,6 +79,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   produceDraft: "play",
   resetDraft: "discard",
   runTaskAndShowChanges: "play",
+  showChangesOfEachRun: undefined,
   markNow: "bookmark",
   markAndAsk: undefined,
   showChanges: "diff",

@@ -44,7 +44,7 @@ export const MARK_TRACES_KEY = "markTraces";
  */
 export type StoredTraces = Readonly<Record<string, boolean>>;
 
-/** `true` in `workspaceState`: marks before debug sessions were offered here. In `globalState`: never offer them. */
+/** `true` in `workspaceState`: the offer of marks before debug sessions was declined here, or before 0.5.0 only made. In `globalState`: never offer them. */
 export const MARK_OFFERED_KEY = "markOnDebugOffered";
 
 /** In `globalState`: a `StoredHold[]`. It is a cache: without it, locks only show a shorter hold time. */

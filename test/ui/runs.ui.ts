@@ -1,7 +1,7 @@
 // @needs own:redis kafka hdfs
 
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Redis } from "ioredis";
@@ -52,7 +52,10 @@ describe("F5 with the example service", () => {
     await workbench.runCommand("Cluster Observer: Restore Checkpoint…");
     await workbench.quickInput.asks("Restore Checkpoint");
     await workbench.quickInput.widget.getByText("Checkpoint of").click();
-    await workbench.dialog("Skip New Records…");
+    await workbench.dialog("Show Plan");
+    await panel.button("Skip New Records").click();
+    await panel.button("Read New Records").waitFor();
+    await panel.button("Restore…").click();
     await workbench.dialog("Restore");
     await workbench.notification("The offsets of checkout were reset");
     await workbench.runCommand("Notifications: Clear All Notifications");
@@ -80,7 +83,7 @@ describe("F5 with the example service", () => {
     workbench = await openWorkbench({
       folder,
       builtIn: ["ms-vscode.js-debug", "markdown-language-features"],
-      settings: { "clusterObserver.profiles": [profile], "clusterObserver.changes.checkpointBeforeFirstRun": true },
+      settings: { "clusterObserver.profiles": [profile] },
       viewport: { width: 1440, height: 900 },
     });
     panel = new SearchPanel(workbench);
@@ -101,7 +104,18 @@ describe("F5 with the example service", () => {
     for (const path of ["/tmp/checkout", "/user/hadoop/.Trash"]) await files.remove(path);
   });
 
-  it("asks before the first run, and reports that run", async () => {
+  it("starts the program if the offer is closed without an answer", async () => {
+    const [source, proof] = [readFileSync(service), join(dir, "ran")];
+    writeFileSync(service, `process.getBuiltinModule("node:fs").writeFileSync(${JSON.stringify(proof)}, "");`);
+    await workbench.runCommand("Debug: Start Debugging");
+    await workbench.dismiss("Show what this run changes");
+    await eventually("the program has run", () => existsSync(proof));
+    await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
+    writeFileSync(service, source);
+    await workbench.runCommand("View: Show Explorer");
+  });
+
+  it("asks again before the next run, saves a checkpoint, and reports that run", async () => {
     for (const name of ["checkout", "service.js"])
       await workbench.page.locator(".explorer-folders-view").getByText(name, { exact: true }).click();
     await workbench.editorText("order service");
@@ -118,23 +132,38 @@ describe("F5 with the example service", () => {
     try {
       const revenue = await redis.hgetall("checkout:revenue");
       const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
-      await redis.set("left-over", "1");
+      await redis.mset("left-over", "1", "mine:note", "1");
       await panel.button("Restore and Run Again").click();
       await workbench.dismiss("is read-only", "Allow Editing…");
       await workbench.dialog("Allow Editing");
-      assert.match(
-        await workbench.dialog("Read New Records…"),
-        /other people.*start after up to 30 records.*trash: 1 file/s,
-      );
-      assert.match(await workbench.dialog("Skip New Records…"), /will read up to 30 records/);
+      await workbench.page.locator(".monaco-dialog-box").getByRole("button", { name: "Show Plan" }).waitFor();
       await workbench.picture("runs-restore");
-      await workbench.dialog("Restore and Run");
+      const lines = (await workbench.dialog("Show Plan")).split("\n").filter(Boolean);
+      assert.ok(lines.length <= 8, lines.join("\n"));
+      assert.match(
+        lines.join("\n"),
+        /Deletes \d+ keys in redis db2 .*1 file in hdfs .* to the trash.*start after up to 30 rec/s,
+      );
+      await panel.button("Read New Records").click();
+      await finding(/will read up to 30 records/);
+      await panel.button("Skip New Records").click();
+      await finding(/start after up to 30 records/);
+      await panel.frame.getByRole("textbox", { name: "Filter" }).fill("mine");
+      await panel.has("only that group", (rows) => rows.length === 2);
+      await panel.frame.locator(".list tbody tr", { hasText: "mine:*" }).getByText("Leave Out").click();
+      await panel.frame.locator(".list tbody tr", { hasText: "left out" }).waitFor();
+      await panel.frame.getByRole("textbox", { name: "Filter" }).fill("");
+      await panel.has("all groups", (rows) => rows.length > 2);
+      await workbench.picture("runs-plan");
+      await panel.button("Restore and Run…").click();
+      assert.match(await workbench.dialog("Restore and Run"), /Leaves out 1 key in redis db2 \(mine:\*\)/);
       // Each run adds 10 orders to each partition, and must get as far as the first one.
       await eventually(async () => assert.deepEqual(await readCommits(), commits));
       await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
       await heading(/change/);
       await isChecked();
       assert.deepEqual([await redis.hgetall("checkout:revenue"), await redis.get("left-over")], [revenue, null]);
+      assert.equal(await redis.del("mine:note"), 1);
       await workbench.picture("runs-restored");
     } finally {
       redis.disconnect();
@@ -237,10 +266,6 @@ describe("F5 with the example service", () => {
     await heading(/findings/);
     const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
     await panel.button("Restore and Run Again").click();
-    await workbench.dialog("Show List");
-    await workbench.quickInput.widget.getByText("Restore the checkpoint of").waitFor();
-    await workbench.picture("runs-list");
-    await workbench.quickInput.widget.getByText("Continue…").click();
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await heading(/findings/);

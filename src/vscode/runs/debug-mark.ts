@@ -2,15 +2,16 @@ import { l10n, workspace } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { MARK_OFFERED_KEY } from "../../connections/stored";
 import { root } from "../../core/address";
+import { hasCode } from "../../core/failure";
 import { checkConsent } from "../../observer/runs/run-places";
 import { pickEnvironment } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
-import { inform, report, withProgress } from "../notifications";
-import { MARK_ON_DEBUG, SECTION, saveProjectSetting } from "../settings";
+import { confirmDone, explain, inform, report, withProgress } from "../notifications";
+import { CHECKPOINT_BEFORE_FIRST_RUN, MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
 import type { RunHost } from "./run-host";
 import { listRunPlaces } from "./setting-places";
 
-/** A failure is reported, and does not prevent the run. */
+/** A failure does not prevent the run. One that would come again at each run is only mentioned in the status bar. */
 export async function saveFirstCheckpoint(
   { services, changes }: RunHost,
   places = listRunPlaces(services),
@@ -18,7 +19,9 @@ export async function saveFirstCheckpoint(
   try {
     await (await changes.loadCheckpoints()).saveFirst(places);
   } catch (error) {
-    void report(error, services.log);
+    if (hasCode(error, "unsupported") || hasCode(error, "forbidden"))
+      confirmDone(l10n.t("No checkpoint was saved: {0}", explain(error)));
+    else void report(error, services.log);
   }
 }
 
@@ -41,49 +44,50 @@ export async function markForLaunch(
   return mark !== undefined;
 }
 
-/** How long the first launch waits for an answer. A notification can be overlooked, or hidden by Do Not Disturb. */
+/** How long a launch waits for an answer. A notification can be overlooked, or hidden by Do Not Disturb. */
 const OFFER_SECONDS = 15;
 
 /**
- * Offers the setting once in a workspace, unless it has a value. An offer that is ignored counts, too. Resolves when
- * the launch may continue.
+ * Offers the setting at each launch until the user has answered, unless it has a value. Resolves when the launch may
+ * continue.
  */
 export async function offerMarkOnDebug(host: RunHost): Promise<void> {
   const { extension, services } = host;
   const { workspaceState, globalState } = extension;
-  const { globalValue, workspaceValue } = workspace.getConfiguration(SECTION).inspect(MARK_ON_DEBUG) ?? {};
-  const isDecided = globalValue ?? workspaceValue ?? globalState.get(MARK_OFFERED_KEY);
-  const profiles = services.profiles.all.filter(({ production }) => !production);
-  if (isDecided || workspaceState.get(MARK_OFFERED_KEY) || profiles.length === 0) return;
-  await workspaceState.update(MARK_OFFERED_KEY, true);
+  const isDecided = readChosenValue(MARK_ON_DEBUG) ?? globalState.get(MARK_OFFERED_KEY);
+  if (isDecided || workspaceState.get(MARK_OFFERED_KEY) || listMarkableProfiles(host).length === 0) return;
 
-  const [accept, never] = [l10n.t("Show Changes of Each Run"), l10n.t("Don't Ask Again")];
+  const [accept, no, never] = [l10n.t("Show Changes of Each Run"), l10n.t("No"), l10n.t("Don't Ask Again")];
   const question = l10n.t(
-    "Show what this run changes on your servers? Cluster Observer then reads them for up to 3 seconds before each run. Without an answer, the program starts in {0} seconds.",
+    "Show what this run changes on your servers? Cluster Observer then saves a checkpoint for “Restore and Run Again”, and reads them for up to 3 seconds before each run. Without an answer, the program starts in {0} seconds.",
     OFFER_SECONDS,
   );
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const timer = setTimeout(release, OFFER_SECONDS * 1_000);
-  inform(question, accept, l10n.t("No"), never)
+  inform(question, accept, no, never)
     .then(async (answer) => {
       clearTimeout(timer);
+      if (answer === no) await workspaceState.update(MARK_OFFERED_KEY, true);
       if (answer === never) await globalState.update(MARK_OFFERED_KEY, true);
-      if (answer === accept) await enableMarkOnDebug(host, profiles, accept);
+      if (answer === accept) await enableMarkOnDebug(host);
     })
     .catch((error: unknown) => void report(error, services.log))
     .finally(release);
   return released;
 }
 
-async function enableMarkOnDebug(
-  { services, changes }: RunHost,
-  profiles: readonly Profile[],
-  title: string,
-): Promise<void> {
-  const items = profiles.map(({ id, name }) => ({ label: escapeMarkup(name), id }));
-  const chosen = await pickEnvironment(items, title);
+/** Turns on marks before each run, and the checkpoint before the first, unless the user has turned that off. */
+export async function enableMarkOnDebug(host: RunHost): Promise<void> {
+  const { services, changes } = host;
+  const items = listMarkableProfiles(host).map(({ id, name }) => ({ label: escapeMarkup(name), id }));
+  if (items.length === 0) return void inform(l10n.t("There is no profile to mark."));
+  const chosen = await pickEnvironment(items, l10n.t("Show Changes of Each Run"));
   if (!chosen) return;
-  await saveProjectSetting(MARK_ON_DEBUG, [chosen.id]);
+  // Narrower places of this profile stay.
+  const isListed = listRunPlaces(services).some(({ profile }) => profile === chosen.id);
+  if (!isListed) await saveProjectSetting(MARK_ON_DEBUG, [...settings.markOnDebug(), chosen.id]);
+  if (readChosenValue(CHECKPOINT_BEFORE_FIRST_RUN) === undefined)
+    await saveProjectSetting(CHECKPOINT_BEFORE_FIRST_RUN, true);
 
   // The mark of a launch does not wait for these questions.
   for (const connection of services.profiles.byId(chosen.id)?.connections ?? [])
@@ -92,4 +96,14 @@ async function enableMarkOnDebug(
   await withProgress(l10n.t("Checking the connections…"), (signal) =>
     editorMark.askAboutTraces([root(chosen.id, "")], signal),
   );
+  confirmDone(l10n.t("Each run now shows its changes."));
+}
+
+const listMarkableProfiles = ({ services }: RunHost): readonly Profile[] =>
+  services.profiles.all.filter(({ production }) => !production);
+
+/** The value of a setting, without its default. */
+function readChosenValue(name: string): unknown {
+  const { globalValue, workspaceValue } = workspace.getConfiguration(SECTION).inspect(name) ?? {};
+  return workspaceValue ?? globalValue;
 }

@@ -77,6 +77,7 @@ export function registerRuns(host: RunHost): Disposable[] {
     }),
     debug.onDidTerminateDebugSession(({ id }) => runs.ended(id)),
     ...register(services, {
+      showChangesOfEachRun: async () => (await loadMarking()).enableMarkOnDebug(host),
       runTaskAndShowChanges: async (name?: unknown) => (await import("./run-task")).runTaskAndShowChanges(host, name),
     }),
   ];

@@ -14,6 +14,12 @@ import { report } from "../../notifications";
 import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import type { FeatureHost } from "../context";
 
+/** A location, and the trace that reading its values leaves. */
+interface TracedLocation {
+  readonly location: Address;
+  readonly trace: Text;
+}
+
 /** Asks once for each connection whether a mark may read values although that leaves a trace. */
 export class TraceQuestions {
   /** the questions on the screen, which the locations of a connection share */
@@ -28,25 +34,27 @@ export class TraceQuestions {
       const key = this.toKey(location);
       const known = this.findAnswer(location);
       if (known !== undefined) return known;
-      const answer = getOrCreate(asked, key, () => this.ask(location, trace, waits));
+      const answer = getOrCreate(asked, key, () => this.ask([{ location, trace }], waits));
       return waits && (await answer) === true;
     };
     return { allowTrace, traceFix: text("To compare values, run “Mark and Ask About Values”.") };
   }
 
-  /** A location that cannot be reached in time is skipped: the mark reports it. */
+  /** Asks one question for all connections. One that cannot be reached in time is skipped: the mark reports it. */
   async askAhead(locations: readonly Address[], signal: AbortSignal): Promise<void> {
     const { observer } = this.host.services;
-    const askAt = async (location: Address): Promise<void> => {
+    const traced = new Map<string, TracedLocation>();
+    const findTrace = async (location: Address): Promise<void> => {
       if (this.findAnswer(location) !== undefined) return;
       const trace = await withDeadline(verbatim(location.connection), MAX_DELAY_MS, signal, (limited) =>
         observer.withChanges(location, limited, async (source, inner) =>
           source.kind === "items" ? ((await source.trace?.(location, inner)) ?? source.files?.trace) : undefined,
         ),
       );
-      if (trace) await this.ask(location, trace, true);
+      if (trace) traced.set(this.toKey(location), { location, trace });
     };
-    await Promise.all(locations.map((location) => askAt(location).catch(orFailure(signal))));
+    await Promise.all(locations.map((location) => findTrace(location).catch(orFailure(signal))));
+    if (traced.size) await this.ask([...traced.values()], true);
   }
 
   /** Forgets the answers for these locations, so that the next mark asks again. */
@@ -56,27 +64,33 @@ export class TraceQuestions {
   }
 
   /** Resolves with undefined if the question is dismissed, which is not remembered. */
-  private ask(location: Address, trace: Text, isModal: boolean): Promise<boolean | undefined> {
-    const key = this.toKey(location);
+  private ask(traced: readonly TracedLocation[], isModal: boolean): Promise<boolean | undefined> {
+    const keys = traced.map(({ location }) => this.toKey(location));
     const { observer, log } = this.host.services;
     // A notification may stay unanswered for good, so a dialog does not wait for it.
-    const id = `${isModal} ${key}`;
+    const id = `${isModal} ${keys}`;
     return getOrCreate(this.open, id, async () => {
-      const chosen = await this.show(location, trace, isModal);
+      const chosen = await this.show(traced, isModal);
       // A notification can stay open until the name belongs to another server.
-      if (chosen === "always" && key === this.toKey(location))
-        await saveAllowTrace(observer, location).catch((error) => void report(error, log));
-      if (typeof chosen === "boolean") await this.store({ ...this.answers, [key]: chosen });
+      for (const [at, { location }] of traced.entries())
+        if (chosen === "always" && keys[at] === this.toKey(location))
+          await saveAllowTrace(observer, location).catch((error) => void report(error, log));
+      if (typeof chosen === "boolean")
+        await this.store({ ...this.answers, ...Object.fromEntries(keys.map((key) => [key, chosen])) });
       this.open.delete(id);
       return chosen === "always" || chosen;
     });
   }
 
-  private async show(location: Address, trace: Text, isModal: boolean): Promise<boolean | "always" | undefined> {
-    const profile = this.host.services.profiles.byId(location.profile)?.name ?? location.profile;
-    const question = localize(text("Compare the values of {0} › {1} too?", profile, location.connection));
-    const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", trace));
-    const always = l10n.t("Always for This Connection");
+  /** @param traced connections of one profile */
+  private async show(traced: readonly TracedLocation[], isModal: boolean): Promise<boolean | "always" | undefined> {
+    const id = traced[0]?.location.profile ?? "";
+    const profile = this.host.services.profiles.byId(id)?.name ?? id;
+    const names = traced.map(({ location }) => location.connection).join(", ");
+    const question = localize(text("Compare the values of {0} › {1} too?", profile, names));
+    const traces = [...new Set(traced.map(({ trace }) => localize(trace)))].join("\n");
+    const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", traces));
+    const always = traced.length > 1 ? l10n.t("Always for These Connections") : l10n.t("Always for This Connection");
     const buttons = [l10n.t("Read Values"), always, l10n.t("Names Only")];
     const chosen = await (isModal
       ? window.showWarningMessage(escapeMarkup(question), { modal: true, detail: escapeMarkup(detail) }, ...buttons)
