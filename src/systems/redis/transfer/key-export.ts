@@ -2,11 +2,10 @@ import { chunks } from "../../../core/chunks";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../core/group-by";
 import { plural } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
-import { DigestMap } from "../../kit/transfer/digest-map";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
 import { countKeys, findUsedDatabases } from "../keys/databases";
@@ -15,6 +14,7 @@ import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../keys/key-walk
 import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
 import { BulkReader } from "../values/bulk-reader";
 import { countEvicted, findReplyRoom } from "../values/reply-room";
+import { SeenNames } from "../values/seen-names";
 import { BATCH_KEYS, exportBatch } from "./export-batch";
 import { exportKey } from "./export-key";
 import { ExportScope } from "./export-scope";
@@ -24,8 +24,8 @@ const [BATCH_BYTES, LISTING_MS] = [1024 * 1024, 200];
 
 /** One export: finds the keys of its places or hits, and has each read once. */
 export class KeyExport {
-  /** SCAN may repeat keys, places may overlap, and a key may have several hits. */
-  private readonly seen = new DigestMap();
+  /** By database. SCAN may repeat keys, places may overlap, and a key may have several hits. */
+  private readonly seen = new Map<number, SeenNames>();
   private readonly accepted = new Set<string>();
   /** The counter of evicted keys before the first read, for each node that evicts. */
   private readonly evictedBefore = new Map<ServerNode, number>();
@@ -46,6 +46,7 @@ export class KeyExport {
 
   async *read(): AsyncGenerator<ExportPage> {
     yield* this.readKeys();
+    for (const names of this.seen.values()) names.release();
     let evicted = 0;
     for (const [node, before] of this.evictedBefore)
       evicted += (await countEvicted(node, this.opened.home, this.signal)) - before;
@@ -107,7 +108,7 @@ export class KeyExport {
         if (gaps.length === 0 || !hasCode(error, "notFound")) throw error;
       });
       if (first)
-        for await (const page of this.readBatches(scope, [first, await this.listBatch(walk, scope)]))
+        for await (const page of this.readBatches(scope, [first, await this.listBatch(walk, scope)], of))
           yield { ...page, of };
       if (!first || walk.isPartListed) walk.nextPart();
     }
@@ -129,9 +130,10 @@ export class KeyExport {
   }
 
   /** With two batches, the server works on one while the other is formatted: see `BulkReader.inTurn`. */
-  private async *readBatches(scope: ExportScope, listed: readonly ByteList[]): AsyncGenerator<ExportPage> {
+  private async *readBatches(scope: ExportScope, listed: readonly ByteList[], of?: number): AsyncGenerator<ExportPage> {
     const { db } = scope.bulk;
-    let batches = listed.map((keys) => this.selectNew(db, keys));
+    const seen = getOrCreate(this.seen, db, () => new SeenNames(of));
+    let batches = listed.map((keys) => seen.addKeys(keys));
     for (const keys of batches) await this.locks.beforeReading(this.opened, db, keys, this.signal);
     while (batches.length) {
       const results = await Promise.all(batches.map((keys) => exportBatch(scope, keys)));
@@ -141,14 +143,6 @@ export class KeyExport {
       }
       batches = results.map(({ deferred }) => deferred).filter(({ length }) => length > 0);
     }
-  }
-
-  private selectNew(db: number, keys: ByteList): ByteList {
-    const fresh = new ByteList(keys.bytes);
-    const names = keys.bytes.toString("latin1");
-    for (let at = 0; at < keys.length; at++)
-      if (!this.seen.add(names.slice(keys.start(at), keys.end(at)), 1, db)) fresh.push(keys.start(at), keys.end(at));
-    return fresh;
   }
 
   private async openScope(node: ServerNode, db: number): Promise<ExportScope> {

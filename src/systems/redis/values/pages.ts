@@ -13,7 +13,7 @@ import { text } from "../../../core/text";
 import { ifRefused, withFallback } from "../client/refusals";
 import { numberIn, unexpected } from "../client/replies";
 import { ReplyReader } from "./encoding";
-import { type EncodedEntries, joinEntries, listEntryStarts, readEntryAt } from "./entries";
+import { type EncodedEntries, joinEntries, listEntryStarts, readEntryAt, type TextEntry } from "./entries";
 import { MAX_FIELD_BYTES, readFieldPage } from "./hash-fields";
 import { parseScore, scoreText } from "./json-text";
 import type { KeyReader } from "./key-reader";
@@ -147,62 +147,68 @@ async function readByIndex(reader: KeyReader, { type, count, cursor, isDescendin
   };
 }
 
-/** Hexadecimal digits of the score at the beginning of a sorted set's anchor. The digest of the member follows. */
-const SCORE_DIGITS = 16;
+/** Looks for the last member at its old rank, then near it, and then where its score begins. */
+async function readByScore(reader: KeyReader, request: PageRequest): Promise<Page> {
+  const { index, anchor } = parsePosition(request.cursor);
+  const near = await readRanks(reader, request, index, anchor === undefined ? 0 : 1, 0);
+  if (anchor === undefined || !near.isShifted) return near;
+  const { count, isDescending } = request;
+  const wider = await readRanks(reader, request, index, count, count);
+  if (!wider.isShifted) return wider;
+  const rank = await countBefore(reader, decodeScore(anchor), isDescending).catch(ifRefused);
+  const far = rank === undefined ? undefined : await readRanks(reader, request, rank, count, count);
+  return far && !far.isShifted ? far : wider;
+}
 
-async function readByScore(reader: KeyReader, { type, count, cursor, isDescending }: PageRequest): Promise<Page> {
-  const { index, anchor } = parsePosition(cursor);
-  const score = anchor === undefined ? 0 : decodeScore(anchor);
+/**
+ * Reads a page at a rank, with some members before and after it. The response is of one moment, so nothing is missing
+ * after the anchor's place. If that is not among them, the page begins at the rank.
+ */
+async function readRanks(
+  reader: KeyReader,
+  request: PageRequest,
+  rank: number,
+  before: number,
+  after: number,
+): Promise<Page> {
+  const { type, count, cursor, isDescending } = request;
+  const [first, last] = [Math.max(0, rank - before), rank + count + after - 1];
+  const command = COLLECTIONS.zset.range[isDescending ? 1 : 0];
+  const value = await reader.askEncoded([command, `${first}`, `${last}`, "WITHSCORES"]);
+  const all = listEntryStarts(type, value);
+  const isAtEnd = first + all.length <= last;
+  const memberAt = (at: number) => readEntryAt(type, value, all[at] as number);
 
-  /** Reads the ranks around a guess. The response is of one moment, so nothing is missing after a known member. */
-  async function readAround(guess: number, margin: number): Promise<Page> {
-    const [first, last] = [Math.max(0, guess - margin), guess + count + (margin > 1 ? margin : 0) - 1];
-    const value = await reader.askEncoded([
-      COLLECTIONS.zset.range[isDescending ? 1 : 0],
-      `${first}`,
-      `${last}`,
-      "WITHSCORES",
-    ]);
-    const all = listEntryStarts(type, value);
-    const isAtEnd = first + all.length <= last;
-    const toAnchor = (at: number) => {
-      const [member, written = ""] = readEntryAt(type, value, all[at] as number);
-      return encodeScore(parseScore(written)) + digestAnchor(member);
-    };
-    const findSuccessor = (): number | undefined => {
-      for (let at = 0, hasTies = false; at < all.length; at++) {
-        const own = parseScore(readEntryAt(type, value, all[at] as number)[1] ?? "");
-        if (own === score && toAnchor(at) === anchor) return at + 1;
-        hasTies ||= own === score;
-        // The member has left. Its score still tells the place, unless others share it.
-        if (isDescending ? own < score : own > score) return hasTies || (at === 0 && first > 0) ? undefined : at;
-        if (at === all.length - 1 && isAtEnd && !hasTies) return all.length;
-      }
-      return undefined;
-    };
-    const found = anchor === undefined ? 0 : findSuccessor();
-    const skipped = found ?? guess - first;
-    const starts = all.slice(skipped, skipped + count);
-    const cursorAfter = (taken: number) => formatPosition(first + skipped + taken, toAnchor(skipped + taken - 1));
-    const hasMore = !isAtEnd || skipped + starts.length < all.length;
-    return {
-      type,
-      value,
-      starts,
-      index: first + skipped,
-      cursorAfter,
-      cursor: hasMore ? cursorAfter(starts.length) : undefined,
-      isShifted: found === undefined,
-    };
+  function findPlace(anchor: string): number | undefined {
+    const score = decodeScore(anchor);
+    let hasTies = false;
+    let at = 0;
+    for (; at < all.length; at++) {
+      const own = parseScore(memberAt(at)[1] ?? "");
+      if (isDescending ? own < score : own > score) break;
+      if (own === score && toScoreAnchor(memberAt(at)) === anchor) return at + 1;
+      hasTies ||= own === score;
+    }
+    // The member has left. Its score tells the place if no other member has it, and both neighbors are known.
+    return !hasTies && (at > 0 || first === 0) && (at < all.length || isAtEnd) ? at : undefined;
   }
 
-  const near = await readAround(index, anchor === undefined ? 0 : 1);
-  if (!near.isShifted) return near;
-  const wider = await readAround(index, count + 1);
-  if (!wider.isShifted) return wider;
-  const rank = await countBefore(reader, score, isDescending).catch(ifRefused);
-  const far = rank === undefined ? undefined : await readAround(rank, count + 1);
-  return far && !far.isShifted ? far : wider;
+  const { anchor } = parsePosition(cursor);
+  const place = anchor === undefined ? 0 : findPlace(anchor);
+  const skipped = place ?? rank - first;
+  const starts = all.slice(skipped, skipped + count);
+  const index = first + skipped;
+  const cursorAfter = (taken: number) => formatPosition(index + taken, toScoreAnchor(memberAt(skipped + taken - 1)));
+  const hasMore = !isAtEnd || skipped + starts.length < all.length;
+  return {
+    type,
+    value,
+    starts,
+    index,
+    cursorAfter,
+    cursor: hasMore ? cursorAfter(starts.length) : undefined,
+    isShifted: place === undefined,
+  };
 }
 
 /** The rank at which a score begins. */
@@ -211,10 +217,11 @@ export async function countBefore(reader: KeyReader, score: number, isDescending
   return numberIn(await reader.ask("ZCOUNT", ...(isDescending ? [bound, "+inf"] : ["-inf", bound])));
 }
 
-function encodeScore(score: number): string {
-  const bytes = Buffer.alloc(SCORE_DIGITS / 2);
-  bytes.writeDoubleBE(score);
-  return bytes.toString("hex");
+/** The anchor in a sorted set: a score as the 16 hexadecimal digits of its double, and the digest of the member. */
+function toScoreAnchor([member, score = ""]: TextEntry): string {
+  const bytes = Buffer.alloc(8);
+  bytes.writeDoubleBE(parseScore(score));
+  return bytes.toString("hex") + digestAnchor(member);
 }
 
-const decodeScore = (anchor: string): number => Buffer.from(anchor.padEnd(SCORE_DIGITS, "0"), "hex").readDoubleBE();
+const decodeScore = (anchor: string): number => Buffer.from(anchor.padEnd(16, "0"), "hex").readDoubleBE();

@@ -1,43 +1,71 @@
 import { toDataView } from "../../../core/bytes";
 import { mix } from "../../../core/hash-bytes";
+import { ByteList } from "../../kit/names/byte-list";
 import { ReplyReader } from "./encoding";
 import type { EncodedEntries } from "./entries";
 
-/** Max names that are remembered. They take 96 MB. */
-const MAX_NAMES = 6_000_000;
 /** Words of a slot. The last is 0 in a free one. */
 const WIDTH = 3;
+/** The share of used slots at which the table doubles. */
+const MAX_LOAD = 0.75;
 /** Unknown to those who choose the names. */
 const [SEED_A = 0, SEED_B = 0, SEED_C = 0] = crypto.getRandomValues(new Int32Array(WIDTH));
 
-/** The fields or members that a read has returned, as a hash table with 95 bits of each. It makes no strings. */
+/** The keys, fields or members that a read has returned, as a hash table with 95 bits of each. A million take 25 MB. */
 export class SeenNames {
-  private table = new Int32Array(WIDTH * 256);
+  private table: Int32Array<ArrayBuffer>;
   private size = 0;
+
+  /** @param expected the number of names, if it is known. */
+  constructor(
+    expected = 0,
+    private readonly maxNames = Number.POSITIVE_INFINITY,
+  ) {
+    this.table = new Int32Array(WIDTH * 2 ** Math.ceil(Math.log2(Math.min(expected, this.maxNames) / MAX_LOAD + 16)));
+  }
 
   /** Whether further names are not remembered. */
   get isFull(): boolean {
-    return this.size >= MAX_NAMES;
+    return this.size >= this.maxNames;
   }
 
   /** Remembers the names of entries, and returns the starts of those that are new. */
-  addAll({ value, starts }: EncodedEntries): readonly number[] {
+  addEntries({ value, starts }: EncodedEntries): readonly number[] {
     const reader = new ReplyReader(value);
     const view = toDataView(value);
     return starts.filter((start) => {
       reader.at = start;
       const length = reader.readLength();
-      let a = SEED_A;
-      let b = mix(SEED_B ^ length);
-      let c = SEED_C;
-      for (let at = reader.at, end = at + length; at < end; at += at + 4 <= end ? 4 : 1) {
-        a = mix(a ^ (at + 4 <= end ? view.getInt32(at, true) : view.getUint8(at)));
-        b = mix(b ^ a);
-        c = mix(c ^ b);
-        a = (a + c) | 0;
-      }
-      return this.add(a, b, c | 1);
+      return this.addName(view, reader.at, reader.at + length);
     });
+  }
+
+  /** Remembers the names of keys, and returns those that are new. */
+  addKeys(keys: ByteList): ByteList {
+    const fresh = new ByteList(keys.bytes);
+    const view = toDataView(keys.bytes);
+    for (let at = 0; at < keys.length; at++)
+      if (this.addName(view, keys.start(at), keys.end(at))) fresh.push(keys.start(at), keys.end(at));
+    return fresh;
+  }
+
+  /** Frees the table at once, which the garbage collector would do much later. No name can be added afterwards. */
+  release(): void {
+    this.table.buffer.transfer(0);
+  }
+
+  private addName(view: DataView, start: number, end: number): boolean {
+    let a = SEED_A;
+    let b = mix(SEED_B ^ (end - start));
+    let c = SEED_C;
+    // Each word of the name enters one of the three, and reaches the others in the next two rounds.
+    for (let at = start; at < end; at += at + 4 <= end ? 4 : 1) {
+      const next = (mix(a ^ (at + 4 <= end ? view.getInt32(at, true) : view.getUint8(at))) + c) | 0;
+      a = b;
+      b = c;
+      c = next;
+    }
+    return this.add(mix(c ^ b), a ^ c, c | 1);
   }
 
   private add(a: number, b: number, c: number): boolean {
@@ -49,7 +77,7 @@ export class SeenNames {
     table[at] = a;
     table[at + 1] = b;
     table[at + 2] = c;
-    if (WIDTH * ++this.size > 0.75 * table.length) this.grow();
+    if (WIDTH * ++this.size > MAX_LOAD * table.length) this.grow();
     return true;
   }
 
@@ -59,5 +87,6 @@ export class SeenNames {
     this.size = 0;
     for (let at = 0; at < old.length; at += WIDTH)
       if (old[at + 2] !== 0) this.add(old[at] as number, old[at + 1] as number, old[at + 2] as number);
+    old.buffer.transfer(0);
   }
 }

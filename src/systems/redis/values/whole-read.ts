@@ -14,6 +14,9 @@ import { COLLECTIONS, type Collection } from "./types";
 /** The page size for a second attempt. A value that fits is read at one moment, however busy it is. */
 export const LARGE_PAGE_BYTES = 32 * PAGE_BYTES;
 
+/** Max names that are remembered to leave out repeated entries. They take 96 MB. */
+const MAX_SEEN_NAMES = 6_000_000;
+
 /** Entries in the sample by which a replaced key is recognized, and the fewest that allow a conclusion. */
 const [SAMPLE_SIZE, MIN_SAMPLE_SIZE] = [100, 10];
 
@@ -41,6 +44,8 @@ export class WholeRead {
   /** The numbers of entries that were returned to the caller, and of those that were left out as repeated. */
   private returned = 0;
   private repeated = 0;
+  /** The number of pages that were read for the caller. A single one is of one moment. */
+  private pages = 0;
 
   static async begin(reader: KeyReader, options: WholeReadOptions): Promise<WholeRead> {
     return new WholeRead(options, options.count ?? (await elementsAtOnce(reader, options.total, options.pageBytes)));
@@ -51,7 +56,7 @@ export class WholeRead {
     private count: number,
   ) {
     const { order, scan }: Collection = COLLECTIONS[options.type];
-    this.seen = scan ? new SeenNames() : undefined;
+    this.seen = scan ? new SeenNames(options.total, MAX_SEEN_NAMES) : undefined;
     this.plan = scan ? this.readNamed(order === "score") : order === "index" ? this.readList() : this.readStream();
     this.step = this.plan.next();
   }
@@ -92,11 +97,18 @@ export class WholeRead {
     }
     if (page.starts.length)
       this.count = Math.min(16 * this.count, countFitting(bytes, page.value.length / page.starts.length));
-    const starts = purpose ? [] : (this.seen?.addAll(page) ?? page.starts);
-    this.returned += starts.length;
-    if (!purpose) this.repeated += page.starts.length - starts.length;
+    const result = purpose ? nothing : this.selectNew(page);
     this.step = this.plan.next(page);
-    return purpose ? nothing : { ...page, starts };
+    if (this.step.done) this.seen?.release();
+    return result;
+  }
+
+  private selectNew(page: Page): Page {
+    const starts = this.seen?.addEntries(page) ?? page.starts;
+    this.pages++;
+    this.returned += starts.length;
+    this.repeated += page.starts.length - starts.length;
+    return { ...page, starts };
   }
 
   /** Whether more entries were read than the collection had. A fast writer could keep such a read from ever ending. */
@@ -108,33 +120,34 @@ export class WholeRead {
     return this.returned !== (this.options.total ?? this.returned);
   }
 
-  /**
-   * Reads a hash, a set or a sorted set. A sorted set is read in its order first. A member whose score changes can jump
-   * over the position of that read, so a scan follows if anything has moved, and adds the members that are missing.
-   */
+  /** Reads a hash, a set or a sorted set. Samples before and after tell whether the key is still the same. */
   private *readNamed(isSorted: boolean): Plan {
     const count = Math.min(SAMPLE_SIZE, this.count);
     const isSmall = (this.options.total ?? this.count) < this.count / 2;
     const before = isSmall ? undefined : yield* takeSample(count);
-    let needsScan = true;
-    let pages = 0;
-    if (isSorted) {
-      let cursor: string | undefined;
-      let hasMoved = false;
-      do {
-        const page = yield { cursor };
-        hasMoved ||= page.isShifted === true || page.index !== parsePosition(cursor).index;
-        cursor = page.cursor;
-        pages++;
-      } while (cursor !== undefined && !this.hasGrown);
-      if (pages === 1 && cursor === undefined) return true;
-      needsScan = hasMoved || this.repeated > 0 || this.hasOtherLength;
-      if (needsScan && (this.seen?.isFull || !(before ?? (yield* takeSample(count))).size)) return false;
+    if (!isSorted) yield* scanAll();
+    else if (yield* this.readRanked()) {
+      const canScan = (before ?? (yield* takeSample(count))).size > 0;
+      if (!canScan || this.seen?.isFull) return false;
+      yield* scanAll();
     }
-    for (let cursor: string | undefined = needsScan ? "0" : undefined; cursor !== undefined; pages++)
-      ({ cursor } = yield { cursor, scans: true });
     if (this.seen?.isFull && this.hasOtherLength) return false;
-    return pages === 1 || !before?.size || !isReplaced(before, yield* takeSample(count));
+    return this.pages === 1 || !before?.size || !isReplaced(before, yield* takeSample(count));
+  }
+
+  /**
+   * Reads a sorted set in its order, and returns whether anything has moved meanwhile. A member whose score changes can
+   * jump over the position of this read, so a scan must then add those that are missing.
+   */
+  private *readRanked(): Plan {
+    let cursor: string | undefined;
+    let hasMoved = false;
+    do {
+      const page = yield { cursor };
+      hasMoved ||= page.isShifted === true || page.index !== parsePosition(cursor).index;
+      cursor = page.cursor;
+    } while (cursor !== undefined && !this.hasGrown);
+    return cursor !== undefined || (this.pages > 1 && (hasMoved || this.repeated > 0 || this.hasOtherLength));
   }
 
   /**
@@ -144,7 +157,6 @@ export class WholeRead {
   private *readList(): Plan {
     const digest = createHash("sha256");
     let cursor: string | undefined;
-    let pages = 0;
     let isShifted = false;
     let hasEqualElements = false;
     do {
@@ -153,10 +165,9 @@ export class WholeRead {
       isShifted ||= page.isShifted === true;
       hasEqualElements ||= page.cursor !== undefined && repeatsLastEntry(page);
       cursor = page.cursor;
-      pages++;
     } while (cursor !== undefined && !this.hasGrown);
     if (isShifted) return false;
-    if (pages === 1 || !(hasEqualElements || this.hasOtherLength)) return true;
+    if (this.pages === 1 || !(hasEqualElements || this.hasOtherLength)) return true;
     const again = createHash("sha256");
     for (let index = 0; index < this.returned; ) {
       const page = yield { purpose: "check", cursor: `${index}` };
@@ -178,6 +189,10 @@ export class WholeRead {
     const again = yield { purpose: "check", cursor: id, end: id, count: 1 };
     return again.starts.length === 0 || digestAnchor(joinEntries(again)) === digest;
   }
+}
+
+function* scanAll(): Plan<void> {
+  for (let cursor: string | undefined = "0"; cursor !== undefined; ) ({ cursor } = yield { cursor, scans: true });
 }
 
 /** The digests of the entries with which a scan begins. They stay at its beginning when the server resizes its table. */

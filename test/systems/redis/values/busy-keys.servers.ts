@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
+import fc from "fast-check";
 import type { Redis } from "ioredis";
 import type { DocumentPart } from "../../../../src/core/contract/document";
 import type { EntryRequest } from "../../../../src/core/contract/entries";
@@ -198,6 +199,31 @@ describe("a Redis value that another client changes between two pages", () => {
       const { next } = await readPiece();
       await client.zremrangebyrank(KEY, 999, 999);
       assert.match(say((await readPiece(next)).notice), SHIFTED);
+    });
+
+    it("keeps the guarantee under random changes, with few or many equal scores", async () => {
+      const touched = names(SIZE).filter((_, n) => n % 3 === 0);
+      const lasting = names(SIZE).filter((_, n) => n % 3 !== 0);
+      const change = fc.tuple(fc.constantFrom(...touched), fc.option(fc.nat(SIZE)));
+      for (const [seed, ties] of [1, 7, 2_000].entries()) {
+        const rounds = fc.sample(fc.array(change, { minLength: 300, maxLength: 600 }), { seed, numRuns: 100 });
+        const toScore = (n: number) => Math.floor(n / ties);
+        const toFraction = (name: string) => (ties === 1 ? Number(name.slice(1)) / SIZE : 0);
+        await fill(toScore);
+        atEveryPage((round) =>
+          Promise.all(
+            (rounds[round % 100] ?? []).map(([name, n]) =>
+              n === null ? client.zrem(KEY, name) : client.zadd(KEY, toScore(n) + toFraction(name), name),
+            ),
+          ),
+        );
+        const selectLasting = (all: readonly string[]) => sorted(all.filter((name) => Number(name.slice(1)) % 3 !== 0));
+        const { values, gaps } = await exportKey();
+        assert.deepEqual([selectLasting(values.map(([name]) => name)), gaps], [sorted(lasting), ""]);
+        const { texts, warnings } = await readTable();
+        if (ties === 1) assert.equal(warnings, "");
+        if (!warnings) assert.deepEqual(selectLasting(texts), sorted(lasting));
+      }
     });
 
     it("still takes a rank alone as a cursor or a part", async () => {

@@ -10,7 +10,7 @@ describe("the names that a scan has returned", () => {
     for (let from = 0; from < names.length; from += 1_000) {
       const value = encodeReply(names.slice(0, from + 1_000));
       const starts = listEntryStarts("set", value);
-      assert.deepEqual(seen.addAll({ type: "set", value, starts }), starts.slice(from));
+      assert.deepEqual(seen.addEntries({ type: "set", value, starts }), starts.slice(from));
     }
   });
 });
