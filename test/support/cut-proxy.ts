@@ -41,6 +41,11 @@ export class CutProxy {
     }
   }
 
+  /** Cuts all connections after this number of further steps, as `atEachStep` counts them. */
+  cutAt(step: number): void {
+    this.stepsLeft = step;
+  }
+
   restore(): void {
     this.isCut = false;
   }

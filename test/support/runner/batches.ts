@@ -46,6 +46,7 @@ const NEED_SECONDS: Readonly<Partial<Record<Need, number>>> = {
 /** Files that take far longer than their stage and needs suggest. Started late, they would end the run alone. */
 export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/upgrades/git-install.servers.ts": 100,
+  "test/losses/losses.servers.ts": 80,
   "test/systems/hdfs/health/high-availability.servers.ts": 80,
   "test/systems/hdfs/edits/no-loss.servers.ts": 60,
   "test/features/lag/protocols.servers.ts": 80,

@@ -1,0 +1,72 @@
+import { Product } from "./product";
+import { Random } from "./random";
+import { Restores } from "./restores";
+import { chooseSteps, describeStep, type Step } from "./steps";
+import { Transfers } from "./transfers";
+import { Trial } from "./trial";
+import type { SystemName, World } from "./world";
+
+/** Seeds take turns. Redis has the most types and ways to write them, and one checkpoint may span all systems. */
+const TURNS: readonly (readonly SystemName[])[] = [
+  ["redis", "kafka", "mongodb", "hdfs"],
+  ["redis"],
+  ["mongodb"],
+  ["redis"],
+  ["kafka"],
+  ["redis"],
+  ["hdfs"],
+  ["mongodb"],
+];
+/** The last episode may add a few. */
+const MIN_STEPS = 12;
+const MAX_RESPONSE_LENGTH = 400;
+
+export const listSystems = (seed: number): readonly SystemName[] => TURNS[seed % TURNS.length] ?? [];
+
+/**
+ * Fills the servers of a seed and performs its steps. If a promise is broken, returns the steps with their violations.
+ * Each step is judged from the data that it finds, so the seed goes on after a violation.
+ */
+export async function trySeed(seed: number, all: readonly World[]): Promise<string | undefined> {
+  const random = new Random(seed);
+  const worlds = all.filter(({ system }) => listSystems(seed).includes(system));
+  const steps = chooseSteps(random, worlds, MIN_STEPS);
+  const trial = new Trial(worlds, new Product(worlds.map(({ system, connection }) => ({ system, ...connection }))));
+  const [transfers, restores] = [new Transfers(trial), new Restores(trial)];
+  const actions: Record<Step["action"], (step: Step, isRepetition: boolean) => Promise<void>> = {
+    run: (step) => trial.run(new Random(step.seed)),
+    export: (step) => transfers.export(step),
+    import: (step) => transfers.import(step),
+    copy: (step) => transfers.copy(step),
+    save: (step) => restores.save(step),
+    restore: (step, isRepetition) => restores.restore(step, isRepetition),
+    undo: (step, isRepetition) => restores.restore(step, isRepetition),
+  };
+  const lines = [`Seed ${seed}. To replay it: CLUSTER_OBSERVER_LOSSES_SEEDS=${seed} npm run test:losses`];
+  let hasFailed = false;
+  try {
+    for (const world of worlds) {
+      await world.fill(new Random(random.seed()));
+      await trial.read(world, "main");
+    }
+    for (const [index, step] of steps.entries()) {
+      lines.push(`${index + 1}. ${describeStep(step)}`);
+      for (let attempt = 1; attempt <= step.attempts; attempt++) {
+        const fault = step.endsFault && attempt === step.attempts ? undefined : step.fault;
+        await actions[step.action]({ ...step, fault, writesLate: step.writesLate && attempt === 1 }, attempt > 1);
+        // The second client writes to all systems, also during a transfer in one of them.
+        for (const world of worlds)
+          if (step.activity !== "idle" && worlds.length > 1) await trial.checkIntact(world, "main");
+        for (const response of trial.responses.splice(0)) lines.push(`    → ${response.slice(0, MAX_RESPONSE_LENGTH)}`);
+        hasFailed ||= trial.violations.length > 0;
+        for (const violation of trial.violations.splice(0)) lines.push(`    ✗ ${violation}`);
+      }
+    }
+  } catch (error) {
+    hasFailed = true;
+    lines.push(`    ✗ ${error instanceof Error ? error.stack : error}`);
+  } finally {
+    await trial.product.close();
+  }
+  return hasFailed ? lines.join("\n") : undefined;
+}
