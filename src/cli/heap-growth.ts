@@ -1,10 +1,9 @@
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
+import { HAS_GROWTH_FLAGS, MAX_YOUNG_BYTES, setYoungGrowth } from "../core/young-generation";
 
 const CHECK_INTERVAL_MS = 20;
 /** More than a search has before it reads. A changed flag would make Node compile its own modules without their cache. */
 const MIN_BUFFER_BYTES = 16 * 1024 * 1024;
-/** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
-const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 const OLD_GROWTH_PERCENT = 30;
 /** From this size on, with the buffers, the garbage of that growth would take the process above 400 MB. */
 const LARGE_HEAP = { bytes: 160 * 1024 * 1024, growthPercent: 10 } as const;
@@ -12,8 +11,6 @@ const LARGE_HEAP = { bytes: 160 * 1024 * 1024, growthPercent: 10 } as const;
 const SMALL_HEAP = { bytes: 32 * 1024 * 1024, growthPercent: 400 } as const;
 /** A relaxed heap counts as large once the process has had this size, which keeps a transfer below 300 MB. */
 const MAX_RELAXED_BYTES = 220 * 1024 * 1024;
-/** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
-const KNOWN_V8 = /^1[23]\./;
 
 /**
  * When V8 collects garbage.
@@ -42,7 +39,7 @@ export const EMPTY_HEAP: HeapSizes = { young: 0, old: 0, objects: 0, buffers: 0,
 
 /** Adjusts V8 while the process runs. The generations' sizes can only be set at a start, but it reads these flags whenever they grow. */
 export function controlHeapGrowth(growth: HeapGrowth): void {
-  if (!KNOWN_V8.test(process.versions.v8)) return;
+  if (!HAS_GROWTH_FLAGS) return;
   const choose = createGrowthPolicy(growth);
   // No flag is set before the first change, so a short run keeps V8's defaults.
   let last = choose(EMPTY_HEAP);
@@ -50,7 +47,7 @@ export function controlHeapGrowth(growth: HeapGrowth): void {
     const [youngFactor, oldPercent] = choose(measureHeap());
     if (youngFactor === last[0] && oldPercent === last[1]) return;
     last = [youngFactor, oldPercent];
-    setFlagsFromString(`--semi-space-growth-factor=${youngFactor}`);
+    setYoungGrowth(youngFactor);
     setFlagsFromString(`--heap-growing-percent=${oldPercent}`);
   }, CHECK_INTERVAL_MS).unref();
 }

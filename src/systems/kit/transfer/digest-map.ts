@@ -8,6 +8,9 @@ const WIDTH = 6;
 /** Each grows by itself, so that the old and the new slots of the whole map are never in memory together. */
 const SHARDS = 16;
 
+/** A text and its bytes are different keys. */
+type Key = string | Buffer;
+
 /**
  * Numbers by 96-bit digests of their keys. A million keys of any length take about 35 MB outside the heap.
  * A `scope`, such as the number of a database, is a part of the key.
@@ -15,17 +18,17 @@ const SHARDS = 16;
 export class DigestMap {
   private readonly shards = Array.from({ length: SHARDS }, () => new Shard());
 
-  get(key: string, scope = 0): number | undefined {
+  get(key: Key, scope = 0): number | undefined {
     return this.access(key, scope, undefined, false);
   }
 
   /** Returns the previous value. */
-  set(key: string, value: number, scope = 0): number | undefined {
+  set(key: Key, value: number, scope = 0): number | undefined {
     return this.access(key, scope, value, true);
   }
 
   /** Like `set`, but a known key keeps its value. */
-  add(key: string, value: number, scope = 0): number | undefined {
+  add(key: Key, value: number, scope = 0): number | undefined {
     return this.access(key, scope, value, false);
   }
 
@@ -34,17 +37,20 @@ export class DigestMap {
     for (const shard of this.shards) shard.release();
   }
 
-  private access(key: string, scope: number, value: number | undefined, replaces: boolean): number | undefined {
+  private access(key: Key, scope: number, value: number | undefined, replaces: boolean): number | undefined {
     let a = SEED_A;
     let b = mix(SEED_B ^ key.length);
     let c = mix(SEED_C ^ scope);
     for (let at = 0; at < key.length; ) {
-      // A step takes two characters of one byte each, or else one character with a mark.
-      const one = key.charCodeAt(at++);
-      const other = at < key.length ? key.charCodeAt(at) : 0;
-      const isPair = (one | other) < 0x100;
-      if (isPair) at++;
-      a = mix(a ^ one ^ (isPair ? other << 8 : 0x10000));
+      if (typeof key === "string") {
+        // A step takes two characters of one byte each, or else one character with a mark.
+        const one = key.charCodeAt(at++);
+        const other = at < key.length ? key.charCodeAt(at) : 0;
+        const isPair = (one | other) < 0x100;
+        if (isPair) at++;
+        a ^= one ^ (isPair ? other << 8 : 0x10000);
+      } else for (let shift = 0; shift < 32 && at < key.length; shift += 8) a ^= (key[at++] as number) << shift;
+      a = mix(a);
       b = mix(b ^ a);
       c = mix(c ^ b);
       a = (a + c) | 0;

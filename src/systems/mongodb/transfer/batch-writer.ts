@@ -7,6 +7,7 @@ import { type Text, text } from "../../../core/text";
 import { endsAll, Meter, Tally } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
 import { digestValue } from "../../kit/transfer/digest-map";
+import type { NumberList } from "../../kit/transfer/number-list";
 import { documentIn, documentsIn, isTrue, numberIn, textIn, valueAt } from "../bson/elements";
 import { encodeDocument, stringValue } from "../bson/write";
 import { toFailure } from "../client/failures";
@@ -99,11 +100,7 @@ export class BatchWriter {
   }
 
   /** @param decisions of the plan, by the index of a document */
-  async write(
-    destination: Destination,
-    documents: readonly InputDocument[],
-    decisions: readonly number[],
-  ): Promise<void> {
+  async write(destination: Destination, documents: readonly InputDocument[], decisions: NumberList): Promise<void> {
     await this.assertNotNewlyCapped(destination);
     // Also for new documents: another shard, or a time series, would accept the same _id again.
     for await (const pairs of findStored(this.context, destination.name, documents, destination.narrow(documents))) {
@@ -113,7 +110,7 @@ export class BatchWriter {
         if (stored) this.takenOut.delete(index);
         if (!stored) inserts.push({ item, bytes: document });
         else if (stored.equals(document)) this.counts.same++;
-        else if (digestValue(stored) !== decisions[index]) this.counts.changed++;
+        else if (digestValue(stored) !== decisions.get(index)) this.counts.changed++;
         else updates.push({ item, bytes: encodeDocument({ q: matchVersion(item, stored), u: document }) });
       }
       for await (const sent of this.sendAll(destination, "update", updates)) this.count(destination, "update", sent);

@@ -6,6 +6,7 @@ import { Differences, type RestoreAction } from "../../../core/restore-groups";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
+import { NumberList } from "../../kit/transfer/number-list";
 import type { MongodbEditContext } from "../edits/changes";
 import { ADD, SKIP } from "./batch-writer";
 import type { Destination } from "./destination";
@@ -16,13 +17,15 @@ import { type InputDocument, type ReadOptions, readDocuments } from "./read-docu
 export const [DELETED, UNCHANGED] = [-1, -2];
 
 const MAX_NAME_BYTES = 200;
+/** Small batches die young, which keeps the heap small. */
+const BATCH_SIZE = 200;
 
 export interface Comparison {
   readonly differences: Differences;
   /** For each saved document; see `BatchWriter.write`. */
-  readonly decisions: readonly number[];
+  readonly decisions: NumberList;
   /** For each current document, the index of the saved one that replaces it. */
-  readonly partners: readonly number[];
+  readonly partners: NumberList;
   /** The collections that differ, but cannot be restored. */
   readonly unrestorable: readonly string[];
   /** The number of documents that would be deleted if the checkpoint were complete. */
@@ -49,10 +52,10 @@ export async function compareExports(
     return isRestorable(destination) && differences.add(findGroup(destination, id), action, "documents", describe);
   };
   let kept = 0;
-  const isChanged = (index: number) => partners[index] !== UNCHANGED;
+  const isChanged = (index: number) => partners.get(index) !== UNCHANGED;
   for await (const { destination, documents } of readExport(context, current, destinations, isChanged))
     for (const item of documents) {
-      const partner = partners[item.index] as number;
+      const partner = partners.get(item.index);
       const action = partner !== DELETED ? "replace" : saved.summary?.complete ? "delete" : "keep";
       const isIncluded = add(destination, action, item);
       if (isIncluded && action !== "keep") {
@@ -61,15 +64,15 @@ export async function compareExports(
         continue;
       }
       if (isIncluded) kept++;
-      if (action === "replace") decisions[partner] = SKIP;
-      partners[item.index] = UNCHANGED;
+      if (action === "replace") decisions.set(partner, SKIP);
+      partners.set(item.index, UNCHANGED);
     }
-  const isWritten = (index: number) => decisions[index] !== SKIP;
+  const isWritten = (index: number) => decisions.get(index) !== SKIP;
   for await (const { destination, documents } of readExport(context, saved, destinations, isWritten))
     for (const item of documents)
-      if (decisions[item.index] !== ADD) destination.noteWrite(item.document, "replaced");
+      if (decisions.get(item.index) !== ADD) destination.noteWrite(item.document, "replaced");
       else if (add(destination, "add", item)) destination.noteWrite(item.document, "added");
-      else decisions[item.index] = SKIP;
+      else decisions.set(item.index, SKIP);
   const unrestorable: string[] = [];
   // A view has no documents of its own, and follows its collection.
   for (const [one, balance] of balances)
@@ -87,7 +90,8 @@ async function pairDocuments(
 ) {
   /** The index in `saved`, or -1 once the document was seen in `current`. */
   const indexes = new DigestMap();
-  const [digests, decisions, partners]: [number[], number[], number[]] = [[], [], []];
+  const [digests, decisions] = [new NumberList(Float64Array), new NumberList(Float64Array)];
+  const partners = new NumberList(Int32Array);
   /** Collections with a repeated `_id`. */
   const ambiguous = new Set<Destination>();
   /** Each digest is added for `saved` and subtracted for `current`, which leaves 0 for an unchanged collection. */
@@ -97,19 +101,20 @@ async function pairDocuments(
   for await (const { destination, documents } of readExport(context, saved, destinations))
     for (const { key, index, document } of documents) {
       if (indexes.set(`${destination.title}\0${key}`, index) !== undefined) ambiguous.add(destination);
-      digests[index] = digestValue(document);
-      decisions[index] = ADD;
-      weigh(destination, digests[index]);
+      digests.set(index, digestValue(document));
+      decisions.set(index, ADD);
+      weigh(destination, digests.get(index));
     }
   for await (const { destination, documents } of readExport(context, current, destinations))
     for (const { key, index, document } of documents) {
       const [old, digest] = [indexes.set(`${destination.title}\0${key}`, -1), digestValue(document)];
       weigh(destination, -digest);
-      partners[index] = old === undefined ? DELETED : old >= 0 && digests[old] !== digest ? old : UNCHANGED;
+      partners.set(index, old === undefined ? DELETED : old >= 0 && digests.get(old) !== digest ? old : UNCHANGED);
       if (old === -1) ambiguous.add(destination);
-      else if (old !== undefined) decisions[old] = digests[old] === digest ? SKIP : digest;
+      else if (old !== undefined) decisions.set(old, digests.get(old) === digest ? SKIP : digest);
     }
   indexes.release();
+  digests.release();
   return { decisions, partners, balances, ambiguous };
 }
 
@@ -119,7 +124,7 @@ export async function* readExport(
   destinations: Destinations,
   isWanted?: ReadOptions["isWanted"],
 ): AsyncGenerator<{ readonly destination: Destination; readonly documents: readonly InputDocument[] }> {
-  for await (const { source, documents } of readDocuments(input, context.signal, { isWanted })) {
+  for await (const { source, documents } of readDocuments(input, context.signal, { isWanted, batchSize: BATCH_SIZE })) {
     if (!source) throw invalid(text("{0} does not name the collection of its documents.", input.name));
     yield { destination: await destinations.find(context, source), documents };
   }

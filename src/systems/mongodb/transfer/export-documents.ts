@@ -25,6 +25,9 @@ const PARTLY_LISTED = gap(
 );
 const GONE = text("They were selected, but no longer exist.");
 
+/** Documents of one response. The usual 10,000 would reach the old heap, and a restore exports three times. */
+const CHECKPOINT_BATCH = 1_000;
+
 type Pages = AsyncGenerator<ExportPage>;
 
 /** One export. Like a listing, it leaves no cursor open, and so is no snapshot of one moment. */
@@ -72,13 +75,13 @@ export class DocumentExport {
     const { queries, signal } = this.context;
     const [statistics] = await queries.statistics(name.db, [name.collection], signal);
     const of = isTop && this.request.places.length === 1 && !isFailure(statistics) ? statistics?.count : undefined;
-    let size: number | undefined;
+    let size = this.request.isCheckpoint ? CHECKPOINT_BATCH : undefined;
     for (let position: Position | undefined = {}; position; ) {
       const batch = await readBulkBatch(queries, name, position, size, signal);
       const isEmpty = size === undefined && !batch.entries.length;
       if (isEmpty && isTop && !this.request.isCheckpoint && !(await exists(queries, name, batch.layout, signal)))
         throw nothingAt(place);
-      yield* toPages(
+      yield* this.toPages(
         name,
         batch.entries.map(({ document }) => document),
         of,
@@ -102,7 +105,7 @@ export class DocumentExport {
       const others = items.filter(({ id }) => !id);
       const byId = items.flatMap(({ target, id }) => (id ? { target, id, key: identifyKey(id) } : []));
       for await (const pairs of findStored(this.context, name, byId)) {
-        yield* toPages(
+        yield* this.toPages(
           name,
           pairs.flatMap(([, stored]) => (stored ? [stored] : [])),
         );
@@ -111,7 +114,7 @@ export class DocumentExport {
       // These have a locator, or another spelling under a collation.
       for (const { target } of others) {
         const found = await new DocumentLookup(queries).find(target, signal);
-        if (found) yield* toPages(name, [found.document]);
+        if (found) yield* this.toPages(name, [found.document]);
         else missing++;
       }
     }
@@ -120,19 +123,19 @@ export class DocumentExport {
     if (only && !other && !this.request.hits) throw nothingAt(only);
     yield toGapPage(gap(GONE, { count: missing, unit: "items" }));
   }
+
+  private *toPages(name: CollectionName, documents: readonly Buffer[], of?: number): Generator<ExportPage> {
+    const writer = new LineWriter(name, this.request.isCheckpoint);
+    const lines: string[] = [];
+    let bytes = 0;
+    for (const [index, document] of documents.entries()) {
+      lines.push(writer.format(document));
+      bytes += document.length;
+      if (bytes < BATCH.bytes && lines.length < BATCH.documents && index + 1 < documents.length) continue;
+      yield { items: lines.length, lines: lines.splice(0), of };
+      bytes = 0;
+    }
+  }
 }
 
 const toGapPage = (...gaps: readonly Gap[]): ExportPage => ({ lines: [], items: 0, gaps });
-
-function* toPages(name: CollectionName, documents: readonly Buffer[], of?: number): Generator<ExportPage> {
-  const writer = new LineWriter(name);
-  const lines: string[] = [];
-  let bytes = 0;
-  for (const [index, document] of documents.entries()) {
-    lines.push(writer.format(document));
-    bytes += document.length;
-    if (bytes < BATCH.bytes && lines.length < BATCH.documents && index + 1 < documents.length) continue;
-    yield { items: lines.length, lines: lines.splice(0), of };
-    bytes = 0;
-  }
-}

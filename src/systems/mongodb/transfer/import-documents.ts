@@ -6,6 +6,7 @@ import { plural, type Text, text } from "../../../core/text";
 import { type CheckedDraft, invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";
+import { NumberList } from "../../kit/transfer/number-list";
 import { foreignResumePoint, LOOSE_POSITION } from "../../kit/transfer/resume";
 import { sortFields } from "../bson/sort-fields";
 import type { MongodbEditContext } from "../edits/changes";
@@ -30,9 +31,9 @@ export async function draftImport(
   const ids = new ImportIds(input, resumeAt);
   const job = { input, replace, ids, target: new ImportTarget(address, input), destinations: new Destinations() };
   const { target, destinations } = job;
-  const { decisions, tags, isLooselyResumed } = await checkDocuments(context, job);
+  const { decisions, items, tags, isLooselyResumed } = await checkDocuments(context, job);
   const total = destinations.sum("added", "replaced");
-  const skipped = decisions.length - total;
+  const skipped = items - total;
   const { generated, prepare } = ids;
   const effects = await destinations.describe(context);
   const advice = generated
@@ -68,7 +69,7 @@ export async function draftImport(
       const outcome = await writer.run(destinations.listAddresses(address), advice, async () => {
         for await (const batch of readDocuments(input, now.signal, {
           prepare,
-          isWanted: (index) => decisions[index] !== SKIP,
+          isWanted: (index) => decisions.get(index) !== SKIP,
         }))
           await writer.write(await destinations.find(now, target.resolve(batch)), batch.documents, decisions);
       });
@@ -97,7 +98,8 @@ interface ImportJob {
 }
 
 async function checkDocuments(context: MongodbEditContext, { input, replace, ids, target, destinations }: ImportJob) {
-  const decisions: number[] = [];
+  const decisions = new NumberList(Float64Array);
+  let items = 0;
   const tags = new Set<string>();
   const lines = new DigestMap();
   let isLooselyResumed = false;
@@ -109,7 +111,8 @@ async function checkDocuments(context: MongodbEditContext, { input, replace, ids
       const first = lines.set(`${destination.title}\0${key}`, line);
       if (first) throw badLine(input, line, text("A document in line {0} has the same _id.", `${first}`));
       if (unknownTag && tags.size < MAX_NAMED_TAGS) tags.add(unknownTag);
-      decisions[index] = SKIP;
+      decisions.set(index, SKIP);
+      items++;
     }
     for await (const pairs of findStored(context, destination.name, documents, destination.narrow(documents)))
       for (const [{ index, document, id, line }, stored] of pairs) {
@@ -120,12 +123,12 @@ async function checkDocuments(context: MongodbEditContext, { input, replace, ids
           isLooselyResumed = true;
         }
         if (stored && (!replace || stored.equals(document))) continue;
-        decisions[index] = stored ? digestValue(stored) : ADD;
+        decisions.set(index, stored ? digestValue(stored) : ADD);
         destination.noteWrite(document, stored ? "replaced" : "added");
         if (stored) destination.noteRemoval(stored);
       }
   }
-  return { decisions, tags, isLooselyResumed };
+  return { decisions, items, tags, isLooselyResumed };
 }
 
 const unprovenPosition = (line: number): Failure =>

@@ -20,12 +20,17 @@ export class LineWriter {
   private readonly json = new JsonBytes(1024);
   private readonly start: string;
 
-  constructor({ db, collection }: CollectionName) {
+  /** @param isCheckpoint true: nobody reads the lines, so they have only BSON, which takes a fraction of the time */
+  constructor(
+    { db, collection }: CollectionName,
+    private readonly isCheckpoint = false,
+  ) {
     this.start = `{"db":${formatName(db)},"collection":${formatName(collection)}`;
   }
 
   format(document: Buffer): string {
-    const json = document.length > MAX_JSON_DOCUMENT_BYTES ? undefined : this.toExactJson(document);
+    const json =
+      this.isCheckpoint || document.length > MAX_JSON_DOCUMENT_BYTES ? undefined : this.toExactJson(document);
     return json ? `${this.start},"document":${json}}` : `${this.start},"bson":${formatBase64(document)}}`;
   }
 

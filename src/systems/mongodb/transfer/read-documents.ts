@@ -35,6 +35,8 @@ export interface DocumentBatch {
 export interface ReadOptions {
   /** Other documents are not even parsed. */
   readonly isWanted?: (index: number) => boolean;
+  /** Max documents of a batch. */
+  readonly batchSize?: number;
   /** Completes a document. A failure that it throws gets the number of the line. */
   readonly prepare?: (document: Buffer, index: number) => Buffer;
 }
@@ -43,7 +45,7 @@ export interface ReadOptions {
 export async function* readDocuments(
   input: ImportInput,
   signal: AbortSignal,
-  { isWanted, prepare }: ReadOptions = {},
+  { isWanted, prepare, batchSize = BATCH.documents }: ReadOptions = {},
 ): AsyncGenerator<DocumentBatch> {
   const reader = new ExtendedJsonReader();
   const batches = new Map<string, DocumentBatch>();
@@ -67,7 +69,7 @@ export async function* readDocuments(
       } catch (error) {
         throw isFailure(error) ? badLine(input, line + (parsed ? 0 : reader.countLinesRead()), error.what) : error;
       }
-      if (++count < BATCH.documents && size < BATCH.bytes) continue;
+      if (++count < batchSize && size < BATCH.bytes) continue;
       yield* batches.values();
       batches.clear();
       [batch, count, size] = [undefined, 0, 0];

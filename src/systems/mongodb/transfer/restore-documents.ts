@@ -4,11 +4,12 @@ import { toWarnings } from "../../../core/edit-plan";
 import { quantity } from "../../../core/quantity";
 import { joinSentences, text } from "../../../core/text";
 import type { RestoreDraft } from "../../kit/edits";
+import { dropSharedLines } from "../../kit/transfer/shared-lines";
 import { documentsIn, textIn, valueAt } from "../bson/elements";
 import { ADMIN } from "../client/queries";
 import type { MongodbEditContext } from "../edits/changes";
 import { nameList } from "../edits/fields";
-import { ADD, BatchWriter, SKIP } from "./batch-writer";
+import { ADD, BatchWriter } from "./batch-writer";
 import { type Comparison, compareExports, DELETED, readExport } from "./compare-exports";
 import type { Destination } from "./destination";
 import { CAPPING, Destinations } from "./destinations";
@@ -23,8 +24,9 @@ export async function identifyServer({ queries, signal }: MongodbEditContext): P
 /** Returns documents to a checkpoint. Only those that differ are written. */
 export async function draftRestore(
   context: MongodbEditContext,
-  input: RestoreInput,
+  whole: RestoreInput,
 ): Promise<RestoreDraft<MongodbEditContext>> {
+  const input = await dropSharedLines(whole, context.signal);
   const destinations = new Destinations();
   const comparison = await compareExports(context, input, destinations);
   for (const destination of destinations.affected)
@@ -49,24 +51,24 @@ async function writeDocuments(
   writer: BatchWriter,
 ): Promise<void> {
   const readCurrent = (isWanted: (partner: number) => boolean) =>
-    readExport(context, current, destinations, (index) => isWanted(partners[index] as number));
+    readExport(context, current, destinations, (index) => isWanted(partners.get(index)));
   const writeSaved = async (isWanted: (index: number) => boolean) => {
     for await (const { destination, documents } of readExport(context, saved, destinations, isWanted))
       await writer.write(destination, documents, decisions);
   };
-  const findPartner = ({ index }: InputDocument) => partners[index] as number;
+  const findPartner = ({ index }: InputDocument) => partners.get(index);
   const blocked = new Set<number>();
   writer.blocked = blocked;
   if (destinations.sum("deleted"))
     for await (const { destination, documents } of readCurrent((partner) => partner === DELETED))
       await writer.delete(destination, documents);
-  if (destinations.sum("replaced")) await writeSaved((index) => (decisions[index] ?? SKIP) > ADD);
+  if (destinations.sum("replaced")) await writeSaved((index) => decisions.get(index) > ADD);
   writer.blocked = undefined;
   if (blocked.size)
     for await (const { destination, documents } of readCurrent((partner) => blocked.has(partner)))
       await writer.takeOut(destination, documents, findPartner);
   if (blocked.size + destinations.sum("added"))
-    await writeSaved((index) => decisions[index] === ADD || blocked.has(index));
+    await writeSaved((index) => decisions.get(index) === ADD || blocked.has(index));
   if (writer.takenOut.size)
     for await (const { destination, documents } of readCurrent((partner) => writer.takenOut.has(partner)))
       await writer.putBack(destination, documents, findPartner);

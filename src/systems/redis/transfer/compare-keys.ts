@@ -4,12 +4,13 @@ import { groupBy } from "../../../core/group-by";
 import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/restore-groups";
 import { type Text, text } from "../../../core/text";
 import { DigestMap } from "../../kit/transfer/digest-map";
+import { NumberList } from "../../kit/transfer/number-list";
 import type { RedisEditContext } from "../keys/edit-context";
 import { showName } from "../values/byte-text";
 import { fromLatin1 } from "../values/entries";
 import { findExisting } from "./existing-keys";
 import type { KeyLine } from "./key-line";
-import { type KeyState, readKeyStates } from "./key-states";
+import { type KeyState, visitKeyStates } from "./key-states";
 import { readKeyLines } from "./read-key-lines";
 import { FeatureNeeds, isTimeSeries } from "./target-features";
 
@@ -18,15 +19,32 @@ const TTL_TOLERANCE_MS = 1_000;
 
 const [MAY_BE_NEW, UNREADABLE] = [text("may be new"), text("cannot be read now")];
 
-/** What a restore writes for a saved key; undefined: nothing. */
-type SavedAction = "add" | "replace" | "expire" | undefined;
+/** What a restore does with a key. */
+const KEY_ACTIONS = [undefined, "add", "replace", "expire", "delete"] as const;
+type KeyAction = (typeof KEY_ACTIONS)[number];
+
+/** An action for each key of a file, in one byte. */
+export class KeyActions {
+  private readonly codes = new NumberList(Uint8Array);
+
+  at(index: number): KeyAction {
+    return KEY_ACTIONS[this.codes.get(index)];
+  }
+
+  set(index: number, action: KeyAction): void {
+    this.codes.set(index, KEY_ACTIONS.indexOf(action));
+  }
+
+  has(...actions: readonly NonNullable<KeyAction>[]): boolean {
+    return actions.some((action) => this.codes.includes(KEY_ACTIONS.indexOf(action)));
+  }
+}
 
 export interface KeyComparison {
   readonly differences: Differences;
-  /** For each saved key, in the order of the file. */
-  readonly actions: SavedAction[];
-  /** For each current key: true if it is to be deleted. */
-  readonly isDeleted: readonly boolean[];
+  /** For the saved keys, and for the current ones. */
+  readonly actions: KeyActions;
+  readonly deletions: KeyActions;
   readonly needs: FeatureNeeds;
   readonly databases: ReadonlySet<number>;
   /** The number of keys that would be deleted if the checkpoint were complete. */
@@ -40,14 +58,14 @@ export async function compareKeys(context: RedisEditContext, input: RestoreInput
   const comparer = new KeyComparer(context, input);
   await comparer.compareCurrent();
   await comparer.findMissing();
-  const { differences, actions, isDeleted, needs, databases, kept, deletedSeries } = comparer;
-  return { differences, actions, isDeleted, needs, databases, kept, deletedSeries };
+  const { differences, actions, deletions, needs, databases, kept, deletedSeries } = comparer;
+  return { differences, actions, deletions, needs, databases, kept, deletedSeries };
 }
 
 class KeyComparer {
   readonly differences = new Differences();
-  readonly actions: SavedAction[] = [];
-  readonly isDeleted: boolean[] = [];
+  readonly actions = new KeyActions();
+  readonly deletions = new KeyActions();
   readonly needs = new FeatureNeeds();
   readonly databases = new Set<number>();
   kept = 0;
@@ -65,39 +83,35 @@ class KeyComparer {
   }
 
   async compareCurrent(): Promise<void> {
-    const { actions, isDeleted, input } = this;
+    const { actions, deletions, input } = this;
     const saved = new SavedStates();
-    for await (const states of readKeyStates(input.saved, this.context.signal))
-      for (const state of states) {
-        saved.add(state, this.findDatabase(state.line));
-        while (actions.length < state.index) actions.push(undefined);
-        actions.push(this.mayHaveExpired(state.ttlMs ?? state.fieldTtls?.min) ? undefined : "add");
-      }
-    for await (const states of readKeyStates(input.current, this.context.signal))
-      for (const state of states) {
-        const old = saved.find(state.line.key, this.findDatabase(state.line));
-        while (isDeleted.length < state.index) isDeleted.push(false);
-        isDeleted.push(!old && this.decideOnNew(state.line));
-        if (old) actions[old.index] = this.decideOnBoth(old, state);
-      }
+    await visitKeyStates(input.saved, this.context.signal, (state) => {
+      saved.add(state, this.findDatabase(state.line));
+      if (!this.mayHaveExpired(state.ttlMs ?? state.fieldTtls?.min)) actions.set(state.index, "add");
+    });
+    await visitKeyStates(input.current, this.context.signal, (state) => {
+      const old = saved.find(state.line.key, this.findDatabase(state.line));
+      if (old) actions.set(old.index, this.decideOnBoth(old, state));
+      else if (this.decideOnNew(state.line)) deletions.set(state.index, "delete");
+    });
     saved.release();
   }
 
   /** The keys that are still marked "add" are not in the present state. */
   async findMissing(): Promise<void> {
     const { actions, needs, input, context } = this;
-    if (!actions.some(Boolean)) return;
+    if (!actions.has("add", "replace")) return;
     let index = -1;
     for await (const lines of readKeyLines(input.saved, context.signal)) {
       const numbered = lines.map((line) => ({ line, index: line.isFirst ? ++index : index }));
-      const missing = numbered.filter((one) => one.line.isFirst && actions[one.index] === "add");
+      const missing = numbered.filter((one) => one.line.isFirst && actions.at(one.index) === "add");
       const unreadable = input.current.summary?.complete ? undefined : await this.selectExisting(missing);
       for (const one of missing) {
         const isUnreadable = unreadable?.has(one.line);
         const isIncluded = isUnreadable ? this.note(one.line, "keep", UNREADABLE) : this.note(one.line, "add");
-        if (isUnreadable || !isIncluded) actions[one.index] = undefined;
+        if (isUnreadable || !isIncluded) actions.set(one.index, undefined);
       }
-      for (const one of numbered) if (actions[one.index] && actions[one.index] !== "expire") needs.add(one.line);
+      for (const one of numbered) if ((actions.at(one.index) ?? "expire") !== "expire") needs.add(one.line);
     }
   }
 
@@ -112,7 +126,7 @@ class KeyComparer {
     return isDeleted;
   }
 
-  private decideOnBoth(old: SavedState, now: KeyState): SavedAction {
+  private decideOnBoth(old: SavedState, now: KeyState): KeyAction {
     const { line } = now;
     // A module may write the same value in another order once it has loaded it.
     const isOpaque = this.maxAge !== undefined && (line.type === "dump" || this.mayHaveExpired(old.fieldTtls?.min));
@@ -175,26 +189,26 @@ type SavedState = Omit<KeyState, "line">;
 /** The states of a million keys in about 50 MB. */
 class SavedStates {
   private readonly indexes = new DigestMap();
-  private readonly digests: number[] = [];
-  /** NaN: no TTL */
-  private readonly ttls: number[] = [];
+  private readonly digests = new NumberList(Float64Array);
+  /** 0: no TTL */
+  private readonly ttls = new NumberList(Float64Array);
   private readonly fieldTtls = new Map<number, KeyState["fieldTtls"]>();
 
   add({ index, line, digest, ttlMs, fieldTtls }: KeyState, db: number): void {
     this.indexes.set(line.key, index, db);
-    this.digests[index] = digest;
-    this.ttls[index] = ttlMs ?? Number.NaN;
+    this.digests.set(index, digest);
+    if (ttlMs !== undefined) this.ttls.set(index, ttlMs);
     if (fieldTtls) this.fieldTtls.set(index, fieldTtls);
   }
 
   find(key: string, db: number): SavedState | undefined {
     const index = this.indexes.get(key, db);
     if (index === undefined) return undefined;
-    const ttlMs = this.ttls[index] || undefined;
-    return { index, digest: this.digests[index] as number, ttlMs, fieldTtls: this.fieldTtls.get(index) };
+    const ttlMs = this.ttls.get(index) || undefined;
+    return { index, digest: this.digests.get(index), ttlMs, fieldTtls: this.fieldTtls.get(index) };
   }
 
   release(): void {
-    this.indexes.release();
+    for (const part of [this.indexes, this.digests, this.ttls]) part.release();
   }
 }

@@ -1,23 +1,19 @@
 // A server that evicts confirms every write, and deletes other keys for it.
 import { setTimeout as sleep } from "node:timers/promises";
 import { throwIfAborted } from "../../../core/deadline";
-import { isFailure, orFailure } from "../../../core/failure";
 import { plural, size, type Text, text } from "../../../core/text";
 import type { Opened } from "../client/connect";
-import { infoIn } from "../client/replies";
+import { readInfo } from "../values/reply-room";
 
 /** A key takes about this much memory beside its content, and a collection up to several times its bytes. */
 const [KEY_OVERHEAD, MARGIN] = [100, 4];
 const [FREEING_POLL_MS, MAX_FREEING_MS] = [20, 10_000];
 
-/** A section of INFO for each primary; empty where it cannot be read. */
-export async function readInfo({ deployment, home }: Opened, section: string, signal: AbortSignal) {
+/** A section of INFO for each primary; empty where it is refused. */
+export async function readInfos({ deployment, home }: Opened, section: string, signal: AbortSignal) {
   const nodes = await deployment.nodes(signal);
   return Promise.all(
-    nodes.map(async (node) => {
-      const info = await node.call(home, ["INFO", section], signal).catch(orFailure(signal));
-      return { hostPort: node.hostPort, facts: infoIn(isFailure(info) ? "" : info) };
-    }),
+    nodes.map(async (node) => ({ hostPort: node.hostPort, facts: await readInfo(node, home, section, signal) })),
   );
 }
 
@@ -30,7 +26,7 @@ export async function warnOfEviction(
 ): Promise<Text[]> {
   if (keys === 0) return [];
   const needed = bytes + keys * KEY_OVERHEAD;
-  const nodes = await readInfo(opened, "memory", signal);
+  const nodes = await readInfos(opened, "memory", signal);
   const warnings = nodes.flatMap(({ hostPort, facts }) => {
     const free = findFreeBytes(facts);
     if (free > MARGIN * needed) return [];
@@ -53,7 +49,7 @@ function findFreeBytes(memory: ReadonlyMap<string, string>): number {
 /** Whether this much data fits. UNLINK frees large values in the background, so it waits a moment for that. */
 export async function waitForRoom(opened: Opened, keys: number, bytes: number, signal: AbortSignal): Promise<boolean> {
   for (let waited = 0; ; waited += FREEING_POLL_MS) {
-    const tight = (await readInfo(opened, "memory", signal)).filter(
+    const tight = (await readInfos(opened, "memory", signal)).filter(
       ({ facts }) => findFreeBytes(facts) < bytes + keys * KEY_OVERHEAD,
     );
     const isFreeing = tight.some(({ facts }) => Number(facts.get("lazyfree_pending_objects")) > 0);
@@ -66,7 +62,7 @@ export async function waitForRoom(opened: Opened, keys: number, bytes: number, s
 /** Returns a function that reports the evictions since this call, also after a stop. */
 export async function watchEvictions(opened: Opened, signal: AbortSignal): Promise<() => Promise<readonly Text[]>> {
   const countEvicted = async (inner: AbortSignal) =>
-    (await readInfo(opened, "stats", inner)).reduce((sum, { facts }) => sum + Number(facts.get("evicted_keys")), 0);
+    (await readInfos(opened, "stats", inner)).reduce((sum, { facts }) => sum + Number(facts.get("evicted_keys")), 0);
   const before = await countEvicted(signal);
   return async () => {
     const evicted = (await countEvicted(new AbortController().signal).catch(() => before)) - before;

@@ -72,6 +72,11 @@ const formatHead = ({ db, key, type, ttlMs }: KeyHead): string =>
 export const formatKeyLine = (head: KeyHead, value: string, more = false): string =>
   `${formatHead(head)}${more ? ',"more":true' : ""},"value":${value}}`;
 
+const MORE = Buffer.from(',"more":true');
+
+/** Whether `formatKeyLine` has written this line with `more`. In a string, the quotes would be escaped. */
+export const hasMore = (line: Buffer): boolean => line.includes(MORE);
+
 export const formatDiscard = (head: KeyHead): string => `${formatHead(head)},"discard":true}`;
 
 /** An element of a hash, a list, a set or a sorted set. */

@@ -20,21 +20,22 @@ export interface KeyState {
   readonly fieldTtls: { readonly min: number; readonly mean: number } | undefined;
 }
 
-/** The states of all keys that were read to their end, in pages. */
-export async function* readKeyStates(input: ImportInput, signal: AbortSignal): AsyncGenerator<readonly KeyState[]> {
+/** Visits all keys that were read to their end. */
+export async function visitKeyStates(
+  input: ImportInput,
+  signal: AbortSignal,
+  visit: (state: KeyState) => void,
+): Promise<void> {
   let index = -1;
   let value: ValueDigest | undefined;
-  for await (const lines of readKeyLines(input, signal)) {
-    const states: KeyState[] = [];
+  for await (const lines of readKeyLines(input, signal))
     for (const line of lines) {
       if (line.isFirst) index++;
       if (line.isFirst || !value) value = new ValueDigest(line);
       if (line.discard) continue;
       value.add(line);
-      if (!line.more) states.push({ index, line, digest: value.end(), ttlMs: value.ttlMs, fieldTtls: value.fieldTtls });
+      if (!line.more) visit({ index, line, digest: value.end(), ttlMs: value.ttlMs, fieldTtls: value.fieldTtls });
     }
-    yield states;
-  }
 }
 
 /** Unknown to those who choose the values. */

@@ -5,10 +5,11 @@ import type { ImportInput } from "../../../core/contract/transfer";
 import { toWarnings } from "../../../core/edit-plan";
 import { plural, text } from "../../../core/text";
 import type { RestoreDraft } from "../../kit/edits";
+import { dropSharedLines } from "../../kit/transfer/shared-lines";
 import type { RedisEditContext } from "../keys/edit-context";
 import { compareKeys, type KeyComparison } from "./compare-keys";
-import { readInfo, waitForRoom, warnOfEviction } from "./eviction";
-import type { KeyLine } from "./key-line";
+import { readInfos, waitForRoom, warnOfEviction } from "./eviction";
+import { hasMore, type KeyLine } from "./key-line";
 import type { KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
 import { runWrites } from "./run-writes";
@@ -17,16 +18,17 @@ import { writeLines } from "./write-lines";
 
 /** The run IDs of the primaries. A server has no ID that outlasts its process. */
 export async function identifyServer({ opened, signal }: RedisEditContext): Promise<string | undefined> {
-  const ids = (await readInfo(opened, "server", signal)).map(({ facts }) => facts.get("run_id"));
+  const ids = (await readInfos(opened, "server", signal)).map(({ facts }) => facts.get("run_id"));
   return ids.includes(undefined) ? undefined : hash("sha256", ids.sort().join());
 }
 
 /** Plans to delete the new keys, and to write the saved ones that differ. */
 export async function draftRestore(
   context: RedisEditContext,
-  input: RestoreInput,
+  whole: RestoreInput,
 ): Promise<RestoreDraft<RedisEditContext>> {
   const { opened, signal } = context;
+  const input = await dropSharedLines(whole, signal, hasMore);
   const comparison = await compareKeys(context, input);
   const { differences, needs, kept, databases, deletedSeries } = comparison;
   const total = differences.count("delete", "replace", "add", "expire");
@@ -43,6 +45,9 @@ export async function draftRestore(
             "{0} keys that may be new are kept, since the checkpoint has a gap.",
           ),
         ...eviction,
+        eviction.length > 0 &&
+          differences.count("replace") > 0 &&
+          text("If there is no room for both values, the keys to replace are deleted first."),
       ]),
       ...toWarnings("note", [
         ...(await needs.check(context, input.saved)),
@@ -64,7 +69,7 @@ export async function draftRestore(
 async function writeKeys(
   context: RedisEditContext,
   { saved, current }: RestoreInput,
-  { differences, actions, isDeleted, needs }: KeyComparison,
+  { differences, actions, deletions, needs }: KeyComparison,
   writer: KeyWriter,
   flush: () => Promise<void>,
 ): Promise<void> {
@@ -78,22 +83,22 @@ async function writeKeys(
     }
     await writer.finish();
   };
-  if (isDeleted.includes(true))
-    await forEachKey(current, (line, index) => isDeleted[index] && writer.remove(findDatabase(line), line.key));
-  if (actions.includes("expire"))
+  if (deletions.has("delete"))
+    await forEachKey(current, (line, index) => deletions.at(index) && writer.remove(findDatabase(line), line.key));
+  if (actions.has("expire"))
     await forEachKey(saved, (line, index) => {
-      if (actions[index] !== "expire") return;
+      if (actions.at(index) !== "expire") return;
       writer.setTtl(findDatabase(line), line.key, line.ttlMs, () => {
-        actions[index] = "add";
+        actions.set(index, "add");
       });
     });
-  if (!actions.includes("add") && !actions.includes("replace")) return;
+  if (!actions.has("add", "replace")) return;
   const hasRoom = () => waitForRoom(opened, differences.count("replace", "add"), needs.bytes, signal);
   // A new value is built beside the old one. Where both do not fit, the old one goes first: the undo copy has it.
-  if (!(await hasRoom()) && actions.includes("replace")) {
+  if (!(await hasRoom()) && actions.has("replace")) {
     await forEachKey(
       saved,
-      (line, index) => actions[index] === "replace" && writer.clear(findDatabase(line), line.key),
+      (line, index) => actions.at(index) === "replace" && writer.clear(findDatabase(line), line.key),
     );
     await hasRoom();
   }

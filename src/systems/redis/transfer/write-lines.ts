@@ -1,5 +1,5 @@
 import type { RedisEditContext } from "../keys/edit-context";
-import type { CheckedKeys, LineAction } from "./check-keys";
+import type { CheckedKeys } from "./check-keys";
 import type { KeyLine } from "./key-line";
 import { formatTimeLeft, type KeyDraft, type KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
@@ -13,7 +13,7 @@ const MAX_ARGUMENTS = 2_000;
 /** @param ttlsFrom the moment from which TTLs count; absent: when each key is written */
 export async function writeLines(
   { opened, signal }: RedisEditContext,
-  keys: Pick<CheckedKeys, "input" | "findDatabase"> & { readonly actions: readonly (LineAction | "expire")[] },
+  keys: Pick<CheckedKeys, "input" | "findDatabase"> & { readonly actions: { at(index: number): string | undefined } },
   writer: KeyWriter,
   flush: () => Promise<void>,
   ttlsFrom?: number,
@@ -26,7 +26,7 @@ export async function writeLines(
     for (const line of lines) {
       if (line.isFirst) {
         builder = undefined;
-        const action = keys.actions[index++];
+        const action = keys.actions.at(index++);
         if (action === "skip") writer.report.skipped++;
         if (action !== "add" && action !== "replace") continue;
         const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;

@@ -36,7 +36,12 @@ export const countEvicted = async (node: ReadNode, db: number, signal: AbortSign
   Number((await readInfo(node, db, "stats", signal)).get("evicted_keys") ?? 0);
 
 /** A section of INFO; empty if that is refused. */
-async function readInfo(node: ReadNode, db: number, section: string, signal: AbortSignal) {
+export async function readInfo(
+  node: ReadNode,
+  db: number,
+  section: string,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, string>> {
   const info = await node.callAmong(1, db, ["INFO", section], signal).catch(ifRefused);
   return infoIn(info ?? "");
 }

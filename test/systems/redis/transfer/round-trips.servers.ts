@@ -6,12 +6,15 @@ import type { Redis } from "ioredis";
 import { fetchFromConda } from "../../../../dev/servers/conda";
 import { LIBS } from "../../../../dev/servers/folders";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
+import { Checkpoints, itemsOf } from "../../../support/checkpoints";
 import { planned } from "../../../support/editor";
 import { joinCluster } from "../join-cluster";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { writeSeededKeys } from "./seeded-keys";
 import { takeSnapshot } from "./snapshot";
 import { apply, at, Transfers } from "./transfers";
+
+const PASSWORD = "r0und-trip-pw";
 
 describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => {
   const started: { server: OwnServer; client: Redis }[] = [];
@@ -122,6 +125,64 @@ describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => 
       /^1 key was added. The key vectors was not changed.*DUMP payload.*leave out the key.$/,
     );
     assert.deepEqual([await valkey.get("vectors"), await valkey.dbsize()], ["old", 2]);
+  });
+
+  it("get a warning if they are time series, which lose their compaction rules", async () => {
+    // Without the module, a vector set shows how a server writes the name of a type: nine letters of six bits each.
+    await eight.call("VADD", "vectors", "VALUES", 2, 1, 2, "item");
+    const dump = (await eight.dumpBuffer("vectors")) as Buffer;
+    assert.equal(dump.toString("base64url", 2, 11).slice(0, 9), "vectorset");
+    const toLine = (value: Buffer) =>
+      JSON.stringify({ key: "t", type: "dump", value: { base64: value.toString("base64") } });
+    assert.doesNotMatch(planned(await transfers.plan(at("eight", "0"), toLine(dump))), /time series/);
+    dump.write("TSDB-TYPEAAA", 2, 7, "base64url");
+    assert.match(
+      planned(await transfers.plan(at("eight", "0"), toLine(dump))),
+      /1 time series loses its compaction rules/,
+    );
+  });
+
+  describe("by a restore", () => {
+    const DB = at("p", "0");
+
+    async function withCheckpoints(fields: object, use: (saves: Checkpoints) => Promise<void>): Promise<void> {
+      const saves = new Checkpoints([{ system: "redis", ...fields }], { PASSWORD });
+      await use(saves).finally(() => saves.close());
+    }
+
+    it("get back the TTLs of fields and their vectors, and then differ no more", () =>
+      withCheckpoints({ url: `redis://127.0.0.1:${eight.options.port}` }, async (saves) => {
+        for (const key of ["aged", "lasting", "same"]) await eight.hset(key, "a", "1", "b", "2");
+        for (const key of ["aged", "lasting"]) await eight.call("HEXPIRE", key, 86_400, "FIELDS", 1, "a");
+        for (let n = 0; n < 50; n++) await eight.call("VADD", "vectors", "VALUES", 2, n, 1, `item-${n}`);
+        const checkpoint = await saves.save(DB);
+        await eight.call("HEXPIRE", "aged", 3_600, "FIELDS", 1, "a");
+        await eight.call("HPERSIST", "lasting", "FIELDS", 1, "a");
+        await eight.call("VREM", "vectors", "item-7");
+        const plan = await saves.plan(checkpoint);
+        assert.deepEqual(itemsOf(plan), ["expire aged", "replace lasting", "replace vectors"]);
+        assert.equal((await saves.apply(plan)).state, "restored");
+        for (const key of ["aged", "lasting"])
+          assert.ok(Number(await eight.call("HTTL", key, "FIELDS", 1, "a")) > 80_000, key);
+        assert.equal(await eight.call("VCARD", "vectors"), 50);
+      }));
+
+    it("are replaced in transactions on each node of a cluster that may have search indexes", async () => {
+      await writeSeededKeys(seven);
+      await move("seven", "cluster");
+      for (const node of nodes) await node.acl("SETUSER", "dev", "on", `>${PASSWORD}`, "+@all", "~*", "-info");
+      const fields = { url: `redis://127.0.0.1:${nodes[0]?.options.port}`, user: "dev", password: "${env:PASSWORD}" };
+      await withCheckpoints(fields, async (saves) => {
+        const [original, checkpoint] = [await takeSnapshot(...nodes), await saves.save(DB)];
+        for (const node of nodes) {
+          for (const key of await node.keysBuffer("*")) await node.set(key, "overwritten");
+          await node.config("RESETSTAT");
+        }
+        assert.equal((await saves.restore(checkpoint, { acceptServer: async () => true })).state, "restored");
+        assert.deepEqual(await takeSnapshot(...nodes), original);
+        for (const node of nodes) assert.match(await node.info("commandstats"), /cmdstat_exec:calls=\d\d/);
+      });
+    });
   });
 
   it("are refused if the target lacks their database or their type", async () => {

@@ -1,0 +1,37 @@
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+
+/** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
+export const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
+/** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
+export const HAS_GROWTH_FLAGS = /^1[23]\./.test(process.versions.v8);
+
+const CHECK_INTERVAL_MS = 50;
+/** Shorter work leaves V8 as it is. */
+const MIN_DURATION_MS = 500;
+
+const measureYoung = (): number =>
+  getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
+
+/** @param factor 1 stops the growth; V8's default is 2 */
+export const setYoungGrowth = (factor: number): void => setFlagsFromString(`--semi-space-growth-factor=${factor}`);
+
+/**
+ * Keeps V8's young generation from growing during work that streams many items. It would reach 128 MB, and hold as much
+ * again in dead buffers. Nothing shrinks, so other code in the process is collected as often as before.
+ */
+export async function withYoungLimit<T>(work: () => Promise<T>): Promise<T> {
+  if (!HAS_GROWTH_FLAGS) return work();
+  const startedAt = performance.now();
+  let isLimited = false;
+  const timer = setInterval(() => {
+    if (isLimited || performance.now() - startedAt < MIN_DURATION_MS || measureYoung() <= MAX_YOUNG_BYTES) return;
+    isLimited = true;
+    setYoungGrowth(1);
+  }, CHECK_INTERVAL_MS);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+    if (isLimited) setYoungGrowth(2);
+  }
+}
