@@ -62,7 +62,9 @@ export function registerRuns(host: RunHost): Disposable[] {
       },
       // Called after the preLaunchTask, so that what a build or a reset writes is no change.
       async resolveDebugConfigurationWithSubstitutedVariables(_, configuration) {
-        if (isOn() && settings.checkpointBeforeFirstRun() && !runs.isRunning)
+        // An untracked launch would begin a run without a mark, which a launch in the next seconds would join.
+        if (!isOn()) return configuration;
+        if (settings.checkpointBeforeFirstRun() && !runs.isRunning)
           await (await loadMarking()).saveFirstCheckpoint(host);
         await runs.beforeLaunch();
         return configuration;
