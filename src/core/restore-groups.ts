@@ -33,8 +33,22 @@ export interface RestoreGroup {
 export class RestoreGroups {
   private readonly groups = new Map<string, RestoreGroup>();
 
-  /** @param excluded places that form groups of their own, which start left out */
-  constructor(private readonly excluded: readonly Address[] = []) {}
+  /**
+   * @param excluded places that form groups of their own, which start left out
+   * @param chosen the `chosen` groups of an earlier restore, which start as they were then
+   */
+  constructor(
+    private readonly excluded: readonly Address[] = [],
+    chosen: readonly RestoreGroup[] = [],
+  ) {
+    for (const { database, name, isExcluded, isLeftOut } of chosen)
+      this.getOrAdd(database, name, isExcluded).isLeftOut = isLeftOut;
+  }
+
+  /** The groups that the user has left out, or has included although they are excluded. */
+  get chosen(): RestoreGroup[] {
+    return [...this.groups.values()].filter(({ isExcluded, isLeftOut }) => isExcluded !== isLeftOut);
+  }
 
   /** @param locate returns the addresses of the item; it is called only if there are excluded places */
   find(database: string, name: string, locate: () => readonly Address[]): RestoreGroup {

@@ -91,7 +91,10 @@ function advise(state: RestoreOutcome["state"], firstCopy: Checkpoint | undefine
 const saveUndoCopy = (call: CheckpointCall, { checkpoint, parts }: PlannedRestore, earlier?: Checkpoint) =>
   call.store.add({ isUndo: true, restored: checkpoint.id, firstCopy: earlier?.id }, async (folder) => {
     const saved: CheckpointPart[] = [];
-    for (const { part } of parts) saved.push(await exportCurrent(call, part, getPartFile(folder, saved.length)));
+    for (const { part } of parts) {
+      const current = await exportCurrent(call, part, getPartFile(folder, saved.length));
+      saved.push({ ...current, chosen: part.groups.chosen });
+    }
     return { parts: saved, omitted: [] };
   });
 

@@ -17,6 +17,12 @@ const placeSchema = v.pipe(
   }),
 );
 const placesSchema = v.tupleWithRest([placeSchema], placeSchema);
+const groupSchema = v.object({
+  database: v.string(),
+  name: v.string(),
+  isExcluded: v.boolean(),
+  isLeftOut: v.boolean(),
+});
 
 /** Stored data: a change must still read what released versions have written. */
 export const manifestSchema = v.object({
@@ -38,6 +44,8 @@ export const manifestSchema = v.object({
       mapping: v.optional(v.string()),
       /** See `RestoreSource.identify`. */
       identity: v.optional(v.string()),
+      /** Of an undo copy: see `RestoreGroups.chosen`. An undo touches the same groups as its restore. */
+      chosen: v.optional(v.array(groupSchema)),
       items: v.number(),
       bytes: v.number(),
       gaps: v.array(v.string()),

@@ -72,7 +72,7 @@ export async function planRestore(
     const why = doubtServer(stored, identity);
     if (why && !(await acceptServer?.({ places, identity, why })))
       throw new Failure({ code: "cancelled", what: text("Nothing was restored."), why });
-    parts.push({ places, saved, identity, groups: new RestoreGroups(excluded) });
+    parts.push({ places, saved, identity, groups: new RestoreGroups(excluded, stored.chosen) });
   }
   return compareParts(call, checkpoint, parts, skipsNewRecords);
 }

@@ -151,6 +151,20 @@ describe("restoring Redis", () => {
     assert.equal(await client.dbsize(), 4);
   });
 
+  it("undoes only the groups that it has restored", async () => {
+    const options = { excluded: [namespaceAt(DB, "theirs:")] };
+    await client.mset("ours:a", "saved", "live:a", "saved", "theirs:a", "saved");
+    const checkpoint = await saves.save(DB);
+    await client.mset("ours:a", "run", "live:a", "run", "theirs:a", "run");
+    const plan = await saves.plan(checkpoint, options);
+    for (const { group } of listDifferences(plan)) group.isLeftOut = group.name === "live:*";
+    await saves.apply(plan);
+    assert.deepEqual(await client.mget("ours:a", "live:a", "theirs:a"), ["saved", "run", "saved"]);
+    await client.set("live:a", "later");
+    await saves.restore((await saves.listUndoCopies())[0] ?? assert.fail(), options);
+    assert.deepEqual(await client.mget("ours:a", "live:a", "theirs:a"), ["run", "later", "run"]);
+  });
+
   it("reverts writes during the confirmation too, says so, and has them in the undo copy", async () => {
     await client.mset("a", "old", "b", "old", "gone", "old");
     const checkpoint = await saves.save(DB);
