@@ -151,7 +151,7 @@ describe("F5 with the example service", () => {
       await panel.frame.getByRole("textbox", { name: "Filter" }).fill("mine");
       await panel.has("only that group", (rows) => rows.length === 2);
       await panel.frame.locator(".list tbody tr", { hasText: "mine:*" }).getByText("Leave Out").click();
-      await panel.frame.locator(".list tbody tr", { hasText: "left out" }).waitFor();
+      await panel.frame.locator(".list tbody tr", { hasText: "left out" }).first().waitFor();
       await panel.frame.getByRole("textbox", { name: "Filter" }).fill("");
       await panel.has("all groups", (rows) => rows.length > 2);
       await workbench.picture("runs-plan");
@@ -269,6 +269,17 @@ describe("F5 with the example service", () => {
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await heading(/findings/);
+  });
+
+  it("restores and launches after a reload", async () => {
+    await isChecked();
+    const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
+    await workbench.reload();
+    await workbench.runCommand("Cluster Observer: Restore and Run Again");
+    await workbench.dialog("Restore and Run");
+    await eventually(async () => assert.deepEqual(await readCommits(), commits));
+    await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
+    await heading(/change/);
   });
 
   it("deletes both checkpoints and the undo copies of five restores", async () => {

@@ -1,4 +1,5 @@
-import { type DebugConfiguration, type DebugSession, debug, workspace } from "vscode";
+import { commands, type DebugConfiguration, type DebugSession, debug, type WorkspaceFolder, workspace } from "vscode";
+import { settings } from "../settings";
 
 /** The program that the window's mark was taken for. */
 export interface LastRun {
@@ -28,14 +29,26 @@ export class DebugLaunches implements LastRun {
   }
 }
 
+/** What F5 would start, which VS Code remembers over a reload; undefined if that is no marked launch. */
+export function findSelectedLaunch(): LastRun | undefined {
+  const hasLaunch = workspace.workspaceFolders?.some((folder) =>
+    listConfigurations(folder).some(({ request }) => request === "launch"),
+  );
+  if (!hasLaunch || settings.markOnDebug().length === 0) return undefined;
+  return {
+    isRunning: () => debug.activeDebugSession !== undefined,
+    start: async () => void (await commands.executeCommand("workbench.action.debug.start")),
+  };
+}
+
+const listConfigurations = (folder: WorkspaceFolder | undefined): readonly DebugConfiguration[] =>
+  workspace.getConfiguration("launch", folder).get<readonly DebugConfiguration[]>("configurations") ?? [];
+
 /** Variables of the active editor, which is now the Changes panel. */
 const EDITOR_VARIABLE = /\$\{(?:file|relativeFile|lineNumber|columnNumber|selectedText)/;
 
 /** Prefers the entry of launch.json, which the user may have corrected since. */
 function chooseConfiguration({ workspaceFolder, configuration }: DebugSession): DebugConfiguration {
-  const all = workspace
-    .getConfiguration("launch", workspaceFolder)
-    .get<readonly DebugConfiguration[]>("configurations");
-  const written = all?.find(({ name }) => name === configuration.name);
+  const written = listConfigurations(workspaceFolder).find(({ name }) => name === configuration.name);
   return written && !EDITOR_VARIABLE.test(JSON.stringify(written)) ? written : configuration;
 }
