@@ -68,8 +68,9 @@ async function runRestore(call: CheckpointCall, planned: PlannedRestore): Promis
   const outcome = { ...written, state, firstCopy } as const;
   if (state === "restored") return { ...outcome, done: describeSuccess(written, planned) };
   // A notification shows only the first entry of `left`.
-  const summary = [...remaining.slice(0, 1), advise(state, firstCopy)].reduce(joinSentences);
-  return { ...outcome, left: [summary, ...remaining.slice(1), ...written.left] };
+  const lists = [written.left, remaining];
+  const summary = [...lists.flatMap((list) => list.slice(0, 1)), advise(state, firstCopy)].reduce(joinSentences);
+  return { ...outcome, left: [summary, ...lists.flatMap((list) => list.slice(1))] };
 }
 
 function describeSuccess({ done, changed }: EditOutcome, planned: PlannedRestore): readonly Text[] {
@@ -83,7 +84,7 @@ function describeSuccess({ done, changed }: EditOutcome, planned: PlannedRestore
 function advise(state: RestoreOutcome["state"], firstCopy: Checkpoint | undefined): Text {
   const finish =
     state === "failed"
-      ? text("To finish, restore the checkpoint again.")
+      ? text("To finish, remove the cause and restore again.")
       : text("To finish, stop the programs that write there or leave out their groups, and restore again.");
   return firstCopy ? text("{0} To go back, restore the undo copy of {1}.", finish, time(firstCopy.savedAt)) : finish;
 }

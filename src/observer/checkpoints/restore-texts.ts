@@ -12,12 +12,14 @@ import type { PlannedRestore } from "./plan-restore";
 /** Lines of a confirmation below its question. The whole plan opens as a table. */
 const MAX_LINES = 7;
 /** Names in one list of a sentence, and characters of each. */
-const [MAX_NAMES, MAX_NAME_LENGTH] = [3, 60];
+const [MAX_NAMES, MAX_NAME_LENGTH] = [3, 40];
 const LEVELS: readonly RestoreWarning["level"][] = ["loss", "warning", "note"];
 
 /** A difference with the database or connection that it is in, such as `redis db0`. */
 export interface LocatedDifference extends Difference {
   readonly location: string;
+  /** true: the checkpoint has the whole connection, so the user may not expect this database */
+  readonly isAnywhere: boolean;
 }
 
 /** What a checkpoint lacks, and what follows from that. */
@@ -42,7 +44,8 @@ export function listDifferences({ parts }: PlannedRestore): readonly LocatedDiff
   return parts.flatMap(({ part, differences }) => {
     const { profile, connection } = part.places[0];
     const owner = hasProfiles ? `${profile} › ${connection}` : connection;
-    return differences.all.map((one) => ({ ...one, location: `${owner} ${one.group.database}`.trimEnd() }));
+    const isAnywhere = part.places.some(({ path }) => path.length === 0);
+    return differences.all.map((one) => ({ ...one, isAnywhere, location: `${owner} ${one.group.database}`.trimEnd() }));
   });
 }
 
@@ -60,7 +63,9 @@ export function listWarnings({ checkpoint, parts }: PlannedRestore, own: readonl
 
 /** The lines of the confirmation: what is deleted, what is written, what is left out, and the first warnings. */
 export function describeRestore(planned: PlannedRestore, own: readonly Text[] = []): readonly Text[] {
-  const effects = describeEffects(listDifferences(planned));
+  const differences = listDifferences(planned);
+  const effects = describeEffects(differences);
+  const writes = differences.some(({ group, action }) => !group.isLeftOut && action !== "keep");
   const warnings = listWarnings(planned, own).filter(({ level }) => level !== "note");
   const room = MAX_LINES - effects.length - 1;
   const shown = warnings.length > room ? warnings.slice(0, room - 1) : warnings;
@@ -70,7 +75,7 @@ export function describeRestore(planned: PlannedRestore, own: readonly Text[] = 
     ...effects,
     ...shown.map((warning) => warning.text),
     ...(hidden.length ? [describeHidden(hidden)] : []),
-    text("Saves an undo copy, then reverts everybody's writes in {0}.", profiles.join(", ")),
+    ...(writes ? [text("Saves an undo copy, then reverts everybody's writes in {0}.", profiles.join(", "))] : []),
   ];
 }
 
@@ -97,8 +102,8 @@ function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
       ...say("trash", (what) => text("Moves {0} to the trash.", what), formatLocated),
     ],
     [
-      ...say("replace", (what) => text("Replaces {0}.", what)),
-      ...say("add", (what) => text("Brings back {0}.", what)),
+      ...say("replace", (what) => text("Replaces {0}.", what), formatWrites),
+      ...say("add", (what) => text("Brings back {0}.", what), formatWrites),
       ...say("move", (what) => text("Moves {0}.", what), formatLocated),
     ],
     say("expire", (what) => text("Winds back the TTL of {0}, whose values stay.", what)),
@@ -120,7 +125,7 @@ export function describeRemaining(places: string, remaining: readonly Difference
 export const formatAmount = (differences: readonly Difference[]): Text =>
   joinNames([...groupBy(differences, ({ noun }) => noun)].map(([noun, own]) => quantity(sumCounts(own), noun)));
 
-export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("(other)"));
+export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("other names"));
 
 /** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. */
 function formatLocated(differences: readonly LocatedDifference[]): Text {
@@ -131,6 +136,13 @@ function formatLocated(differences: readonly LocatedDifference[]): Text {
     return text("{0} in {1} ({2})", formatAmount(own), location, abbreviate(groups));
   });
   return abbreviate(locations, locations.length, 2 * MAX_NAMES);
+}
+
+/** `15 keys`, or `15 keys in redis db0` where that is not obvious. */
+function formatWrites(differences: readonly LocatedDifference[]): Text {
+  if (!differences.some(({ isAnywhere }) => isAnywhere)) return formatAmount(differences);
+  const locations = sortBySize(groupBy(differences, ({ location }) => location));
+  return abbreviate(locations.map(([location, own]) => text("{0} in {1}", formatAmount(own), location)));
 }
 
 const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>

@@ -61,9 +61,9 @@ export class PlanPanel implements PanelKind<ShownPlan> {
       isGrouped: true,
       readsOnce: true,
       columns: [
-        column("name", text("Name"), { grow: 6, minWidth: 220, essential: true }),
+        column("name", text("Name"), { grow: 6, minWidth: 210, essential: true }),
         column("action", text("Action"), { grow: 4, minWidth: 120, essential: true }),
-        column("choice", text("Group"), { minWidth: 80, essential: true }),
+        column("choice", text("Group"), { minWidth: 104, essential: true }),
       ],
       actions: [
         action("leaveOut", text("Leave Out")),

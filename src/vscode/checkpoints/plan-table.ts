@@ -21,6 +21,8 @@ const ACTIONS: Readonly<Record<RestoreAction, { readonly word: Text; readonly to
   keep: { word: text("cannot be restored"), tone: "muted" },
 };
 
+const LEFT_OUT = { word: text("left out"), tone: "muted" } as const;
+
 export interface PlanGroup {
   /** The same in every plan of a restore. */
   readonly id: string;
@@ -70,9 +72,9 @@ function buildGroupRow({ id, group, location, differences }: PlanGroup, write: T
   return {
     id,
     cells: {
-      name: { ...write.cell(nameGroup(group), { tone }), suffix: location },
+      name: { ...write.cell(nameGroup(group), { tone }), suffix: `· ${location}` },
       action: group.isLeftOut
-        ? write.cell(text("left out"), { tone, title: counts.join(" · ") })
+        ? write.cell(LEFT_OUT.word, { tone, title: counts.join(" · ") })
         : { text: counts.join(" · "), title: counts.join(" · ") },
       choice: { text: write.say(label), link: action },
     },
@@ -86,8 +88,7 @@ function buildItemRows(
   max: number,
   write: TableWriter,
 ): Row[] {
-  const { word, tone: own } = ACTIONS[action];
-  const tone = group.isLeftOut ? "muted" : own;
+  const { word, tone } = group.isLeftOut ? LEFT_OUT : ACTIONS[action];
   const toId = (suffix: number | string) => `${parent}\n${action} ${noun} ${suffix}`;
   const rows = items.slice(0, max).map(
     ({ name, detail }, at): Row => ({
@@ -95,7 +96,7 @@ function buildItemRows(
       parent,
       cells: {
         name: write.cell(verbatim(name), { tone: group.isLeftOut ? tone : undefined }),
-        action: write.cell(detail ? text("{0} · {1}", word, detail) : word, { tone }),
+        action: write.cell(detail && !group.isLeftOut ? text("{0} · {1}", word, detail) : word, { tone }),
       },
     }),
   );

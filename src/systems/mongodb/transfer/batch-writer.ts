@@ -65,7 +65,7 @@ export class BatchWriter {
     this.meter = new Meter(progress, total);
   }
 
-  /** Runs `work`, which calls `write` and `delete`, and reports. @param advice how to continue after a stop */
+  /** Runs `work`, which calls `write` and `delete`, and reports. @param advice how to continue an import after a stop. A restore has none, and no lines to name. */
   async run(changed: readonly Address[], advice: Text | undefined, work: () => Promise<void>): Promise<EditOutcome> {
     const tally = new Tally();
     const { counts, total } = this;
@@ -76,7 +76,7 @@ export class BatchWriter {
       this.isStopped = true;
       if (error.code !== "cancelled" || error.unconfirmed) tally.fail(error);
     }
-    for (const failure of this.rejections.list()) tally.fail(failure);
+    for (const failure of this.rejections.list(advice !== undefined)) tally.fail(failure);
     const say = (amount: number, sentence: (documents: Text) => Text) =>
       amount ? [sentence(quantity(amount, "documents"))] : [];
     if (this.hasWritten) tally.change(...changed);

@@ -1,5 +1,6 @@
 import { Failure, formatReason } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
+import { quantity } from "../../../core/quantity";
 import { plural, text } from "../../../core/text";
 import { documentIn, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import { nameList, visitValues } from "../edits/fields";
@@ -44,7 +45,8 @@ export class Rejections {
     if (rejection.count++ < MAX_NAMED_LINES) rejection.lines.push(line);
   }
 
-  list(): readonly Failure[] {
+  /** @param namesLines false: the user has never seen the file */
+  list(namesLines: boolean): readonly Failure[] {
     return [...this.byReason.values()].map(({ collection, failure, lines, count }) => {
       const named = lines.toSorted((one, other) => one - other).join(", ") + (count > lines.length ? ", …" : "");
       const what = plural(
@@ -54,7 +56,13 @@ export class Rejections {
         collection,
         named,
       );
-      return new Failure({ code: failure.code, what, why: formatReason(failure), fix: failure.fix });
+      const unnamed = text("{0} rejected {1}.", collection, quantity(count, "documents"));
+      return new Failure({
+        code: failure.code,
+        what: namesLines ? what : unnamed,
+        why: formatReason(failure),
+        fix: failure.fix,
+      });
     });
   }
 }

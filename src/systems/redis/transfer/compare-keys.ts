@@ -1,6 +1,7 @@
 import { child } from "../../../core/address";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { groupBy } from "../../../core/group-by";
+import { isIdentifier } from "../../../core/name-patterns";
 import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/restore-groups";
 import { type Text, text } from "../../../core/text";
 import { DigestMap } from "../../kit/transfer/digest-map";
@@ -51,6 +52,8 @@ export interface KeyComparison {
   readonly kept: number;
   /** The time series that are deleted, and so lose their compaction rules. */
   readonly deletedSeries: number;
+  /** About the bytes of the keys that are deleted. */
+  readonly deletedBytes: number;
 }
 
 /** Decides on each key in three passes: it indexes the saved keys, looks up the current ones, and finds the missing. */
@@ -58,8 +61,8 @@ export async function compareKeys(context: RedisEditContext, input: RestoreInput
   const comparer = new KeyComparer(context, input);
   await comparer.compareCurrent();
   await comparer.findMissing();
-  const { differences, actions, deletions, needs, databases, kept, deletedSeries } = comparer;
-  return { differences, actions, deletions, needs, databases, kept, deletedSeries };
+  const { differences, actions, deletions, needs, databases, kept, deletedSeries, deletedBytes } = comparer;
+  return { differences, actions, deletions, needs, databases, kept, deletedSeries, deletedBytes };
 }
 
 class KeyComparer {
@@ -70,6 +73,7 @@ class KeyComparer {
   readonly databases = new Set<number>();
   kept = 0;
   deletedSeries = 0;
+  deletedBytes = 0;
   private readonly delimiter: string;
   /** How long the restored keys may have aged when they are checked; undefined before the restore. */
   private readonly maxAge: number | undefined;
@@ -121,9 +125,10 @@ class KeyComparer {
       if (this.note(line, "keep", MAY_BE_NEW)) this.kept++;
       return false;
     }
-    const isDeleted = this.note(line, "delete");
-    if (isDeleted && isTimeSeries(line)) this.deletedSeries++;
-    return isDeleted;
+    if (!this.note(line, "delete")) return false;
+    if (isTimeSeries(line)) this.deletedSeries++;
+    this.deletedBytes += line.bytes.length;
+    return true;
   }
 
   private decideOnBoth(old: SavedState, now: KeyState): KeyAction {
@@ -163,17 +168,17 @@ class KeyComparer {
   /** Returns false if the key's group is left out. */
   private note(line: KeyLine, action: RestoreAction, detail?: Text): boolean {
     const db = this.findDatabase(line);
-    const describe = () => ({ name: showName(line.key), detail });
+    const describe = () => ({ name: showName(line.key) || '""', detail });
     const isIncluded = this.differences.add(this.findGroup(db, line.key), action, "keys", describe);
     if (isIncluded && action !== "keep") this.databases.add(db);
     return isIncluded;
   }
 
-  /** A key's group is its first level, since deeper ones are often IDs. */
+  /** A key's group is its first level, unless that is an ID. Deeper ones often are. */
   private findGroup(db: number, key: string): RestoreGroup {
     const { delimiter, input } = this;
     const end = delimiter ? key.indexOf(delimiter) : -1;
-    const name = end < 0 ? "" : `${showName(key.slice(0, end + delimiter.length))}*`;
+    const name = end < 0 || isIdentifier(key.slice(0, end)) ? "" : `${showName(key.slice(0, end + delimiter.length))}*`;
     return input.groups.find(`db${db}`, name, () =>
       input.places.slice(0, 1).map((place) => child({ ...place, path: [] }, `${db}`, fromLatin1(key))),
     );

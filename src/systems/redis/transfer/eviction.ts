@@ -17,27 +17,33 @@ export async function readInfos({ deployment, home }: Opened, section: string, s
   );
 }
 
-/** The plan's warnings if this much data may not fit. All keys may belong to one node. */
-export async function warnOfEviction(
+/** The plan's warnings if this much data may not fit. */
+export async function warnOfEviction(...request: Parameters<typeof foreseeEviction>): Promise<readonly Text[]> {
+  const { losses, others } = await foreseeEviction(...request);
+  return [...losses, ...others];
+}
+
+/** Those warnings, of which `losses` are about servers that evict. All keys may belong to one node. */
+export async function foreseeEviction(
   opened: Opened,
   keys: number,
   bytes: number,
   signal: AbortSignal,
-): Promise<Text[]> {
-  if (keys === 0) return [];
+): Promise<{ readonly losses: readonly Text[]; readonly others: readonly Text[] }> {
+  const [losses, others]: [Text[], Text[]] = [[], []];
   const needed = bytes + keys * KEY_OVERHEAD;
-  const nodes = await readInfos(opened, "memory", signal);
-  const warnings = nodes.flatMap(({ hostPort, facts }) => {
+  const nodes = keys > 0 && needed > 0 ? await readInfos(opened, "memory", signal) : [];
+  for (const { hostPort, facts } of nodes) {
     const free = findFreeBytes(facts);
-    if (free > MARGIN * needed) return [];
+    if (free > MARGIN * needed) continue;
     const policy = facts.get("maxmemory_policy") ?? "?";
     const room = text("Redis at {0} has {1} free for about {2} of data.", hostPort, size(free), size(needed));
-    return policy === "noeviction"
-      ? text("{0} When it is full, it refuses the writes of all clients.", room)
-      : text("{0} When it is full, it evicts keys, also existing ones ({1}).", room, policy);
-  });
-  if (nodes.every(({ facts }) => facts.has("maxmemory"))) return warnings;
-  return [...warnings, text("The server does not report its memory limit, so it may evict keys to make room.")];
+    if (policy === "noeviction") others.push(text("{0} When it is full, it refuses the writes of all clients.", room));
+    else losses.push(text("{0} When it is full, it evicts keys of any database and prefix ({1}).", room, policy));
+  }
+  if (!nodes.every(({ facts }) => facts.has("maxmemory")))
+    others.push(text("The server does not report its memory limit, so it may evict keys to make room."));
+  return { losses, others };
 }
 
 /** Infinite without a known limit. */
@@ -70,8 +76,8 @@ export async function watchEvictions(opened: Opened, signal: AbortSignal): Promi
     return [
       plural(
         evicted,
-        "The server evicted 1 key meanwhile, which may be a new or an existing one.",
-        "The server evicted {0} keys meanwhile, which may be new or existing ones.",
+        "The server evicted at least 1 key meanwhile, of any database and prefix.",
+        "The server evicted at least {0} keys meanwhile, of any database and prefix.",
       ),
     ];
   };

@@ -8,7 +8,7 @@ import type { RestoreDraft } from "../../kit/edits";
 import { dropSharedLines } from "../../kit/transfer/shared-lines";
 import type { RedisEditContext } from "../keys/edit-context";
 import { compareKeys, type KeyComparison } from "./compare-keys";
-import { readInfos, waitForRoom, warnOfEviction } from "./eviction";
+import { foreseeEviction, readInfos, waitForRoom } from "./eviction";
 import { hasMore, type KeyLine } from "./key-line";
 import type { KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
@@ -30,13 +30,18 @@ export async function draftRestore(
   const { opened, signal } = context;
   const input = await dropSharedLines(whole, signal, hasMore);
   const comparison = await compareKeys(context, input);
-  const { differences, needs, kept, databases, deletedSeries } = comparison;
+  const { differences, needs, kept, databases, deletedSeries, deletedBytes } = comparison;
   const total = differences.count("delete", "replace", "add", "expire");
-  const eviction = await warnOfEviction(opened, differences.count("replace", "add"), needs.bytes, signal);
+  const eviction = await foreseeEviction(
+    opened,
+    differences.count("replace", "add"),
+    needs.bytes - deletedBytes,
+    signal,
+  );
   return {
     differences,
     warnings: [
-      ...toWarnings("loss", warnOfTimeSeries(needs.timeSeries + deletedSeries)),
+      ...toWarnings("loss", [...warnOfTimeSeries(needs.timeSeries + deletedSeries), ...eviction.losses]),
       ...toWarnings("warning", [
         kept > 0 &&
           plural(
@@ -44,8 +49,8 @@ export async function draftRestore(
             "1 key that may be new is kept, since the checkpoint has a gap.",
             "{0} keys that may be new are kept, since the checkpoint has a gap.",
           ),
-        ...eviction,
-        eviction.length > 0 &&
+        ...eviction.others,
+        eviction.losses.length + eviction.others.length > 0 &&
           differences.count("replace") > 0 &&
           text("If there is no room for both values, the keys to replace are deleted first."),
       ]),

@@ -49,7 +49,8 @@ export async function runWrites(
   return {
     done,
     failed: [...failed, ...others],
-    left: [...left, ...(await describeEvictions())],
+    // A notification shows only the first of these.
+    left: [...(await describeEvictions()), ...left],
     changed: report.hasChanged ? changed : [],
   };
 }

@@ -4,7 +4,7 @@ import type { MarkState } from "../../../observer/changes/current-mark";
 import type { EditorCheckpoints } from "../../checkpoints/editor-checkpoints";
 import { register, type Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
-import type { LastRun } from "../../runs/last-run";
+import { findSelectedLaunch, type LastRun } from "../../runs/last-run";
 import { SECTION } from "../../settings";
 import type { FeatureHost } from "../context";
 import type { EditorMark } from "./editor-mark";
@@ -13,7 +13,8 @@ const NO_MARK: MarkState = { phase: "none" };
 
 /** Stands in for the window's mark, and loads it on first use. Reading its state loads nothing. */
 export class ChangesLoader {
-  lastRun?: LastRun;
+  /** Undefined if the user starts the program; "none" until something has run in this window. */
+  lastRun: LastRun | "none" | undefined = "none";
   private checkpoints?: Promise<EditorCheckpoints>;
   private loading?: Promise<EditorMark>;
   private loaded?: EditorMark;
@@ -43,7 +44,8 @@ export class ChangesLoader {
         saveCheckpoint: async () => (await this.loadCheckpoints()).save(),
         restoreCheckpoint: async () => (await this.loadCheckpoints()).restore(),
         deleteCheckpoints: async () => (await this.loadCheckpoints()).delete(),
-        restoreAndRunAgain: async () => (await this.loadCheckpoints()).restoreAndRun(this.lastRun),
+        restoreAndRunAgain: async () =>
+          (await this.loadCheckpoints()).restoreAndRun(this.lastRun === "none" ? findSelectedLaunch() : this.lastRun),
       }),
       window.registerWebviewPanelSerializer(`${SECTION}.changes`, {
         deserializeWebviewPanel: async (panel, state) => (await this.load()).restore(panel, state),

@@ -1,6 +1,7 @@
 // @needs own:redis @core
 
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -12,6 +13,7 @@ import { getPartFile } from "../../../../src/observer/checkpoints/checkpoint-sto
 import { type DoubtedServer, planAgain } from "../../../../src/observer/checkpoints/plan-restore";
 import { listDifferences } from "../../../../src/observer/checkpoints/restore-texts";
 import { findCheckpoint } from "../../../../src/observer/checkpoints/save-checkpoint";
+import { formatSummary } from "../../../../src/observer/edits/outcome";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
 import { Checkpoints, confirmationOf, itemsOf, warningsOf } from "../../../support/checkpoints";
 import { CutProxy } from "../../../support/cut-proxy";
@@ -134,7 +136,7 @@ describe("restoring Redis", () => {
     const plan = await saves.plan(checkpoint, { excluded: [namespaceAt(DB, "metrics:")] });
     assert.deepEqual(confirmationOf(plan).slice(0, -1), [
       "Deletes 321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*).",
-      "Replaces 1 key.",
+      "Replaces 1 key in redis db0.",
       "Leaves out 2 keys in redis db0 (metrics:*).",
     ]);
     for (const { group } of listDifferences(plan)) if (group.name === "trip:*") group.isLeftOut = true;
@@ -149,6 +151,26 @@ describe("restoring Redis", () => {
     assert.deepEqual(left.sort(), Object.keys(toKeys("trip:", 300)).sort());
     assert.deepEqual(await client.mget("a", "metrics:hits", "metrics:new", "metrics:late"), ["1", "2", "1", "1"]);
     assert.equal(await client.dbsize(), 4);
+  });
+
+  it("makes no group of an ID", async () => {
+    const checkpoint = await saves.save(DB);
+    await client.mset(range(12).flatMap(() => [`${randomUUID()}:state`, "1"]));
+    assert.equal(confirmationOf(await saves.plan(checkpoint))[0], "Deletes 12 keys in redis db0 (other names).");
+  });
+
+  it("warns of evictions first, and reports them in the notification", async () => {
+    // Short commands keep the client's buffer small. It counts as used memory, and would shrink later.
+    const fill = (prefix: string, count: number) =>
+      Promise.all(range(count).map((i) => client.setrange(`${prefix}${i}`, 9_999, "v")));
+    await fill("saved:", 500);
+    const checkpoint = await saves.save(DB);
+    await client.flushdb("SYNC");
+    await fill("theirs:", 1_000);
+    await client.config("SET", "maxmemory", (await readUsedMemory()) + 700_000, "maxmemory-policy", "allkeys-lru");
+    const plan = await saves.plan(checkpoint, { excluded: [namespaceAt(DB, "theirs:")] });
+    assert.match(confirmationOf(plan)[2] ?? "", /evicts keys of any database and prefix/);
+    assert.match(formatSummary(await saves.apply(plan), inEnglish), /The server evicted at least [\d,]+ keys/);
   });
 
   it("undoes only the groups that it has restored", async () => {

@@ -239,7 +239,7 @@ describe("moving Redis keys", () => {
       }));
       for (const [policy, warning, failure] of [
         ["noeviction", /refuses the writes/, /a was not changed.*no memory left/],
-        ["volatile-lru", /evicts keys/, /a was not changed.*The server evicted 1 key/],
+        ["volatile-lru", /evicts keys/, /a was not changed.*The server evicted at least 1 key/],
       ] as const) {
         const used = Number(/used_memory:(\d+)/.exec(await client.info("memory"))?.[1]);
         await client.config("SET", "maxmemory-policy", policy);
