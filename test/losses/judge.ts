@@ -12,7 +12,7 @@ import {
 } from "./snapshot";
 import type { Step } from "./steps";
 import type { Transition } from "./trial";
-import { LEADERBOARD, LIVE, OFFSET, type World } from "./world";
+import { LEADERBOARD, LIVE, OFFSET, RENAMED, type World } from "./world";
 
 /** What an export, a checkpoint or an undo copy must contain. */
 export interface Original {
@@ -129,6 +129,8 @@ export function judgeRestore(attempt: Attempt, target: RestoreTarget, unread: re
   const mayStay = (name: string) =>
     isUnreadable(name) ||
     isNamed(plan.kept, name) ||
+    // A renamed file is kept. If that happened after the plan, only the report can say so.
+    (step.writesLate && name.endsWith(RENAMED) && !isSuccess(report)) ||
     (target.isPartial && !target.owed.has(name)) ||
     (step.fault && plan.hasGap);
   const remaining = listDifferences(after, expected).filter((name) => !changed.includes(name) && !mayStay(name));
@@ -182,7 +184,11 @@ export function judgeCounts(
   const isRestore = step.action === "restore" || step.action === "undo";
   const ranges: Record<keyof Counts, readonly [least: number, most: number]> = {
     added: exactly(changed.filter((name) => !before.has(name)).length),
-    deleted: [missing.filter((name) => !cleared.includes(name)).length, missing.length],
+    // A file that is replaced goes to the trash, too.
+    deleted: [
+      missing.filter((name) => !cleared.includes(name)).length,
+      missing.length + (world.kind === "files" ? replaced.length : 0),
+    ],
     appended: exactly(countRecords(after) - countRecords(before)),
     // An import may replace an item with an equal one, but a restore writes only what differs.
     replaced: [

@@ -21,6 +21,7 @@ import { withCopyPlan } from "../../src/observer/transfer/copy-items";
 import { exportToFile } from "../../src/observer/transfer/export-file";
 import { openImportFile } from "../../src/observer/transfer/import-file";
 import { planImport } from "../../src/observer/transfer/plan-import";
+import { namespaceAt } from "../../src/systems/kit/names/name-address";
 import type { SystemName } from "./world";
 
 export interface Place {
@@ -92,7 +93,12 @@ export const isNamed = (sentences: readonly string[], name: string): boolean =>
   name.length > 4 && sentences.some((sentence) => sentence.includes(name));
 
 const PROFILE = "losses";
-const toAddress = ({ system, path }: Place): Address => child(root(PROFILE, system), ...path);
+/** A path that ends with an empty name is a prefix. */
+function toAddress({ system, path }: Place): Address {
+  const top = root(PROFILE, system);
+  return path.at(-1) === "" ? namespaceAt(child(top, ...path.slice(0, -2)), path.at(-2) ?? "") : child(top, ...path);
+}
+
 const ignore = (): void => {};
 
 /** One window of the editor, with its stored checkpoints. */

@@ -48,5 +48,8 @@ export const OFFSET = "offset of ";
 /** The names of the large collections that the second client writes into begin with this. */
 export const LIVE = "live:";
 
+/** The names of files that a run has renamed end with this. */
+export const RENAMED = ".renamed";
+
 /** The sorted set that must be readable however busy it is. */
 export const LEADERBOARD = `${LIVE}board`;

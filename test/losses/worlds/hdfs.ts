@@ -5,7 +5,7 @@ import { CutProxy } from "../../support/cut-proxy";
 import { Files, forEach } from "../../systems/hdfs/files";
 import type { Random } from "../random";
 import { BUSY, type Elements } from "../snapshot";
-import type { Area, World } from "../world";
+import { type Area, RENAMED, type World } from "../world";
 
 interface FileStatus {
   readonly pathSuffix: string;
@@ -100,7 +100,7 @@ export async function startHdfsWorld(): Promise<World> {
           () => write(random, name),
           () => files.append(path, Buffer.from("more")),
           () => files.remove(...path),
-          () => files.set("RENAME", path, { destination: `/${locate("main", makeName()).join("/")}` }),
+          () => files.set("RENAME", path, { destination: `/${locate("main", makeName() + RENAMED).join("/")}` }),
         ])();
       }
     },
