@@ -1,10 +1,9 @@
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
-import { HAS_GROWTH_FLAGS, MAX_YOUNG_BYTES, setYoungGrowth } from "../core/young-generation";
+import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
+import { HAS_GROWTH_FLAGS, MAX_YOUNG_BYTES, OLD_GROWTH_PERCENT, setHeapGrowth } from "../core/young-generation";
 
 const CHECK_INTERVAL_MS = 20;
 /** More than a search has before it reads. A changed flag would make Node compile its own modules without their cache. */
 const MIN_BUFFER_BYTES = 16 * 1024 * 1024;
-const OLD_GROWTH_PERCENT = 30;
 /** From this size on, with the buffers, the garbage of that growth would take the process above 400 MB. */
 const LARGE_HEAP = { bytes: 160 * 1024 * 1024, growthPercent: 10 } as const;
 /** Up to this size, the old generation may grow by so much between two collections. */
@@ -47,8 +46,7 @@ export function controlHeapGrowth(growth: HeapGrowth): void {
     const [youngFactor, oldPercent] = choose(measureHeap());
     if (youngFactor === last[0] && oldPercent === last[1]) return;
     last = [youngFactor, oldPercent];
-    setYoungGrowth(youngFactor);
-    setFlagsFromString(`--heap-growing-percent=${oldPercent}`);
+    setHeapGrowth(youngFactor, oldPercent);
   }, CHECK_INTERVAL_MS).unref();
 }
 

@@ -5,6 +5,9 @@ export const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
 export const HAS_GROWTH_FLAGS = /^1[23]\./.test(process.versions.v8);
 
+/** The growth of the old generation, with its buffers, between two collections of a limited heap. */
+export const OLD_GROWTH_PERCENT = 30;
+
 const CHECK_INTERVAL_MS = 50;
 /** Shorter work leaves V8 as it is. */
 const MIN_DURATION_MS = 500;
@@ -12,12 +15,18 @@ const MIN_DURATION_MS = 500;
 const measureYoung = (): number =>
   getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
 
-/** @param factor 1 stops the growth; V8's default is 2 */
-export const setYoungGrowth = (factor: number): void => setFlagsFromString(`--semi-space-growth-factor=${factor}`);
+/**
+ * @param youngFactor 1 stops the growth; V8's default is 2
+ * @param oldPercent 0 lets V8 choose
+ */
+export function setHeapGrowth(youngFactor: number, oldPercent: number): void {
+  setFlagsFromString(`--semi-space-growth-factor=${youngFactor}`);
+  setFlagsFromString(`--heap-growing-percent=${oldPercent}`);
+}
 
 /**
  * Keeps V8's young generation from growing during work that streams many items. It would reach 128 MB, and hold as much
- * again in dead buffers. Nothing shrinks, so other code in the process is collected as often as before.
+ * again in dead buffers. Those that have become old are collected earlier, too.
  */
 export async function withYoungLimit<T>(work: () => Promise<T>): Promise<T> {
   if (!HAS_GROWTH_FLAGS) return work();
@@ -26,12 +35,12 @@ export async function withYoungLimit<T>(work: () => Promise<T>): Promise<T> {
   const timer = setInterval(() => {
     if (isLimited || performance.now() - startedAt < MIN_DURATION_MS || measureYoung() <= MAX_YOUNG_BYTES) return;
     isLimited = true;
-    setYoungGrowth(1);
+    setHeapGrowth(1, OLD_GROWTH_PERCENT);
   }, CHECK_INTERVAL_MS);
   try {
     return await work();
   } finally {
     clearInterval(timer);
-    if (isLimited) setYoungGrowth(2);
+    if (isLimited) setHeapGrowth(2, 0);
   }
 }

@@ -90,7 +90,9 @@ async function pairDocuments(
 ) {
   /** The index in `saved`, or -1 once the document was seen in `current`. */
   const indexes = new DigestMap();
-  const [digests, decisions] = [new NumberList(Float64Array), new NumberList(Float64Array)];
+  /** Until a saved document has found its partner, this has its negated digest. */
+  const decisions = new NumberList(Float64Array);
+  let count = 0;
   const partners = new NumberList(Int32Array);
   /** Collections with a repeated `_id`. */
   const ambiguous = new Set<Destination>();
@@ -101,20 +103,22 @@ async function pairDocuments(
   for await (const { destination, documents } of readExport(context, saved, destinations))
     for (const { key, index, document } of documents) {
       if (indexes.set(`${destination.title}\0${key}`, index) !== undefined) ambiguous.add(destination);
-      digests.set(index, digestValue(document));
-      decisions.set(index, ADD);
-      weigh(destination, digests.get(index));
+      const digest = digestValue(document);
+      decisions.set(index, -digest);
+      weigh(destination, digest);
+      count = Math.max(count, index + 1);
     }
   for await (const { destination, documents } of readExport(context, current, destinations))
     for (const { key, index, document } of documents) {
       const [old, digest] = [indexes.set(`${destination.title}\0${key}`, -1), digestValue(document)];
       weigh(destination, -digest);
-      partners.set(index, old === undefined ? DELETED : old >= 0 && digests.get(old) !== digest ? old : UNCHANGED);
+      const differs = old !== undefined && old >= 0 && decisions.get(old) !== -digest;
+      partners.set(index, old === undefined ? DELETED : differs ? old : UNCHANGED);
       if (old === -1) ambiguous.add(destination);
-      else if (old !== undefined) decisions.set(old, digests.get(old) === digest ? SKIP : digest);
+      else if (old !== undefined) decisions.set(old, differs ? digest : SKIP);
     }
   indexes.release();
-  digests.release();
+  for (let index = 0; index < count; index++) if (decisions.get(index) < SKIP) decisions.set(index, ADD);
   return { decisions, partners, balances, ambiguous };
 }
 
