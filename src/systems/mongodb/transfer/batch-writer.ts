@@ -65,7 +65,10 @@ export class BatchWriter {
     this.meter = new Meter(progress, total);
   }
 
-  /** Runs `work`, which calls `write` and `delete`, and reports. @param advice how to continue an import after a stop. A restore has none, and no lines to name. */
+  /**
+   * Runs `work`, which calls `write` and `delete`, and reports.
+   * @param advice how to continue an import after a stop. A restore has none, and no lines to name.
+   */
   async run(changed: readonly Address[], advice: Text | undefined, work: () => Promise<void>): Promise<EditOutcome> {
     const tally = new Tally();
     const { counts, total } = this;

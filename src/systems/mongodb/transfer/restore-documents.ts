@@ -29,8 +29,9 @@ export async function draftRestore(
   const input = await dropSharedLines(whole, context.signal);
   const destinations = new Destinations();
   const comparison = await compareExports(context, input, destinations);
-  for (const destination of destinations.affected)
-    destination.bypassesValidation = destination.validates && (await mayBypassValidation(context, destination));
+  const validating = destinations.affected.filter(({ validates }) => validates);
+  const status = validating.length ? await readPrivileges(context) : undefined;
+  for (const destination of validating) destination.bypassesValidation = mayBypassValidation(status, destination);
   return {
     differences: comparison.differences,
     warnings: await listWarnings(context, destinations, comparison),
@@ -74,9 +75,11 @@ async function writeDocuments(
       await writer.putBack(destination, documents, findPartner);
 }
 
+const readPrivileges = ({ queries, signal }: MongodbEditContext): Promise<Buffer | undefined> =>
+  queries.askOptional(ADMIN, { connectionStatus: 1, showPrivileges: true }, signal);
+
 /** A validator can be newer than the documents of a checkpoint or an undo copy, or have let old ones stay. */
-async function mayBypassValidation({ queries, signal }: MongodbEditContext, { name }: Destination): Promise<boolean> {
-  const status = await queries.askOptional(ADMIN, { connectionStatus: 1, showPrivileges: true }, signal);
+function mayBypassValidation(status: Buffer | undefined, { name }: Destination): boolean {
   if (!status) return false;
   if (documentsIn(valueAt(status, "authInfo", "authenticatedUsers")).length === 0) return true;
   return documentsIn(valueAt(status, "authInfo", "authenticatedUserPrivileges")).some((privilege) => {

@@ -21,7 +21,7 @@ export class KeyOrder {
   /** @param lane the partition that gets the record */
   add({ key, partition, timestamp }: FileRecord, lane: number): void {
     if (!key || partition === undefined || timestamp === undefined) return;
-    const id = Buffer.from(key.buffer, key.byteOffset, key.length).toString("latin1");
+    const id = Buffer.from(key.buffer, key.byteOffset, key.length);
     const stored = this.partitions.get(id, lane);
     if (stored === undefined && ++this.keys > MAX_KEYS) {
       this.isPartial = true;
