@@ -149,6 +149,8 @@ export function isFailure(error: unknown): error is Failure {
   return error instanceof Failure;
 }
 
+export const asFailure = (error: unknown): Failure => (isFailure(error) ? error : unexpected(error));
+
 export function hasCode(error: unknown, code: FailureCode): boolean {
   return isFailure(error) && error.code === code;
 }

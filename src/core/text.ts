@@ -54,6 +54,8 @@ export function plural(amount: number | bigint, one: string, other: string, ...a
 
 export const joinSentences = (first: Text, second: Text): Message => text("{0} {1}", first, second);
 
+export const joinWithComma = (first: Text, second: Text): Message => text("{0}, {1}", first, second);
+
 export const verbatim = (value: string): Verbatim => ({ verbatim: value });
 export const count = (value: number | bigint): Figure => ({ as: "count", value });
 export const size = (value: number | bigint): Figure => ({ as: "size", value });

@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from "../core/deadline";
-import { type Failure, isFailure, unexpected } from "../core/failure";
+import { asFailure, type Failure } from "../core/failure";
 import type { MonitorState, SubscribeOptions, Subscription } from "./subscription";
 
 /** Work that reads everything below an address once, in many requests. */
@@ -82,10 +82,7 @@ export class PausableScan<S> implements Subscription<S> {
       isFirst = false;
     };
     this.publish();
-    const failure = await this.task.run(signal, onProgress).then(
-      () => undefined,
-      (error: unknown) => (isFailure(error) ? error : unexpected(error)),
-    );
+    const failure = await this.task.run(signal, onProgress).then(() => undefined, asFailure);
     if (signal.aborted) return;
     this.stop();
     this.publish(failure);

@@ -1,6 +1,6 @@
 import type { Fact } from "../../core/contract/system";
 import { endable, withDeadline } from "../../core/deadline";
-import { type FailureParts, isFailure, unexpected } from "../../core/failure";
+import { asFailure, type FailureParts } from "../../core/failure";
 import { textWithoutSecrets } from "../../core/known-secrets";
 import type { Text } from "../../core/text";
 import type { ConnectionAccess } from "../access";
@@ -69,7 +69,7 @@ export type Problem = Pick<Step, "problem" | "fixes">;
 
 /** A failure in its own words, with the field that it names. */
 export function explainFailure(error: unknown): Required<Problem> {
-  const { what, why, fix, field } = isFailure(error) ? error : unexpected(error);
+  const { what, why, fix, field } = asFailure(error);
   return { problem: { what, why, fix }, fixes: buildFieldFixes(field) };
 }
 

@@ -1,5 +1,5 @@
 import type { Gap } from "../../core/contract/coverage";
-import { type Text, text } from "../../core/text";
+import { joinWithComma, type Text, text } from "../../core/text";
 import { CHANGE_RULES } from "../rules/catalog";
 import type { Severity } from "../rules/level";
 import { FindingPolicy } from "../rules/policy";
@@ -61,6 +61,6 @@ export function describeChecked(rules: readonly string[]): Text {
   if (!rules.length) return text("No rule was applied.");
   const summaries = Object.entries(CHANGE_RULES)
     .flatMap(([rule, { summary }]) => (rules.includes(rule) ? summary : []))
-    .reduce((first, second) => text("{0}, {1}", first, second));
+    .reduce(joinWithComma);
   return text("The changes were checked only for: {0}.", summaries);
 }

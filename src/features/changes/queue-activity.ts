@@ -1,6 +1,6 @@
 import type { Address } from "../../core/address";
 import { JOB_STATES, type JobState } from "../../core/contract/job-queues";
-import { count, type Text, text } from "../../core/text";
+import { count, joinWithComma, type Text, text } from "../../core/text";
 import type { Change } from "./change";
 import { formatName } from "./rules/evidence";
 
@@ -40,7 +40,7 @@ export function describeJobCounts({ counts, partial }: QueueActivity): Text {
     counts[state] ? COUNTS[state](countJobs(counts[state], partial.includes(state))) : [],
   );
   if (!parts.length) return partial.length ? text("jobs not counted") : text("no jobs recorded");
-  return parts.reduce((first, second) => text("{0}, {1}", first, second));
+  return parts.reduce(joinWithComma);
 }
 
 export const describeActivity = (queue: QueueActivity): Text =>

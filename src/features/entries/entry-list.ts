@@ -1,5 +1,5 @@
 import { type Entry, type EntryPage, type EntryRequest, listContents } from "../../core/contract/entries";
-import { Failure, hasCode, isFailure, unexpected } from "../../core/failure";
+import { asFailure, Failure, hasCode } from "../../core/failure";
 import { same } from "../../core/same";
 import { type Text, text } from "../../core/text";
 import type { MonitorState, Subscription } from "../subscription";
@@ -156,7 +156,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
       } while (this.needsMore && !this.paused);
     } catch (error) {
       if (signal.aborted) return;
-      failure = isFailure(error) ? error : unexpected(error);
+      failure = asFailure(error);
     }
     this.running = undefined;
     this.shownFrom = 0;

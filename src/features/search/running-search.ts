@@ -1,7 +1,7 @@
 import { type Address, formatAddress } from "../../core/address";
 import type { SearchedRange, SearchHit, SearchRequest, SearchStep } from "../../core/contract/search";
 import { type Clock, systemClock, TimeSlice } from "../../core/deadline";
-import { type Failure, isFailure, unexpected } from "../../core/failure";
+import { asFailure, type Failure } from "../../core/failure";
 import { same } from "../../core/same";
 import { count, type Text, text } from "../../core/text";
 
@@ -214,7 +214,7 @@ export class RunningSearch {
       }
     } catch (error) {
       if (signal.aborted) return;
-      this.failure = isFailure(error) ? error : unexpected(error);
+      this.failure = asFailure(error);
       this.parts.changed();
     }
     if (this.follow && !this.failure && !signal.aborted) {

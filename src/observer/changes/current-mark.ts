@@ -1,6 +1,6 @@
 import type { Address } from "../../core/address";
 import type { Gap } from "../../core/contract/coverage";
-import { type Failure, hasCode, isFailure, unexpected } from "../../core/failure";
+import { asFailure, type Failure, hasCode } from "../../core/failure";
 import { Listeners } from "../../core/listeners";
 import { same } from "../../core/same";
 import { type ExcludedCounts, Exclusion } from "../../features/changes/exclusion";
@@ -127,7 +127,7 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
       return result;
     } catch (error) {
       if (signal.aborted) return undefined;
-      const failure = hasCode(error, "cancelled") ? undefined : isFailure(error) ? error : unexpected(error);
+      const failure = hasCode(error, "cancelled") ? undefined : asFailure(error);
       this.cancel();
       this.set({ ...this.toIdle(), failure });
       if (failure) throw failure;

@@ -6,7 +6,7 @@
 import type { EditOutcome, RestorePlan } from "../../core/contract/edit";
 import type { RestoreWarning } from "../../core/contract/restore";
 import { joinOutcomes, NO_OUTCOME } from "../../core/edit-plan";
-import { Failure, formatReason, isFailure, unexpected } from "../../core/failure";
+import { asFailure, Failure, formatReason } from "../../core/failure";
 import type { Difference, Differences } from "../../core/restore-groups";
 import { joinSentences, plural, type Text, text, time } from "../../core/text";
 import { withYoungLimit } from "../../core/young-generation";
@@ -143,7 +143,7 @@ async function writeAll({ observer, progress, signal }: CheckpointCall, steps: S
       outcomes.push(signal.aborted ? { ...NO_OUTCOME, left } : await plan.apply(report, signal));
       late += Math.max(0, plan.differences.count(...CHANGES) - confirmed.differences.count(...CHANGES));
     } catch (error) {
-      outcomes.push({ ...NO_OUTCOME, failed: [isFailure(error) ? error : unexpected(error)], left });
+      outcomes.push({ ...NO_OUTCOME, failed: [asFailure(error)], left });
     }
   }
   const outcome = joinOutcomes(outcomes);
@@ -174,7 +174,7 @@ async function checkPart(
     const [gap] = confirmed.gaps.length ? [] : gaps;
     return [...(remaining.length ? [describeRemaining(name, remaining)] : []), ...(gap ? unchecked(gap) : [])];
   } catch (error) {
-    return unchecked(formatReason(isFailure(error) ? error : unexpected(error)));
+    return unchecked(formatReason(asFailure(error)));
   }
 }
 

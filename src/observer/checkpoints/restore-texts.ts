@@ -4,7 +4,7 @@ import { toWarnings } from "../../core/edit-plan";
 import { groupBy } from "../../core/group-by";
 import { quantity } from "../../core/quantity";
 import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/restore-groups";
-import { count, joinSentences, type Text, text, time, verbatim } from "../../core/text";
+import { count, joinSentences, joinWithComma, type Text, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
 import type { Checkpoint, CheckpointContent } from "./checkpoint";
 import type { PlannedRestore } from "./plan-restore";
@@ -123,7 +123,9 @@ export function describeRemaining(places: string, remaining: readonly Difference
 
 /** `3 keys, 1 document` */
 export const formatAmount = (differences: readonly Difference[]): Text =>
-  joinNames([...groupBy(differences, ({ noun }) => noun)].map(([noun, own]) => quantity(sumCounts(own), noun)));
+  [...groupBy(differences, ({ noun }) => noun)]
+    .map(([noun, own]) => quantity(sumCounts(own), noun))
+    .reduce(joinWithComma);
 
 export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("other names"));
 
@@ -148,10 +150,8 @@ function formatWrites(differences: readonly LocatedDifference[]): Text {
 const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>
   [...groups].sort(([, one], [, other]) => sumCounts(other) - sumCounts(one));
 
-const joinNames = (names: readonly Text[]): Text => names.reduce((first, second) => text("{0}, {1}", first, second));
-
 function abbreviate(names: readonly Text[], total = names.length, max = MAX_NAMES): Text {
   const shown = names.slice(0, max);
   const rest = total - shown.length;
-  return rest ? text("{0} and {1} more", joinNames(shown), count(rest)) : joinNames(shown);
+  return rest ? text("{0} and {1} more", shown.reduce(joinWithComma), count(rest)) : shown.reduce(joinWithComma);
 }

@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import type { ConsoleLine, ConsoleResult } from "../../core/contract/console";
 import type { EditOutcome } from "../../core/contract/edit";
 import { throwIfAborted } from "../../core/deadline";
-import { type Failure, isFailure, unexpected } from "../../core/failure";
+import { asFailure, type Failure } from "../../core/failure";
 import { plural, type Text, text } from "../../core/text";
 import { type LongTask, type Planner, planEdit } from "../edits/plan-edit";
 import type { Observer } from "../observer";
@@ -128,5 +128,5 @@ class ScriptRun {
 
 const toFailed = (error: unknown): StepResult => ({
   kind: "failed",
-  failure: isFailure(error) ? error : unexpected(error),
+  failure: asFailure(error),
 });

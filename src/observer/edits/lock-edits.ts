@@ -6,7 +6,7 @@ import type { Access } from "../../core/contract/system";
 import { knownLoss, NO_LOSS } from "../../core/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
-import { count, duration, type Text, text, verbatim } from "../../core/text";
+import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
 import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
 import { explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
@@ -190,7 +190,7 @@ const nameText = (lock: LockStatus): Text => verbatim(lockName(lock));
 function describeHolders(lock: LockStatus): Text {
   const holders = listHolders(lock).map(holderText);
   if (!holders.length) return text("Nobody holds it.");
-  const list = holders.reduce((all, next) => text("{0}, {1}", all, next));
+  const list = holders.reduce(joinWithComma);
   return text("Holder: {0}", list);
 }
 

@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import { isFailure, unexpected } from "../../core/failure";
+import { asFailure, isFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import { refuse, Screen } from "../masking/screen";
@@ -30,6 +30,6 @@ export async function runScreened<Link, Result>(
     return await run({ ...call, address, mask, screen, frontEnd: { ...frontEnd, toLink } });
   } catch (error) {
     if (error instanceof InvalidOption || (signal.aborted && !isFailure(error))) throw error;
-    throw screenFailure(isFailure(error) ? error : unexpected(error), isSealed ? withoutStrings : withoutQuotes);
+    throw screenFailure(asFailure(error), isSealed ? withoutStrings : withoutQuotes);
   }
 }

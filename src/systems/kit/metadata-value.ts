@@ -1,5 +1,5 @@
 import type { ItemSource, ItemState } from "../../core/contract/changes";
-import { type Text, text } from "../../core/text";
+import { joinWithComma, type Text } from "../../core/text";
 
 /** The value of an item whose content is not read: its metadata or counters, as JSON. */
 export const encodeMetadata = (metadata: object): Uint8Array => Buffer.from(JSON.stringify(metadata));
@@ -16,5 +16,5 @@ export const toMetadataDocument: ItemSource["toDocument"] = async (_address, sta
 /** Undefined if there are no differences. */
 export function joinDifferences(differences: readonly (Text | false | undefined)[]): Text | undefined {
   const present = differences.filter((one) => one !== false && one !== undefined);
-  return present.length ? present.reduce((all, next) => text("{0}, {1}", all, next)) : undefined;
+  return present.length ? present.reduce(joinWithComma) : undefined;
 }

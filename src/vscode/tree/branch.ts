@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
 import type { Node, Page, PageRequest, ShownLevel } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
-import { isFailure, isUnanswered, unexpected } from "../../core/failure";
+import { asFailure, isUnanswered } from "../../core/failure";
 import { same } from "../../core/same";
 import type { FollowedLevel, Freshness } from "../../observer/live/follower";
 import { listAgain } from "../../observer/live/list-again";
@@ -117,7 +117,7 @@ export class Branch {
     } catch (error) {
       // The connection's row says that the server does not respond.
       if (isCurrent() && !signal.aborted && !isUnanswered(error))
-        level.record(getChanges(), () => level.fail(isFailure(error) ? error : unexpected(error)));
+        level.record(getChanges(), () => level.fail(asFailure(error)));
       throw error;
     }
   }
@@ -251,7 +251,7 @@ export class Branch {
         this.level.stop();
         return;
       }
-      this.level.fail(isFailure(error) ? error : unexpected(error));
+      this.level.fail(asFailure(error));
     }
     this.endLoad();
   }

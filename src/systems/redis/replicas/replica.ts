@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from "node:crypto";
 import { withDeadline } from "../../../core/deadline";
-import { type Failure, formatReason, isFailure, isUnanswered, unexpected } from "../../../core/failure";
+import { asFailure, type Failure, formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import type { ReplicaConnection } from "../client/connect";
 import type { ServerNode } from "../client/deployment";
@@ -32,8 +32,6 @@ export const withinShare = <T>(
 
 /** Short, since it is part of cursors and addresses. */
 export const computePin = (name: string): string => createHash("sha256").update(name).digest("hex").slice(0, 8);
-
-export const asFailure = (error: unknown): Failure => (isFailure(error) ? error : unexpected(error));
 
 /** One replica, and whether it can be read. */
 export class Replica {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatReason, isFailure, isUnanswered } from "../../../core/failure";
+import { asFailure, formatReason, isFailure, isUnanswered } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Balancer } from "../../kit/balancer";
@@ -8,7 +8,7 @@ import { joined } from "../../kit/recent-cache";
 import type { ServerNode } from "../client/deployment";
 import type { ReadKind } from "./reads";
 import { Recheck } from "./recheck";
-import { asFailure, type CheckContext, type Replica, withinShare } from "./replica";
+import { type CheckContext, type Replica, withinShare } from "./replica";
 import { type Replication, type ReplicationReader, replicationReader } from "./replication";
 
 /** Each replica costs a connection, and a server can announce any number of them. */

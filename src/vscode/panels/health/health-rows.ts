@@ -1,5 +1,5 @@
 import type { Connection, Fact } from "../../../core/contract/system";
-import { count, type LocaleContext, type Text, text } from "../../../core/text";
+import { count, joinWithComma, type LocaleContext, type Text, text } from "../../../core/text";
 import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
 import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
@@ -105,7 +105,7 @@ const toleranceFigure = ({ tolerates }: Health): Text => (tolerates === undefine
 export function listText(first: readonly Text[], total = first.length): Text | undefined {
   const shown = first.slice(0, MAX_NAMES);
   if (!shown.length) return undefined;
-  const list = shown.reduce((all, next) => text("{0}, {1}", all, next));
+  const list = shown.reduce(joinWithComma);
   return total > shown.length ? text("{0} (and {1} more)", list, count(total - shown.length)) : list;
 }
 

@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
 import { clip } from "../../../core/bytes";
 import { JOB_STATES, type Job, type JobPage, type JobState } from "../../../core/contract/job-queues";
-import { type Failure, isFailure, unexpected } from "../../../core/failure";
+import { asFailure, type Failure } from "../../../core/failure";
 import type { JobListing } from "../../../features/lag/job-pages";
 import { MAX_CODE_LENGTH } from "../table-writer";
 
@@ -78,7 +78,7 @@ export class JobBrowser {
       .read({ queue, states: [state], limit: PAGE_SIZE, cursor: starts.at(-1)?.cursor }, signal)
       .then(
         (page) => ({ page: { ...page, takenAt: Date.now() } }),
-        (error: unknown) => ({ failure: isFailure(error) ? error : unexpected(error) }),
+        (error: unknown) => ({ failure: asFailure(error) }),
       );
     if (!signal.aborted) await this.select({ queue, state, starts, ...outcome }, 0);
   }

@@ -1,6 +1,6 @@
 import { BoundedMap } from "../../../core/bounded-map";
 import type { NextRecord, Position } from "../../../core/contract/lag";
-import { type Failure, isFailure, unexpected } from "../../../core/failure";
+import { asFailure, type Failure } from "../../../core/failure";
 
 /** The outcome of reading a record; `record` is absent if none is left. */
 export type RecordState =
@@ -37,8 +37,7 @@ export class NextRecords {
     this.keep(key, state, true);
     this.read(position).then(
       (record) => this.finish(key, { is: "read", record }, record?.obstacles.length === 0),
-      (error: unknown) =>
-        this.finish(key, { is: "failed", failure: isFailure(error) ? error : unexpected(error) }, false),
+      (error: unknown) => this.finish(key, { is: "failed", failure: asFailure(error) }, false),
     );
     return state;
   }

@@ -8,7 +8,7 @@ import {
   type SearchPosition,
   type Subscriber,
 } from "../../../core/contract/search";
-import { Failure, isFailure, unexpected } from "../../../core/failure";
+import { asFailure, Failure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
 import { same } from "../../../core/same";
@@ -123,7 +123,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       // Rows and groups must not stand in for each other until the first step has ended.
       if (this.paused || query.count || previous?.count) this.changed();
     } catch (error) {
-      this.tell({ ...this.state, status: "failed", failure: isFailure(error) ? error : unexpected(error) });
+      this.tell({ ...this.state, status: "failed", failure: asFailure(error) });
     }
   }
 

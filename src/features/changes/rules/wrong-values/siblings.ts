@@ -1,7 +1,7 @@
 // The values of one topic, table or name pattern, and what a rule finds in them.
 import { quote } from "../../../../core/failure";
 import { getOrCreate } from "../../../../core/group-by";
-import { type Text, text, verbatim } from "../../../../core/text";
+import { joinWithComma, type Text, text, verbatim } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { RuleId } from "../../finding";
 import { formatName } from "../evidence";
@@ -104,7 +104,7 @@ export function nameFields(paths: readonly string[]): Text {
     .slice(0, MAX_NAMED_PATHS)
     .map((path) => TITLES.get(path) ?? text("“{0}”", quote(formatName(path))));
   if (paths.length > MAX_NAMED_PATHS || !paths.length) names.push(verbatim("…"));
-  return names.reduce((first, second) => text("{0}, {1}", first, second));
+  return names.reduce(joinWithComma);
 }
 
 /** The last name of a path as small words: `order id` for `data.orderId`. */
