@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
 import { servers } from "../../../dev/servers/shared";
+import { chunks } from "../../../src/core/chunks";
 import { openObserver, type StandaloneObserver } from "../../../src/standalone";
 import { times } from "../../features/changes/rules/sample-changes";
 import { Tools } from "../../systems/kafka/tools";
@@ -127,13 +128,36 @@ describe("the warnings about wrong values", () => {
   });
 
   it("says what it has skipped", async () => {
-    const { unchecked } = await run(() =>
-      redis.sadd(
-        "ids",
-        times(10_001, (id) => id),
-      ),
-    );
-    assert.match(unchecked, /10,000 of one kind/);
+    const { unchecked } = await run(() => redis.set("wide", JSON.stringify(times(5_001, (id) => id))));
+    assert.match(unchecked, /too many fields/);
+  });
+
+  it("examines more members of one collection than a batch holds", async () => {
+    const ids = times<number | string>(10_005, (id) => id);
+    assert.deepEqual(await run(() => redis.rpush("ids", ...ids, "undefined")), {
+      ...SILENT,
+      warnings: ["missing-value ids"],
+    });
+  });
+
+  it("finds the few wrong records among several batches, and copies that are far apart", async () => {
+    const topic = await createTopic("many");
+    const records = times(21_000, (id) => ({
+      key: `O-${id === 20_998 ? 7 : id}`,
+      value: JSON.stringify({
+        orderId: id === 20_998 ? 7 : id,
+        total: id === 20_999 || id === 3 ? "5" : 5,
+        at: Date.now() + id,
+      }),
+    }));
+    const mark = await observer.api.mark(`cluster://p/kafka/topics/${topic}`);
+    for (const some of chunks(records, 3_000)) await tools.produce(topic, some);
+    const { warnings, unchecked } = await observer.api.changes(mark.id, { limit: 1 });
+    assert.deepEqual(unchecked, []);
+    assert.deepEqual(warnings.map(({ rule, uris }) => `${rule} ${uris.length}`).sort(), [
+      "changed-shape 2",
+      "duplicate-record 1",
+    ]);
   });
 
   it("compares records with those before the mark, run after run", async () => {

@@ -33,15 +33,12 @@ import type { LocationMark } from "../location-mark";
 import { LogMark } from "../log-mark";
 import { JSON_FORMAT, recognizeQuickly, toValueFormat } from "./value-format";
 
-/** Limit for one comparison. Valid JSON and numbers need no decoder, and do not count. */
-const MAX_DECODED_VALUES = 100_000;
 /** Number of topics whose last records before the mark are read. */
 const MAX_SAMPLED_TOPICS = 20;
 const MAX_SEARCH_STEPS = 3;
 /** The clock costs as much as recognizing a small value, so it is read after this many bytes, plus some for each value. */
 const [CLOCK_BYTES, MIN_VALUE_COST] = [100_000, 1_000];
 
-const TOO_MANY_VALUES = text("At most {0} values are decoded.", count(MAX_DECODED_VALUES));
 const NOT_KEPT = text("The values are too large to be kept.");
 const TOO_MANY_TOPICS = gap(
   text("New records are compared with older ones in at most {0} topics.", count(MAX_SAMPLED_TOPICS)),
@@ -91,7 +88,6 @@ class FormatCheck {
   private readonly skipped = new Map<Text, number>();
   private readonly gaps: Gap[] = [];
   private readonly hasRule = cacheByTopic(({ name }) => this.decoder.hasRule({ name: name.path, role: "value" }));
-  private decoded = 0;
   private sampledTopics = 0;
   /** why the schema registry did not respond; it is not waited for again */
   private registryProblem?: Text;
@@ -243,7 +239,6 @@ class FormatCheck {
     const state = change[side];
     if (!state || (!state.value && !state.digest && !change.record)) return undefined;
     const isJudged = side === "after";
-    if (this.decoded++ >= MAX_DECODED_VALUES) return this.skip(TOO_MANY_VALUES, isJudged);
     if (this.slice.isOver) await this.slice.next(this.signal);
     const part = await this.mark.readDocument(change, side, this.signal);
     if (!part) return this.skip(NOT_KEPT, isJudged && (!!change.record || this.rawTypes.get(state.type) === true));

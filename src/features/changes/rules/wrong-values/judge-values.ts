@@ -13,19 +13,19 @@ import { findVanishedFields } from "./vanished-field";
 import { findWrongTimes } from "./wrong-time";
 
 /** Causes come before their effects: a printed object also has another type. */
-const RULES: readonly ValueRule[] = [
+export const FIELD_RULES: readonly ValueRule[] = [
   findPrintedValues,
   findMissingValues,
   findChangedTypes,
   findVanishedFields,
   findChangedKeys,
   findWrongTimes,
-  findRepeatedValues,
 ];
+const RULES: readonly ValueRule[] = [...FIELD_RULES, findRepeatedValues];
 
-export function* findFaults(values: Omit<Siblings, "columns">): Iterable<Fault | undefined> {
+export function* findFaults(values: Omit<Siblings, "columns">, rules = RULES): Iterable<Fault | undefined> {
   const siblings = { ...values, columns: yield* indexColumns(values) };
-  for (const rule of RULES) yield* rule(siblings);
+  for (const rule of rules) yield* rule(siblings);
 }
 
 interface Cause {

@@ -17,24 +17,32 @@ const ONE_TIME_ID =
 /** Names of places for observations, which may repeat whatever they are about. */
 const OBSERVATIONS =
   /(?:^| )(?:(?:page)?view(?:ed)?|click|visit|reading|metric|telemetry|sensor|poll|progress|attempt|snapshot|recent|access)s?(?: |$)/;
-const MAX_COPIES = 3;
+export const MAX_COPIES = 3;
 const MIN_DISTINCT = 5;
 
 /** The values with one content, in the order of writing. */
 type Copies = [FlatValue, ...FlatValue[]];
 
+/** Whether the values of a place are expected to occur once. */
+export const isRepeatSuspect = (type: string, subject: string): boolean =>
+  mayRepeat(type) &&
+  !REPEATING_TOPIC.test(subject) &&
+  toMainTopic(subject) === subject &&
+  !OBSERVATIONS.test(toWords(subject.replaceAll(".", " ")));
+
+export const isNewObject = ({ previous, isCut, fields }: FlatValue): boolean =>
+  !previous && !isCut && fields.get("")?.type === "object";
+
+/** Whether a field may differ between the copies of a value. */
+export const mayBeIncidental = (cell: Cell, run: RunTime): boolean =>
+  cell.path === TIMESTAMP || cell.path.startsWith(HEADER) || isGenerated(cell) || isWriteTime(cell, run);
+
+export const namesOneTimeId = (path: string): boolean => ONE_TIME_ID.test(toWords(path));
+
 export function* findRepeatedValues(siblings: Siblings): Iterable<Fault | undefined> {
   const { type, subject, columns, run } = siblings;
-  if (!mayRepeat(type)) return;
-  if (
-    REPEATING_TOPIC.test(subject) ||
-    toMainTopic(subject) !== subject ||
-    OBSERVATIONS.test(toWords(subject.replaceAll(".", " ")))
-  )
-    return;
-  const written = siblings.written.filter(
-    ({ previous, isCut, fields }) => !previous && !isCut && fields.get("")?.type === "object",
-  );
+  if (!isRepeatSuspect(type, subject)) return;
+  const written = siblings.written.filter(isNewObject);
   if (written.length <= MIN_SIBLINGS) return;
   const incidental = new Set<string>();
   for (const [path, column] of columns) {

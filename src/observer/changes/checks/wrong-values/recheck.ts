@@ -28,7 +28,12 @@ export const stillHasSymptom: Recheck = async (finding, { observer, mark, items,
   const whole = items.map((item) =>
     item.before && item.after?.type !== "stream" ? copyChange(item, { before: undefined }) : item,
   );
-  const { written, skipped } = await (await createValueReader(observer, mark, signal)).readWritten(whole);
-  const answer = await ask(written, showsInValue);
-  return answer || (skipped.size ? undefined : answer);
+  let answer: boolean | undefined;
+  let isWhole = true;
+  for await (const { written, skipped } of (await createValueReader(observer, mark, signal)).readBatches(whole)) {
+    answer = (await ask(written, showsInValue)) ?? answer;
+    if (answer) return true;
+    isWhole &&= skipped.size === 0;
+  }
+  return isWhole ? answer : undefined;
 };

@@ -2,12 +2,13 @@ import type { Gap } from "../../../../core/contract/coverage";
 import { mergeGaps, placeGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../../core/failure";
-import { groupBy } from "../../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../../core/group-by";
 import { count, type Text, text } from "../../../../core/text";
 import { type Change, cacheByTopic } from "../../../../features/changes/change";
 import { isRewritten } from "../../../../features/changes/compare";
 import type { Finding, FindingItem, RuleId } from "../../../../features/changes/finding";
 import { toPattern } from "../../../../features/changes/names";
+import { BatchJudge, mixBlocks } from "../../../../features/changes/rules/wrong-values/batches";
 import { findChangedItemType } from "../../../../features/changes/rules/wrong-values/changed-item-type";
 import type { FlatValue } from "../../../../features/changes/rules/wrong-values/flat-value";
 import { findFaults, type Reported, toFindings } from "../../../../features/changes/rules/wrong-values/judge-values";
@@ -20,13 +21,15 @@ import { LogMark } from "../../log-mark";
 import { getOpenFindings } from "../../open-findings";
 import { checkFormats } from "../undecodable";
 import { groupSiblings, type SiblingGroup } from "./sibling-groups";
-import { createValueReader, MAX_OLDER, type ValueReader } from "./value-reader";
+import { createValueReader, MAX_BATCH_CELLS, MAX_BATCH_VALUES, MAX_OLDER, type ValueReader } from "./value-reader";
 
 const MAX_SAMPLED_TOPICS = 50;
 const TOO_MANY_TOPICS = text(
   "New records are compared with older ones in at most {0} topics.",
   count(MAX_SAMPLED_TOPICS),
 );
+
+const TOO_MANY_REPEATS = text("Too many values look alike to compare them all.");
 
 export const wrongValues: Check = {
   start(observer, mark) {
@@ -47,6 +50,9 @@ export const wrongValues: Check = {
 const toItems = (findings: readonly Finding[]) => new Set(findings.flatMap(({ items }) => items));
 
 const toId = ({ address }: Pick<Change, "address">): string => address.path.join("/");
+
+/** The streams `events:orders` and `events:users` have nothing in common. */
+const toOwnPattern = ({ isMember, change }: FlatValue) => (isMember ? toPattern(change.name) : undefined);
 
 class ValueCheck {
   private readonly findings: Finding[] = [];
@@ -96,25 +102,50 @@ class ValueCheck {
 
   private async judgeValues(type: string, group: SiblingGroup): Promise<void> {
     const changes = await inSlices(this.listRewritten(group), this.signal);
-    const { written, older, skipped } = await this.reader.readWritten(changes);
-    for (const [why, items] of skipped) this.addGap(group, why, items);
-    if (!written.length) return;
-    for (const rule of ["changed-shape", "wrong-unit", "undecodable"] as const) this.applied.add(rule);
-    if (mayRepeat(type)) this.applied.add("duplicate-record");
-    const known = new Set(older.map(({ change }) => toId(change)));
-    const others = (await this.listOlder(group)).filter((item) => !known.has(toId(item)));
-    older.push(...(await this.reader.readOlder(others)));
-    // The streams `events:orders` and `events:users` have nothing in common.
-    const toOwnPattern = ({ isMember, change }: FlatValue) => (isMember ? toPattern(change.name) : undefined);
-    const olderByPattern = groupBy(older, toOwnPattern);
-    for (const [pattern, own] of groupBy(written, toOwnPattern)) {
-      const subject = pattern ?? group.subject;
-      const isNamed = group.isNamed && pattern === undefined;
-      await this.report(
-        subject,
-        findFaults({ subject, type, isNamed, run: this.run, written: own, older: olderByPattern.get(pattern) ?? [] }),
-      );
+    const judges = new Map<string | undefined, BatchJudge>();
+    let olderByPattern: ReadonlyMap<string | undefined, FlatValue[]> | undefined;
+    const ordered = changes.length > MAX_BATCH_VALUES ? mixBlocks(changes) : changes;
+    for await (const { written, older, skipped, isLast } of this.reader.readBatches(ordered)) {
+      for (const [why, items] of skipped) this.addGap(group, why, items);
+      if (!written.length) continue;
+      const isOnly = isLast && !olderByPattern;
+      olderByPattern ??= groupBy(await this.addOlder(group, older), toOwnPattern);
+      for (const [pattern, own] of groupBy(written, toOwnPattern)) {
+        const subject = pattern ?? group.subject;
+        const isNamed = group.isNamed && pattern === undefined;
+        const place = { subject, type, isNamed, run: this.run, older: olderByPattern.get(pattern) ?? [] };
+        if (isOnly) await this.report(subject, findFaults({ ...place, written: own }));
+        else await inSlices(getOrCreate(judges, pattern, () => new BatchJudge(place)).add(own), this.signal);
+      }
+      for (const rule of ["changed-shape", "wrong-unit", "undecodable"] as const) this.applied.add(rule);
+      if (mayRepeat(type)) this.applied.add("duplicate-record");
     }
+    await this.collectRepeats(group, changes, judges);
+    for (const judge of judges.values()) await this.report(judge.subject, judge.listFaults(changes));
+  }
+
+  /** Reads the values again if some seem to be repeated, since their copies may have been in different batches. */
+  private async collectRepeats(
+    group: SiblingGroup,
+    changes: readonly Change[],
+    judges: ReadonlyMap<string | undefined, BatchJudge>,
+  ): Promise<void> {
+    if (![...judges.values()].some(({ repeats }) => repeats?.hasCandidates)) return;
+    let cells = 0;
+    for await (const { written } of this.reader.readBatches(changes, true)) {
+      for (const [pattern, own] of groupBy(written, toOwnPattern)) {
+        const repeats = judges.get(pattern)?.repeats;
+        if (repeats?.hasCandidates) cells += await inSlices(repeats.collect(own), this.signal);
+      }
+      if (cells > 2 * MAX_BATCH_CELLS) return this.addGap(group, TOO_MANY_REPEATS);
+    }
+  }
+
+  /** @param previous the values that the run has replaced */
+  private async addOlder(group: SiblingGroup, previous: readonly FlatValue[]): Promise<FlatValue[]> {
+    const known = new Set(previous.map(({ change }) => toId(change)));
+    const others = (await this.listOlder(group)).filter((item) => !known.has(toId(item)));
+    return [...previous, ...(await this.reader.readOlder(others))];
   }
 
   /** The items with new content, unless that has a finding for its format. */

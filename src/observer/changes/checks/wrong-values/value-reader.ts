@@ -13,6 +13,7 @@ import { classifyValue } from "../../../../decoders/classify";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";
 import type { Change, Side } from "../../../../features/changes/change";
+import { MAX_CHANGES } from "../../../../features/changes/copy";
 import {
   CLASS,
   FIELD_NAME,
@@ -29,11 +30,11 @@ import { findSystem } from "../../../../systems/index";
 import type { Observer } from "../../../observer";
 import type { LocationMark } from "../../location-mark";
 
-/** Limits for the new values of one topic, table or pattern, which are in memory together. */
-const MAX_SIBLINGS = 10_000;
-const MAX_SIBLING_CELLS = 300_000;
-/** Limit for one comparison of a location. */
-const MAX_VALUES = 100_000;
+/** Limits for a batch: the new values of one topic, table or pattern that are in memory together. */
+export const MAX_BATCH_VALUES = 10_000;
+export const MAX_BATCH_CELLS = 300_000;
+/** Limit for one comparison of a location. Only the members of collections can exceed it. */
+const MAX_VALUES = MAX_CHANGES;
 const MAX_HEADERS = 20;
 /** Largest value whose text may stay in memory with its cells. */
 const MAX_SHARED_BYTES = 2_048;
@@ -42,11 +43,7 @@ export const MAX_OLDER = 100;
 /** Of large values, only as many as have this size together, but enough for each rule to see a habit. */
 const [MAX_OLDER_BYTES, MIN_OLDER] = [4 * 1024 * 1024, 10];
 
-const TOO_MANY = text(
-  "At most {0} values are examined, and {1} of one kind; fewer if they are large.",
-  count(MAX_VALUES),
-  count(MAX_SIBLINGS),
-);
+const TOO_MANY = text("At most {0} values are examined.", count(MAX_VALUES));
 const NOT_KEPT = text("The values are too large to be kept.");
 const TOO_MANY_FIELDS = text("Some values have too many fields or levels.");
 
@@ -64,11 +61,13 @@ const METADATA: ReadonlySet<string> = new Set([
 
 export const hasWrittenValue = (type: string): boolean => !METADATA.has(type);
 
-export interface WrittenValues {
+export interface ValueBatch {
   readonly written: FlatValue[];
   readonly older: FlatValue[];
   /** The number of items that were not examined in full, by reason. */
   readonly skipped: Map<Text, number>;
+  /** true: no batch follows. Only this one may be empty. */
+  readonly isLast: boolean;
 }
 
 export async function createValueReader(
@@ -97,15 +96,23 @@ export class ValueReader {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** The new values and members of some siblings, and some of their previous ones. */
-  async readWritten(changes: readonly Change[]): Promise<WrittenValues> {
-    const result: WrittenValues = { written: [], older: [], skipped: new Map() };
-    const { written, older, skipped } = result;
+  /**
+   * The new values and members of some siblings, and some of their previous ones.
+   * @param isRepeated true: they were read before, and do not count against the limit again
+   */
+  async *readBatches(changes: readonly Change[], isRepeated = false): AsyncGenerator<ValueBatch> {
+    let [written, older, skipped]: [FlatValue[], FlatValue[], Map<Text, number>] = [[], [], new Map()];
     const skip = (why: Text, items: number) => skipped.set(why, (skipped.get(why) ?? 0) + items);
-    let cells = 0;
-    const hasRoom = () => this.left > 0 && written.length < MAX_SIBLINGS && cells < MAX_SIBLING_CELLS;
+    let [cells, left] = [0, isRepeated ? MAX_VALUES : this.left];
+    const isFull = () => written.length >= MAX_BATCH_VALUES || cells >= MAX_BATCH_CELLS;
+    const endBatch = (isLast = false): ValueBatch => {
+      const batch = { written, older, skipped, isLast };
+      [written, older, skipped, cells] = [[], [], new Map(), 0];
+      if (!isRepeated) this.left = left;
+      return batch;
+    };
     const take = (value: FlatValue | undefined): void => {
-      this.left--;
+      left--;
       if (!value || isBookkeepingValue(value.fields)) return;
       written.push(value);
       cells += value.cells.length + (value.previous?.cells.length ?? 0);
@@ -113,10 +120,11 @@ export class ValueReader {
       if (value.previous && !value.isMember && older.length < MAX_OLDER) older.push(value.previous);
     };
     for (const [at, change] of changes.entries()) {
-      if (!hasRoom()) {
+      if (left <= 0) {
         skip(TOO_MANY, changes.length - at);
         break;
       }
+      if (isFull()) yield endBatch();
       this.problem = undefined;
       const isComparable = change.before?.type === change.after?.type;
       const members = this.listMembers(change, "after");
@@ -131,9 +139,15 @@ export class ValueReader {
         if (fresh.length === members.length && this.collections?.isCutStream(change.after as KeptState))
           this.problem = NOT_KEPT;
         for (const [member, previous] of fresh) {
-          if (!hasRoom()) {
+          if (left <= 0) {
             this.problem = TOO_MANY;
             break;
+          }
+          if (isFull()) {
+            // The caller may read older values before it continues.
+            const problem: Text | undefined = this.problem;
+            yield endBatch();
+            this.problem = problem;
           }
           const value = await this.readMember(change, member);
           value.previous = previous && (await this.readMember(change, previous));
@@ -143,7 +157,7 @@ export class ValueReader {
       }
       if (this.problem) skip(this.problem, 1);
     }
-    return result;
+    yield endBatch(true);
   }
 
   /** @param all with their state at the mark as `after` */
