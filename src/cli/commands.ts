@@ -178,9 +178,9 @@ const TABLE = {
     summary: "Run a command, and show what has changed meanwhile",
     flags: {
       ...TRACE,
-      ...limit("changes", 500),
+      "limit N|all": "max changes; by default, text is abridged above 100, --json has 500, and --jsonl all",
       brief: "of a changed value, only the fields that differ",
-      check: "list all changes, and exit with 4 if there is a finding",
+      check: "cover all changes, and exit with 4 if there is a finding",
       strict: "with --check: exit with 4 for a warning too",
       ...ignore("no-expiry:cart:*"),
       ...COMMON,

@@ -13,7 +13,8 @@ import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
-import { ChangeTable, formatSummary, LINES_PER_WRITE, printFindingNotes } from "./output/changes";
+import { formatAbridged } from "./output/abridged-changes";
+import { ChangeTable, formatSummary, LINES_PER_WRITE, printFindingNotes, printTotals } from "./output/changes";
 import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
 import { JsonRows } from "./output/json-rows";
 import { printError, printNote, printWarning } from "./output/messages";
@@ -312,8 +313,17 @@ export class Execution {
       (json ?? table)?.add(changes);
       await this.drain();
     };
-    const limit = Math.min(this.getLimit("changes"), MAX_ROWS);
-    const result = await this.call("changes", { id, ended: true, limit }, { takeChanges }).catch((error: unknown) => {
+    let isAbridged = false;
+    const takeAbridged: FrontEnd<string>["takeAbridged"] = (abridged, summary) => {
+      [known, isAbridged] = [summary, true];
+      this.progress.clear();
+      return this.printText(formatAbridged(summary, abridged, terminal.out));
+    };
+    // Text without a limit covers all changes: it lists them, or counts them if they are many.
+    const mayAbridge = !json && this.invocation.options.limit === undefined;
+    const limit = mayAbridge ? MAX_ROWS : Math.min(this.getLimit("changes"), MAX_ROWS);
+    const hooks = { takeChanges, ...(mayAbridge && { takeAbridged }) };
+    const result = await this.call("changes", { id, ended: true, limit }, hooks).catch((error: unknown) => {
       // A reader that leaves early must not hide the verdict.
       if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;
       return { ...known, complete: false };
@@ -321,6 +331,10 @@ export class Execution {
     if (io.signal.aborted) return result;
     json?.end(result);
     table?.end(result.complete);
+    if (isAbridged) {
+      printTotals(result, result.complete, false, terminal);
+      printNote("This report is abridged. --limit all prints every row.", terminal);
+    }
     printCaveats(result, terminal);
     // The totals of a table have this number already.
     if (json) this.printIgnored(result);

@@ -26,8 +26,10 @@ describe("changes that are printed in several parts", () => {
   });
 
   /** Writes all keys, which removes the time to live of the first. */
-  function toArguments(...flags: string[]): string[] {
-    const lua = `for n = 1, ${KEYS} do redis.call("set", "cart:" .. n, '${JSON.stringify(VALUE)}') end`;
+  const toArguments = (...flags: string[]): string[] =>
+    toLuaArguments(`for n = 1, ${KEYS} do redis.call("set", "cart:" .. n, '${JSON.stringify(VALUE)}') end`, flags);
+
+  function toLuaArguments(lua: string, flags: readonly string[] = []): string[] {
     const script = `const redis = new (require("ioredis"))(${server.port}, "127.0.0.1"); redis.eval(${JSON.stringify(lua)}, 0).then(() => redis.quit())`;
     return [
       "changes",
@@ -54,11 +56,48 @@ describe("changes that are printed in several parts", () => {
   });
 
   it("are one sorted table", async () => {
-    const { stdout } = await runMain(toArguments());
+    const { stdout } = await runMain(toArguments("--limit", "all"));
     assert.deepEqual(
       stdout.match(/(?<=^[+~] \S+cart:)\d+/gm),
       Array.from({ length: KEYS }, (_, at) => `${at + 1}`),
     );
+  });
+
+  it("are abridged without a limit, with the row of a finding first", async () => {
+    const { code, stdout, stderr } = await runMain(toArguments());
+    assert.equal(code, EXIT.complete);
+    assert.match(stdout, /^no-expiry: /);
+    assert.match(stdout, /cart:\/ {2}299 added, 1 changed\n {2}~ \S+cart:1 /);
+    assert.match(stderr, /^300 changes, 1 finding\.\n.*abridged.*--limit all/);
+    assert.ok(stdout.split("\n").length < 15, stdout);
+  });
+
+  it("are partial with a limit of the user's", async () => {
+    const { code, stdout } = await runMain(toArguments("--limit", "150"));
+    assert.deepEqual([code, stdout.match(/^[+~] /gm)?.length], [EXIT.partial, 150]);
+  });
+
+  it("pass a strict check if they are healthy, however many", async () => {
+    const lua = `for n = 1, 10500 do redis.call("set", "order:" .. n, '{"id":' .. n .. '}') end`;
+    const { code, stdout, stderr } = await runMain(toLuaArguments(lua, ["--check", "--strict"]));
+    assert.equal(code, EXIT.complete, stderr);
+    assert.match(stdout, /10,500 added/);
+  });
+
+  it("fit in a log with hundreds of groups and findings, long values and a small deletion", async () => {
+    const lua = `
+      redis.call("del", "cart:1")
+      for group = 0, 449 do for n = 1, group == 0 and 2000 or 2 do
+        local name = string.char(97 + group % 26, 97 + math.floor(group / 26)) .. "x:" .. n
+        redis.call("set", name, group < 15 and "[object Object]" or string.rep("long ", 400))
+      end end`;
+    const { code, stdout } = await runMain(toLuaArguments(lua));
+    const lines = stdout.split("\n");
+    assert.equal(code, EXIT.complete);
+    assert.ok(lines.length < 100 && lines.every(({ length }) => length < 500), stdout);
+    assert.match(stdout, /^… and: 3 more undecodable$/m);
+    assert.match(stdout, /cart:\/ {2}1 deleted$/m);
+    assert.match(stdout, /^… and 862 changes in 431 more groups$/m);
   });
 
   it("fail a check even if the reader leaves after the first", async () => {

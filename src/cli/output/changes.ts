@@ -11,7 +11,7 @@ import type { ChangesSummary } from "../../observer/operations/call";
 import { exactJson } from "../../observer/operations/exact-json";
 import { printNote, printWarning } from "./messages";
 import { formatLabeled, formatParagraph } from "./table";
-import { type Channel, SEVERITY_STYLES, type Terminal } from "./terminal";
+import { type Channel, SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
 import { truncate } from "./text-width";
 import { formatAmount } from "./values";
 
@@ -24,6 +24,28 @@ const MAX_QUEUE_VALUE = 4_000;
 export const LINES_PER_WRITE = 200;
 /** Limits of what is sorted together. A longer list consists of several sorted runs. */
 const [MAX_SORTED_CHANGES, MAX_SORTED_LENGTH] = [20_000, 8_000_000];
+
+/** How much of a list or a text is printed. */
+export interface Layout {
+  /** Max lines below a change or a finding. */
+  readonly maxDetails: number;
+  /** Max lines of one label, such as "consumed:". */
+  readonly maxRemarks: number;
+  /** Max columns of a line with a value. */
+  readonly valueWidth: number;
+  /** Max columns of an address or a sentence. */
+  readonly textWidth: number;
+}
+
+const ALL = Number.POSITIVE_INFINITY;
+
+/** A pipe gets everything. */
+const getFullLayout = ({ isTerminal, width }: Channel): Layout => ({
+  maxDetails: isTerminal ? MAX_DETAILS : ALL,
+  maxRemarks: ALL,
+  valueWidth: width,
+  textWidth: ALL,
+});
 
 export function printChanges(result: ApiChanges<string>, terminal: Terminal): void {
   const table = new ChangeTable(result, terminal);
@@ -54,7 +76,7 @@ export class ChangeTable {
         this.hasFolded = true;
         continue;
       }
-      const lines = formatChange(change, this.terminal.out).join("\n");
+      const lines = formatChange(change, this.terminal.out, getFullLayout(this.terminal.out)).join("\n");
       this.length += lines.length;
       if (this.rows.push({ uri, isCulprit, lines }) === MAX_SORTED_CHANGES || this.length > MAX_SORTED_LENGTH)
         this.printRows();
@@ -76,36 +98,45 @@ export class ChangeTable {
 
 /** The lines above the changes. */
 export function* formatSummary(summary: ChangesSummary<string>, out: Channel): Iterable<string> {
-  const { total, findings, warnings, consumed, jobQueues, groups } = summary;
-  const hasTwin = (id: string, name: string) => jobQueues.some((other) => other.name === name && other.id !== id);
-  for (const finding of findings) yield* formatFinding(finding.rule, finding, out);
-  for (const finding of warnings) yield* formatFinding(`${finding.rule} (warning)`, finding, out);
-  for (const finding of listPrevious(summary)) yield* formatPrevious(finding, out);
-  yield* [
-    ...groups
-      .flatMap(({ unusual = [] }) => unusual)
-      .flatMap(({ text, count, example }) =>
-        formatLabeled("unusual:", "dim", `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`, out),
-      ),
-    ...consumed.flatMap(({ text }) => formatLabeled("consumed:", "dim", text, out)),
-    ...jobQueues.flatMap(({ text, id, library, name, changes: keys }) =>
-      formatLabeled(
-        "jobs:",
-        "dim",
-        name === undefined && !keys
-          ? text
-          : `${text} (${name === undefined ? "" : `${hasTwin(id, name) ? id : library}, `}${formatAmount(keys, "key")})`,
-        out,
-      ),
-    ),
-    ...limitDetails(
-      total > MAX_DETAILS ? groups.filter(({ jobQueue }) => jobQueue === undefined).map(formatGroup) : [],
-      out,
-    ),
-  ];
+  const { total, groups } = summary;
+  const layout = getFullLayout(out);
+  for (const finding of listFindings(summary)) {
+    yield* formatFinding(finding, out, layout);
+    if (finding.isBrief) yield "";
+  }
+  yield* formatRemarks(summary, out, layout);
+  if (total > MAX_DETAILS)
+    yield* limitLines(groups.filter(({ jobQueue }) => jobQueue === undefined).map(formatGroup), layout.maxDetails);
 }
 
-function printTotals(summary: ChangesSummary<string>, complete: boolean, hasFolded: boolean, terminal: Terminal): void {
+/** The labeled lines that are no findings. */
+export function formatRemarks(summary: ChangesSummary<string>, out: Channel, layout: Layout): readonly string[] {
+  const { consumed, jobQueues, groups } = summary;
+  const hasTwin = (id: string, name: string) => jobQueues.some((other) => other.name === name && other.id !== id);
+  const remarks = {
+    unusual: groups
+      .flatMap(({ unusual = [] }) => unusual)
+      .map(({ text, count, example }) => `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`),
+    consumed: consumed.map(({ text }) => text),
+    jobs: jobQueues.map(({ text, id, library, name, changes: keys }) =>
+      name === undefined && !keys
+        ? text
+        : `${text} (${name === undefined ? "" : `${hasTwin(id, name) ? id : library}, `}${formatAmount(keys, "key")})`,
+    ),
+  };
+  return Object.entries(remarks).flatMap(([label, lines]) =>
+    limitLines(lines, layout.maxRemarks).flatMap((line) =>
+      formatLabeled(`${label}:`, "dim", truncate(line, layout.textWidth), out),
+    ),
+  );
+}
+
+export function printTotals(
+  summary: ChangesSummary<string>,
+  complete: boolean,
+  hasFolded: boolean,
+  terminal: Terminal,
+): void {
   const { total, findings, warnings, ignored, checked } = summary;
   const left = listPrevious(summary).filter(({ status }) => status === "stillThere").length;
   const counts = [
@@ -141,10 +172,29 @@ export function printFindingNotes(
 const listPrevious = ({ previous }: ChangesSummary<string>): readonly ApiPreviousFinding<string>[] =>
   previous.filter(({ repeated }) => !repeated);
 
-function formatPrevious(finding: ApiPreviousFinding<string>, out: Channel): Iterable<string> {
-  const label = `${finding.rule} (earlier run, ${STATUSES[finding.status]})`;
-  if (finding.status === "stillThere") return formatFinding(label, finding, out);
-  return [...formatLabeled(`${label}:`, "dim", finding.text, out), ""];
+interface ListedFinding {
+  readonly finding: ApiChangeWarning<string>;
+  readonly label: string;
+  readonly style: Style;
+  /** true: only its sentence is printed. */
+  readonly isBrief?: boolean;
+}
+
+/** The findings, the warnings, and those of earlier runs. */
+export function listFindings(summary: ChangesSummary<string>): readonly ListedFinding[] {
+  const list = (finding: ApiChangeWarning<string>, remark?: string): ListedFinding => ({
+    finding,
+    label: remark ? `${finding.rule} (${remark})` : finding.rule,
+    style: SEVERITY_STYLES[finding.severity],
+  });
+  return [
+    ...summary.findings.map((finding) => list(finding)),
+    ...summary.warnings.map((finding) => list(finding, "warning")),
+    ...listPrevious(summary).map((finding): ListedFinding => {
+      const listed = list(finding, `earlier run, ${STATUSES[finding.status]}`);
+      return finding.status === "stillThere" ? listed : { ...listed, style: "dim", isBrief: true };
+    }),
+  ];
 }
 
 function formatGroup(group: ApiChangeGroup<string>): string {
@@ -152,15 +202,21 @@ function formatGroup(group: ApiChangeGroup<string>): string {
   return `total: ${counts.join(", ")} in ${shown(group.uri)}`;
 }
 
-function* formatFinding(label: string, finding: ApiChangeWarning<string>, out: Channel): Iterable<string> {
-  const { severity, subject, text, fix, uris } = finding;
-  yield* formatLabeled(`${label}:`, SEVERITY_STYLES[severity], text, out);
-  for (const line of [fix, `Subject: ${shown(subject)}`].concat(limitDetails(uris, out)))
-    yield* formatParagraph(line, 2, out, "dim");
+export function* formatFinding(
+  { finding, label, style, isBrief }: ListedFinding,
+  out: Channel,
+  { maxDetails, textWidth }: Layout,
+): Iterable<string> {
+  yield* formatLabeled(`${label}:`, style, truncate(finding.text, textWidth), out);
+  if (isBrief) return;
+  const { subject, fix, uris } = finding;
+  for (const line of [fix, `Subject: ${shown(subject)}`].concat(limitLines(uris, maxDetails)))
+    yield* formatParagraph(truncate(line, textWidth), 2, out, "dim");
   yield "";
 }
 
-function formatChange(change: ApiChange<string>, out: Channel): readonly string[] {
+export function formatChange(change: ApiChange<string>, out: Channel, layout: Layout): readonly string[] {
+  const { maxDetails, valueWidth, textWidth } = layout;
   const { uri, kind, before, after, note, expired, valueOmitted, ttlAfterMs } = change;
   const ttl = !note && ttlAfterMs && `TTL ${render(duration(ttlAfterMs), english())}`;
   const [mark, style] = MARKS[kind];
@@ -169,7 +225,7 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
       ? (change.fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
       : [before, after].flatMap((value) => (value === undefined ? [] : exactJson(value)));
   const isFolded = change.jobQueue !== undefined && all.reduce((sum, { length }) => sum + length, 0) > MAX_QUEUE_VALUE;
-  const values = isFolded && !out.isTerminal ? [] : all;
+  const values = isFolded && valueWidth === ALL ? [] : all;
   const remarks = [
     expired && "expired",
     note,
@@ -180,10 +236,10 @@ function formatChange(change: ApiChange<string>, out: Channel): readonly string[
     .filter(Boolean)
     .join(" · ");
   return [
-    `${out.paint(style, `${mark} ${shown(uri)}`)}${remarks && `  ${out.paint("dim", shown(remarks))}`}`,
+    `${out.paint(style, `${mark} ${truncate(shown(uri), textWidth)}`)}${remarks && `  ${out.paint("dim", truncate(shown(remarks), textWidth))}`}`,
     ...[values, formatLines(change)]
-      .flatMap((lines) => limitDetails(lines, out))
-      .map((line) => `    ${truncate(shown(line), out.width - 4)}`),
+      .flatMap((lines) => limitLines(lines, maxDetails))
+      .map((line) => `    ${truncate(shown(line), valueWidth - 4)}`),
   ];
 }
 
@@ -202,7 +258,5 @@ function formatDifference({ path, before, after }: FieldChange<unknown>): readon
   return from === to ? [] : [`${path && `${path}: `}${from} → ${to}`];
 }
 
-const limitDetails = (lines: readonly string[], out: Channel): readonly string[] =>
-  out.isTerminal && lines.length > MAX_DETAILS
-    ? [...lines.slice(0, MAX_DETAILS - 1), `… and ${lines.length - MAX_DETAILS + 1} more`]
-    : lines;
+const limitLines = (lines: readonly string[], max: number): readonly string[] =>
+  lines.length > max ? [...lines.slice(0, max - 1), `… and ${lines.length - max + 1} more`] : lines;

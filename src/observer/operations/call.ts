@@ -1,4 +1,4 @@
-import type { ApiChange, ApiChanges, ApiCount } from "../../api";
+import type { ApiChange, ApiChangeGroup, ApiChanges, ApiCount } from "../../api";
 import type { Address, UriParts } from "../../core/address";
 import type { TakeBytes } from "../../core/contract/system";
 import type { Decoded } from "../../core/decoded";
@@ -44,6 +44,8 @@ export interface FrontEnd<Link> {
   takeChanges?(changes: readonly ApiChange<Link>[], summary: ChangesSummary<Link>): Promise<void>;
   /** The same for the groups of `count`, without empty parts. */
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
+  /** If set, `changes` passes a long report to it instead of `takeChanges`, and returns neither changes nor a cursor. */
+  takeAbridged?(abridged: AbridgedChanges<Link>, summary: ChangesSummary<Link>): Promise<void>;
   /** Called as soon as it is known that a mark, a comparison or a count reaches its limit. The work continues. */
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */
@@ -58,6 +60,14 @@ export interface FrontEnd<Link> {
 
 /** The members of a report that are the same on each of its pages. */
 export type ChangesSummary<Link> = Omit<ApiChanges<Link>, "changes" | "complete" | "coverage">;
+
+/** What stands for the changes of a long report. */
+export interface AbridgedChanges<Link> {
+  readonly groups: readonly { readonly group: ApiChangeGroup<Link>; readonly examples: readonly ApiChange<Link>[] }[];
+  /** The number of the remaining groups and of their changes, without job queues. */
+  readonly otherGroups: number;
+  readonly otherChanges: number;
+}
 
 export const listenForLimit = ({ frontEnd: { onLimit }, render }: Pick<Call, "frontEnd" | "render">) =>
   onLimit && ((notice: Text) => onLimit(render(notice)));

@@ -9,6 +9,7 @@ import { Failure } from "../../core/failure";
 import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { MAX_CHANGES } from "../../features/changes/copy";
+import { isLong } from "../../features/changes/examples";
 import { judgeReport } from "../../features/changes/judge";
 import { narrowReport } from "../../features/changes/narrow";
 import { cacheDecoders } from "../changes/change-values";
@@ -18,6 +19,7 @@ import { takeMark } from "../changes/take-mark";
 import type { Observer } from "../observer";
 import { type Call, listenForLimit } from "./call";
 import { apiCoverage } from "./completeness";
+import { exportAbridged } from "./export-abridged";
 import { exportChange } from "./export-change";
 import { exportSummary, type SummarizedReport, summarizeReport } from "./export-summary";
 import { InvalidOption } from "./input";
@@ -108,12 +110,13 @@ export async function changes<Link>(
     cursor === undefined
       ? { number: ++kept.comparisons, report: await compare(call, taken, options), first: 0 }
       : resume(kept, id, cursor);
-  const hasMore = first + limit < report.changes.length;
+  const isAbridged = frontEnd.takeAbridged !== undefined && isLong(report, report.grouped);
+  const hasMore = !isAbridged && first + limit < report.changes.length;
   if (hasMore) kept.reports.set(`${id} ${number}`, report);
   const page: ApiChange<Link>[] = [];
   const gaps: Gap[] = [];
   const slice = new TimeSlice();
-  const listed = report.changes.slice(first, first + limit);
+  const listed = isAbridged ? [] : report.changes.slice(first, first + limit);
   await screen?.prepare(
     listed.map(({ address }) => address),
     signal,
@@ -139,7 +142,8 @@ export async function changes<Link>(
     gaps.push(...mergeGaps(gaps.splice(0)));
     await frontEnd.takeChanges(page.splice(0), summary);
   }
-  await frontEnd.takeChanges?.(page.splice(0), summary);
+  if (isAbridged) await frontEnd.takeAbridged?.(await exportAbridged(call, report, context), summary);
+  else await frontEnd.takeChanges?.(page.splice(0), summary);
   const coverage = coverageOf(report.coverage.read, ...report.coverage.gaps, ...mergeGaps(gaps));
   return {
     changes: page,

@@ -139,7 +139,7 @@ function exportFinding<Link>(
   };
 }
 
-function exportGroup<Link>(
+export function exportGroup<Link>(
   { frontEnd, render }: Call<Link>,
   group: ChangeGroup,
   hints: ReportHints["hints"],

@@ -1,0 +1,80 @@
+// Chooses the groups and the changes that stand for a report that is too long to read.
+
+import { type Change, cacheByTopic } from "./change";
+import { type ChangeGroup, type GroupedReport, getListedKind } from "./groups";
+import type { JudgedReport } from "./judge";
+import { toPattern } from "./names";
+
+/** A report with a longer list than this is abridged. */
+export const MAX_UNABRIDGED = 100;
+const MAX_GROUPS = 20;
+/** Limits of the examples of a report, and of one group. */
+const [MAX_EXAMPLES, MAX_OF_GROUP] = [12, 3];
+const STEP = 1_000;
+
+export interface GroupExamples {
+  readonly group: ChangeGroup;
+  /** Those with findings come first. It is empty if other groups have used up the examples. */
+  readonly examples: readonly Change[];
+}
+
+/** The keys of job queues do not count, since one line stands for them. */
+export function isLong({ findings, previous, consumed, queues }: JudgedReport, { groups }: GroupedReport): boolean {
+  const rows = groups.reduce((sum, { queue, changes }) => sum + (queue ? 0 : changes.length), 0);
+  const lists = [findings, previous, consumed, queues, ...[...findings, ...previous].map(({ items }) => items)];
+  return rows > MAX_UNABRIDGED || lists.some(({ length }) => length > MAX_UNABRIDGED);
+}
+
+/**
+ * The groups with findings come first, and then the largest. A deletion is rarely meant to be overlooked, so a small
+ * group that has one displaces a larger one. Run it with `inSlices`.
+ * @param unusual one change of each hint
+ */
+export function* chooseExamples(
+  { groups, flagged }: GroupedReport,
+  unusual: ReadonlySet<Change>,
+): Generator<void, GroupExamples[]> {
+  const suspects = new Set<ChangeGroup>();
+  for (const [at, group] of flagged.size ? groups.entries() : []) {
+    if (at % STEP === 0 || group.changes.length > STEP) yield;
+    if (group.changes.some((change) => flagged.has(change))) suspects.add(group);
+  }
+  const others = groups.filter((group) => !group.queue && !suspects.has(group));
+  const deletions = others.filter(({ counts }) => counts.deleted).slice(0, MAX_GROUPS / 4);
+  const ranked = new Set([...[...suspects].slice(0, MAX_GROUPS), ...deletions, ...others.slice(0, MAX_GROUPS)]);
+  const kept = new Set([...ranked].slice(0, MAX_GROUPS));
+  const listed = [...suspects, ...others].filter((group) => kept.has(group));
+  const share = Math.max(1, Math.min(MAX_OF_GROUP, Math.floor(MAX_EXAMPLES / listed.length)));
+  const chosen: GroupExamples[] = [];
+  for (const [at, group] of listed.entries())
+    chosen.push({ group, examples: at < MAX_EXAMPLES ? yield* chooseInGroup(group, share, flagged, unusual) : [] });
+  return chosen;
+}
+
+/** Prefers one change of each finding, then unusual ones, and then one of each kind and name pattern. */
+function* chooseInGroup(
+  { changes, queue }: ChangeGroup,
+  wanted: number,
+  flagged: GroupedReport["flagged"],
+  unusual: ReadonlySet<Change>,
+): Generator<void, Change[]> {
+  const [culprits, sorts] = [new Map<unknown, Change>(), new Map<string, Change>()];
+  const hinted: Change[] = [];
+  const findPattern = cacheByTopic(({ name }) => toPattern(name));
+  for (const [at, change] of changes.entries()) {
+    if (at % STEP === 0) yield;
+    const [finding] = flagged.get(change) ?? [];
+    if (finding) culprits.set(finding, culprits.get(finding) ?? change);
+    else if (unusual.has(change)) hinted.push(change);
+    else {
+      const kind = getListedKind(change);
+      // Each kind is looked for to the end, since the deletions come last.
+      const sort = sorts.has(kind) && sorts.size < wanted ? `${kind} ${findPattern(change)}` : kind;
+      const first = sorts.get(kind);
+      if (!sorts.has(sort) && (!first || findPattern(first) !== findPattern(change))) sorts.set(sort, change);
+    }
+  }
+  const kinds = [...sorts].sort(([one], [other]) => Number(one.includes(" ")) - Number(other.includes(" ")));
+  const ordinary = queue ? [] : [...hinted, ...kinds.map(([, change]) => change), ...changes.slice(0, wanted)];
+  return [...new Set([...culprits.values(), ...ordinary])].slice(0, wanted);
+}
