@@ -680,6 +680,10 @@ export interface ApiChange<Link = Uri> {
   readonly ttlAfterMs?: number | null;
   /** The fields and list elements that differ, if the value has such parts. A side is absent if it lacks that part. */
   readonly fields?: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
+  /** Of a changed sorted set: the members that differ, with their scores. A side is absent if it lacks the member. */
+  readonly scores?: readonly { readonly member: unknown; readonly before?: unknown; readonly after?: unknown }[];
+  /** true: the record has no value, unlike one whose value decodes to `null`. */
+  readonly tombstone?: boolean;
   /** The content of a small text file, where a trace is allowed. A large file has only `appended`. Not for agents. */
   readonly text?: { readonly before?: string; readonly after?: string; readonly appended?: string };
   /** The `id` of the entry in `jobQueues` whose bookkeeping this key is. */

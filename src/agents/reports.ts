@@ -231,7 +231,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   // What differs in a large value is known without the pages that the value fills.
   const differences = page
     .filter(({ fields }, at) => fields && (lines[at]?.length ?? 0) > MAX_CHANGE_LENGTH)
-    .map(({ uri, fields }) => dataLine("differs", { uri, fields }))
+    .map(({ uri, fields, scores }) => dataLine("differs", { uri, fields, scores }))
     .filter(({ length }) => length <= MAX_CHANGE_LENGTH);
   return buildReport(
     { id: options.id, within: options.within, findings: findings.length, warnings: warnings.length, ...result, folded },

@@ -91,6 +91,22 @@ describe("the report of a run, for programs and agents", () => {
     assert.doesNotMatch(line, /staff:3/);
   });
 
+  it("names the member of a sorted set beside the released fields, within the mask", async () => {
+    const other = writer(server, 2);
+    const secret = JSON.stringify({ id: 1, salary: "canary" });
+    await other.zadd("z", 1, "a", 2, "b", 5, secret);
+    const mark = await createApi(observer, TEXT_ADDRESSES).mark("cluster://shop/redis/2");
+    await other.zadd("z", 3, "a");
+    const [moved] = (await createApi(observer, TEXT_ADDRESSES).changes(mark.id)).changes;
+    assert.deepEqual(moved?.fields, [{ path: "[1].score", before: 1, after: 3 }]);
+    assert.deepEqual(moved?.scores, [{ member: "a", before: 1, after: 3 }]);
+    await other.zadd("z", 6, secret);
+    other.disconnect();
+    const answer = await ask({ id: mark.id, brief: true });
+    assert.match(answer, /"scores":\[\{"member":"a","before":1,"after":3\},\{"member":.*"before":5,"after":6\}\]/);
+    assert.doesNotMatch(answer, /canary/);
+  });
+
   it("tells an agent the field or error of a warning, unless that is masked", async () => {
     const other = writer(server, 1);
     await other.set("user:1", JSON.stringify({ age: 30 }));

@@ -100,6 +100,18 @@ describe("changes that are printed in several parts", () => {
     assert.match(stdout, /^… and 862 changes in 431 more groups$/m);
   });
 
+  it("name the members of a sorted set, and the type of an unusual key", async () => {
+    await client.zadd("z", 1, "a", 2, "b");
+    const { stdout } = await runMain(
+      toLuaArguments(`
+        redis.call("zadd", "z", 3, "a", 4, "b")
+        for _, name in ipairs({"a", "b", "c", "d"}) do redis.call("zadd", "chat:room:1:" .. name, 1, "a") end
+        redis.call("hset", "chat:room:1", "a", 1)`),
+    );
+    assert.match(stdout, /\/z\n {4}\["a"\]\.score: 1 → 3\n {4}\["b"\]\.score: 2 → 4\n$/);
+    assert.match(stdout, /^unusual: type: hash, but zset in 4 others \(\S+chat:room:1\)$/m);
+  });
+
   it("fail a check even if the reader leaves after the first", async () => {
     const closed = new AbortController();
     const stdout = new Writable({

@@ -7,6 +7,7 @@ import { diffValues } from "../../features/changes/fields";
 import { splitLines } from "../../features/changes/file-change";
 import { LISTED_KINDS } from "../../features/changes/groups";
 import { describeChecked } from "../../features/changes/judge";
+import { formatScorePath } from "../../features/changes/scores";
 import type { ChangesSummary } from "../../observer/operations/call";
 import { exactJson } from "../../observer/operations/exact-json";
 import { printNote, printWarning } from "./messages";
@@ -220,14 +221,18 @@ export function formatChange(change: ApiChange<string>, out: Channel, layout: La
   const { uri, kind, before, after, note, expired, valueOmitted, ttlAfterMs } = change;
   const ttl = !note && ttlAfterMs && `TTL ${render(duration(ttlAfterMs), english())}`;
   const [mark, style] = MARKS[kind];
+  const fields =
+    change.scores?.map(({ member, ...sides }) => ({ path: formatScorePath(exactJson(member)), ...sides })) ??
+    change.fields;
   const all =
-    change.fields || (before !== undefined && after !== undefined)
-      ? (change.fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
+    fields || (before !== undefined && after !== undefined)
+      ? (fields ?? [{ path: "", before, after }]).flatMap(formatDifference)
       : [before, after].flatMap((value) => (value === undefined ? [] : exactJson(value)));
   const isFolded = change.jobQueue !== undefined && all.reduce((sum, { length }) => sum + length, 0) > MAX_QUEUE_VALUE;
   const values = isFolded && valueWidth === ALL ? [] : all;
   const remarks = [
     expired && "expired",
+    change.tombstone && "tombstone",
     note,
     ttl,
     valueOmitted && "value not read or not kept",

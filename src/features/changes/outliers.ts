@@ -1,7 +1,7 @@
 // The few items of a group that differ from the rest. Unlike a finding, an outlier is no claim that something is wrong.
 
-import { getOrCreate, groupBy } from "../../core/group-by";
-import { type Text, text } from "../../core/text";
+import { getOrCreate, groupBy, largestGroup } from "../../core/group-by";
+import { type Text, text, verbatim } from "../../core/text";
 import { describeContrast, type FieldType, TYPE_TITLES } from "./field-types";
 import type { Field } from "./fields";
 import { findPlaceholder } from "./placeholders";
@@ -9,6 +9,9 @@ import { findPlaceholder } from "./placeholders";
 export interface Sample {
   readonly name: string;
   readonly fields: readonly Field[];
+  /** As in `ItemState`. */
+  readonly type?: string;
+  readonly isTombstone?: boolean;
 }
 
 export interface Outlier {
@@ -32,13 +35,64 @@ const MIN_GAP = 20;
 
 const isFew = (some: number, all: number): boolean => some > 0 && some * 5 <= all;
 
-/** Finds fields that a few items lack, or hold with another type, sign or order of magnitude. */
+const TOMBSTONE = text("a tombstone");
+/** What a program writes if it serializes the value of a tombstone. */
+const NULL_AS_TEXT = text("the text “null”");
+
+/** Finds the few items of another kind, and fields that a few lack, or hold with another type, sign or order of magnitude. */
 export function findOutliers(all: readonly Sample[]): Outlier[] {
-  // A plain value among objects is named once, not for each field that it lacks.
-  const plain = all.filter(isPlain).map(({ name, fields }) => ({ name, value: fields.find(([path]) => !path)?.[1] }));
-  if (!plain[0] || !isFew(plain.length, all.length)) return compareFields(all);
-  const reason = describeContrast(text("a simple value"), TYPE_TITLES.object, all.length - plain.length);
-  return [...toOutlier("", plain, reason), ...compareFields(all.filter((one) => !isPlain(one)))];
+  // An item of another kind is named once, not for each field that it lacks.
+  const values = all.filter(({ isTombstone }) => !isTombstone);
+  const [ofType, rareTypes] = setApart(values, ({ type }) => type);
+  const [ofForm, rareForms] = setApart(ofType, isPlain);
+  const usual = largestGroup(ofForm, getForm);
+  const [model] = usual;
+  if (!model) return [];
+  const contrast = (odd: Text) => describeContrast(odd, TYPE_TITLES[getForm(model)], usual.length);
+  const tombstones = all.filter(({ isTombstone }) => isTombstone).map(({ name }) => ({ name }));
+  const describeType = ([odd]: readonly Sample[]) =>
+    text(
+      "{0}: {1}",
+      text("type"),
+      describeContrast(verbatim(odd?.type ?? ""), verbatim(model.type ?? ""), ofType.length),
+    );
+  return [
+    ...toOutlier("", isFew(tombstones.length, all.length) ? tombstones : [], contrast(TOMBSTONE)),
+    ...[...groupBy(rareTypes, ({ type }) => type).values()].flatMap((same) =>
+      toOutlier(
+        "",
+        same.map(({ name }) => ({ name })),
+        describeType(same),
+      ),
+    ),
+    ...[...groupBy(rareForms, getForm)].flatMap(([form, same]) =>
+      toOutlier(
+        "",
+        same.map((one) => ({ name: one.name, value: getPlainValue(one) })),
+        contrast(same.every((one) => getPlainValue(one) === '"null"') ? NULL_AS_TEXT : TYPE_TITLES[form]),
+      ),
+    ),
+    ...compareFields(ofForm),
+  ];
+}
+
+/** Splits off the samples that differ from the most frequent kind, if they are few. */
+function setApart(
+  all: readonly Sample[],
+  getKind: (sample: Sample) => unknown,
+): [readonly Sample[], readonly Sample[]] {
+  const usual = largestGroup(all, getKind);
+  if (!usual[0] || !isFew(all.length - usual.length, all.length)) return [all, []];
+  const kind = getKind(usual[0]);
+  return [usual, all.filter((one) => getKind(one) !== kind)];
+}
+
+const getPlainValue = ({ fields }: Sample): string | undefined => fields.find(([path]) => !path)?.[1];
+
+/** The type of a whole value. */
+function getForm(sample: Sample): FieldType {
+  const value = getPlainValue(sample);
+  return value === undefined ? "object" : value === "{}" ? "empty" : getType(value);
 }
 
 const toOutlier = (path: string, few: readonly Entry[], reason: Text): Outlier[] =>

@@ -86,7 +86,9 @@ export async function examineChanges(
     const fields = listAllFields(after).map(([path, value]) => [path, shortenValue(value)] as const);
     fieldCount += fields.length;
     bytes += change.after?.value?.length ?? change.after?.size ?? 0;
-    values.push({ name, fields });
+    // A mask that hides the value also hides that there is none.
+    const isTombstone = after.value === null && change.record?.isTombstone;
+    values.push({ name, fields, type: change.after?.type, isTombstone });
   }
   const toHint = ({ names, reason }: Outlier, field: Text | string, example: Text | undefined): Hint => ({
     changes: names.flatMap((index) => changes[Number(index)] ?? []),

@@ -7,6 +7,7 @@ import { english, render } from "../../core/text";
 import type { Side } from "../../features/changes/change";
 import { diffValues, mapSides } from "../../features/changes/fields";
 import type { FileChange } from "../../features/changes/file-change";
+import { diffScores } from "../../features/changes/scores";
 import { WITHHELD } from "../../features/masking/mask";
 import { PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import type { Decoders } from "../changes/change-values";
@@ -72,6 +73,15 @@ export async function exportChange<Link>(
   // An agent reads a file with `read`, which masks it by its columns.
   if (change.text && !mask) exported.text = change.text;
   if (hasFields) exported.fields = fields.map((field) => mapSides(field, (value) => toPlain(value)));
+  const scores = before && after && diffScores(change, before.content.value, after.content.value);
+  if (scores?.length)
+    exported.scores = scores.map((score) => ({
+      member: toPlain(score.member),
+      ...(score.before !== undefined && { before: toPlain(score.before) }),
+      ...(score.after !== undefined && { after: toPlain(score.after) }),
+    }));
+  // A mask that hides the value also hides that there is none.
+  if (after?.content.value === null && change.record?.isTombstone) exported.tombstone = true;
   return exported;
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { english, render } from "../../../src/core/text";
-import { findOutliers } from "../../../src/features/changes/outliers";
+import { findOutliers, type Sample } from "../../../src/features/changes/outliers";
 
 /** @param values of the field `f`; undefined: an item without it */
 const find = (...values: (string | undefined)[]) =>
@@ -36,6 +36,25 @@ describe("the outliers of a group", () => {
       findOutliers([...objects, { name: "seq", fields: [["", "9"]] }]).map(({ path, names }) => [path, names]),
       [["", ["seq"]]],
     );
+  });
+
+  it("say how an item of another kind differs", () => {
+    const object: Omit<Sample, "name"> = { fields: [["a", "1"]] };
+    const plain = (value: string): Omit<Sample, "name"> => ({ fields: [["", value]] });
+    const tombstone = { ...plain("null"), isTombstone: true };
+    const explain = (usual: typeof object, ...odd: (typeof object)[]) =>
+      findOutliers([...Array(8).fill(usual), ...odd].map((one, at) => ({ ...one, name: `${at}` }))).map(({ reason }) =>
+        render(reason, english()),
+      );
+    assert.deepEqual(explain(object, tombstone, plain("null")), [
+      "a tombstone, but an object in 8 others",
+      "null, but an object in 8 others",
+    ]);
+    assert.deepEqual(explain(tombstone, object), []);
+    assert.deepEqual(explain(plain("[1]"), object), ["an object, but a list in 8 others"]);
+    assert.deepEqual(explain({ ...plain("[1]"), type: "zset" }, { ...object, type: "hash" }), [
+      "type: hash, but zset in 8 others",
+    ]);
   });
 
   it("have a reason, and the names of all their items", () => {

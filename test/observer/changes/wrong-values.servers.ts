@@ -151,13 +151,32 @@ describe("the warnings about wrong values", () => {
       }),
     }));
     const mark = await observer.api.mark(`cluster://p/kafka/topics/${topic}`);
-    for (const some of chunks(records, 3_000)) await tools.produce(topic, some);
+    for (const some of chunks(records, 3_000)) await tools.produce(topic, [...some]);
     const { warnings, unchecked } = await observer.api.changes(mark.id, { limit: 1 });
     assert.deepEqual(unchecked, []);
     assert.deepEqual(warnings.map(({ rule, uris }) => `${rule} ${uris.length}`).sort(), [
       "changed-shape 2",
       "duplicate-record 1",
     ]);
+  });
+
+  it("tells a tombstone from the text null", async () => {
+    const topic = await createTopic("deletions");
+    const mark = await observer.api.mark(`cluster://p/kafka/topics/${topic}`);
+    const values = [...times(8, (id) => JSON.stringify({ id: id + 1 })), null, "null"];
+    await tools.produce(
+      topic,
+      values.map((value, at) => ({ key: `k${at}`, value, partition: 0 })),
+    );
+    const { changes, groups } = await observer.api.changes(mark.id);
+    assert.deepEqual(
+      changes.slice(8).map(({ tombstone }) => tombstone),
+      [true, undefined],
+    );
+    assert.deepEqual(
+      groups[0]?.unusual?.map(({ text }) => text),
+      ["a tombstone, but an object in 8 others", "the text “null”, but an object in 8 others"],
+    );
   });
 
   it("compares records with those before the mark, run after run", async () => {

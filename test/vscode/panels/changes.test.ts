@@ -100,6 +100,25 @@ describe("the Changes panel", () => {
   const paid = createChange("cart:1", '{"status":"NEW","n":1}', '{"status":"PAID","n":1}');
   const run = [...createOrders(301), expired, paid, lock];
 
+  it("names the members of a sorted set, and tells a tombstone from null", async () => {
+    const toState = (scores: object) => ({
+      type: "zset",
+      value: Buffer.from(JSON.stringify(Object.entries(scores).map(([member, score]) => ({ member, score })))),
+    });
+    const sides = { before: toState({ a: 1, b: 2, c: 0 }), after: toState({ a: 3, b: 4, d: 5 }) };
+    const record = { topic: "t", partition: 0, offset: 0n, isTombstone: true, isUncommitted: false };
+    await openPanel([
+      createChange("z:1", "1", "2", sides),
+      createChange("z:2", undefined, "null", { record }),
+      createChange("z:3", undefined, "null"),
+    ]).shows([
+      "z: | +2 ~1 | redis › db0",
+      "1 | changed | [a].score: 1 → 3, [b].score: 2 → 4, + [d].score: 5, − [c].score: 0",
+      "2 | added | tombstone",
+      "3 | added | null",
+    ]);
+  });
+
   it("shows the groups with findings first, and the first rows of each", async () => {
     const { table, shows } = openPanel(run, { found: [finding] });
     await shows([

@@ -2,9 +2,10 @@ import { clip, shown } from "../../../core/bytes";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import type { Change, Side } from "../../../features/changes/change";
 import type { Consumption } from "../../../features/changes/consumption";
-import { diffFields, type FieldSummary } from "../../../features/changes/fields";
+import type { FieldSummary } from "../../../features/changes/fields";
 import { getListedKind } from "../../../features/changes/groups";
 import type { JudgedFinding } from "../../../features/changes/judge";
+import { diffSides } from "../../../features/changes/scores";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 import type { Hint } from "../../../observer/changes/hints";
@@ -58,7 +59,10 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
   };
   const facts = write.facts("facts", [
     [text("Kind"), text("{0} · {1}", KINDS[getListedKind(change)].word, formatLocation(change))],
-    [text("Type"), both((side) => change[side] && verbatim(change[side].type))],
+    [
+      text("Type"),
+      change.record?.isTombstone ? text("tombstone") : both((side) => change[side] && verbatim(change[side].type)),
+    ],
     [text("Size"), both((side) => (change[side]?.size === undefined ? undefined : size(change[side].size)))],
     [
       text("Expires In"),
@@ -80,7 +84,7 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
     title: formatName(change),
     sections: [
       { kind: "sentences", id: "notes", lines },
-      buildDifferences(values, write),
+      buildDifferences(change, values, write),
       facts,
       ...code("after", text("After")),
       ...code("before", text("Before")),
@@ -89,8 +93,8 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
   };
 }
 
-function buildDifferences({ before, after }: ChangeValues, write: TableWriter): Section {
-  const fields = hasValue(before) && hasValue(after) ? diffFields(before.value, after.value) : [];
+function buildDifferences(change: Change, { before, after }: ChangeValues, write: TableWriter): Section {
+  const fields = hasValue(before) && hasValue(after) ? diffSides(change, before.value, after.value) : [];
   const cell = (value: string | undefined) => (value === undefined ? write.muted() : clip(value, MAX_CELL_LENGTH));
   const rows = fields.slice(0, MAX_FIELD_ROWS).map((field, at) => ({
     id: `${at}`,

@@ -6,10 +6,11 @@ import { clip, shown } from "../../../core/bytes";
 import type { ItemState } from "../../../core/contract/changes";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
-import { diffFields, type Field, formatField, formatFieldChange } from "../../../features/changes/fields";
+import { type Field, formatField, formatFieldChange } from "../../../features/changes/fields";
 import { type ChangeGroup, type KindCounts, LISTED_KINDS, type ListedKind } from "../../../features/changes/groups";
 import { formatQueueName } from "../../../features/changes/queue-activity";
 import { roundDuration } from "../../../features/changes/round-duration";
+import { diffSides } from "../../../features/changes/scores";
 import { type ChangeValue, type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 import { type Hint, listAllFields } from "../../../observer/changes/hints";
 import type { TableWriter } from "../table-writer";
@@ -102,10 +103,18 @@ export function formatPreview(change: Change, { before, after }: ChangeValues): 
   if (missing && !hasValue(missing)) return missing.why;
   const [one, other] = [before, after].filter(hasValue);
   if (!one) return verbatim("");
+  if (change.record?.isTombstone) return describeTombstone(change, one);
   const parts = other
-    ? diffFields(one.value, other.value).slice(0, MAX_PREVIEW_FIELDS).map(formatFieldChange)
+    ? diffSides(change, one.value, other.value).slice(0, MAX_PREVIEW_FIELDS).map(formatFieldChange)
     : listPreviewed(change, one).slice(0, MAX_PREVIEW_FIELDS).map(formatField);
   return verbatim(clip(parts.join(", "), MAX_PREVIEW_LENGTH));
+}
+
+/** The value of a tombstone would look like the JSON `null`. */
+function describeTombstone(change: Change, value: ChangeValue): Text {
+  const rest = listPreviewed(change, value).filter(([path]) => path);
+  const fields = clip(rest.slice(0, MAX_PREVIEW_FIELDS).map(formatField).join(", "), MAX_PREVIEW_LENGTH);
+  return fields ? text("{0} · {1}", text("tombstone"), fields) : text("tombstone");
 }
 
 /** The name of a record's row has its key, so the preview leaves that out, and has a field that repeats it last. */
