@@ -13,7 +13,7 @@ import { runMain } from "./run-main";
 const COMMAND = new RegExp(`cluster-observer ((?:${Object.keys(COMMANDS).join("|")}) [^\`\\n]+)`, "g");
 /** The address of a Redis, or of a whole profile. */
 const READS_REDIS = /^\w+ '?(redis:\/\/localhost|cluster:\/\/\w+(\/redis| ))/;
-/** More changes than a table lists by default. */
+/** More changes than the first page of a report has. */
 const WRITE_KEYS = "for id = 1, 600 do redis.call('SET', 'visit:' .. id, 'seen', 'EX', 3600) end";
 
 function listExamples(): readonly string[] {
@@ -76,6 +76,8 @@ describe("the Redis examples of the README, the manual and --help", () => {
       if (example.startsWith("import")) writeFileSync(toArguments(example)[2] ?? "", "SET cart:8 new\n");
       const { code, stdout, stderr } = await runMain(toArguments(example), { environment: process.env });
       assert.equal(code, 0, stderr);
-      if (example.startsWith("changes")) assert.equal(new Set(stdout.match(/visit:\d+/g)).size, 600);
+      if (!example.startsWith("changes")) return;
+      assert.match(stdout, /600 added/);
+      if (example.includes("--limit all")) assert.equal(new Set(stdout.match(/visit:\d+/g)).size, 600);
     });
 });
