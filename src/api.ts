@@ -650,6 +650,8 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly totalGroups: number;
   readonly consumed: readonly ApiConsumption<Link>[];
   readonly jobQueues: readonly ApiQueueActivity<Link>[];
+  /** The commands that Redis has answered with an error, the most frequent first. Absent if they are unknown. */
+  readonly failedCommands?: readonly ApiFailedCommand<Link>[];
   /** The number of findings and warnings that the setting `clusterObserver.findings` leaves out. */
   readonly ignored: number;
   /** The rules that were applied to some changes. */
@@ -725,6 +727,20 @@ export interface ApiQueueActivity<Link = Uri> {
   /** The number of changed keys that it stands for. */
   readonly changes: number;
   /** Such as "invoices: 6 finished, 1 failed". */
+  readonly text: string;
+}
+
+/** Error responses since the mark, to any client and in any database of the server. They are no finding. */
+export interface ApiFailedCommand<Link = Uri> {
+  /** The connection. */
+  readonly uri: Link;
+  readonly command: string;
+  readonly count: number;
+  /** The codes that its errors may have had, such as `WRONGTYPE`; empty if they are unknown. */
+  readonly codes: readonly string[];
+  /** false: the count is a lower bound. */
+  readonly exact: boolean;
+  /** Such as "3 LPUSH commands failed (WRONGTYPE)". */
   readonly text: string;
 }
 

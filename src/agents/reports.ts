@@ -195,6 +195,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
     groups: allGroups,
     consumed,
     jobQueues,
+    failedCommands = [],
     unchecked,
     ...result
   } = await run("changes", options);
@@ -223,6 +224,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
         dataLine("previous", { status, rule, subject, text, uris: uris.slice(0, MAX_LEADING) }),
       ),
     ...toLines("unchecked", unchecked),
+    ...failedCommands.map((one) => dataLine("failedCommand", { ...one, by: "any client of the server" })),
     ...toLines("consumed", consumed),
     ...toLines("jobs", jobQueues),
     ...toLines("group", groups.slice(0, MAX_LEADING_GROUPS)),

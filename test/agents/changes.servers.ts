@@ -107,6 +107,16 @@ describe("the report of a run, for programs and agents", () => {
     assert.doesNotMatch(answer, /canary/);
   });
 
+  it("tells an agent which commands failed, without the code that a script made of a value", async () => {
+    const mark = await createApi(observer, TEXT_ADDRESSES).mark(DB);
+    await assert.rejects(redis.lpush("stats", "x"));
+    await assert.rejects(redis.eval("return redis.error_reply('CANARY is too much')", 0));
+    const answer = await ask({ id: mark.id, address: `${DB}/cart:/` });
+    assert.match(answer, /^failedCommand .*"1 LPUSH command failed \(WRONGTYPE\)"/m);
+    assert.match(answer, /^failedCommand .*"1 EVAL command failed"/m);
+    assert.doesNotMatch(answer, /canary/i);
+  });
+
   it("tells an agent the field or error of a warning, unless that is masked", async () => {
     const other = writer(server, 1);
     await other.set("user:1", JSON.stringify({ age: 30 }));

@@ -112,6 +112,13 @@ describe("changes that are printed in several parts", () => {
     assert.match(stdout, /^unusual: type: hash, but zset in 4 others \(\S+chat:room:1\)$/m);
   });
 
+  it("have a line for failed commands, which fails no check", async () => {
+    const lua = `for n = 1, 3 do redis.pcall("lpush", "cart:1", n) end`;
+    const { code, stdout } = await runMain(toLuaArguments(lua, ["--check", "--strict"]));
+    assert.equal(stdout, `errors: 3 LPUSH commands failed (WRONGTYPE), among all clients of ${server.url}\n`);
+    assert.equal(code, EXIT.complete);
+  });
+
   it("fail a check even if the reader leaves after the first", async () => {
     const closed = new AbortController();
     const stdout = new Writable({

@@ -80,8 +80,10 @@ describe("the Changes panel", () => {
       writes.set(`order:${id}`, JSON.stringify({ id, status: "PAID", total: id === 77 ? null : 25 }), "EX", HOUR);
     writes.set("cart:1", '{"status":"PAID","items":["tea","milk"]}', "KEEPTTL").del("cart:2");
     await writes.set("session:1", "ada").hincrby("stats:today", "orders", 301).exec();
+    await assert.rejects(client.lpush("session:1", "x"), /WRONGTYPE/);
     await panel.button("Refresh Now").click();
     await heading("305 changes · 1 finding");
+    await panel.frame.getByText("1 LPUSH command failed (WRONGTYPE)").waitFor();
     await panel.frame.getByText("status: NEW → PAID, + items: milk").waitFor();
     await panel.frame.getByText('orders: "12" → "313"').waitFor();
     await workbench.picture("changes");

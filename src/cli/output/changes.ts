@@ -1,4 +1,11 @@
-import type { ApiChange, ApiChangeGroup, ApiChanges, ApiChangeWarning, ApiPreviousFinding } from "../../api";
+import type {
+  ApiChange,
+  ApiChangeGroup,
+  ApiChanges,
+  ApiChangeWarning,
+  ApiFailedCommand,
+  ApiPreviousFinding,
+} from "../../api";
 import { shown } from "../../core/bytes";
 import { chunks } from "../../core/chunks";
 import { duration, english, render } from "../../core/text";
@@ -112,9 +119,10 @@ export function* formatSummary(summary: ChangesSummary<string>, out: Channel): I
 
 /** The labeled lines that are no findings. */
 export function formatRemarks(summary: ChangesSummary<string>, out: Channel, layout: Layout): readonly string[] {
-  const { consumed, jobQueues, groups } = summary;
+  const { consumed, jobQueues, groups, failedCommands = [] } = summary;
   const hasTwin = (id: string, name: string) => jobQueues.some((other) => other.name === name && other.id !== id);
   const remarks = {
+    errors: failedCommands.map(formatFailure),
     unusual: groups
       .flatMap(({ unusual = [] }) => unusual)
       .map(({ text, count, example }) => `${text} (${example}${count > 1 ? ` and ${count - 1} more` : ""})`),
@@ -131,6 +139,8 @@ export function formatRemarks(summary: ChangesSummary<string>, out: Channel, lay
     ),
   );
 }
+
+const formatFailure = ({ text, uri }: ApiFailedCommand<string>): string => `${text}, among all clients of ${uri}`;
 
 export function printTotals(
   summary: ChangesSummary<string>,
@@ -166,6 +176,7 @@ export function printFindingNotes(
   const printed = new Set(failing);
   for (const { text } of [...result.findings, ...result.warnings])
     if (!printed.has(text)) printWarning("warning", text, terminal);
+  for (const failure of result.failedCommands ?? []) printWarning("note", formatFailure(failure), terminal);
   for (const { status, text } of listPrevious(result))
     printWarning("note", `Earlier run, ${STATUSES[status]}: ${text}`, terminal);
 }

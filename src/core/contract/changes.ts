@@ -27,6 +27,11 @@ export interface ItemSource {
    * exist. It leaves no trace.
    */
   confirmDeleted?(addresses: readonly Address[], signal: AbortSignal): Promise<readonly Address[]>;
+  /**
+   * Reads the server's counters of error responses; undefined if it has none, or does not tell.
+   * @param since the `cursor` of the mark; absent while marking
+   */
+  countErrors?(since: string | undefined, signal: AbortSignal): Promise<ErrorCounts | undefined>;
   /** Turns a scanned value into the part that `decode` would have read at that time. Never asks the server. */
   toDocument(address: Address, state: KeptState, signal: AbortSignal): Promise<DocumentPart>;
   /** Never asks the server. The function must stay valid after the session is closed. */
@@ -35,6 +40,26 @@ export interface ItemSource {
   readonly describeChange?: (before: ItemState | undefined, after: ItemState | undefined) => Text | undefined;
   /** Present if the items of the type `file` have a content beside their value, which is their metadata. */
   readonly files?: FileSource;
+}
+
+export interface ErrorCounts {
+  /** Equal for two connections that lead to the same servers. */
+  readonly server: string;
+  /** The state of the counters. */
+  readonly cursor: string;
+  /** Those of all clients since the given cursor, less our own and the routine ones. */
+  readonly failed: readonly FailedCommand[];
+  /** false: some may be missing, as after a restart. */
+  readonly isWhole: boolean;
+}
+
+export interface FailedCommand {
+  readonly command: string;
+  readonly count: number;
+  /** The codes that its errors may have had; empty if they are unknown. */
+  readonly codes: readonly string[];
+  /** false: the count is a lower bound. */
+  readonly isExact: boolean;
 }
 
 export interface FileSource {

@@ -33,6 +33,7 @@ export class Exclusion {
       changes,
       findings: whole.findings.filter(keepsFinding),
       previous: whole.previous.filter(keepsFinding),
+      failedCommands: whole.failedCommands?.filter(({ address }) => this.keeps(address)),
       consumed: whole.consumed.filter(({ address }) => this.keeps(address)),
       queues: filterQueues(whole.queues, (address) => this.keeps(address)),
       coverage: { ...whole.coverage, gaps: this.filterGaps(whole.coverage.gaps) },

@@ -5,6 +5,7 @@ import type { Severity } from "../rules/level";
 import { FindingPolicy } from "../rules/policy";
 import type { ChangeReport } from "./change";
 import type { Consumption } from "./consumption";
+import type { CountedFailure } from "./failed-commands";
 import type { Finding, RuleId } from "./finding";
 import type { QueueActivity } from "./queue-activity";
 
@@ -30,6 +31,8 @@ export interface CheckedReport extends ChangeReport {
   readonly storeProblem?: Text;
   readonly consumed: readonly Consumption[];
   readonly queues: readonly QueueActivity[];
+  /** Absent if they are unknown. */
+  readonly failedCommands?: readonly CountedFailure[];
   /** The rules that were applied to some changes. */
   readonly checked: readonly RuleId[];
   /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */

@@ -10,6 +10,7 @@ export function narrowReport(report: CheckedReport, place: Address): CheckedRepo
   return {
     ...report,
     changes: report.changes.filter(isInside),
+    failedCommands: report.failedCommands?.filter((one) => isInside(one) || containsAddress(one.address, place)),
     consumed: report.consumed.filter(isInside),
     queues: filterQueues(report.queues, (address) => isInside({ address })),
     found: report.found.filter(concerns),

@@ -12,6 +12,7 @@ import { type CheckedReport, type JudgedReport, judgeReport } from "../../featur
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import { CheckedLocation, type Marked, type ProgramState } from "./checked-location";
+import type { ErrorCounter } from "./error-counter";
 import { type ReadingListener, startReading, sumCoverage } from "./reading";
 import { RunHistory } from "./run-history";
 
@@ -36,6 +37,7 @@ export class Mark {
     readonly coverage: Coverage,
     private readonly marked: readonly Marked[],
     private readonly observer: Observer,
+    private readonly errors: ErrorCounter,
   ) {
     this.history = new RunHistory(
       observer,
@@ -56,11 +58,13 @@ export class Mark {
         return location;
       }),
     );
+    const reachable = locations.flatMap(({ hasFailed, mark }) => (hasFailed ? [] : mark.address));
+    const failedCommands = await this.errors.compare(reachable, signal);
     throwIfAborted(signal);
     const changes = ([] as Change[]).concat(...locations.map((location) => location.changes));
     const buildReport = (history?: Partial<CheckedReport>): JudgedReport =>
       judgeReport(
-        { comparedAt, changes, rechecked: [], ...this.sumResults(locations), ...history },
+        { comparedAt, changes, failedCommands, rechecked: [], ...this.sumResults(locations), ...history },
         this.observer.readFindingSettings(),
       );
     const reportPartial = () => options.onPartial?.(buildReport());

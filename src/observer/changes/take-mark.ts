@@ -10,6 +10,7 @@ import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import type { Marked } from "./checked-location";
 import { takeCopyMark } from "./copy-mark";
+import { ErrorCounter } from "./error-counter";
 import type { Reading } from "./location-mark";
 import { takeLogMark } from "./log-mark";
 import { Mark } from "./mark";
@@ -42,17 +43,22 @@ export async function takeMark(
   const timeLeft = (timeLimit ?? Number.POSITIVE_INFINITY) - timeSpent;
   const timer = late && timeLeft > 0 ? setTimeout(() => limit.abort(late), timeLeft) : undefined;
   const reading = startReading(options, MAX_MARKED_ITEMS, AbortSignal.any([signal, limit.signal]));
-  const results = await Promise.all(
-    locations.map((location) => {
-      const refusal = refuse?.(location) ?? (timeLeft > 0 ? undefined : late);
-      return refusal ?? markLocation(observer, location, options, reading).catch(orFailure(signal));
-    }),
-  ).finally(() => clearTimeout(timer));
+  const markAll = async () => {
+    const all = await Promise.all(
+      locations.map((location) => {
+        const refusal = refuse?.(location) ?? (timeLeft > 0 ? undefined : late);
+        return refusal ?? markLocation(observer, location, options, reading).catch(orFailure(signal));
+      }),
+    );
+    const copied = all.flatMap((result) => (isFailure(result) || !result.has.items ? [] : result.mark.address));
+    return [all, await ErrorCounter.start(observer, copied, reading.signal)] as const;
+  };
+  const [results, errors] = await markAll().finally(() => clearTimeout(timer));
   throwIfAborted(signal);
   if (results.length === 1 && timeLimit === undefined && isFailure(results[0])) throw results[0];
   const coverages = results.map((result) => (isFailure(result) ? failedCoverage(result) : result.mark.coverage));
   const marked = results.flatMap((result) => (isFailure(result) ? [] : result));
-  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked, observer);
+  return new Mark(takenAt, locations, sumCoverage(locations, coverages), marked, observer, errors);
 }
 
 async function markLocation(

@@ -4,6 +4,7 @@ import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import type { Change } from "../../features/changes/change";
 import { findGroupPlace } from "../../features/changes/exclusion";
+import { describeFailure } from "../../features/changes/failed-commands";
 import type { Finding } from "../../features/changes/finding";
 import { type ChangeGroup, type GroupedReport, groupChanges } from "../../features/changes/groups";
 import type { JudgedFinding, JudgedReport } from "../../features/changes/judge";
@@ -112,6 +113,16 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
       changes: queue.changes.length,
       text: render(describeActivity(queue)),
     })),
+    ...(report.failedCommands && {
+      failedCommands: report.failedCommands.map((one) => ({
+        uri: frontEnd.toLink(one.address),
+        command: one.command,
+        count: one.count,
+        codes: one.codes,
+        exact: one.isExact,
+        text: render(describeFailure(one)),
+      })),
+    }),
     ignored: report.ignored,
     checked: report.checked,
     unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),

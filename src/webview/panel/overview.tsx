@@ -2,7 +2,7 @@ import { Icon, IconButton } from "../shared/controls";
 import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import { type Choices, OPEN_RULE, type Overview, type Selector } from "./protocol";
+import { type Choices, OPEN_RULE, type Overview, type Selector, type Sentence } from "./protocol";
 
 interface OverviewProps {
   readonly model: PanelModel;
@@ -10,9 +10,25 @@ interface OverviewProps {
   readonly chosen: Choices["facets"];
 }
 
+function Remark({ text, tone, note }: Sentence) {
+  return (
+    <div class="verdict">
+      <Icon name={tone ?? "clock"} />
+      {note ? (
+        <details>
+          <summary>{text}</summary>
+          {note}
+        </details>
+      ) : (
+        text
+      )}
+    </div>
+  );
+}
+
 /** What stands above the table: a note, the findings, and the totals of the groups. */
 export function OverviewSection({ model, overview, chosen }: OverviewProps) {
-  const { note, help, links, findings, verdict, totals, moreTotals, button } = overview;
+  const { note, help, links, findings, verdict, evidence, totals, moreTotals, button } = overview;
   const { words, actions } = usePanel();
   const act = (action: string, row: string) => model.post({ type: "action", action, row });
   // A selector replaces all other choices, so that the table shows exactly its rows. A second press shows all again.
@@ -64,19 +80,8 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
           ))}
         </ul>
       ) : null}
-      {verdict ? (
-        <div class="verdict">
-          <Icon name={verdict.tone ?? "clock"} />
-          {verdict.note ? (
-            <details>
-              <summary>{verdict.text}</summary>
-              {verdict.note}
-            </details>
-          ) : (
-            verdict.text
-          )}
-        </div>
-      ) : null}
+      {verdict ? <Remark {...verdict} /> : null}
+      {evidence ? <Remark {...evidence} /> : null}
       {totals.length ? (
         <ul
           class="totals"

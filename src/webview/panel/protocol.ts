@@ -303,6 +303,8 @@ export interface Overview {
   readonly findings: readonly FindingLine[];
   /** whether the findings are complete; without a tone, it is still open */
   readonly verdict?: Sentence;
+  /** what the servers have counted, which is no finding; a click shows the note */
+  readonly evidence?: Sentence;
   readonly totals: readonly (Selector & { readonly counts: string; readonly title: string; readonly tone?: Tone })[];
   /** "and 12 more" */
   readonly moreTotals?: string;

@@ -1,5 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import type {
+  ErrorCounts,
   ItemName,
   ItemPage,
   ItemSource,
@@ -24,6 +25,7 @@ import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern, type WalkPosition } fro
 import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
 import { BulkReader } from "../values/bulk-reader";
 import { MemberWriter } from "../values/member-writer";
+import { countErrors } from "./error-counters";
 import { describeHidden, toKeptDocument } from "./kept-key";
 import { KeyBatch } from "./key-batch";
 
@@ -86,6 +88,10 @@ export class RedisChanges implements ItemSource {
     const known = target.kind === "root" ? await readDatabases(this.opened, signal) : undefined;
     if (!known || isFailure(known) || known.missing) return undefined;
     return [...known.facts.values()].reduce((sum, { keys }) => sum + keys, 0);
+  }
+
+  countErrors(since: string | undefined, signal: AbortSignal): Promise<ErrorCounts | undefined> {
+    return countErrors(this.opened, since, signal);
   }
 
   async toDocument(address: Address, state: KeptState, signal: AbortSignal): Promise<DocumentPart> {

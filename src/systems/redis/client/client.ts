@@ -9,7 +9,8 @@ import { portFix, toFailure } from "./failures";
 import { connectorFor, GuardedRedis, RequestLog } from "./guarded";
 import { type HangUps, Suspects } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
-import type { MixedPipeline } from "./mixed-pipeline";
+import { ErrorResponse, type MixedPipeline } from "./mixed-pipeline";
+import { recordOwnError } from "./own-errors";
 import { CLIENT_NAME, GREETING } from "./own-name";
 import { limitReadTime } from "./read-time";
 import { isConnectionRejected } from "./refusals";
@@ -21,6 +22,7 @@ import {
   replyFailure,
   type Scanned,
   scanIn,
+  serverMessage,
   unexpected,
 } from "./replies";
 import { ScanReply } from "./scan-reply";
@@ -30,6 +32,8 @@ export interface ClientOptions {
   readonly server: Message;
   /** its address: `localhost:6379` */
   readonly hostPort: string;
+  /** the `hostPort` of its `ServerNode`, which differs where addresses are translated */
+  readonly node?: string;
   readonly openSocket: (signal: AbortSignal) => Promise<Socket>;
   readonly user?: string;
   readonly password?: SecretSource;
@@ -248,6 +252,9 @@ export class Client {
       const sending = this.counted(() => this.sending?.run(commands, this.redis.stream, send) ?? send());
       this.alone = sending.catch(() => {});
       await sending;
+      if (pipeline.error && "errors" in pipeline)
+        for (const message of pipeline.errors.values()) this.recordError(pipeline.command, message);
+      else if (pipeline.error && "responses" in pipeline) this.recordErrors(commands, pipeline.responses);
       // A pipeline cannot be sent twice, so the new login is left to `batch`.
       return !(pipeline.error && asksForLogin(pipeline.error));
     });
@@ -357,7 +364,21 @@ export class Client {
     this.suspects?.sent(commands);
     const outcomes = await (this.sending ? this.sending.run(commands, this.redis.stream, all) : all());
     this.suspects?.recordReplies(commands, outcomes);
+    this.recordErrors(commands, outcomes);
     return outcomes;
+  }
+
+  private recordErrors(commands: readonly Command[], responses: readonly unknown[]): void {
+    for (const [index, response] of responses.entries()) {
+      const message = isFailure(response)
+        ? serverMessage(response)
+        : response instanceof ErrorResponse && response.message;
+      if (message) this.recordError(commands[index], message);
+    }
+  }
+
+  private recordError(command: Command | undefined, message: string): void {
+    recordOwnError(this.options.node ?? this.options.hostPort, command?.[0] ?? "", message);
   }
 
   private readonly take = (reply: unknown): Outcome => {

@@ -85,6 +85,7 @@ class Connector {
           {
             server,
             hostPort,
+            node: formatHostPort(location),
             ...access,
             db,
             timeout,

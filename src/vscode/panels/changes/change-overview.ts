@@ -6,6 +6,7 @@ import { gapText, isComplete } from "../../../core/coverage";
 import { countBy } from "../../../core/group-by";
 import { count, joinSentences, plural, type Text, text, time } from "../../../core/text";
 import { countEarlier, listEarlier } from "../../../features/changes/earlier-findings";
+import { type CountedFailure, describeFailure } from "../../../features/changes/failed-commands";
 import { type ChangeGroup, countMade, type GroupedReport } from "../../../features/changes/groups";
 import { describeChecked } from "../../../features/changes/judge";
 import { listShownGaps, type MarkState } from "../../../observer/changes/current-mark";
@@ -25,6 +26,7 @@ const MAX_TOTALS = 10;
 const MAX_DELETION_TOTALS = 5;
 /** Number of rules up to which the verdict names them. Otherwise a click does. */
 const MAX_NAMED_RULES = 3;
+const MAX_NAMED_FAILURES = 3;
 
 export function formatHeading(state: ShownState, grouped: GroupedReport | undefined): Text {
   const { phase, progress = 0, mark, report } = state;
@@ -96,6 +98,7 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     links: [...buildLinks(state, write), restore],
     findings: report ? buildFindingLines(report, selected, write) : [],
     verdict: buildVerdict(state, grouped, write),
+    ...(report?.failedCommands?.length && { evidence: buildEvidence(report.failedCommands, write) }),
     totals: groups.map((group) => {
       const [name, location] = [formatGroupName(group), formatLocation(group.first)];
       return {
@@ -145,6 +148,26 @@ function buildVerdict(
       ? text("The places above were checked for {0} kinds of bugs.", checked.length)
       : all;
   return { ...say(joinSentences(none, brief), "info"), ...(brief !== all && { note: write.say(all) }) };
+}
+
+/** The most frequent failures. A click shows the others, and whose they are. */
+function buildEvidence(failures: readonly CountedFailure[], write: TableWriter): Sentence {
+  const join = (parts: readonly Text[]) => parts.map((part) => write.say(part)).join(" · ");
+  const all = failures.map(describeFailure);
+  const rest = all.slice(MAX_NAMED_FAILURES);
+  const servers = [...new Set(failures.map(({ address }) => formatPlace(address)))].join(", ");
+  const scope = text(
+    "Counted by the server of {0}, for all its clients and databases. A program may expect such errors.",
+    servers,
+  );
+  return {
+    text: join([
+      ...all.slice(0, MAX_NAMED_FAILURES),
+      ...(rest.length ? [text("and {0} more", count(rest.length))] : []),
+    ]),
+    tone: "info",
+    note: join([...rest, scope]),
+  };
 }
 
 function buildLinks({ excluded }: ShownState, write: TableWriter): NonNullable<Overview["links"]> {

@@ -161,6 +161,22 @@ describe("a real Redis cluster", () => {
     await Promise.all(names.map((name) => client.del(`marked:${name}`)));
   });
 
+  it("counts the failed commands of all primaries, without redirections", async () => {
+    const names = Array.from({ length: 12 }, (_, n) => `failing:${n}`);
+    await Promise.all(names.map((name) => client.set(name, "1")));
+    await withApi({ system: "redis", url: nodes[0]?.url }, async (api) => {
+      const { id } = await api.mark("cluster://p/redis/0/failing:/");
+      for (const name of names) await assert.rejects(client.lpush(name, "x"), /WRONGTYPE/);
+      for (const node of nodes) await redisCli(node, ["-c", "GET", "failing:1"]);
+      const { failedCommands } = await api.changes(id);
+      assert.deepEqual(
+        failedCommands?.map(({ text }) => text),
+        ["12 LPUSH commands failed (WRONGTYPE)"],
+      );
+    });
+    await Promise.all(names.map((name) => client.del(name)));
+  });
+
   it("has one database", async () => {
     assert.equal(await session.find(database(1), NEVER), undefined);
     await assert.rejects(session.children(database(1), { limit: 1 }, NEVER), { code: "notFound" });
