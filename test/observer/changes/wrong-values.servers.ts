@@ -142,6 +142,7 @@ describe("the warnings about wrong values", () => {
 
   it("finds the few wrong records among several batches, and copies that are far apart", async () => {
     const topic = await createTopic("many");
+    const mark = await observer.api.mark(`cluster://p/kafka/topics/${topic}`);
     const records = times(21_000, (id) => ({
       key: `O-${id === 20_998 ? 7 : id}`,
       value: JSON.stringify({
@@ -150,7 +151,6 @@ describe("the warnings about wrong values", () => {
         at: Date.now() + id,
       }),
     }));
-    const mark = await observer.api.mark(`cluster://p/kafka/topics/${topic}`);
     for (const some of chunks(records, 3_000)) await tools.produce(topic, [...some]);
     const { warnings, unchecked } = await observer.api.changes(mark.id, { limit: 1 });
     assert.deepEqual(unchecked, []);
