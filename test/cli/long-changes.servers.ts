@@ -29,11 +29,12 @@ describe("changes that are printed in several parts", () => {
   const toArguments = (...flags: string[]): string[] =>
     toLuaArguments(`for n = 1, ${KEYS} do redis.call("set", "cart:" .. n, '${JSON.stringify(VALUE)}') end`, flags);
 
-  function toLuaArguments(lua: string, flags: readonly string[] = []): string[] {
-    const script = `const redis = new (require("ioredis"))(${server.port}, "127.0.0.1"); redis.eval(${JSON.stringify(lua)}, 0).then(() => redis.quit())`;
+  /** @param db a test that needs no findings of earlier runs has its own */
+  function toLuaArguments(lua: string, flags: readonly string[] = [], db = 0): string[] {
+    const script = `const redis = new (require("ioredis"))(${server.port}, "127.0.0.1", { db: ${db} }); redis.eval(${JSON.stringify(lua)}, 0).then(() => redis.quit())`;
     return [
       "changes",
-      `${server.url}/0`,
+      `${server.url}/${db}`,
       "--allow-trace",
       "--timeout",
       "5m",
@@ -79,42 +80,58 @@ describe("changes that are printed in several parts", () => {
 
   it("pass a strict check if they are healthy, however many", async () => {
     const lua = `for n = 1, 10500 do redis.call("set", "order:" .. n, '{"id":' .. n .. '}') end`;
-    const { code, stdout, stderr } = await runMain(toLuaArguments(lua, ["--check", "--strict"]));
+    const { code, stdout, stderr } = await runMain(toLuaArguments(lua, ["--check", "--strict"], 1));
     assert.equal(code, EXIT.complete, stderr);
     assert.match(stdout, /10,500 added/);
+    await client.flushall();
+    assert.match(
+      (await runMain(toLuaArguments(lua, ["--jsonl"], 1))).stderr,
+      /^note: .*Without --check.*10,000 values/m,
+    );
   });
 
   it("fit in a log with hundreds of groups and findings, long values and a small deletion", async () => {
+    await client.move("cart:1", 2);
     const lua = `
       redis.call("del", "cart:1")
       for group = 0, 449 do for n = 1, group == 0 and 2000 or 2 do
         local name = string.char(97 + group % 26, 97 + math.floor(group / 26)) .. "x:" .. n
         redis.call("set", name, group < 15 and "[object Object]" or string.rep("long ", 400))
       end end`;
-    const { code, stdout } = await runMain(toLuaArguments(lua));
+    // A later server with this port must not inherit the findings.
+    const io = { environment: { CLUSTER_OBSERVER_FINDINGS_FOLDER: server.dir } };
+    const { code, stdout } = await runMain(toLuaArguments(lua, [], 2), io);
     const lines = stdout.split("\n");
     assert.equal(code, EXIT.complete);
     assert.ok(lines.length < 100 && lines.every(({ length }) => length < 500), stdout);
     assert.match(stdout, /^… and: 3 more undecodable$/m);
     assert.match(stdout, /cart:\/ {2}1 deleted$/m);
     assert.match(stdout, /^… and 862 changes in 431 more groups$/m);
+    const next = await runMain(toLuaArguments(`for n = 1, 30 do redis.call("set", "next:" .. n, n) end`, [], 2), io);
+    assert.match(next.stdout, /^ {2}… and \d{3,} more$/m);
+    assert.equal(next.stdout.match(/^ {2}\+ /gm)?.length, 30);
   });
 
   it("name the members of a sorted set, and the type of an unusual key", async () => {
-    await client.zadd("z", 1, "a", 2, "b");
+    await client.multi().zadd("z", 1, "a", 2, "b").move("z", 3).exec();
     const { stdout } = await runMain(
-      toLuaArguments(`
+      toLuaArguments(
+        `
         redis.call("zadd", "z", 3, "a", 4, "b")
         for _, name in ipairs({"a", "b", "c", "d"}) do redis.call("zadd", "chat:room:1:" .. name, 1, "a") end
-        redis.call("hset", "chat:room:1", "a", 1)`),
+        redis.call("hset", "chat:room:1", "a", 1)`,
+        [],
+        3,
+      ),
     );
     assert.match(stdout, /\/z\n {4}\["a"\]\.score: 1 → 3\n {4}\["b"\]\.score: 2 → 4\n$/);
     assert.match(stdout, /^unusual: type: hash, but zset in 4 others \(\S+chat:room:1\)$/m);
   });
 
   it("have a line for failed commands, which fails no check", async () => {
+    await client.move("cart:1", 4);
     const lua = `for n = 1, 3 do redis.pcall("lpush", "cart:1", n) end`;
-    const { code, stdout } = await runMain(toLuaArguments(lua, ["--check", "--strict"]));
+    const { code, stdout } = await runMain(toLuaArguments(lua, ["--check", "--strict"], 4));
     assert.equal(stdout, `errors: 3 LPUSH commands failed (WRONGTYPE), among all clients of ${server.url}\n`);
     assert.equal(code, EXIT.complete);
   });

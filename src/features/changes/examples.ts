@@ -4,6 +4,7 @@ import { type Change, cacheByTopic } from "./change";
 import { type ChangeGroup, type GroupedReport, getListedKind } from "./groups";
 import type { JudgedReport } from "./judge";
 import { toPattern } from "./names";
+import { formatItem } from "./rules/evidence";
 
 /** A report with a longer list than this is abridged. */
 export const MAX_UNABRIDGED = 100;
@@ -19,10 +20,13 @@ export interface GroupExamples {
 }
 
 /** The keys of job queues do not count, since one line stands for them. */
+const countRows = (groups: readonly ChangeGroup[]): number =>
+  groups.reduce((sum, { queue, changes }) => sum + (queue ? 0 : changes.length), 0);
+
 export function isLong({ findings, previous, consumed, queues }: JudgedReport, { groups }: GroupedReport): boolean {
-  const rows = groups.reduce((sum, { queue, changes }) => sum + (queue ? 0 : changes.length), 0);
-  const lists = [findings, previous, consumed, queues, ...[...findings, ...previous].map(({ items }) => items)];
-  return rows > MAX_UNABRIDGED || lists.some(({ length }) => length > MAX_UNABRIDGED);
+  const open = [...findings, ...previous.filter(({ status, isRepeated }) => status === "stillThere" && !isRepeated)];
+  const lists = [findings, previous, consumed, queues, ...open.map(({ items }) => items)];
+  return countRows(groups) > MAX_UNABRIDGED || lists.some(({ length }) => length > MAX_UNABRIDGED);
 }
 
 /**
@@ -40,6 +44,17 @@ export function* chooseExamples(
     if (group.changes.some((change) => flagged.has(change))) suspects.add(group);
   }
   const others = groups.filter((group) => !group.queue && !suspects.has(group));
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  // Another list has made the report long, which is no reason to leave out a row.
+  if (countRows(groups) <= MAX_UNABRIDGED && ![...suspects].some(({ queue }) => queue))
+    return [...suspects, ...others].map((group) => ({
+      group,
+      examples: group.changes.toSorted(
+        (one, other) =>
+          Number(flagged.has(other)) - Number(flagged.has(one)) ||
+          compare(formatItem(one.name), formatItem(other.name)),
+      ),
+    }));
   const deletions = others.filter(({ counts }) => counts.deleted).slice(0, MAX_GROUPS / 4);
   const ranked = new Set([...[...suspects].slice(0, MAX_GROUPS), ...deletions, ...others.slice(0, MAX_GROUPS)]);
   const kept = new Set([...ranked].slice(0, MAX_GROUPS));
