@@ -322,7 +322,8 @@ export class Execution {
     // Text without a limit covers all changes: it lists them, or counts them if they are many.
     const mayAbridge = !json && this.invocation.options.limit === undefined;
     const limit = mayAbridge ? MAX_ROWS : Math.min(this.getLimit("changes"), MAX_ROWS);
-    const hooks = { takeChanges, ...(mayAbridge && { takeAbridged }) };
+    const samplesValues = this.invocation.format === "jsonl" && !this.invocation.isCheck;
+    const hooks = { takeChanges, samplesValues, ...(mayAbridge && { takeAbridged }) };
     const result = await this.call("changes", { id, ended: true, limit }, hooks).catch((error: unknown) => {
       // A reader that leaves early must not hide the verdict.
       if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;

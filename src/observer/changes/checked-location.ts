@@ -27,6 +27,8 @@ export interface ProgramState {
   readonly hasEnded?: boolean;
   /** true: a program was started more than once since the mark */
   readonly isRestarted?: boolean;
+  /** As in `CheckedComparison`. */
+  readonly samplesValues?: boolean;
 }
 
 const RESTARTED = gap(text("A program ran twice since the mark, so duplicates are not reported."));
@@ -93,12 +95,12 @@ export class CheckedLocation implements Comparison {
     { rules, needs, isWarning }: ListedCheck,
     check: RunCheck | Failure,
     changes: readonly Change[],
-    { isPaused = false, hasEnded, isRestarted }: ProgramState,
+    { isPaused = false, hasEnded, isRestarted, samplesValues }: ProgramState,
     signal: AbortSignal,
   ): Promise<CheckResult> {
     const result = isFailure(check)
       ? check
-      : await check({ changes, isPaused, hasEnded, signal }).catch(orFailure(signal));
+      : await check({ changes, isPaused, hasEnded, samplesValues, signal }).catch(orFailure(signal));
     if (isFailure(result)) return { findings: [], gaps: [unchecked(result)] };
     const applies = (rule: RuleId) => !isRestarted || rule !== "duplicate-record";
     const findings = result.findings.filter(({ rule }) => applies(rule)).map((finding) => ({ isWarning, ...finding }));

@@ -22,6 +22,8 @@ export interface CheckedComparison {
   readonly isPaused: boolean;
   /** true: the program is known to have exited, although servers may still list its consumers */
   readonly hasEnded?: boolean;
+  /** true: the rules for values examine only the first batch of each kind */
+  readonly samplesValues?: boolean;
   readonly signal: AbortSignal;
 }
 

@@ -46,6 +46,8 @@ export interface FrontEnd<Link> {
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
   /** If set, `changes` passes a long report to it instead of `takeChanges`, and returns neither changes nor a cursor. */
   takeAbridged?(abridged: AbridgedChanges<Link>, summary: ChangesSummary<Link>): Promise<void>;
+  /** true: the rules for values examine one batch of each kind, since decoding all takes longer than streaming them. */
+  readonly samplesValues?: boolean;
   /** Called as soon as it is known that a mark, a comparison or a count reaches its limit. The work continues. */
   readonly onLimit?: (notice: string) => void;
   /** If set, `read` passes its bytes to it as they arrive, instead of returning them. */

@@ -162,7 +162,10 @@ async function compare(
 ): Promise<SummarizedReport> {
   const { observer, signal } = call;
   const place = within === undefined ? undefined : await resolveWithin(call, taken, within);
-  const whole = await taken.compare({ hasEnded: ended, onLimit: listenForLimit(call) }, signal);
+  const whole = await taken.compare(
+    { hasEnded: ended, samplesValues: call.frontEnd.samplesValues, onLimit: listenForLimit(call) },
+    signal,
+  );
   const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
   return summarizeReport(call, taken, report);
 }

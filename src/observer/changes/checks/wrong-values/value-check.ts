@@ -29,18 +29,31 @@ const TOO_MANY_TOPICS = text(
   count(MAX_SAMPLED_TOPICS),
 );
 
+const SAMPLED = text(
+  "Without {0}, {1} examines at most {2} values of one kind.",
+  "--check",
+  "--jsonl",
+  count(MAX_BATCH_VALUES),
+);
 const TOO_MANY_REPEATS = text("Too many values look alike to compare them all.");
 
 export const wrongValues: Check = {
   start(observer, mark) {
     const store = getOpenFindings(observer);
     const earlier = store.list([store.locate(mark.address)]).flat();
-    return async ({ changes, signal }) => {
+    return async ({ changes, samplesValues = false, signal }) => {
       const run = { from: mark.takenAt, to: Date.now() };
       const formats = await checkFormats(observer, mark, changes, signal);
       const names = await inSlices(findMissingNames(changes, mark.listMarked()), signal);
       const reported = { earlier, misnamed: toItems(names), malformed: toItems(formats.findings) };
-      const check = new ValueCheck(mark, await createValueReader(observer, mark, signal), run, reported, signal);
+      const check = new ValueCheck(
+        mark,
+        await createValueReader(observer, mark, signal),
+        run,
+        reported,
+        samplesValues,
+        signal,
+      );
       const result = await check.judgeAll(changes);
       return { ...result, findings: [...names, ...result.findings] };
     };
@@ -65,6 +78,7 @@ class ValueCheck {
     private readonly reader: ValueReader,
     private readonly run: RunTime,
     private readonly reported: Reported & { readonly malformed: ReadonlySet<FindingItem> },
+    private readonly samplesValues: boolean,
     private readonly signal: AbortSignal,
   ) {}
 
@@ -104,11 +118,11 @@ class ValueCheck {
     const changes = await inSlices(this.listRewritten(group), this.signal);
     const judges = new Map<string | undefined, BatchJudge>();
     let olderByPattern: ReadonlyMap<string | undefined, FlatValue[]> | undefined;
-    const ordered = changes.length > MAX_BATCH_VALUES ? mixBlocks(changes) : changes;
+    const ordered = changes.length > MAX_BATCH_VALUES && !this.samplesValues ? mixBlocks(changes) : changes;
     for await (const { written, older, skipped, isLast } of this.reader.readBatches(ordered)) {
       for (const [why, items] of skipped) this.addGap(group, why, items);
       if (!written.length) continue;
-      const isOnly = isLast && !olderByPattern;
+      const isOnly = (isLast || this.samplesValues) && !olderByPattern;
       olderByPattern ??= groupBy(await this.addOlder(group, older), toOwnPattern);
       for (const [pattern, own] of groupBy(written, toOwnPattern)) {
         const subject = pattern ?? group.subject;
@@ -119,6 +133,7 @@ class ValueCheck {
       }
       for (const rule of ["changed-shape", "wrong-unit", "undecodable"] as const) this.applied.add(rule);
       if (mayRepeat(type)) this.applied.add("duplicate-record");
+      if (this.samplesValues && !isLast) return this.addGap(group, SAMPLED);
     }
     await this.collectRepeats(group, changes, judges);
     for (const judge of judges.values()) await this.report(judge.subject, judge.listFaults(changes));
