@@ -5,7 +5,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Edit } from "../src/core/contract/edit";
 import type { System } from "../src/core/contract/system";
-import { fill, type LocaleContext, render } from "../src/core/text";
+import { fill, inEnglish, type LocaleContext, render } from "../src/core/text";
+import { BASELINE_FILES, buildSchema } from "../src/features/changes/baseline/schema";
 import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { FIXED_ROWS } from "../src/vscode/commands/fixed-rows";
@@ -484,6 +485,12 @@ function customEditors(): Entry[] {
   ];
 }
 
+export const BASELINE_SCHEMA = "media/baseline.schema.json";
+
+/** That file as it should be, as text. */
+export const baselineSchema = (): string =>
+  written({ $schema: "http://json-schema.org/draft-07/schema#", ...buildSchema(inEnglish) });
+
 export function contributes(): Entry {
   return {
     ...views(),
@@ -495,6 +502,7 @@ export function contributes(): Entry {
     configuration: configuration(),
     customEditors: customEditors(),
     mcpServerDefinitionProviders: [{ id: `${ID}.mcp`, label: CATEGORY }],
+    yamlValidation: [{ fileMatch: [...BASELINE_FILES], url: `./${BASELINE_SCHEMA}` }],
     ...ownLanguages(),
   };
 }
@@ -551,5 +559,6 @@ if (require.main === module) {
   writeFileSync(path("package.json"), manifest(read("package.json")));
   writeFileSync(path("package.nls.json"), words(read("package.nls.json")));
   writeFileSync(path("package.nls.zh-cn.json"), words(read("package.nls.zh-cn.json"), chinese));
+  writeFileSync(path(BASELINE_SCHEMA), baselineSchema());
   writeFileSync(path("docs/reference/safety.md"), withAllowed(read("docs/reference/safety.md")));
 }

@@ -660,9 +660,33 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
   readonly unchecked: readonly string[];
   /** Names the invalid entries of that setting, which were not applied, or why findings could not be stored. */
   readonly hint?: string;
+  /**
+   * Only for the command line with `--baseline`, and for agents, whose baseline is the run of their previous mark of
+   * the same address.
+   */
+  readonly baseline?: ApiBaselineComparison;
   readonly coverage: ApiCoverage;
   /** absent on the last page */
   readonly cursor?: string;
+}
+
+export interface ApiBaselineComparison {
+  /** Sorted by pattern. */
+  readonly differences: readonly ApiDifference[];
+  /** What is neither a difference nor a match, because it could not be read. */
+  readonly uncompared: readonly string[];
+}
+
+export interface ApiDifference {
+  /** Such as `redis/2/cart:*` or `kafka/topics/orders`. */
+  readonly pattern: string;
+  /** Such as `deleted`, `ttl`, `fields.total` or `consumed.billing`. */
+  readonly fact: string;
+  /** In the notation of a baseline's file. A side is absent if it lacks the field. */
+  readonly expected?: string;
+  readonly actual?: string;
+  /** Such as "3 deleted before, none now". */
+  readonly text: string;
 }
 
 export interface ApiChange<Link = Uri> {

@@ -5,6 +5,7 @@ import { connectionAddress } from "./core/address";
 import type { Answers, Edit } from "./core/contract/edit";
 import { systems } from "./systems/index";
 import { AgentAccess } from "./vscode/agents/agent-access";
+import { registerBaselines } from "./vscode/baselines/baseline-loader";
 import { register } from "./vscode/commands/command";
 import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
@@ -110,6 +111,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...registerDocuments(services, editor, reports),
     ...registerLinks(),
     ...registerConsole(context, services, editor),
+    registerBaselines(services),
     registerNameHover(services),
     window.registerUriHandler(new ClusterUriHandler(services, showAddress, search)),
     new DataEditor(services, context.extensionUri).register(),

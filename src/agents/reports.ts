@@ -197,6 +197,7 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
     jobQueues,
     failedCommands = [],
     unchecked,
+    baseline,
     ...result
   } = await run("changes", options);
   const all = [...findings, ...warnings];
@@ -217,12 +218,17 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   const ending = (result.cursor === undefined ? all : []).flatMap(({ uris }, index) =>
     uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
   );
+  const differences = (baseline?.differences ?? []).map(({ pattern, text }) =>
+    dataLine("sincePreviousRun", { pattern, text }),
+  );
   const summary = [
     ...previous
       .filter(({ repeated }) => !repeated)
       .map(({ status, rule, subject, text, uris }) =>
         dataLine("previous", { status, rule, subject, text, uris: uris.slice(0, MAX_LEADING) }),
       ),
+    ...differences.slice(0, MAX_LEADING_GROUPS),
+    ...toLines("uncompared", baseline?.uncompared ?? []),
     ...toLines("unchecked", unchecked),
     ...failedCommands.map((one) => dataLine("failedCommand", { ...one, by: "any client of the server" })),
     ...toLines("consumed", consumed),
@@ -231,19 +237,28 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   ];
   const lines = page.map(({ kind, ...change }) => dataLine(kind, change));
   // What differs in a large value is known without the pages that the value fills.
-  const differences = page
+  const largeChanges = page
     .filter(({ fields }, at) => fields && (lines[at]?.length ?? 0) > MAX_CHANGE_LENGTH)
     .map(({ uri, fields, scores }) => dataLine("differs", { uri, fields, scores }))
     .filter(({ length }) => length <= MAX_CHANGE_LENGTH);
   return buildReport(
-    { id: options.id, within: options.within, findings: findings.length, warnings: warnings.length, ...result, folded },
+    {
+      id: options.id,
+      within: options.within,
+      findings: findings.length,
+      warnings: warnings.length,
+      differences: baseline?.differences.length,
+      ...result,
+      folded,
+    },
     [
       ...opening,
       ...(options.cursor === undefined ? summary : []),
-      ...differences,
+      ...largeChanges,
       ...lines.filter(({ length }) => length <= MAX_CHANGE_LENGTH),
       ...lines.filter(({ length }) => length > MAX_CHANGE_LENGTH),
       ...toLines("group", result.cursor === undefined ? groups.slice(MAX_LEADING_GROUPS) : []),
+      ...(result.cursor === undefined ? differences.slice(MAX_LEADING_GROUPS) : []),
       ...ending,
     ],
   );

@@ -39,7 +39,7 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   health: "Whether the cluster of a connection is available, how many failures it tolerates, and findings.",
   mark: "Records the state of an address or a whole cluster://profile. Call it, run the program, then call changes.",
   changes:
-    "What was added, changed or deleted since a mark (its id, or the marked address), and likely bugs. " +
+    "What was added, changed or deleted since a mark (its id, or the marked address), likely bugs, and how it differs from the previous mark's run. " +
     "within: only below this address. brief: only the differing fields of values. ended: the program has exited.",
 };
 

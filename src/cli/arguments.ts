@@ -38,6 +38,13 @@ export interface Invocation {
   /** what follows `--`, for `changes` */
   readonly program: readonly string[];
   readonly import?: ImportArguments;
+  readonly baseline?: BaselineArguments;
+}
+
+export interface BaselineArguments {
+  readonly file: string;
+  /** Absent: the file is only read. */
+  readonly update?: "replace" | "merge";
 }
 
 export interface ImportArguments extends ImportOptions {
@@ -63,6 +70,8 @@ const OWN_FLAGS: Readonly<Record<string, FlagType>> = {
   replace: "boolean",
   newTimestamps: "boolean",
   resumeAt: "string",
+  baseline: "string",
+  updateBaseline: "boolean",
 };
 
 /** Options that refer to the state of a process: its marks, its comparisons and its cache. */
@@ -73,7 +82,7 @@ export const toFlag = (option: string): string => `--${option.replace(/[A-Z]/g, 
 /** The flags of a command by the API's spelling, with the types of the operations' inputs. */
 export function listFlags(command: CommandName): ReadonlyMap<string, FlagType> {
   const { operations, flags } = COMMANDS[command];
-  const listed = Object.keys(flags).map((flag) => `--${flag.split(" ")[0]}`);
+  const listed = Object.keys(flags).map((flag) => `--${flag.split(/[ []/)[0]}`);
   const isListed = ([name]: readonly [string, FlagType]) => listed.includes(toFlag(name));
   const inputs = operations.flatMap((operation) =>
     Object.entries(OPERATIONS[operation].input)
@@ -108,6 +117,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     if (values.length > 1) throw new UsageError(`${flag} is given more than once.`);
     if (name === "from" || name === "to") return parsePosition(flag, value, zone, now);
     if (name === "limit" && value === "all") return Number.POSITIVE_INFINITY;
+    if (name === "updateBaseline") return value;
     if (type === "boolean" && !/^(true|false)$/.test(value)) throw new UsageError(`${flag} takes no value.`);
     return type === "boolean" ? value === "true" : type === "number" ? parseCount(flag, value) : value;
   };
@@ -120,6 +130,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
   const [profiles, system, timeout, sample] = ["profiles", "system", "timeout", "for"].map(
     (name) => given.get(name)?.[0],
   );
+  const baseline = parseBaseline(parsed, operands);
   checkOperands(command, operands, program, profiles !== undefined);
   return {
     command,
@@ -135,6 +146,7 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     timeoutMs: timeout === undefined ? undefined : parseTimeSpan("--timeout", timeout, { ms: 600_000, text: "10m" }),
     sampleMs: sample === undefined ? undefined : parseTimeSpan("--for", sample, { ms: 86_400_000, text: "24h" }),
     program,
+    baseline,
     ...(command === "import" && {
       import: {
         file: operands[1] ?? "",
@@ -203,6 +215,19 @@ function checkOptions(operation: OperationName, options: Invocation["options"]):
   } catch (error) {
     throw error instanceof InvalidOption ? new UsageError(`${error.message.replace(/^[\w.]+/, toFlag)}.`) : error;
   }
+}
+
+function parseBaseline(
+  { baseline: file, updateBaseline: mode, check }: Invocation["options"],
+  operands: readonly string[],
+): BaselineArguments | undefined {
+  if (file === "") throw new UsageError("--baseline needs the name of a file.");
+  if (mode === undefined || mode === "false") return typeof file === "string" ? { file } : undefined;
+  if (typeof file !== "string") throw new UsageError("--update-baseline needs --baseline FILE.");
+  if ((mode !== "true" && mode !== "merge") || operands.includes("merge"))
+    throw new UsageError("Write --update-baseline or --update-baseline=merge.");
+  if (check) throw new UsageError("Use either --check or --update-baseline: a check must not change its baseline.");
+  return { file, update: mode === "merge" ? mode : "replace" };
 }
 
 function checkReadFlags(flags: Invocation["options"]): void {

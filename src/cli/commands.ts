@@ -182,12 +182,15 @@ const TABLE = {
       brief: "of a changed value, only the fields that differ",
       check: "cover all changes, and exit with 4 if there is a finding",
       strict: "with --check: exit with 4 for a warning too",
+      "baseline FILE": "compare the run with this file; with --check, a difference gives 4",
+      "update-baseline[=merge]": "save the run in that file; merge: so that earlier runs pass too",
       ...ignore("no-expiry:cart:*"),
       ...COMMON,
     },
     examples: [
       "changes cluster://local --profiles profiles.json --allow-trace --check -- npm test",
       "changes redis://localhost/0 --allow-trace --limit all -- node checkout.js",
+      "changes redis://localhost/2 --allow-trace --baseline checkout.baseline.yaml --update-baseline -- npm test",
     ],
   },
   export: {

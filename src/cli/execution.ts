@@ -1,20 +1,20 @@
-import type { ApiCompleteness, ApiGroupLag, ApiIgnored } from "../api";
+import type { ApiGroupLag, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { english, render } from "../core/text";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import { collectHistory } from "../observer/monitors/sample";
-import type { ChangesSummary, FrontEnd } from "../observer/operations/call";
+import type { FrontEnd } from "../observer/operations/call";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { runOperation } from "../observer/operations/run";
 import type { TakeBatch } from "../observer/tables/stream-rows";
 import { getDefaultLimit, type Invocation, listFlags } from "./arguments";
+import { type CommandContext, MAX_ROWS, type Status } from "./command-context";
 import { EXIT } from "./exit-codes";
 import { flush, type Io } from "./io";
 import type { Target } from "./open-target";
-import { formatAbridged } from "./output/abridged-changes";
-import { ChangeTable, formatSummary, LINES_PER_WRITE, printFindingNotes, printTotals } from "./output/changes";
+import { LINES_PER_WRITE } from "./output/changes";
 import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
 import { JsonRows } from "./output/json-rows";
 import { printError, printNote, printWarning } from "./output/messages";
@@ -23,27 +23,22 @@ import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
 import { formatAmount } from "./output/values";
 import { getRows, mergePages, mergeStatus, type Paged, readPages } from "./pages";
-import { runProgram } from "./run-program";
 import { UsageError } from "./usage-error";
-import { checkChanges, checkHealth, checkLag, checkLocks } from "./verdicts";
+import { checkHealth, checkLag, checkLocks } from "./verdicts";
 
 /** Rows for each call while following cursors. It bounds the memory of `--jsonl`. */
 const PAGE_SIZE = 2_000;
-/** Stands for "all" where one call returns everything. */
-const MAX_ROWS = 1_000_000_000;
 /** How many reasons a failed check prints. */
 const MAX_REASONS = 10;
 
-type Status = ApiCompleteness & { readonly cursor?: string };
-
 /** One run of a command: calls its operations, prints the result, and derives the exit code. */
-export class Execution {
+export class Execution implements CommandContext {
   constructor(
-    private readonly invocation: Invocation,
+    readonly invocation: Invocation,
     private readonly target: Target,
-    private readonly io: Io,
-    private readonly terminal: Terminal,
-    private readonly progress: ProgressLine,
+    readonly io: Io,
+    readonly terminal: Terminal,
+    readonly progress: ProgressLine,
   ) {}
 
   async run(): Promise<number> {
@@ -73,7 +68,7 @@ export class Execution {
         return this.judge(this.print("health", result, [result]), checkHealth(result));
       }
       case "changes":
-        return this.runChanges();
+        return (await import("./changes-command")).runChanges(this);
       default:
         return this.judge(this.target.profile === undefined ? await this.printList() : await this.printProfiles());
     }
@@ -84,7 +79,7 @@ export class Execution {
     if (problems.length) throw new UsageError(problems.map((problem) => render(problem, english())).join(" "));
   }
 
-  private async call<Name extends OperationName>(
+  async call<Name extends OperationName>(
     name: Name,
     more?: object,
     hooks?: Partial<FrontEnd<string>>,
@@ -112,7 +107,7 @@ export class Execution {
   }
 
   /** A result that the limit has cut is partial, even where the API calls its page complete. */
-  private judge({ complete, cursor }: Status, reasons: readonly string[] = []): number {
+  judge({ complete, cursor }: Status, reasons: readonly string[] = []): number {
     if (!this.invocation.isCheck || !reasons.length)
       return complete && cursor === undefined ? EXIT.complete : EXIT.partial;
     for (const reason of reasons.slice(0, MAX_REASONS)) printError(`Check failed: ${reason}`, this.terminal);
@@ -137,7 +132,7 @@ export class Execution {
     return result;
   }
 
-  private printIgnored({ ignored }: ApiIgnored): void {
+  printIgnored({ ignored }: ApiIgnored): void {
     if (ignored && this.invocation.format !== "json")
       printNote(`${formatAmount(ignored, "finding")} ignored.`, this.terminal);
   }
@@ -147,17 +142,17 @@ export class Execution {
     printWarning("warning", notice, this.terminal);
   };
 
-  private createJsonRows(member: string): JsonRows | undefined {
+  createJsonRows(member: string): JsonRows | undefined {
     const { format } = this.invocation;
     return format === "table" ? undefined : new JsonRows(member, format === "jsonl", this.terminal);
   }
 
-  private async drain(): Promise<void> {
+  async drain(): Promise<void> {
     await flush(this.io.stdout, this.io.signal);
     throwIfAborted(this.io.signal);
   }
 
-  private async printText(lines: Iterable<string>): Promise<void> {
+  async printText(lines: Iterable<string>): Promise<void> {
     const some: string[] = [];
     for (const line of lines) {
       if (some.push(line) < LINES_PER_WRITE) continue;
@@ -184,7 +179,7 @@ export class Execution {
     return this.invocation.format === "jsonl" && this.getLimit(name) === Number.POSITIVE_INFINITY;
   }
 
-  private getLimit(name: OperationName): number {
+  getLimit(name: OperationName): number {
     const { options, format, isCheck } = this.invocation;
     // A check covers all changes, so a limit that nobody has asked for must not make it partial.
     return Number(options.limit ?? (format === "jsonl" || isCheck ? Number.POSITIVE_INFINITY : getDefaultLimit(name)));
@@ -297,75 +292,6 @@ export class Execution {
     if (isCheck && reasons.length < checkLag(result, true).length)
       printWarning("hint", "Job queues fail the check only with --strict.", terminal);
     return this.judge(isStrict && unchecked.length ? { complete: false } : result, reasons);
-  }
-
-  /** Prints each change as it arrives, since all of them together may take gigabytes. */
-  private async printChanges(id: string): Promise<ChangesSummary<string> & Status> {
-    const { terminal, io } = this;
-    let known: ChangesSummary<string> | undefined;
-    const json = this.createJsonRows("changes");
-    let table: ChangeTable | undefined;
-    const takeChanges: FrontEnd<string>["takeChanges"] = async (changes, summary) => {
-      known = summary;
-      this.progress.clear();
-      if (!json && !table) await this.printText(formatSummary(summary, terminal.out));
-      if (!json) table ??= new ChangeTable(summary, terminal);
-      (json ?? table)?.add(changes);
-      await this.drain();
-    };
-    let isAbridged = false;
-    const takeAbridged: FrontEnd<string>["takeAbridged"] = (abridged, summary) => {
-      [known, isAbridged] = [summary, true];
-      this.progress.clear();
-      return this.printText(formatAbridged(summary, abridged, terminal.out));
-    };
-    // Text without a limit covers all changes: it lists them, or counts them if they are many.
-    const mayAbridge = !json && this.invocation.options.limit === undefined;
-    const limit = mayAbridge ? MAX_ROWS : Math.min(this.getLimit("changes"), MAX_ROWS);
-    const samplesValues = this.invocation.format === "jsonl" && !this.invocation.isCheck;
-    const hooks = { takeChanges, samplesValues, ...(mayAbridge && { takeAbridged }) };
-    const result = await this.call("changes", { id, ended: true, limit }, hooks).catch((error: unknown) => {
-      // A reader that leaves early must not hide the verdict.
-      if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;
-      return { ...known, complete: false };
-    });
-    if (io.signal.aborted) return result;
-    json?.end(result);
-    table?.end(result.complete);
-    if (isAbridged) {
-      printTotals(result, result.complete, false, terminal);
-      printNote("This report is abridged. --limit all prints every row.", terminal);
-    }
-    printCaveats(result, terminal);
-    // The totals of a table have this number already.
-    if (json) this.printIgnored(result);
-    return result;
-  }
-
-  private async runChanges(): Promise<number> {
-    const { program, format, isCheck, isStrict } = this.invocation;
-    const { io, terminal, progress } = this;
-    progress.update("Marking…");
-    const { id, hint } = await this.call("mark");
-    progress.clear();
-    if (hint) printWarning("hint", hint, terminal);
-    await flush(io.stderr, io.signal);
-    throwIfAborted(io.signal);
-    const { hasStarted, failure } = await runProgram(program, format !== "table", io);
-    try {
-      throwIfAborted(io.signal);
-      if (!hasStarted) return EXIT.failure;
-      progress.update("Comparing…");
-      const result = await this.printChanges(id);
-      const reasons = isCheck ? checkChanges(result, isStrict) : [];
-      if (format === "jsonl") printFindingNotes(result, reasons, terminal);
-      for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
-      const code = this.judge(isStrict && result.unchecked.length ? { complete: false } : result, reasons);
-      return failure ? EXIT.failure : code;
-    } finally {
-      progress.clear();
-      if (failure && !io.signal.aborted) printError(failure, terminal);
-    }
   }
 }
 

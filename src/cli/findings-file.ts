@@ -1,9 +1,10 @@
-import { hash, randomUUID } from "node:crypto";
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { findAccountHome } from "../connections/expand-home";
 import type { Environment } from "../connections/profile";
+import { replaceFile } from "../connections/replace-file";
 import { FINDINGS_FOLDER } from "../connections/stored";
 import { errorMessage } from "../core/failure";
 import type { ListStore } from "../observer/host";
@@ -28,7 +29,7 @@ export function openFindingsFile(directory: string, environment: Environment): L
     },
     async store(findings) {
       try {
-        await (findings.length ? replaceFile(locate(), JSON.stringify(findings)) : rm(locate(), { force: true }));
+        await (findings.length ? writeFindings(locate(), JSON.stringify(findings)) : rm(locate(), { force: true }));
       } catch (error) {
         throw new Error(`${errorMessage(error)}. Set ${FOLDER_VARIABLE} to a writable folder.`);
       }
@@ -36,13 +37,7 @@ export function openFindingsFile(directory: string, environment: Environment): L
   };
 }
 
-async function replaceFile(path: string, content: string): Promise<void> {
+async function writeFindings(path: string, content: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-  const temporary = `${path}.${randomUUID()}.tmp`;
-  try {
-    await writeFile(temporary, content, { mode: 0o600 });
-    await rename(temporary, path);
-  } finally {
-    await rm(temporary, { force: true });
-  }
+  await replaceFile(path, content, 0o600);
 }

@@ -5,18 +5,13 @@ import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { expandHome } from "../connections/expand-home";
 import { isRecord } from "../core/is-record";
 import type { StandaloneOptions } from "../standalone";
+import { decodeFileText, describeReadProblem } from "./read-file";
 import { UsageError } from "./usage-error";
 
 const MAX_BYTES = 16 * 1024 * 1024;
 /** the range of the setting `clusterObserver.timeout`, in seconds */
 const TIMEOUT = { min: 1, max: 600 };
 const PREFIX = "clusterObserver";
-
-const READ_PROBLEMS: Readonly<Record<string, string>> = {
-  ENOENT: "There is no such file.",
-  EISDIR: "This is a directory. Name a file in it, such as settings.json.",
-  EACCES: "You have no permission to read it.",
-};
 
 export interface ProfilesFile extends StandaloneOptions {
   /** this extension's settings by their full names, such as `clusterObserver.redis.delimiter` */
@@ -31,11 +26,11 @@ export interface ProfilesFile extends StandaloneOptions {
 export async function readProfilesFile(path: string, cwd: string): Promise<ProfilesFile> {
   const file = resolve(cwd, expandHome(path));
   const invalid = (why: string) => new UsageError(`Cannot read the profiles in ${path}. ${why}`);
-  const bytes = await buffer(createReadStream(file, { end: MAX_BYTES })).catch(({ code }: NodeJS.ErrnoException) => {
-    throw invalid(READ_PROBLEMS[code ?? ""] ?? `The error is ${code}.`);
+  const bytes = await buffer(createReadStream(file, { end: MAX_BYTES })).catch((error: NodeJS.ErrnoException) => {
+    throw invalid(describeReadProblem(error, "settings.json"));
   });
   if (bytes.length > MAX_BYTES) throw invalid("The file is larger than 16 MB.");
-  const root = parseJson(decodeText(bytes), invalid);
+  const root = parseJson(decodeFileText(bytes), invalid);
   const found = Array.isArray(root) ? { profiles: root } : findSettings(root);
   // A project that connects by connection strings may have only accepted findings.
   const { findings, profiles = findings === undefined ? undefined : [], decode, timeout } = found;
@@ -53,13 +48,6 @@ export async function readProfilesFile(path: string, cwd: string): Promise<Profi
     timeoutMs: timeout && timeout * 1_000,
     schemaFolder: findSchemaFolder(file, cwd),
   };
-}
-
-/** Windows PowerShell writes UTF-16. JSON begins with an ASCII character, so a zero byte shows it even without a BOM. */
-function decodeText(bytes: Buffer): string {
-  const [first, second] = bytes;
-  const encoding = first === 0xfe || first === 0 ? "utf-16be" : first === 0xff || second === 0 ? "utf-16le" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes).replace(/^\ufeff+/, "");
 }
 
 /** An error names only its position, since the text there may be a secret. */

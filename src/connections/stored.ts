@@ -68,6 +68,9 @@ export const OPEN_FINDINGS_KEY = "openFindings";
 /** In the user's home: the same for the command line, in one file for each working directory. */
 export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
 
+/** In `workspaceState`: the shapes of the last runs, as `observer/changes/previous-runs.ts` declares them. */
+export const PREVIOUS_RUNS_KEY = "previousRuns";
+
 /** In `globalState`: a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 

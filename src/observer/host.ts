@@ -26,7 +26,9 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   readonly lockHolds?: HoldStore;
   /** Keeps the findings of a run for the next one. Absent: they stay in memory. */
   readonly openFindings?: ListStore<unknown>;
-  /** true: those starts are shared with the user's other processes; see `monitors/holds-folder.ts` */
+  /** Keeps the shapes of runs for the next ones. Absent: they stay in memory. */
+  readonly previousRuns?: ListStore<unknown>;
+  /** true: the starts of lock holds are shared with the user's other processes; see `monitors/holds-folder.ts` */
   readonly sharesLockHolds?: boolean;
   /** true: the files of this machine have addresses. Only the command line sets it, whose user can read them anyway. */
   readonly hasLocalFiles?: boolean;

@@ -88,6 +88,10 @@ export class Observer extends Sessions {
     return this.host.sources("findings").map(({ value }) => value);
   }
 
+  get runStore(): ObserverHost["previousRuns"] {
+    return this.host.previousRuns;
+  }
+
   get findingStore(): ObserverHost["openFindings"] {
     return this.host.openFindings;
   }

@@ -1,5 +1,5 @@
 import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
-import { CONSENT_KEY, LOCK_HOLDS_KEY, OPEN_FINDINGS_KEY } from "../connections/stored";
+import { CONSENT_KEY, LOCK_HOLDS_KEY, OPEN_FINDINGS_KEY, PREVIOUS_RUNS_KEY } from "../connections/stored";
 import { shown } from "../core/bytes";
 import { systemClock } from "../core/deadline";
 import { createObserver, type Observer } from "../observer/observer";
@@ -74,6 +74,10 @@ export function createServices(context: ExtensionContext): Services {
     openFindings: {
       load: () => context.workspaceState.get(OPEN_FINDINGS_KEY),
       store: (findings) => context.workspaceState.update(OPEN_FINDINGS_KEY, findings),
+    },
+    previousRuns: {
+      load: () => context.workspaceState.get(PREVIOUS_RUNS_KEY),
+      store: (runs) => context.workspaceState.update(PREVIOUS_RUNS_KEY, runs),
     },
     askSsh: async (question, signal) => interruptions.add((await loadEditorAccess()).askSsh(question, signal)),
     editorProxy: async (url) => (await loadEditorAccess()).editorProxy(url),

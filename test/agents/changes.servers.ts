@@ -133,4 +133,20 @@ describe("the report of a run, for programs and agents", () => {
     assert.match(answer, /^warning .*The mailbox is full/m);
     assert.doesNotMatch(answer, /canary/);
   });
+
+  it("tells an agent how a run differs from its previous one, but nothing of a masked field", async () => {
+    const run = async (pay: object, keys: number) => {
+      const { text } = await callTool(observer, "mark", { address: `${DB}/pay:/` }, NEVER);
+      for (let n = 0; n < keys; n++) await redis.set(`pay:${n}`, JSON.stringify(pay));
+      const input = { id: /"id":"(\w+)"/.exec(text)?.[1] };
+      // A second look is not another run.
+      await ask(input);
+      return (await ask(input)).match(/^sincePreviousRun .*/gm);
+    };
+    assert.equal(await run({ salary: 5, hours: 8, extra: { name: "salary", value: 1 } }, 3), null);
+    assert.deepEqual(await run({ salary: { canary: -5 }, hours: "8", extra: { name: "salary", value: -1 } }, 2), [
+      'sincePreviousRun {"pattern":"redis/0/pay:*","text":"3 written before, 2 now"}',
+      'sincePreviousRun {"pattern":"redis/0/pay:*","text":"hours is now text instead of a positive number"}',
+    ]);
+  });
 });

@@ -1,13 +1,15 @@
 // @needs redis own:redis @window:redis
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
 import { runInvoiceJobs } from "../../dev/shop/invoice-jobs";
 import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
-import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
 
 const DB = 6;
@@ -173,5 +175,49 @@ describe("the Changes panel", () => {
     await workbench.picture("changes-jobs");
     await panel.frame.getByText(/^\d+ more…$/).click();
     await row("bull:invoices:meta").waitFor();
+  });
+
+  it("says how a run differs from the previous one, and shows the rows of a difference", async () => {
+    const run = async (carts: number, total: unknown, deleted: string) => {
+      await panel.button("Mark Again").click();
+      await heading(/^Marked$/);
+      for (let id = 0; id < carts; id++) await client.set(`cart:${id}`, JSON.stringify({ total }), "EX", HOUR);
+      await client.multi().hincrby("stats:today", "orders", 1).del(deleted).exec();
+      await panel.button("Show Changes").click();
+      await panel.button("Save as Baseline").waitFor();
+    };
+    await run(3, 5, "order:1");
+    await run(2, "5", "nothing");
+    assert.deepEqual(await panel.frame.locator(".differences li").allInnerTexts(), [
+      `redis/${DB}/cart:* 3 written before, 2 now · total is now text instead of a positive number`,
+      `redis/${DB}/order:* 1 deleted before, none now`,
+    ]);
+    await workbench.picture("changes-differences");
+    await panel.frame.locator(".differences li button").click();
+    await names("cart:~2", "0", "1");
+  });
+
+  it("saves a baseline, which the editor completes and checks", async () => {
+    await panel.button("Save as Baseline").click();
+    await workbench.quickInput.asks("Save as Baseline");
+    await workbench.quickInput.accept();
+    await workbench.editorText("total: text");
+    assert.match(
+      readFileSync(join(WORKSPACE, "run.baseline.yaml"), "utf8"),
+      /cart:\*:\n +type: string\n +written: 2\n/,
+    );
+    const { keyboard } = workbench.page;
+    await keyboard.press("Control+End");
+    await keyboard.type("ig");
+    await keyboard.press("Control+Space");
+    await workbench.page.locator(".suggest-widget").getByText("ignore", { exact: true }).waitFor();
+    await keyboard.press("Enter");
+    await keyboard.type("7");
+    await workbench.editorText("ignore: 7");
+    await workbench.page.locator(".squiggly-error").waitFor();
+    await keyboard.press("F8");
+    await workbench.page.locator(".marker-widget").getByText("This must be a list of patterns.").waitFor();
+    await workbench.picture("changes-baseline");
+    await workbench.runCommand("View: Revert and Close Editor");
   });
 });

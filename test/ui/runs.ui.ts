@@ -124,6 +124,7 @@ describe("F5 with the example service", () => {
     await heading(/change/);
     await isChecked();
     await panel.frame.getByText("local › redis/2, kafka/topics/checkout.orders").waitFor();
+    await panel.frame.getByText("The next run will be compared with this one.").waitFor();
     await workbench.picture("runs-first");
   });
 
@@ -170,7 +171,7 @@ describe("F5 with the example service", () => {
     }
   });
 
-  it("has room for 14 rows with their whole names, beside an editor and above the Debug Console", async () => {
+  it("has room for 13 rows with their whole names, beside an editor and above the Debug Console", async () => {
     await restore();
     await markAndRun("Mark Again");
     await workbench.picture("runs-again");
@@ -182,7 +183,7 @@ describe("F5 with the example service", () => {
         .filter((name) => name.scrollWidth <= name.clientWidth)
         .map((name) => name.textContent),
     );
-    assert.ok(names.length >= 14, names.join());
+    assert.ok(names.length >= 13, names.join());
     assert.deepEqual(names.slice(0, 2), ["checkout.orders", "K-1021"]);
   });
 
@@ -280,6 +281,12 @@ describe("F5 with the example service", () => {
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
     await heading(/change/);
+    // The launch is compared with its own run before the reloads.
+    await panel.frame
+      .locator(".differences")
+      .getByText(/previous/)
+      .waitFor();
+    await workbench.picture("runs-differences");
   });
 
   it("deletes both checkpoints and the undo copies of five restores", async () => {

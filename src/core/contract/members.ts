@@ -16,4 +16,6 @@ export interface KeptMembers {
   listMembers(state: KeptState): readonly Member[] | undefined;
   /** Whether a stream has older entries than those that were kept. */
   isCutStream(state: KeptState): boolean;
+  /** The number of all entries of such a stream; undefined for any other item. */
+  measureCutStream(state: KeptState): number | undefined;
 }

@@ -4,7 +4,7 @@ import type { Change } from "./change";
 import { hashValue } from "./copy";
 
 /** Milliseconds by which two readings of the same expiry may differ: some servers count in whole seconds. */
-const EXPIRY_TOLERANCE = 2_000;
+export const EXPIRY_TOLERANCE = 2_000;
 
 /** When the two scans of an item began, in milliseconds since 1970. */
 export interface ScanTimes {

@@ -28,6 +28,7 @@ export class Exclusion {
     const keepsFinding = ({ items }: Finding) => !items.length || items.some(({ address }) => this.keeps(address));
     const changes = this.kept.get(whole.changes) ?? whole.changes.filter(({ address }) => this.keeps(address));
     this.kept.set(whole.changes, changes);
+    const { shapes } = whole;
     const report: JudgedReport = {
       ...whole,
       changes,
@@ -38,6 +39,7 @@ export class Exclusion {
       queues: filterQueues(whole.queues, (address) => this.keeps(address)),
       coverage: { ...whole.coverage, gaps: this.filterGaps(whole.coverage.gaps) },
       unchecked: this.filterGaps(whole.unchecked),
+      shapes: shapes && { ...shapes, excluded: this.places.flatMap((place) => shapes.toPlace(place) ?? []) },
     };
     const subtract = (measure: (one: JudgedReport) => number) => measure(whole) - measure(report);
     const excluded = {

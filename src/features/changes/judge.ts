@@ -3,6 +3,8 @@ import { joinWithComma, type Text, text } from "../../core/text";
 import { CHANGE_RULES } from "../rules/catalog";
 import type { Severity } from "../rules/level";
 import { FindingPolicy } from "../rules/policy";
+import type { RunShapes } from "./baseline/run-shapes";
+import type { Baseline } from "./baseline/shape";
 import type { ChangeReport } from "./change";
 import type { Consumption } from "./consumption";
 import type { CountedFailure } from "./failed-commands";
@@ -27,7 +29,7 @@ export interface CheckedReport extends ChangeReport {
   readonly found: readonly Finding[];
   /** The same for the previous run. */
   readonly rechecked: readonly PreviousFinding[];
-  /** Why the next run will not know these findings. */
+  /** Why the next run will not know these findings, or this run. */
   readonly storeProblem?: Text;
   readonly consumed: readonly Consumption[];
   readonly queues: readonly QueueActivity[];
@@ -37,6 +39,10 @@ export interface CheckedReport extends ChangeReport {
   readonly checked: readonly RuleId[];
   /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */
   readonly unchecked: readonly Gap[];
+  /** Present only if it was asked for, and once the rules are checked. A paused program has none. */
+  readonly shapes?: RunShapes;
+  /** The shapes of the previous run of the same launch or task, if there was one. */
+  readonly previousRun?: Baseline;
 }
 
 /** A comparison as all front ends show it. */

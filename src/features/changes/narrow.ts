@@ -15,5 +15,6 @@ export function narrowReport(report: CheckedReport, place: Address): CheckedRepo
     queues: filterQueues(report.queues, (address) => isInside({ address })),
     found: report.found.filter(concerns),
     rechecked: report.rechecked.filter(concerns),
+    shapes: report.shapes && { ...report.shapes, within: report.shapes.toPlace(place) },
   };
 }

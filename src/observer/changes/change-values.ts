@@ -12,7 +12,7 @@ import type { Mask } from "../../features/masking/mask";
 import { decodeItem } from "../decoding/decode-item";
 import { formatDecoded } from "../decoding/decoded-document";
 import type { Observer } from "../observer";
-import type { Mark } from "./mark";
+import type { LocationMark } from "./location-mark";
 
 /** The decoded value of one side of a change. */
 export interface ChangeValue {
@@ -44,6 +44,9 @@ export const hasValue = (side: ChangeValue | MissingValue | undefined): side is 
 
 const NOT_KEPT = text("The value was not read, or was too large to keep.");
 
+/** What decoding needs of a mark. */
+export type MarkedDocuments = Pick<LocationMark, "readDocument">;
+
 export type Decoders = Pick<Observer, "decoder" | "createDecoder">;
 
 /** For the changes of one call. Asking the session for its decoder costs more than decoding a value. */
@@ -64,7 +67,7 @@ export function cacheDecoders(observer: Decoders): Decoders {
 /** Decodes both sides of a change. Rejects only if it is canceled. @param mask from `maskAt` */
 export async function readValues(
   observer: Decoders,
-  mark: Mark,
+  mark: MarkedDocuments,
   change: Change,
   signal: AbortSignal,
   mask?: Mask,

@@ -139,6 +139,10 @@ class CopyMark implements LocationMark {
       if (type === undefined || copy.readType(index) === type) yield this.toItem(index);
   }
 
+  get nameItem(): ItemSource["nameItem"] {
+    return this.location.nameItem;
+  }
+
   get readsValues(): boolean {
     return this.location.readsValues;
   }

@@ -49,6 +49,9 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
 
   readonly onDidChange = this.listeners.add;
 
+  /** @param chooseShapes says how the run of a mark is compared with the previous one; absent: it is not */
+  constructor(private readonly chooseShapes?: (mark: M) => CompareOptions["shapes"]) {}
+
   /** Replaces the mark. If that fails or is canceled, the old one stays. Resolves with undefined if it is canceled. */
   take(takeMark: TakeMark<M>): Promise<M | undefined> {
     const taken = this.run("marking", async (update, signal) => {
@@ -75,7 +78,7 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
       const onProgress = (progress: number) => update({ progress });
       const onPartial = (report: JudgedReport) =>
         update({ phase: "checking", progress: undefined, report, isPartial: true, ...run });
-      const report = await mark.compare({ ...run, onProgress, onPartial }, signal);
+      const report = await mark.compare({ ...run, onProgress, onPartial, shapes: this.chooseShapes?.(mark) }, signal);
       return { result: report, state: { phase: "marked", mark, report, ...run } };
     });
   }

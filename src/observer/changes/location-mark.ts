@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import type { ItemSource } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Change, MarkedItem, Side } from "../../features/changes/change";
@@ -17,6 +18,8 @@ export interface LocationMark {
   listMarked(type?: string): Iterable<MarkedItem>;
   /** True for a copy of items whose values may be read. */
   readonly readsValues?: boolean;
+  /** Only of a copy of items. */
+  readonly nameItem?: ItemSource["nameItem"];
   /** The first marked items whose last name passes a test. It is much faster than `listMarked`. */
   findKeys?(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]>;
   /** Rejects with a `Failure` if nothing can be read. */

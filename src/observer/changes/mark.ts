@@ -4,21 +4,33 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, uniteGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
-import { isFailure, orFailure } from "../../core/failure";
+import { errorMessage, isFailure, orFailure } from "../../core/failure";
 import { same } from "../../core/same";
+import { text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES } from "../../features/changes/copy";
 import { type CheckedReport, type JudgedReport, judgeReport } from "../../features/changes/judge";
+import type { Mask } from "../../features/masking/mask";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import { CheckedLocation, type Marked, type ProgramState } from "./checked-location";
 import type { ErrorCounter } from "./error-counter";
+import { PreviousRuns } from "./previous-runs";
+import { readShapes } from "./read-shapes";
 import { type ReadingListener, startReading, sumCoverage } from "./reading";
 import { RunHistory } from "./run-history";
 
 export interface CompareOptions extends ProgramState, ReadingListener {
   /** Gets the report before it has all findings, since some rules wait for a few seconds. */
   onPartial?(report: JudgedReport): void;
+  /** If set, the report has the shape of the run, for which all new values are decoded once more. */
+  readonly shapes?: ShapeOptions;
+}
+
+export interface ShapeOptions {
+  /** Names the launch or task. Its previous run is then added to the report, and this one is kept for the next. */
+  readonly runName?: string;
+  readonly mask?: Mask;
 }
 
 const FINDING_CHECKS = CHECKS.filter(({ isWarning }) => !isWarning);
@@ -29,6 +41,7 @@ export class Mark {
   /** Random, so that an ID from another window or process never names a different mark. */
   readonly id = randomBytes(6).toString("hex");
   private readonly history: RunHistory;
+  private readonly previousRuns: PreviousRuns;
 
   /** @param takenAt milliseconds since 1970 */
   constructor(
@@ -43,6 +56,7 @@ export class Mark {
       observer,
       marked.map(({ mark }) => mark.address),
     );
+    this.previousRuns = new PreviousRuns(observer, locations);
   }
 
   /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
@@ -70,7 +84,25 @@ export class Mark {
     const reportPartial = () => options.onPartial?.(buildReport());
     reportPartial();
     await Promise.all(locations.map((location) => location.runChecks(options, reportPartial, signal)));
-    return buildReport(options.isPaused ? undefined : await this.history.update(locations, signal));
+    if (options.isPaused) return buildReport();
+    const history = await this.history.update(locations, signal);
+    const shapes = options.shapes && (await this.readShapes(locations, comparedAt, options.shapes, signal));
+    return buildReport({ ...shapes, ...history });
+  }
+
+  private async readShapes(
+    locations: readonly CheckedLocation[],
+    comparedAt: number,
+    { runName, mask }: ShapeOptions,
+    signal: AbortSignal,
+  ): Promise<Pick<CheckedReport, "shapes" | "previousRun" | "storeProblem">> {
+    const shapes = await readShapes(this.observer, this, locations, { comparedAt, mask }, signal);
+    if (runName === undefined) return { shapes };
+    const storeProblem = await this.previousRuns.save(runName, shapes).then(
+      () => undefined,
+      (error: unknown) => text("This run could not be stored for a comparison with the next: {0}", errorMessage(error)),
+    );
+    return { shapes, previousRun: this.previousRuns.find(runName), storeProblem };
   }
 
   private sumResults(

@@ -4,6 +4,8 @@ import type { TakeBytes } from "../../core/contract/system";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
 import type { RenderText, Text } from "../../core/text";
+import type { RunShapes } from "../../features/changes/baseline/run-shapes";
+import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
@@ -42,7 +44,9 @@ export interface FrontEnd<Link> {
   readonly takeBatch?: TakeBatch;
   /** If set, `changes` passes its page to it in small parts, and returns no changes. There is at least one part. */
   takeChanges?(changes: readonly ApiChange<Link>[], summary: ChangesSummary<Link>): Promise<void>;
-  /** The same for the groups of `count`, without empty parts. */
+  /** If set, `changes` passes the shape of the run to it, and compares that with the baseline that it returns. */
+  readonly chooseBaseline?: (run: RunShapes) => Baseline | undefined;
+  /** Like `takeChanges`, for the groups of `count`, without empty parts. */
   readonly takeGroups?: (groups: ApiCount["groups"]) => Promise<void>;
   /** If set, `changes` passes a long report to it instead of `takeChanges`, and returns neither changes nor a cursor. */
   takeAbridged?(abridged: AbridgedChanges<Link>, summary: ChangesSummary<Link>): Promise<void>;

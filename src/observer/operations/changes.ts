@@ -160,12 +160,12 @@ async function compare(
   taken: Mark,
   { within, ended }: Pick<ChangesInput, "within" | "ended">,
 ): Promise<SummarizedReport> {
-  const { observer, signal } = call;
+  const { observer, signal, mask, frontEnd } = call;
   const place = within === undefined ? undefined : await resolveWithin(call, taken, within);
-  const whole = await taken.compare(
-    { hasEnded: ended, samplesValues: call.frontEnd.samplesValues, onLimit: listenForLimit(call) },
-    signal,
-  );
+  // A run under another mask would differ in the fields that only one of them hides.
+  const agents = observer.profiles.byId(taken.locations[0]?.profile ?? "")?.agents;
+  const shapes = mask ? { mask, runName: `agent ${JSON.stringify(agents)}` } : frontEnd.chooseBaseline && {};
+  const whole = await taken.compare({ hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes }, signal);
   const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
   return summarizeReport(call, taken, report);
 }

@@ -2,6 +2,7 @@ import type { ApiChangeFinding, ApiChangeGroup, ApiChangeWarning } from "../../a
 import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
+import { compareRun, type RunComparison } from "../../features/changes/baseline/compare-run";
 import type { Change } from "../../features/changes/change";
 import { findGroupPlace } from "../../features/changes/exclusion";
 import { describeFailure } from "../../features/changes/failed-commands";
@@ -16,6 +17,7 @@ import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
 import { findVisibleParts, findVisibleQuotes, screenFinding } from "../masking/screen-changes";
 import type { Call, ChangesSummary } from "./call";
+import { exportDifferences } from "./export-differences";
 
 const MAX_GROUPS = 400;
 /** The links of a larger finding are made when they are read, since each page of a report has all findings. */
@@ -25,13 +27,14 @@ const MAX_HINTS_OF_GROUP = 5;
 export interface SummarizedReport extends JudgedReport {
   readonly grouped: GroupedReport;
   readonly hints: ReportHints["hints"];
+  readonly comparison?: RunComparison;
   /** For an agent: what it may see of each warning. */
   readonly visible: ReadonlyMap<Finding, (part: string) => boolean>;
 }
 
 /** An agent's hints come from masked values, so that they tell nothing about a masked field. */
 export async function summarizeReport(
-  { observer, mask, signal }: Call,
+  { observer, mask, signal, frontEnd }: Call,
   mark: Mark,
   report: JudgedReport,
 ): Promise<SummarizedReport> {
@@ -53,9 +56,12 @@ export async function summarizeReport(
     const values = await Promise.all(quoted.map((change) => source.readValues(change, signal)));
     visible.set(finding, findVisibleQuotes(finding, values));
   }
+  const { shapes, previousRun } = report;
+  const baseline = shapes && (previousRun ?? frontEnd.chooseBaseline?.(shapes));
   // A finding says it better.
   return {
     ...report,
+    comparison: baseline && compareRun(baseline, shapes),
     grouped,
     visible,
     hints: hints.filter(({ changes }) => changes.some((one) => !grouped.flagged.has(one))),
@@ -127,6 +133,7 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     checked: report.checked,
     unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),
     ...(hint && { hint }),
+    ...(report.comparison && { baseline: exportDifferences(report.comparison, render) }),
   };
 }
 

@@ -16,8 +16,9 @@ export interface RunActions {
   /**
    * Takes the mark of a run. Resolves with false if none was taken; never rejects.
    * @param getSpent returns how much of `limit` is used up, both in milliseconds
+   * @param getName returns the names of the programs that the run has started so far
    */
-  mark(getSpent: () => number, limit: number): Promise<boolean>;
+  mark(getSpent: () => number, limit: number, getName: () => string): Promise<boolean>;
   showChanges(run: RunState): void;
 }
 
@@ -143,7 +144,8 @@ export class DebugRuns {
     const startedAt = clock.now();
     this.cancelRefresh?.();
     this.restartingUntil = 0;
-    const isMarked = this.actions.mark(() => clock.now() - startedAt + MARGIN_MS, limit);
+    const getName = () => [...run.programs].sort().join(", ");
+    const isMarked = this.actions.mark(() => clock.now() - startedAt + MARGIN_MS, limit, getName);
     const released = new Promise<void>((resolve) => {
       const cancel = clock.after(limit - MARGIN_MS / 2, resolve);
       void isMarked.then(() => resolve()).then(cancel);

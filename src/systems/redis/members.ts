@@ -2,7 +2,7 @@
 
 import type { KeptState } from "../../core/contract/changes";
 import type { Member } from "../../core/contract/members";
-import { arrayIn, bytesIn, bytesListIn, pairsIn } from "./client/replies";
+import { arrayIn, bytesIn, bytesListIn, numberIn, pairsIn } from "./client/replies";
 import { ReplyReader } from "./values/encoding";
 import { parseScore } from "./values/json-text";
 
@@ -30,9 +30,10 @@ export function listMembers({ type, value }: KeptState): readonly Member[] | und
   }
 }
 
-export function isCutStream({ type, value }: KeptState): boolean {
-  if (type !== "stream") return false;
-  const reader = new ReplyReader(value);
-  reader.read();
-  return arrayIn(reader.read()).length > 0;
+export function measureCutStream({ type, value }: KeptState): number | undefined {
+  if (type !== "stream") return undefined;
+  const [total] = arrayIn(new ReplyReader(value, new ReplyReader(value).skip(1)).read());
+  return total === undefined ? undefined : numberIn(total);
 }
+
+export const isCutStream = (state: KeptState): boolean => measureCutStream(state) !== undefined;

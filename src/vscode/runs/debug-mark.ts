@@ -30,6 +30,7 @@ export async function markForLaunch(
   { services, changes }: RunHost,
   getSpent: () => number,
   timeLimit: number,
+  getRunName: () => string,
 ): Promise<boolean> {
   const places = listRunPlaces(services);
   if (places.length === 0) return false;
@@ -40,6 +41,7 @@ export async function markForLaunch(
     refuse: (location) => checkConsent(services.observer, location),
     isSilent: true,
     isFromSetting: true,
+    getRunName,
   });
   return mark !== undefined;
 }

@@ -34,7 +34,8 @@ async function runMarked(host: RunHost, task: Task, chosen?: readonly Address[])
   if (places.length === 0) return;
   if (settings.checkpointBeforeFirstRun()) await saveFirstCheckpoint(host, places);
   const editorMark = await changes.load();
-  if (!(await editorMark.markNow(places, { isSilent: true, isFromSetting: listed.length > 0 }))) return;
+  const options = { isSilent: true, isFromSetting: listed.length > 0, getRunName: () => `task ${formatLabel(task)}` };
+  if (!(await editorMark.markNow(places, options))) return;
   changes.lastRun = { isRunning, start: () => runMarked(host, task, editorMark.chosenPlaces) };
   if (task.isBackground)
     void inform(l10n.t("This task keeps running. To see its changes so far, click the mark in the status bar."));

@@ -21,10 +21,10 @@ export function registerRuns(host: RunHost): Disposable[] {
   const showChanges = async (run: RunState) => (await changes.load()).showChanges({ ...run, preserveFocus: true });
   const runs = new DebugRuns(
     {
-      mark: async (getSpent, limit) =>
+      mark: async (getSpent, limit, getName) =>
         isOn() &&
         loadMarking()
-          .then(({ markForLaunch }) => markForLaunch(host, getSpent, limit))
+          .then(({ markForLaunch }) => markForLaunch(host, getSpent, limit, getName))
           .catch(reportError),
       showChanges: (run) => void (changes.state.mark && showChanges(run).catch(reportError)),
     },

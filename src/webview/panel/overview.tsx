@@ -2,7 +2,7 @@ import { Icon, IconButton } from "../shared/controls";
 import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import { type Choices, OPEN_RULE, type Overview, type Selector, type Sentence } from "./protocol";
+import { type Choices, type Differences, OPEN_RULE, type Overview, type Selector, type Sentence } from "./protocol";
 
 interface OverviewProps {
   readonly model: PanelModel;
@@ -28,7 +28,7 @@ function Remark({ text, tone, note }: Sentence) {
 
 /** What stands above the table: a note, the findings, and the totals of the groups. */
 export function OverviewSection({ model, overview, chosen }: OverviewProps) {
-  const { note, help, links, findings, verdict, evidence, totals, moreTotals, button } = overview;
+  const { note, help, links, findings, verdict, evidence, differences, totals, moreTotals, button } = overview;
   const { words, actions } = usePanel();
   const act = (action: string, row: string) => model.post({ type: "action", action, row });
   // A selector replaces all other choices, so that the table shows exactly its rows. A second press shows all again.
@@ -82,6 +82,7 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
       ) : null}
       {verdict ? <Remark {...verdict} /> : null}
       {evidence ? <Remark {...evidence} /> : null}
+      {differences ? <DifferenceList differences={differences} toToggle={toToggle} act={act} /> : null}
       {totals.length ? (
         <ul
           class="totals"
@@ -96,6 +97,44 @@ export function OverviewSection({ model, overview, chosen }: OverviewProps) {
             </li>
           ))}
           {moreTotals ? <li class="muted">{moreTotals}</li> : null}
+        </ul>
+      ) : null}
+    </div>
+  );
+}
+
+interface DifferenceProps {
+  readonly differences: Differences;
+  toToggle(selector: Selector): { readonly "aria-pressed": boolean; onClick(): void };
+  act(action: string, row: string): void;
+}
+
+function DifferenceList({ differences: { heading, help, link, lines }, toToggle, act }: DifferenceProps) {
+  return (
+    <div class="differences">
+      <p>
+        <span class={lines.length ? undefined : "muted"} title={help}>
+          {heading}
+        </span>
+        <button type="button" class="link after-text" title={link.title} onClick={() => act(link.id, "")}>
+          {link.label}
+        </button>
+      </p>
+      {lines.length ? (
+        <ul aria-label={heading}>
+          {lines.map((line) => {
+            const content = (
+              <>
+                <span class="muted">{visibleText(line.place)}</span>
+                <strong>{visibleText(line.label)}</strong> {line.text}
+              </>
+            );
+            return (
+              <li key={line.value}>
+                {line.hasRows ? <button {...toToggle(line)}>{content}</button> : <span>{content}</span>}
+              </li>
+            );
+          })}
         </ul>
       ) : null}
     </div>

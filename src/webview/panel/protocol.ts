@@ -290,6 +290,25 @@ export interface FindingLine extends Selector {
   readonly actions: readonly string[];
 }
 
+/** How a run differs from the previous one. Nothing in it is said to be wrong. */
+export interface Differences {
+  readonly heading: string;
+  /** The tooltip of the heading. */
+  readonly help: string;
+  /** It sends "action" with an empty row id. */
+  readonly link: Action & { readonly title: string };
+  readonly lines: readonly DifferenceLine[];
+}
+
+/** The differences of one pattern, whose name is the label. */
+export interface DifferenceLine extends Selector {
+  /** What stands before that name: `redis/2/`. */
+  readonly place: string;
+  readonly text: string;
+  /** False: only the previous run has the pattern. */
+  readonly hasRows: boolean;
+}
+
 /** What stands above a table, to be read first. */
 export interface Overview {
   /** what the table covers */
@@ -305,6 +324,7 @@ export interface Overview {
   readonly verdict?: Sentence;
   /** what the servers have counted, which is no finding; a click shows the note */
   readonly evidence?: Sentence;
+  readonly differences?: Differences;
   readonly totals: readonly (Selector & { readonly counts: string; readonly title: string; readonly tone?: Tone })[];
   /** "and 12 more" */
   readonly moreTotals?: string;

@@ -15,6 +15,7 @@ import { formatPlace, formatPlaces } from "../../../observer/changes/place-names
 import type { Overview, Sentence } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
 import { formatCounts, formatGroupName, formatLocation, spellCounts, toGroupId, toPlaceId } from "./change-texts";
+import { buildDifferences } from "./difference-lines";
 import { buildFindingLines, MAX_FINDINGS } from "./finding-lines";
 import type { Selected } from "./selection";
 
@@ -99,6 +100,7 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     findings: report ? buildFindingLines(report, selected, write) : [],
     verdict: buildVerdict(state, grouped, write),
     ...(report?.failedCommands?.length && { evidence: buildEvidence(report.failedCommands, write) }),
+    ...(report?.shapes && { differences: buildDifferences(selected.comparison, write) }),
     totals: groups.map((group) => {
       const [name, location] = [formatGroupName(group), formatLocation(group.first)];
       return {

@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import { Listeners } from "../../../core/listeners";
 import { type LocaleContext, type Text, text } from "../../../core/text";
+import type { RunShapes } from "../../../features/changes/baseline/run-shapes";
 import type { Change } from "../../../features/changes/change";
 import { findGroupPlace } from "../../../features/changes/exclusion";
 import type { Finding } from "../../../features/changes/finding";
@@ -46,6 +47,7 @@ export interface ChangesHost<M extends ShownMark> {
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;
   runCommand(name: "saveCheckpoint" | "restoreAndRunAgain"): Promise<void>;
+  saveBaseline(run: RunShapes): Promise<void>;
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
   ignoreFinding(finding: Finding): Promise<void>;
@@ -170,6 +172,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (action === "mark") return host.mark();
     if (action === "compare") return host.refresh();
     if (action === "saveCheckpoint" || action === "restoreAndRunAgain") return host.runCommand(action);
+    if (action === "saveBaseline") return state?.report?.shapes && host.saveBaseline(state.report.shapes);
     if (action === "stop") return host.current.stop();
     if (action === "places") return host.changePlaces();
     if (action === "include") return host.includePlace();

@@ -48,6 +48,8 @@ export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"
   readonly isSilent?: boolean;
   /** true: the addresses are those of `changes.markOnDebug`, so “Change…” edits that setting */
   readonly isFromSetting?: boolean;
+  /** Returns the name of the launch or task, which a launch has only after its start. Absent: the user starts the program. */
+  readonly getRunName?: () => string;
 }
 
 /** Without `isPaused`, the debugger is asked. */
@@ -66,7 +68,7 @@ const INTERVAL = 1_000;
 
 /** The window's mark in the editor: its commands, its questions and its panel. */
 export class EditorMark implements Disposable {
-  readonly current = new CurrentMark();
+  readonly current: CurrentMark = new CurrentMark((mark) => ({ runName: this.getRunName(mark) ?? "" }));
   private readonly status = new MarkStatus(this.current);
   private readonly traces: TraceQuestions;
   private readonly settingsListener: Disposable;
@@ -78,6 +80,7 @@ export class EditorMark implements Disposable {
   private wasMarking = false;
   /** the ID of the mark that the panel's filters were chosen for */
   private shownMark?: string;
+  private readonly runNames = new WeakMap<Mark, MarkNowOptions["getRunName"]>();
 
   constructor(
     private readonly host: FeatureHost,
@@ -94,6 +97,8 @@ export class EditorMark implements Disposable {
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),
       narrow: (choices) => this.panels.show(PANEL, choices),
       runCommand: async (name) => commands.executeCommand(`${SECTION}.${name}`),
+      saveBaseline: async (run) =>
+        (await import("../../baselines/save-baseline")).saveBaseline(run, this.getRunName(this.current.state.mark)),
       findInWorkspace,
       ignoreFinding,
       excludePlace,
@@ -117,14 +122,12 @@ export class EditorMark implements Disposable {
     const traces = this.traces.toMarkOptions({ waits: timeLimit === undefined });
     [this.addresses, this.wasMarking, this.isFromSetting] = [addresses, true, options.isFromSetting];
     this.applyExclusions();
-    const mark = await this.current.take((onProgress, signal) =>
-      takeMark(
-        observer,
-        this.listLocations(addresses),
-        { ...traces, timeLimit, timeSpent, refuse, onProgress },
-        signal,
-      ),
-    );
+    const mark = await this.current.take(async (onProgress, signal) => {
+      const own = { ...traces, timeLimit, timeSpent, refuse, onProgress };
+      const taken = await takeMark(observer, this.listLocations(addresses), own, signal);
+      this.runNames.set(taken, options.getRunName);
+      return taken;
+    });
     if (!mark || isSilent) return mark;
     const warning = coverageWarning({ ...mark.coverage, gaps: listShownGaps(this.current.state) });
     if (warning) void window.showWarningMessage(escapeMarkup(localize(text("The mark is partial. {0}", warning))));
@@ -203,6 +206,10 @@ export class EditorMark implements Disposable {
     this.settingsListener.dispose();
     this.status.dispose();
     this.panels.dispose();
+  }
+
+  private getRunName(mark: Mark | undefined): string | undefined {
+    return mark && this.runNames.get(mark)?.();
   }
 
   private async markAgain(): Promise<void> {

@@ -1,6 +1,7 @@
 import { inSlices, TimeSlice } from "../../../core/deadline";
 import { hasCode } from "../../../core/failure";
 import type { Text } from "../../../core/text";
+import { compareRun, type RunComparison } from "../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../features/changes/change";
 import { listOpenFindings } from "../../../features/changes/earlier-findings";
 import { summarizeFields } from "../../../features/changes/fields";
@@ -35,6 +36,7 @@ const NO_HINTS: ReportHints = { hints: [], unexamined: 0 };
 export class ReportView {
   /** of the latest choices for which selecting has ended */
   selected?: Selected;
+  private readonly comparison?: RunComparison;
   private readonly closing = new AbortController();
   private grouping?: Promise<GroupedReport>;
   private selecting?: { readonly key: string; readonly stop: AbortController; readonly result: Promise<Selected> };
@@ -48,7 +50,10 @@ export class ReportView {
     readonly report: JudgedReport,
     readonly readValues: ReadValues,
     readonly previews: WeakMap<Change, Text>,
-  ) {}
+  ) {
+    const { shapes, previousRun } = report;
+    this.comparison = shapes && previousRun && compareRun(previousRun, shapes);
+  }
 
   /** Like `readValues`, but with the lines of a file where they are known. */
   readonly readShown: ReadValues = async (change, signal) => toFileValues(change) ?? this.readValues(change, signal);
@@ -63,11 +68,13 @@ export class ReportView {
       const signal = AbortSignal.any([stop.signal, this.closing.signal]);
       const result = this.group().then(async (grouped) => {
         const hints = listNewHints(found, grouped);
+        const { comparison } = this;
         const selected = {
           grouped,
+          comparison,
           hints,
           unexamined: found.unexamined,
-          selection: await selectChanges(grouped, hints, { filter, facets }, this.readShown, signal),
+          selection: await selectChanges(grouped, hints, { filter, facets, comparison }, this.readShown, signal),
         };
         if (!signal.aborted) this.selected = selected;
         return selected;

@@ -1,6 +1,7 @@
-import { TimeSlice } from "../../../core/deadline";
+import { inSlices, TimeSlice } from "../../../core/deadline";
 import { getOrCreate } from "../../../core/group-by";
 import { matcher } from "../../../core/matcher";
+import type { RunComparison } from "../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../features/changes/change";
 import { formatField } from "../../../features/changes/fields";
 import {
@@ -15,6 +16,7 @@ import { hasValue, type ReadValues } from "../../../observer/changes/change-valu
 import { type Hint, listAllFields, type ReportHints } from "../../../observer/changes/hints";
 import type { Choices } from "../../../webview/panel/protocol";
 import { findReadableKey, formatName, toGroupId, toRowId } from "./change-texts";
+import { toDifferenceId } from "./difference-lines";
 
 /** Limits of what is sent to the webview. */
 export const MAX_ROWS = 2_000;
@@ -66,13 +68,15 @@ export interface Selected {
   readonly hints: ReadonlyMap<string, ReportHints["hints"][number]>;
   /** number of changes that were not examined for hints */
   readonly unexamined: number;
+  /** With the previous run; absent if there was none. */
+  readonly comparison?: RunComparison;
 }
 
 /** Applies the filter and the facets. A group or finding that has no rows narrows nothing. */
 export async function selectChanges(
   grouped: GroupedReport,
   hints: ReadonlyMap<string, Hint>,
-  { filter, facets }: Pick<Choices, "filter" | "facets">,
+  { filter, facets, comparison }: Pick<Choices, "filter" | "facets"> & Pick<Selected, "comparison">,
   readValues: ReadValues,
   signal: AbortSignal,
 ): Promise<Selection> {
@@ -83,6 +87,8 @@ export async function selectChanges(
   const hint = hints.get(facets.finding?.[0] ?? "");
   const hinted = new Map<Change, Hint[]>();
   for (const one of hints.values()) for (const change of one.changes) getOrCreate(hinted, change, () => []).push(one);
+  const pattern = comparison?.patterns.find((one) => toDifferenceId(one) === facets.finding?.[0])?.seen;
+  const differing = pattern && (await inSlices(collectChanges(pattern.changes), signal));
   const chosen = await findGroup(grouped, facets.group?.[0], signal);
   const search = filter.trim() ? new TextSearch(filter, readValues, signal) : undefined;
   const found: Pick<SelectedGroup, "group" | "matches" | "counts" | "rank">[] = [];
@@ -95,7 +101,7 @@ export async function selectChanges(
       const [kind, own] = [getListedKind(change), grouped.flagged.get(change)];
       if ((kinds.length && !kinds.includes(kind)) || (finding && !own?.includes(finding))) continue;
       const unusual = hinted.get(change);
-      if (hint && !unusual?.includes(hint)) continue;
+      if ((hint && !unusual?.includes(hint)) || (differing && !differing.has(change))) continue;
       if (search && !search.matchesName(change) && !(search.mayDecode() && (await search.matchesValue(change))))
         continue;
       const isRare = !group.queue && group.counts[kind] * 5 <= group.changes.length;
@@ -112,9 +118,9 @@ export async function selectChanges(
   const listed = Object.values(RANKS)
     .flatMap((rank) => found.filter((one) => one.rank === rank))
     .slice(0, MAX_GROUPS);
-  const isWhole = !(search || finding || hint || chosen || kinds.length);
-  const showsAll =
-    search || finding || hint || listed.length === 1 || matching - (isWhole ? grouped.folded.size : 0) <= FEW_CHANGES;
+  const isNarrow = Boolean(search || finding || hint || differing);
+  const isWhole = !(isNarrow || chosen || kinds.length);
+  const showsAll = isNarrow || listed.length === 1 || matching - (isWhole ? grouped.folded.size : 0) <= FEW_CHANGES;
   const limit = showsAll ? Math.floor(MAX_ROWS / listed.length) : FIRST_ROWS;
   const groups = listed.map((one) => {
     const max = !showsAll && one.counts.expired === one.matches.length ? 0 : limit;
@@ -126,6 +132,12 @@ export async function selectChanges(
     return { ...one, id: toGroupId(one.group), rows: new Map(first.map((change) => [toRowId(change), change])) };
   });
   return { groups, hinted, isWhole, matching, unsearched: search?.unsearched ?? 0, isOneGroup: chosen !== undefined };
+}
+
+function* collectChanges(parts: readonly (readonly Change[])[]): Generator<void, ReadonlySet<Change>> {
+  const all = new Set<Change>();
+  for (const part of parts) for (const change of part) if (all.add(change).size % 1_000 === 0) yield;
+  return all;
 }
 
 function hasRows({ flagged }: GroupedReport, finding: JudgedFinding): boolean {

@@ -70,6 +70,12 @@ export interface ValueBatch {
   readonly isLast: boolean;
 }
 
+export interface ItemReading {
+  /** Absent if the item is no collection, or if its members are unknown. */
+  readonly members?: { readonly written: number; readonly removed: number };
+  readonly isComplete: boolean;
+}
+
 export async function createValueReader(
   observer: Observer,
   mark: LocationMark,
@@ -158,6 +164,37 @@ export class ValueReader {
       if (this.problem) skip(this.problem, 1);
     }
     yield endBatch(true);
+  }
+
+  /**
+   * Passes the new value of an item, or each of its new members, to `take`. It keeps none, so it has no limit.
+   * @param take absent: only the members are counted
+   */
+  async readEach(change: Change, take?: (value: FlatValue) => void): Promise<ItemReading> {
+    this.problem = undefined;
+    const members = this.listMembers(change, "after");
+    if (!members || isOneValue(change, members)) {
+      const isRead = change.record !== undefined || change.after?.value !== undefined;
+      const value = take && isRead && (await this.readWhole(change, "after", members));
+      if (value && !this.problem) take(value);
+      return { isComplete: isRead && !this.problem };
+    }
+    const { before, after } = change as { readonly before?: KeptState; readonly after: KeptState };
+    const old = before?.type === after.type ? this.listMembers(change, "before") : [];
+    if (!old) return { isComplete: false };
+    const fresh = await this.findNewMembers(members, old);
+    const [from, to] = [old.length ? before : undefined, after].map(
+      (one) => one && this.collections?.measureCutStream(one),
+    );
+    // Of a long stream, more entries may be new than were kept.
+    if (to !== undefined && fresh.length === members.length) return { isComplete: false };
+    for (const [member] of take ? fresh : []) {
+      const value = await this.readMember(change, member);
+      if (!this.problem) take?.(value);
+    }
+    const added = fresh.filter(([, previous]) => !previous).length;
+    const removed = (from ?? old.length) + added - (to ?? members.length);
+    return { members: { written: fresh.length, removed }, isComplete: !this.problem };
   }
 
   /** @param all with their state at the mark as `after` */

@@ -1,0 +1,90 @@
+// The command `changes`: mark, run the program, print the report, and compare it with a baseline.
+import { throwIfAborted } from "../core/deadline";
+import type { ChangesSummary, FrontEnd } from "../observer/operations/call";
+import type { BaselineTarget } from "./baseline";
+import { type CommandContext, MAX_ROWS, type Status } from "./command-context";
+import { EXIT } from "./exit-codes";
+import { flush } from "./io";
+import { formatAbridged } from "./output/abridged-changes";
+import { ChangeTable, formatSummary, printFindingNotes, printTotals } from "./output/changes";
+import { printError, printNote, printWarning } from "./output/messages";
+import { printCaveats } from "./output/print-result";
+import { runProgram } from "./run-program";
+import { checkChanges } from "./verdicts";
+
+export async function runChanges(context: CommandContext): Promise<number> {
+  const { program, format, isCheck, isStrict } = context.invocation;
+  const { io, terminal, progress } = context;
+  const given = context.invocation.baseline;
+  const baseline = given && (await (await import("./baseline")).BaselineTarget.open(given));
+  progress.update("Marking…");
+  const { id, hint } = await context.call("mark");
+  progress.clear();
+  if (hint) printWarning("hint", hint, terminal);
+  await flush(io.stderr, io.signal);
+  throwIfAborted(io.signal);
+  const { hasStarted, failure } = await runProgram(program, format !== "table", io);
+  try {
+    throwIfAborted(io.signal);
+    if (!hasStarted) return EXIT.failure;
+    progress.update("Comparing…");
+    const result = await printChanges(context, id, baseline);
+    const reasons = isCheck ? checkChanges(result, isStrict) : [];
+    if (format === "jsonl") printFindingNotes(result, reasons, terminal);
+    for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
+    const verdict = await baseline?.conclude(result.baseline, failure !== undefined, context.invocation, terminal);
+    const isPartial = (isStrict && result.unchecked.length > 0) || verdict?.isComplete === false;
+    const code = context.judge(isPartial ? { complete: false } : result, [...(verdict?.reasons ?? []), ...reasons]);
+    return failure ? EXIT.failure : code;
+  } finally {
+    progress.clear();
+    if (failure && !io.signal.aborted) printError(failure, terminal);
+  }
+}
+
+/** Prints each change as it arrives, since all of them together may take gigabytes. */
+async function printChanges(
+  context: CommandContext,
+  id: string,
+  baseline?: BaselineTarget,
+): Promise<ChangesSummary<string> & Status> {
+  const { terminal, io } = context;
+  let known: ChangesSummary<string> | undefined;
+  const json = context.createJsonRows("changes");
+  let table: ChangeTable | undefined;
+  const takeChanges: FrontEnd<string>["takeChanges"] = async (changes, summary) => {
+    known = summary;
+    context.progress.clear();
+    if (!json && !table) await context.printText(formatSummary(summary, terminal.out));
+    if (!json) table ??= new ChangeTable(summary, terminal);
+    (json ?? table)?.add(changes);
+    await context.drain();
+  };
+  let isAbridged = false;
+  const takeAbridged: FrontEnd<string>["takeAbridged"] = (abridged, summary) => {
+    [known, isAbridged] = [summary, true];
+    context.progress.clear();
+    return context.printText(formatAbridged(summary, abridged, terminal.out));
+  };
+  // Text without a limit covers all changes: it lists them, or counts them if they are many.
+  const mayAbridge = !json && context.invocation.options.limit === undefined;
+  const limit = mayAbridge ? MAX_ROWS : Math.min(context.getLimit("changes"), MAX_ROWS);
+  const samplesValues = context.invocation.format === "jsonl" && !context.invocation.isCheck;
+  const hooks = { takeChanges, samplesValues, chooseBaseline: baseline?.choose, ...(mayAbridge && { takeAbridged }) };
+  const result = await context.call("changes", { id, ended: true, limit }, hooks).catch((error: unknown) => {
+    // A reader that leaves early must not hide the verdict.
+    if (!known || !io.signal.aborted || typeof io.signal.reason === "string") throw error;
+    return { ...known, complete: false };
+  });
+  if (io.signal.aborted) return result;
+  json?.end(result);
+  table?.end(result.complete);
+  if (isAbridged) {
+    printTotals(result, result.complete, false, terminal);
+    printNote("This report is abridged. --limit all prints every row.", terminal);
+  }
+  printCaveats(result, terminal);
+  // The totals of a table have this number already.
+  if (json) context.printIgnored(result);
+  return result;
+}

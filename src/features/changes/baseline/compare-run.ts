@@ -1,0 +1,191 @@
+// Compares the shape of a run with a baseline. A gap opens the upper end of a count, so a count differs only if it is
+// certainly outside its range, and matches only if it is certainly inside. Anything between is unknown.
+import { groupBy } from "../../../core/group-by";
+import { type Text, text } from "../../../core/text";
+import { findBestMatch, overlapsPlace } from "./patterns";
+import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape } from "./run-shapes";
+import {
+  ANY,
+  addRanges,
+  areDisjoint,
+  type Baseline,
+  COUNT_NAMES,
+  type CountName,
+  EMPTY_SHAPE,
+  type FieldShape,
+  type Fields,
+  includesRange,
+  orMore,
+  type Range,
+  type Shape,
+  type ShapeGap,
+  SIGNS,
+  type TtlShape,
+  unite,
+  type ValueType,
+  ZERO,
+} from "./shape";
+import { allowsTtls } from "./ttl";
+
+interface Sides<Kind, Value> {
+  readonly kind: Kind;
+  readonly expected: Value;
+  readonly actual: Value;
+}
+
+/** One fact of a pattern that differs. */
+export type Difference =
+  | (Sides<"count", Range> & { readonly name: CountName })
+  | (Sides<"consumed", Range> & { readonly name: string })
+  | Sides<"type", readonly string[]>
+  | Sides<"ttl", TtlShape>
+  | (Sides<"field", FieldShape | undefined> & { readonly name: string });
+
+export interface PatternDifferences {
+  readonly pattern: string;
+  readonly differences: readonly Difference[];
+  /** A side is absent if it does not have the pattern. */
+  readonly expected?: Shape;
+  readonly seen?: SeenShape;
+}
+
+export interface RunComparison {
+  /** The patterns that differ, sorted. */
+  readonly patterns: readonly PatternDifferences[];
+  /** What is neither a difference nor a match. */
+  readonly uncompared: readonly Text[];
+}
+
+export function compareRun(baseline: Baseline, run: RunShapes): RunComparison {
+  const shapes = regroupShapes(baseline, run);
+  const isIgnored = compileIgnored(baseline, run);
+  const gaps = listGaps(baseline, run, run.gaps);
+  const patterns: PatternDifferences[] = [];
+  const [unmarked, unread]: [string[], string[]] = [[], []];
+  for (const pattern of unite(baseline.shapes.keys(), shapes.keys()).sort()) {
+    const [expected, seen] = [baseline.shapes.get(pattern), shapes.get(pattern)];
+    if (!seen && (isIgnored(pattern) || expected?.isOptional)) continue;
+    if (!seen && !isMarked(run, pattern)) {
+      unmarked.push(pattern);
+      continue;
+    }
+    const [earlier, own] = [baseline.gaps ?? [], run.gaps].map((all) => findAffected(all, pattern)) as [
+      Affected,
+      Affected,
+    ];
+    const { differences, isUncertain } = compareShapes(expected ?? EMPTY_SHAPE, earlier, seen, own);
+    if (differences.length) patterns.push({ pattern, differences, expected, seen });
+    if (isUncertain && !findAffected(gaps, pattern).size) unread.push(pattern);
+  }
+  const describe = (all: readonly string[], sentence: (names: string) => Text) =>
+    all.length ? [sentence(`${all.slice(0, MAX_NAMED).join(", ")}${all.length > MAX_NAMED ? ", …" : ""}`)] : [];
+  const listPlaces = (all: readonly ShapeGap[]) => unite(all.map(formatPlace), []);
+  const earlierGaps = listGaps(baseline, run, baseline.gaps ?? []);
+  return {
+    patterns,
+    uncompared: [
+      ...describe(listPlaces(gaps), (names) => text("This run is only partly known in {0}.", names)),
+      ...describe(listPlaces(earlierGaps), (names) => text("The previous run is only partly known in {0}.", names)),
+      ...describe(unread, (names) => text("Not all values or counts of {0} could be read.", names)),
+      ...describe(unmarked, (names) => text("The baseline has {0}, which the address does not cover.", names)),
+    ],
+  };
+}
+
+const MAX_NAMED = 5;
+
+const formatPlace = ({ place }: ShapeGap): string => place.replace(/\/$/, "");
+
+export const isMarked = ({ marked }: RunShapes, pattern: string): boolean =>
+  marked.some((place) => overlapsPlace(pattern, place));
+
+/** The gaps outside of what is ignored. Unknown groups matter only if the baseline says what a group consumes. */
+export function listGaps(baseline: Baseline, run: RunShapes, gaps: readonly ShapeGap[]): readonly ShapeGap[] {
+  const isIgnored = compileIgnored(baseline, { ...run, excluded: [], within: undefined });
+  const isInside = (place: string, outer: string) => place.startsWith(outer);
+  return gaps.filter(
+    (gap) =>
+      gap.affects !== "consumed" &&
+      !isIgnored(gap.place) &&
+      !isIgnored(formatPlace(gap)) &&
+      !run.excluded?.some((place) => isInside(gap.place, place)) &&
+      (run.within === undefined || isInside(gap.place, run.within) || isInside(run.within, gap.place)),
+  );
+}
+
+type Affected = ReadonlySet<ShapeGap["affects"]>;
+
+export const findAffected = (gaps: readonly ShapeGap[], pattern: string): Affected =>
+  new Set(gaps.filter(({ place }) => overlapsPlace(pattern, place)).map(({ affects }) => affects));
+
+const isCut = (affected: Affected, name: CountName | "consumed"): boolean =>
+  affected.has("all") ||
+  (name === "consumed" ? affected.has("consumed") : name !== "deleted" && affected.has("written"));
+
+function compareShapes(expected: Shape, earlier: Affected, seen: SeenShape | undefined, own: Affected) {
+  const differences: Difference[] = [];
+  let isUncertain = false;
+  const compareCounts = (name: CountName | "consumed", wanted: Range = ZERO, found: Range = ZERO) => {
+    const sides = {
+      expected: isCut(earlier, name) ? orMore(wanted.min) : wanted,
+      actual: isCut(own, name) ? orMore(found.min) : found,
+    };
+    if (areDisjoint(sides.expected, sides.actual)) return sides;
+    isUncertain ||= !includesRange(sides.expected, sides.actual);
+    return undefined;
+  };
+  for (const name of COUNT_NAMES) {
+    const sides = compareCounts(name, expected.counts.get(name), seen?.counts.get(name));
+    if (sides) differences.push({ kind: "count", name, ...sides });
+  }
+  const consumed = regroupConsumed(expected, seen ?? EMPTY_SHAPE);
+  for (const name of unite(expected.consumed.keys(), consumed.keys()).sort()) {
+    const sides = compareCounts("consumed", expected.consumed.get(name), consumed.get(name));
+    if (sides) differences.push({ kind: "consumed", name, ...sides });
+  }
+  // The items that the earlier run has missed may have had any shape.
+  if (!seen || isCut(earlier, "written")) return { differences, isUncertain };
+  if (expected.types && seen.types && !hasTypesOf(expected, seen))
+    differences.push({ kind: "type", expected: expected.types, actual: seen.types });
+  if (expected.ttl && seen.ttl && !allowsTtls(expected.ttl, seen))
+    differences.push({ kind: "ttl", expected: expected.ttl, actual: seen.ttl });
+  const isWhole = !seen.hasUnreadValues && !isCut(own, "written");
+  if (expected.fields) differences.push(...compareFields(expected.fields, seen.fields, isWhole));
+  return { differences, isUncertain: isUncertain || (expected.fields !== undefined && !isWhole) };
+}
+
+/** What the groups of a run have consumed, under the names that the baseline has for them. */
+export function regroupConsumed(expected: Shape, { consumed }: Shape): ReadonlyMap<string, Range> {
+  const byName = groupBy(consumed, ([name]) => findBestMatch(expected.consumed.keys(), name) ?? name);
+  return new Map([...byName].map(([name, parts]) => [name, parts.map(([, amount]) => amount).reduce(addRanges)]));
+}
+
+/** The amount for groups that could not be read. */
+export const UNKNOWN_GROUPS: Shape["consumed"] = new Map([["**", ANY]]);
+
+export const allowsValueType = ({ types }: FieldShape, type: ValueType): boolean =>
+  types.includes(type) || types.includes("any") || (types.includes("number") && SIGNS.includes(type));
+
+/** @param actual undefined: the run wrote no value, which its counts show */
+export function compareFields(expected: Fields, actual: Fields | undefined, isWhole: boolean) {
+  if (!actual) return [];
+  const found = groupBy(actual, ([path]) => findBestMatch(expected.keys(), path) ?? path);
+  return unite(expected.keys(), found.keys())
+    .sort()
+    .flatMap((name): readonly (Difference & { kind: "field" })[] => {
+      const [wanted, parts] = [expected.get(name), found.get(name)?.map(([, field]) => field)];
+      const field: FieldShape | undefined = parts && {
+        types: unite(
+          parts.flatMap(({ types }) => types),
+          [],
+        ),
+        presence: parts.some(({ presence }) => presence === "all") ? "all" : "some",
+      };
+      const isAllowed = !field
+        ? wanted?.presence === "optional" || !isWhole
+        : wanted &&
+          field.types.every((type) => allowsValueType(wanted, type)) &&
+          (wanted.presence !== "all" || field.presence === "all");
+      return isAllowed ? [] : [{ kind: "field", name, expected: wanted, actual: field }];
+    });
+}

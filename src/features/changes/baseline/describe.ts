@@ -1,0 +1,138 @@
+// The differences of a pattern in words, and as the lines of the baseline that would change.
+import { clip } from "../../../core/bytes";
+import { groupBy } from "../../../core/group-by";
+import { count, duration, type Text, text, verbatim } from "../../../core/text";
+import { TYPE_TITLES } from "../field-types";
+import type { Difference, PatternDifferences } from "./compare-run";
+import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
+import type { CountName, FieldShape, Range, TtlShape, ValueType } from "./shape";
+
+/** A difference in the notation of the file. A side is absent if the file would have no such line. */
+export interface DifferenceLine {
+  /** `deleted`, `ttl`, `fields.total`, `consumed.billing` */
+  readonly fact: string;
+  readonly expected?: string;
+  readonly actual?: string;
+}
+
+export function toLine(difference: Difference): DifferenceLine {
+  const build = <T>(fact: string, sides: { expected?: T; actual?: T }, format: (side: T) => string) => ({
+    fact,
+    ...(sides.expected && { expected: format(sides.expected) }),
+    ...(sides.actual && { actual: format(sides.actual) }),
+  });
+  switch (difference.kind) {
+    case "count":
+      return build(difference.name, difference, formatCount);
+    case "consumed":
+      return build(`consumed.${difference.name}`, difference, formatCount);
+    case "type":
+      return build("type", difference, formatTypes);
+    case "ttl":
+      return build("ttl", difference, formatTtl);
+    case "field":
+      return build<FieldShape>(`fields.${difference.name}`, difference, formatField);
+  }
+}
+
+/** Max fields that one phrase names. */
+const MAX_NAMED_FIELDS = 5;
+
+/** Short phrases, such as "3 deleted before, none now". Fields that came or went share one. */
+export function describeDifferences(of: PatternDifferences): readonly Text[] {
+  const fields = of.differences.flatMap((one) => (one.kind === "field" && !(one.expected && one.actual) ? one : []));
+  const shared = [...groupBy(fields, ({ actual }) => actual !== undefined)].map(([isNew, all]) =>
+    describeFields(
+      all.map(({ name }) => name),
+      isNew,
+    ),
+  );
+  const others = of.differences.filter((one) => !fields.some((field) => field === one));
+  return [...others.map((one) => describeDifference(one, of)), ...shared];
+}
+
+function describeFields(names: readonly string[], isNew: boolean): Text {
+  const named = names.slice(0, MAX_NAMED_FIELDS).map((name) => clip(name, 100));
+  const list = `${named.join(", ")}${names.length > named.length ? ", …" : ""}`;
+  if (names.length === 1) return isNew ? text("{0} is new", list) : text("{0} is missing", list);
+  return isNew ? text("{0} are new", list) : text("{0} are missing", list);
+}
+
+export function describeDifference(difference: Difference, { expected, seen }: PatternDifferences): Text {
+  switch (difference.kind) {
+    case "count": {
+      const isRecords = difference.name === "written" && `${(seen ?? expected)?.types}` === "record";
+      return describeCounts(difference, isRecords ? RECORDS : COUNTS[difference.name]);
+    }
+    case "consumed": {
+      const consume = (amount: Text) => text("{0} consumed {1}", difference.name, amount);
+      return describeCounts(difference, consume);
+    }
+    case "type":
+      return text("the type was {0}, and is now {1}", formatTypes(difference.expected), formatTypes(difference.actual));
+    case "ttl":
+      return text("{0} before, {1} now", describeTtl(difference.expected), describeTtl(difference.actual));
+    case "field": {
+      const { name, expected: was, actual } = difference;
+      if (!was || !actual) return describeFields([name], !was);
+      const isRetyped = formatField({ ...was, presence: "all" }) !== formatField({ ...actual, presence: "all" });
+      return was.presence === "all" && actual.presence === "some" && !isRetyped
+        ? text("{0} is now missing in some", name)
+        : text("{0} is now {1} instead of {2}", name, describeTypes(actual), describeTypes(was));
+    }
+  }
+}
+
+type CountPhrase = (amount: Text, isOne: boolean) => Text;
+
+const RECORDS: CountPhrase = (amount, isOne) => (isOne ? text("1 record") : text("{0} records", amount));
+
+const COUNTS: Readonly<Record<CountName, CountPhrase>> = {
+  written: (amount) => text("{0} written", amount),
+  deleted: (amount) => text("{0} deleted", amount),
+  tombstones: (amount, isOne) => (isOne ? text("1 tombstone") : text("{0} tombstones", amount)),
+  membersWritten: (amount, isOne) => (isOne ? text("1 member written") : text("{0} members written", amount)),
+  membersRemoved: (amount, isOne) => (isOne ? text("1 member removed") : text("{0} members removed", amount)),
+};
+
+function describeCounts({ expected, actual }: Record<"expected" | "actual", Range>, phrase: CountPhrase): Text {
+  const name = (range: Range) => phrase(describeRange(range, count), range.min === 1 && range.max === 1);
+  if (!expected.max) return text("{0} now, none before", name(actual));
+  return actual.max
+    ? text("{0} before, {1} now", name(expected), describeRange(actual, count))
+    : text("{0} before, none now", name(expected));
+}
+
+function describeRange({ min, max }: Range, format: (end: number) => Text): Text {
+  if (min === max) return format(min);
+  return Number.isFinite(max) ? text("{0} to {1}", format(min), format(max)) : text("{0} or more", format(min));
+}
+
+const joinWithOr = (one: Text, other: Text): Text => text("{0} or {1}", one, other);
+
+function describeTtl({ none, range }: TtlShape): Text {
+  const some = range ? text("TTL {0}", describeRange(range, duration)) : text("TTL {0}", "kept");
+  return !none ? some : range ? joinWithOr(some, text("no TTL")) : text("no TTL");
+}
+
+const VALUE_TITLES: Readonly<Record<ValueType, Text>> = {
+  "positive number": text("a positive number"),
+  zero: text("zero"),
+  "negative number": text("a negative number"),
+  number: TYPE_TITLES.number,
+  text: TYPE_TITLES.text,
+  "empty text": TYPE_TITLES.empty,
+  "ISO date": TYPE_TITLES.dateText,
+  placeholder: TYPE_TITLES.placeholder,
+  boolean: TYPE_TITLES.boolean,
+  binary: TYPE_TITLES.other,
+  "BSON date": TYPE_TITLES.date,
+  ObjectId: TYPE_TITLES.objectId,
+  UUID: TYPE_TITLES.uuid,
+  "empty list": text("an empty list"),
+  "empty object": text("an empty object"),
+  null: TYPE_TITLES.null,
+  any: verbatim("any"),
+};
+
+const describeTypes = ({ types }: FieldShape): Text => types.map((type) => VALUE_TITLES[type]).reduce(joinWithOr);

@@ -1,0 +1,100 @@
+// Patterns name items without a host or an ID: `redis/2/cart:*`, `kafka/topics/orders`, `hdfs/out/dt=*/part-*`.
+import { segmentText } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import { toWildcard } from "../../../core/name-patterns";
+import type { Change } from "../change";
+
+/** A pattern, split where the name that the application chose begins. */
+export interface SplitPattern {
+  /** The connection, and a database or the like: `redis/2/`. */
+  readonly container: string;
+  readonly name: string;
+}
+
+/** A name that is not UTF-8 keeps what follows its last escaped byte, as in a key that Java has serialized. */
+const readSegment = (escaped: string): string => segmentText(escaped) ?? escaped.replace(/[^:]*~[\dA-F]{2}/g, "*");
+
+export const formatSegment = (escaped: string): string => shown(readSegment(escaped));
+
+function generalizeSegment(escaped: string, delimiter: string | undefined): string {
+  const name = readSegment(escaped);
+  const levels = delimiter && delimiter !== "/" ? name.split(delimiter) : [name];
+  return shown(levels.map(toWildcard).join(delimiter));
+}
+
+/** @param label names the connection */
+export function derivePattern(label: string, { address, name }: Pick<Change, "address" | "name">): SplitPattern {
+  const { delimiter, member } = name;
+  // In each system, the container of members is the second segment: `topics/orders`, `shop/carts`.
+  const path = member === undefined ? address.path : address.path.slice(0, 2);
+  // The segments of a file or znode are the levels of its name. Any other name is one segment.
+  const depth = delimiter === "/" && name.scope === undefined ? 0 : path.length - 1;
+  const container = path.slice(0, depth).map((segment) => `${formatSegment(segment)}/`);
+  const levels = path.slice(depth).map((segment) => generalizeSegment(segment, delimiter));
+  return { container: `${label}/${container.join("")}`, name: levels.join("/") };
+}
+
+const isSeparator = (character: string): boolean => character === ":" || character === "/";
+
+/**
+ * Follows a text through a pattern, in which `*` stands for text within one level, and `**` for any text.
+ * It keeps all possible positions at once, so that many stars cannot make it slow.
+ */
+function follow(pattern: string, text: string): Set<number> {
+  const enter = (positions: Set<number>, at: number): void => {
+    positions.add(at);
+    if (pattern[at] === "*") enter(positions, at + 1);
+  };
+  let positions = new Set<number>();
+  enter(positions, 0);
+  for (let index = 0; index < text.length && positions.size; index++) {
+    const [character, next] = [text.charAt(index), new Set<number>()];
+    for (const at of positions)
+      if (pattern[at] !== "*") {
+        if (pattern[at] === character) enter(next, at + 1);
+      } else if (pattern[at + 1] === "*" || !isSeparator(character)) enter(next, at);
+    positions = next;
+  }
+  return positions;
+}
+
+export const matchesPattern = (pattern: string, text: string): boolean =>
+  pattern === text ||
+  (pattern.includes("*") &&
+    text.startsWith(pattern.slice(0, pattern.indexOf("*"))) &&
+    follow(pattern, text).has(pattern.length));
+
+/**
+ * Whether a pattern may have items in a place.
+ * @param place what the names in it begin with, if they end with a slash: `redis/2/cart:`, `kafka/topics/orders/`
+ */
+export const overlapsPlace = (pattern: string, place: string): boolean => follow(`${pattern}/`, place).size > 0;
+
+const countLiteral = (pattern: string): number => pattern.replaceAll("*", "").length - Number(pattern.includes("**"));
+
+/** The name itself, or else the most specific pattern that matches it. */
+export function findBestMatch(patterns: Iterable<string>, name: string): string | undefined {
+  let best: string | undefined;
+  for (const pattern of patterns) {
+    if (pattern === name) return name;
+    if ((best === undefined || countLiteral(pattern) > countLiteral(best)) && matchesPattern(pattern, name))
+      best = pattern;
+  }
+  return best;
+}
+
+/**
+ * The patterns in which one level of a name, or its end after a word, is `*`; the most specific first.
+ * Each keeps a letter, since a pattern of all names would hide too much.
+ */
+export function listWiderPatterns({ container, name }: SplitPattern): readonly string[] {
+  const wider = [...name.matchAll(/[^:/]+/g)].flatMap(({ 0: level, index }) =>
+    [...level.matchAll(/^|[-_.]+/g)].map(
+      (word) => `${name.slice(0, index + word.index + word[0].length)}*${name.slice(index + level.length)}`,
+    ),
+  );
+  return wider
+    .filter((one) => /\p{L}/u.test(one))
+    .sort((one, other) => countLiteral(other) - countLiteral(one))
+    .map((one) => container + one);
+}

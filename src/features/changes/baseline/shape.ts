@@ -1,0 +1,155 @@
+// The shape of a run: for each pattern of names, how much it wrote and what the values look like, without any value.
+// A baseline is the shape that is expected. Both have the same form, so an earlier run can serve as a baseline.
+
+/** Both ends are included. An exact number has equal ends, and a count that a gap has cut has no upper end. */
+export interface Range {
+  readonly min: number;
+  readonly max: number;
+}
+
+export const exactly = (amount: number): Range => ({ min: amount, max: amount });
+export const orMore = (min: number): Range => ({ min, max: Number.POSITIVE_INFINITY });
+export const ZERO = exactly(0);
+export const ANY = orMore(0);
+
+export const includesRange = (outer: Range, inner: Range): boolean => outer.min <= inner.min && inner.max <= outer.max;
+export const areDisjoint = (one: Range, other: Range): boolean => one.max < other.min || other.max < one.min;
+export const addRanges = (one: Range, other: Range): Range => ({ min: one.min + other.min, max: one.max + other.max });
+export const spanRanges = (one: Range, other: Range): Range => ({
+  min: Math.min(one.min, other.min),
+  max: Math.max(one.max, other.max),
+});
+
+/** In the order of the file. "written" is added or changed, since what one run adds, the next one changes. */
+export const COUNT_NAMES = ["written", "deleted", "tombstones", "membersWritten", "membersRemoved"] as const;
+
+export type CountName = (typeof COUNT_NAMES)[number];
+
+/** Runs have the sign of a number, so "number" and "any" occur only where a user has written them. */
+export const VALUE_TYPES = [
+  "positive number",
+  "zero",
+  "negative number",
+  "number",
+  "text",
+  "empty text",
+  "ISO date",
+  "placeholder",
+  "boolean",
+  "binary",
+  "BSON date",
+  "ObjectId",
+  "UUID",
+  "empty list",
+  "empty object",
+  "null",
+  "any",
+] as const;
+
+export type ValueType = (typeof VALUE_TYPES)[number];
+
+export const SIGNS: readonly ValueType[] = ["positive number", "zero", "negative number"];
+
+export interface FieldShape {
+  /** The types that are allowed. They need not all occur. */
+  readonly types: readonly ValueType[];
+  /** Which values have the field: all, at least one, or perhaps none. */
+  readonly presence: "all" | "some" | "optional";
+}
+
+/** By path, such as `items[].price`. */
+export type Fields = ReadonlyMap<string, FieldShape>;
+
+/** The times to live that are allowed. */
+export interface TtlShape {
+  /** True: an item may have none. */
+  readonly none: boolean;
+  /** True: an item may keep the one that it had before the run, whatever is left of it. */
+  readonly kept: boolean;
+  /** In milliseconds. */
+  readonly range?: Range;
+}
+
+/** What happens to the items of one pattern. An absent count is zero; absent types, TTL and fields are not compared. */
+export interface Shape {
+  /** True: a run may also leave the pattern alone. */
+  readonly isOptional?: boolean;
+  readonly counts: ReadonlyMap<CountName, Range>;
+  /** By the name of the group. */
+  readonly consumed: ReadonlyMap<string, Range>;
+  /** The systems' types of the items, such as `hash`. */
+  readonly types?: readonly string[];
+  readonly ttl?: TtlShape;
+  readonly fields?: Fields;
+}
+
+export const EMPTY_SHAPE: Shape = { counts: new Map(), consumed: new Map() };
+
+/** A place that was not read completely, and what may be too low in it. */
+export interface ShapeGap {
+  /** See `overlapsPlace`. */
+  readonly place: string;
+  /** "written": only names were compared, so deletions are known. */
+  readonly affects: "all" | "written" | "consumed";
+}
+
+export interface Baseline {
+  /** By pattern, such as `redis/2/cart:*`. */
+  readonly shapes: ReadonlyMap<string, Shape>;
+  /** Globs of the patterns that are not compared. */
+  readonly ignore: readonly string[];
+  /** Only of an earlier run. A file has none, since a partial run is not saved. */
+  readonly gaps?: readonly ShapeGap[];
+}
+
+export const unite = <T>(one: Iterable<T>, other: Iterable<T>): T[] => [...new Set([...one, ...other])];
+
+/** Applies a function to the entries of two maps, and keeps its results other than undefined. */
+export function combineMaps<K, V, R>(
+  one: ReadonlyMap<K, V>,
+  other: ReadonlyMap<K, V>,
+  combine: (first: V | undefined, second: V | undefined, key: K) => R | undefined,
+): Map<K, R> {
+  const combined = new Map<K, R>();
+  for (const key of unite(one.keys(), other.keys())) {
+    const result = combine(one.get(key), other.get(key), key);
+    if (result !== undefined) combined.set(key, result);
+  }
+  return combined;
+}
+
+export const mapFields = (fields: Fields, change: (field: FieldShape) => FieldShape): Fields =>
+  new Map([...fields].map(([path, field]) => [path, change(field)]));
+
+export const uniteTtls = (one: TtlShape, other: TtlShape): TtlShape => ({
+  none: one.none || other.none,
+  kept: one.kept || other.kept,
+  range: one.range && other.range ? spanRanges(one.range, other.range) : (one.range ?? other.range),
+});
+
+/** A zero among other numbers is chance, so "zero" is a type only if all numbers are zero. */
+export const withoutStrayZero = (types: readonly ValueType[]): readonly ValueType[] =>
+  types.some((type) => type !== "zero" && SIGNS.includes(type)) ? types.filter((type) => type !== "zero") : types;
+
+/** The shape of the items of two patterns together. */
+export function addShapes(one: Shape, other: Shape): Shape {
+  const add = (first = ZERO, second = ZERO) => addRanges(first, second);
+  const either = <T>(first: T | undefined, second: T | undefined, both: (first: T, second: T) => T) =>
+    first && second ? both(first, second) : (first ?? second);
+  return {
+    counts: combineMaps(one.counts, other.counts, add),
+    consumed: combineMaps(one.consumed, other.consumed, add),
+    types: either<readonly string[]>(one.types, other.types, unite),
+    ttl: either(one.ttl, other.ttl, uniteTtls),
+    fields: either(one.fields, other.fields, (first, second) => combineMaps(first, second, addFields)),
+  };
+}
+
+function addFields(one: FieldShape | undefined, other: FieldShape | undefined): FieldShape {
+  const presences = [one?.presence, other?.presence];
+  const isRequired = presences.includes("all") || presences.includes("some");
+  return {
+    types: unite(one?.types ?? [], other?.types ?? []),
+    presence: presences.every((presence) => presence === "all") ? "all" : isRequired ? "some" : "optional",
+  };
+}

@@ -1,0 +1,159 @@
+// Reduces the changes of a comparison to the shape of the run, which a baseline is compared with.
+// 1. Each change gets a pattern from its name. 2. Where there are too many patterns, wider ones replace them.
+// 3. The new values of each pattern pass through its builder, one at a time.
+
+import { type Address, containsAddress } from "../../core/address";
+import { TimeSlice } from "../../core/deadline";
+import { isFailure, orFailure } from "../../core/failure";
+import { getOrCreate, groupBy } from "../../core/group-by";
+import { derivePattern, formatSegment } from "../../features/changes/baseline/patterns";
+import type { RunShapes, SeenShape } from "../../features/changes/baseline/run-shapes";
+import type { ShapeGap } from "../../features/changes/baseline/shape";
+import { ShapeBuilder } from "../../features/changes/baseline/shape-builder";
+import { type Change, cacheByTopic } from "../../features/changes/change";
+import { toNamedPattern, toOwnerPattern } from "../../features/changes/rules/named-siblings";
+import type { Mask } from "../../features/masking/mask";
+import type { Observer } from "../observer";
+import type { MarkedDocuments } from "./change-values";
+import type { CheckedLocation } from "./checked-location";
+import { UNREAD_WORK } from "./checks/unread-work";
+import { hasWrittenValue } from "./checks/wrong-values/value-reader";
+import { createShapeReader } from "./shape-reader";
+
+/** Max patterns with the same first level, and in one database. More mean that IDs were not recognized. */
+const [MAX_PATTERNS_OF_PREFIX, MAX_PATTERNS] = [200, 1_000];
+
+type Pattern = Pick<SeenShape, "container" | "name" | "namedPattern">;
+
+interface PatternChanges extends Pattern {
+  readonly changes: readonly (readonly Change[])[];
+}
+
+/** @param mask for an agent, whose shapes tell nothing about a masked field */
+export async function readShapes(
+  observer: Observer,
+  mark: MarkedDocuments & { readonly takenAt: number; readonly locations: readonly Address[] },
+  locations: readonly CheckedLocation[],
+  { comparedAt, mask }: { readonly comparedAt: number; readonly mask?: Mask },
+  signal: AbortSignal,
+): Promise<RunShapes> {
+  const labels = labelConnections(observer, mark.locations);
+  const getLabel = (address: Address) => labels.get(toConnectionId(address)) ?? "";
+  const toPlace = (address: Address) => formatPlace(getLabel(address), address);
+  const builders = new Map<string, ShapeBuilder>();
+  const getBuilder = ({ container, name, namedPattern }: Pattern) =>
+    getOrCreate(
+      builders,
+      container + name,
+      () => new ShapeBuilder({ container, name, namedPattern }, { markedAt: mark.takenAt, comparedAt }),
+    );
+  const slice = new TimeSlice();
+  for (const location of locations) {
+    const label = getLabel(location.mark.address);
+    const readValues = createShapeReader(observer, mark, location.mark, mask, signal);
+    for (const group of limitPatterns(await groupByPattern(label, location.changes, signal))) {
+      const builder = getBuilder(group);
+      for (const changes of group.changes)
+        for (const change of changes) {
+          if (slice.isOver) await slice.next(signal);
+          builder.addChange(change);
+          if (!hasWrittenValue(change.after?.type ?? "topic")) continue;
+          if (isFailure(await readValues(change, builder).catch(orFailure(signal)))) builder.hasUnreadValues = true;
+        }
+    }
+    for (const consumption of location.list("consumed")) {
+      const { address, source } = consumption;
+      const name = location.mark.nameItem?.(address) ?? { path: source };
+      if (consumption.consumed) getBuilder(derivePattern(label, { address, name })).addConsumption(consumption);
+    }
+  }
+  const findLocation = (address: Address) => locations.find(({ mark: own }) => containsAddress(own.address, address));
+  return {
+    shapes: new Map([...builders].map(([pattern, builder]) => [pattern, builder.finish()])),
+    marked: mark.locations.map(toPlace),
+    gaps: mark.locations.flatMap((address) => listGaps(address, findLocation(address), toPlace)),
+    toPlace: (address) => (labels.has(toConnectionId(address)) ? toPlace(address) : undefined),
+  };
+}
+
+const toConnectionId = ({ profile, connection }: Address): string => `${profile}:${connection}`;
+
+/** A connection is named by its system, which is the same on every machine, unless the mark has several of them. */
+function labelConnections(observer: Observer, locations: readonly Address[]): ReadonlyMap<string, string> {
+  const all = [...new Map(locations.map((address) => [toConnectionId(address), address])).values()];
+  const getSystem = (address: Address) => observer.connection(address)?.system ?? address.connection;
+  const namings = [getSystem, ({ connection }: Address) => connection];
+  return new Map(
+    all.map((address) => {
+      const naming = namings.find((name) => all.every((other) => other === address || name(other) !== name(address)));
+      return [toConnectionId(address), (naming ?? toConnectionId)(address)];
+    }),
+  );
+}
+
+/** The text with which the patterns in a place begin. The address of a prefix ends with an empty segment. */
+function formatPlace(label: string, { path }: Address): string {
+  const place = [label, ...path.map((segment) => segment && formatSegment(segment))].join("/");
+  return path.at(-1) === "" ? place.slice(0, -1) : `${place}/`;
+}
+
+/** @param location undefined: it could not be marked */
+function listGaps(
+  address: Address,
+  location: CheckedLocation | undefined,
+  toPlace: (address: Address) => string,
+): readonly ShapeGap[] {
+  if (!location) return [{ place: toPlace(address), affects: "all" }];
+  const { mark, coverage } = location;
+  // A mark that may not read values says so in its first gap.
+  const isNamesOnly = mark.readsValues === false;
+  const all = [...mark.coverage.gaps.slice(Number(isNamesOnly)), ...coverage.gaps];
+  const ofGroups = location.list(
+    "gaps",
+    UNREAD_WORK.filter(({ runsWithoutChanges }) => runsWithoutChanges),
+  );
+  return [
+    ...all.map(({ place = address }): ShapeGap => ({ place: toPlace(place), affects: "all" })),
+    ...(isNamesOnly ? [{ place: toPlace(address), affects: "written" } as const] : []),
+    ...ofGroups.map(({ place = address }): ShapeGap => ({ place: toPlace(place), affects: "consumed" })),
+  ];
+}
+
+/** Leaves out what only time has changed, and records that may still be aborted. */
+async function groupByPattern(
+  label: string,
+  changes: readonly Change[],
+  signal: AbortSignal,
+): Promise<readonly PatternChanges[]> {
+  const groups = new Map<string, Pattern & { readonly changes: Change[][] }>();
+  const findGroup = cacheByTopic(({ address, name: own }) => {
+    const { container, name } = derivePattern(label, { address, name: own });
+    return getOrCreate(groups, container + name, () => ({
+      container,
+      name,
+      namedPattern: toNamedPattern(own, name) ?? toOwnerPattern(own, name),
+      changes: [[]],
+    }));
+  });
+  const slice = new TimeSlice();
+  for (const change of changes) {
+    if (slice.isOver) await slice.next(signal);
+    if (change.isExpired || change.record?.isUncommitted || change.before?.type === "partition") continue;
+    findGroup(change).changes[0]?.push(change);
+  }
+  return [...groups.values()];
+}
+
+function limitPatterns(groups: readonly PatternChanges[]): readonly PatternChanges[] {
+  const limit = (all: readonly PatternChanges[], max: number, widen: (group: PatternChanges) => string | undefined) =>
+    all.length <= max
+      ? all
+      : [...groupBy(all, (group) => `${group.container}${widen(group) ?? group.name}`).values()].flatMap((same) => {
+          const [first] = same;
+          if (!first || same.length <= max) return same;
+          return { container: first.container, name: widen(first) ?? "", changes: same.flatMap((one) => one.changes) };
+        });
+  const named = limit(groups, MAX_PATTERNS_OF_PREFIX, ({ namedPattern }) => namedPattern);
+  const byPrefix = limit(named, MAX_PATTERNS_OF_PREFIX, ({ name }) => /^[^:/]*[:/]/.exec(name)?.[0].concat("**"));
+  return limit(byPrefix, MAX_PATTERNS, () => "**");
+}

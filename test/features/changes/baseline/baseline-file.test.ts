@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { Validator } from "@cfworker/json-schema";
+import fc from "fast-check";
+import { parse } from "yaml";
+import { BASELINE_SCHEMA, baselineSchema } from "../../../../scripts/manifest";
+import { inEnglish } from "../../../../src/core/text";
+import { BaselineFile } from "../../../../src/features/changes/baseline/baseline-file";
+import { complete } from "../../../../src/features/changes/baseline/completion";
+import { buildSchema } from "../../../../src/features/changes/baseline/schema";
+import { buildRun, listDifferences, type Write } from "./sample-runs";
+
+const listProblems = (content: string) =>
+  new BaselineFile(content).problems.map(({ line, why }) => `${line}: ${inEnglish(why)}`);
+
+const update = (content: string | undefined, writes: readonly Write[], isMerge = false) =>
+  new BaselineFile(content).update(buildRun(writes), isMerge);
+
+const check = (content: string, writes: readonly Write[]) => [
+  ...listProblems(content),
+  ...listDifferences(new BaselineFile(content).baseline, buildRun(writes)),
+];
+
+/** Other tools read the file as ordinary YAML. */
+const validator = new Validator(JSON.parse(baselineSchema()), "7");
+const fitsSchema = (content: string) => validator.validate(parse(content)).valid;
+
+const NAMES = ["a", "b", "c", "d", "e", "7", "x-1", "*", "# x", "null", "__proto__", " ", "é\n", "[a]", "k: v"];
+const VALUES = fc.letrec((tie) => ({
+  value: fc.oneof(
+    { maxDepth: 2 },
+    fc.constantFrom<unknown>(null, 0, 1, -1, "", "x", "undefined", "2026-03-04", true),
+    fc.array(tie("value"), { maxLength: 2 }),
+    fc.dictionary(fc.constantFrom(...NAMES), tie("value"), { maxKeys: 3 }),
+  ),
+})).value;
+
+const RUNS = fc.array(
+  fc.record(
+    {
+      key: fc
+        .array(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 2 })
+        .map((levels) => `app:${levels.join(":")}`),
+      value: VALUES,
+      type: fc.constantFrom("string", "hash"),
+      ttl: fc.integer({ min: 0, max: 22 }).map((power) => Math.floor(1.9 ** power) - 1),
+      keepsTtl: fc.boolean(),
+    },
+    { requiredKeys: ["key"] },
+  ),
+  { maxLength: 12 },
+);
+
+describe("the file of a baseline", () => {
+  it("passes the run that has updated it, and fits its schema", () => {
+    fc.assert(
+      fc.property(fc.array(fc.tuple(RUNS, fc.boolean()), { minLength: 1, maxLength: 4 }), (steps) => {
+        let content: string | undefined;
+        for (const [run, isMerge] of steps) {
+          content = update(content, run, isMerge);
+          assert.deepEqual(check(content, run), [], content);
+          assert.ok(fitsSchema(content), content);
+          assert.equal(update(content, run, isMerge), content);
+        }
+      }),
+    );
+  });
+
+  it("passes all merged runs", () => {
+    fc.assert(
+      fc.property(RUNS, RUNS, RUNS, (first, ...others) => {
+        const content = others.reduce((old, run) => update(old, run, true), update(undefined, first));
+        for (const run of [first, ...others]) assert.deepEqual(check(content, run), [], content);
+      }),
+    );
+  });
+
+  const EDITED = `# Checkout
+version: 1
+changes:
+  # Why b is written
+  redis/0/b: {written: 1..3, ttl: 10m..2h}
+  redis/0/c:
+    deleted: 1 # the lock
+  redis/0/d:*:
+    written: 1
+    fields:
+      # Only for firms
+      vat: text
+      meta.*: any (optional)
+      total: "number"
+  redis/0/e:
+    optional: true
+    written: 2
+`;
+
+  it("keeps ranges, optional parts, comments and line ends in an update", () => {
+    const run = [{ key: "a" }, { key: "d:1", value: { total: -1, meta: { x: 1 }, city: "Oslo" } }];
+    const expected = EDITED.replace("changes:\n", "$&  redis/0/a:\n    type: string\n    deleted: 1\n")
+      .replace("{written: 1..3, ttl: 10m..2h}", "{ written: 0..3, ttl: 10m..2h }")
+      .replace("deleted: 1 #", "deleted: 0 #")
+      .replace("      # Only for firms\n      vat: text", "      city: text\n$& (optional)");
+    assert.equal(update(EDITED, run), expected);
+    assert.equal(update(EDITED.replaceAll("\n", "\r\n"), run), expected.replaceAll("\n", "\r\n"));
+    assert.deepEqual(check(expected, run), []);
+  });
+
+  it("names the line of each mistake, as its schema does", () => {
+    const mistakes = [
+      ["version: 1", "version: 2", /^2: Only version 1/],
+      ["version: 1\n", "", /^1: A baseline begins with “version: 1”/],
+      ["changes:", "ignore: x\nchanges:", /^3: This must be a list/],
+      ["written: 2", "written: 1-2", /^17: A count looks like 3, 10\.\.20/],
+      ["written: 2", "written:", /^17: A count/],
+      ["optional: true", "optinal: true", /^16: “optinal” is unknown here\. Did you mean “optional”\?/],
+      ["10m..2h", "10 minutes", /^5: A time to live/],
+      ["vat: text", "vat: string", /^12: A field looks like/],
+      ["    deleted: 1 # the lock", "    - deleted", /^6: This must have names/],
+    ] as const;
+    assert.ok(fitsSchema(EDITED));
+    for (const [old, wrong, problem] of mistakes) {
+      const content = EDITED.replace(old, wrong);
+      assert.match(listProblems(content).join("\n"), problem);
+      assert.equal(fitsSchema(content), false, wrong);
+    }
+    assert.match(listProblems(EDITED.replace("1..3", "3..1")).join(), /^5: A count/);
+    assert.match(listProblems(`${EDITED}  redis/0/c:\n`).join(), /^18: This is invalid YAML: Map keys must be unique/);
+    assert.match(listProblems(`${EDITED}ignore:\n  - *lock\n`).join(), /^19: .*in quotes/);
+  });
+
+  it("reports damage instead of throwing", () => {
+    const damage = fc.tuple(fc.nat(EDITED.length), fc.nat(20), fc.constantFrom("", ...":-[{&*!|>?'\"\t\n#%"));
+    fc.assert(
+      fc.property(fc.array(damage, { maxLength: 3 }), (cuts) => {
+        const content = cuts.reduce(
+          (old, [at, length, put]) => old.slice(0, at) + put + old.slice(at + length),
+          EDITED,
+        );
+        const run = [{ key: "d:1", value: { city: "Oslo" } }];
+        if (!listProblems(content).length) assert.deepEqual(listProblems(update(content, run)), [], content);
+      }),
+      { numRuns: 200 },
+    );
+  });
+
+  it("is completed from the schema that the package has", () => {
+    assert.equal(readFileSync(BASELINE_SCHEMA, "utf8"), baselineSchema());
+    const offer = (row: number, typed: string) =>
+      complete(buildSchema(inEnglish), EDITED.split("\n").toSpliced(row, 0, typed), row).map(({ text }) => text);
+    assert.deepEqual(offer(2, "i"), ["ignore"]);
+    assert.deepEqual(offer(16, "    t").slice(0, 3), ["type", "deleted", "tombstones"]);
+    assert.deepEqual(offer(16, "    ttl: ").slice(0, 2), ["none", "1h"]);
+    assert.ok(offer(12, "      city: te").includes("text (optional)"));
+    assert.deepEqual(offer(12, "      # a: "), []);
+  });
+});

@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { child, root } from "../../../../src/core/address";
+import { derivePattern, matchesPattern, overlapsPlace } from "../../../../src/features/changes/baseline/patterns";
+import type { ShapeGap } from "../../../../src/features/changes/baseline/shape";
+import { toBaseline } from "../../../../src/features/changes/baseline/update";
+import type { Change } from "../../../../src/features/changes/change";
+import { times } from "../rules/sample-changes";
+import { buildRun, listDifferences, type Write } from "./sample-runs";
+
+const compare = (earlier: readonly Write[], later: readonly Write[]) =>
+  listDifferences(toBaseline(buildRun(earlier)), buildRun(later));
+
+const carts = (length: number, more: Partial<Write> = {}) =>
+  times(length, (at) => ({ key: `cart:${at}`, value: 1, ...more }));
+
+describe("the comparison of two runs", () => {
+  it("says what was written and deleted, and which fields differ", () => {
+    const cache = times(3, (at) => ({ key: `cache:${at}` }));
+    assert.deepEqual(
+      compare(
+        [...cache, ...carts(30, { value: { total: 5, tax: 1, city: "Oslo", items: [1] } })],
+        carts(24, { value: { total: "5", town: "Oslo", items: [] } }),
+      ),
+      [
+        "cache:* 3 deleted before, none now",
+        "cart:* 30 written before, 24 now · total is now text instead of a positive number · city, items[], tax are missing · items, town are new",
+      ],
+    );
+  });
+
+  it("takes a zero among other numbers for chance, but not only zeros", () => {
+    const counters = (...values: number[]) => values.map((value, at) => ({ key: `n:${at}`, value }));
+    assert.deepEqual(compare(counters(1, 2), counters(0, 2)), []);
+    assert.deepEqual(compare(counters(0, 2), counters(0, 0)), ["n:* (value) is now zero instead of a positive number"]);
+  });
+
+  it("allows jitter and the countdown of a kept time to live, but not another unit or a lost renewal", () => {
+    const differs = (one: Partial<Write>, other: Partial<Write>) => compare(carts(1, one), carts(1, other)).length > 0;
+    const [hour, kept] = [{ ttl: 3_599 }, (ttl: number) => ({ ttl, keepsTtl: true })];
+    assert.deepEqual(
+      [differs(hour, { ttl: 4_300 }), differs(kept(50), kept(2)), differs(kept(3_598), hour)],
+      [false, false, false],
+    );
+    assert.deepEqual(
+      [
+        differs(hour, { ttl: 3 }),
+        differs(hour, {}),
+        differs({}, hour),
+        differs(hour, kept(90)),
+        differs(kept(3_598), { ttl: 59 }),
+      ],
+      [true, true, true, true, true],
+    );
+  });
+
+  it("finds the IDs that look like words", () => {
+    const named = (...names: string[]) => names.map((name) => ({ key: `user:${name}`, value: 1 }));
+    assert.deepEqual(compare(named("ann", "bob", "cy", "dee", "eve"), named("fay", "gus", "hal", "ida", "jo")), []);
+    assert.deepEqual(compare(named("8f3a9c2d", "x7k2p"), named("qwerty", "Zk-a9")), []);
+    assert.deepEqual(compare(named("Zk-a9", "8f3a9c2d"), named("x7k2p", "77")), []);
+  });
+
+  it("does not take a placeholder, another type or another level for an ID", () => {
+    for (const odd of [{ key: "cart:None" }, { key: "cart:all", type: "set" }, { key: "cart:cart:7" }])
+      assert.equal(compare(carts(1), carts(1, odd))[0], "cart:* 1 written before, none now");
+  });
+
+  describe("with a gap", () => {
+    const gap = (affects: ShapeGap["affects"], place = "redis/0/"): ShapeGap[] => [{ place, affects }];
+    const three = toBaseline(buildRun([...carts(3), { key: "lock" }]));
+    const PARTLY = "This run is only partly known in redis/0.";
+
+    it("has only the differences that are certain, and is never a match", () => {
+      assert.deepEqual(listDifferences(three, buildRun(carts(2), gap("all"))), [PARTLY]);
+      assert.deepEqual(listDifferences(three, buildRun(carts(4), gap("all"))), [
+        "cart:* 3 written before, 4 or more now",
+        PARTLY,
+      ]);
+      assert.deepEqual(listDifferences(three, buildRun([], gap("written"))), [
+        "lock 1 deleted before, none now",
+        PARTLY,
+      ]);
+    });
+
+    it("is certain of other places, and needs nothing of an ignored one", () => {
+      const run = buildRun([], gap("all", "redis/0/cart:"));
+      assert.equal(listDifferences(three, run)[0], "lock 1 deleted before, none now");
+      assert.deepEqual(listDifferences({ ...three, ignore: ["*/cart:*", "*lock"] }, run), []);
+    });
+
+    it("in the earlier run takes nothing for new", () => {
+      const earlier = toBaseline(buildRun(carts(2), gap("all")));
+      const unknown = "The previous run is only partly known in redis/0.";
+      assert.deepEqual(listDifferences(earlier, buildRun([...carts(3, { value: "x" }), { key: "lock" }])), [unknown]);
+      assert.deepEqual(listDifferences(earlier, buildRun(carts(1))), [
+        "cart:* 2 or more written before, 1 now",
+        unknown,
+      ]);
+    });
+  });
+});
+
+describe("patterns of a baseline", () => {
+  it("keep databases and words, and drop IDs", () => {
+    const derive = (name: Change["name"], ...path: (string | Uint8Array)[]) =>
+      Object.values(derivePattern("x", { address: child(root("p", "c"), ...path), name })).join(" ");
+    const key = { path: "", delimiter: ":", scope: "db2" };
+    assert.deepEqual(
+      [
+        derive(key, "2", "page:/users/17:ann@example.com"),
+        derive(key, "2", Buffer.from("\xac\xed\0\x05t\0\x08user:123", "latin1")),
+        derive({ path: "", delimiter: "/" }, "out", "dt=2026-03-04", "part-00003.csv"),
+        derive({ path: "", member: "1@5" }, "topics", "orders.v2", "1", "5"),
+      ],
+      ["x/2/ page:/users/*:*", "x/2/ *user:*", "x/ out/dt=*/part-*.csv", "x/topics/ orders.v2"],
+    );
+  });
+
+  it("match as the same regular expression does", () => {
+    const words = (...parts: string[]) =>
+      fc.array(fc.constantFrom(...parts), { maxLength: 7 }).map((all) => all.join(""));
+    fc.assert(
+      fc.property(words("a", "b", ":", "/", "*"), words("a", "b", ":", "/"), (pattern, name) => {
+        const source = pattern.replace(/\*+/g, ({ length }) => (length > 1 ? ".*" : "[^:/]*"));
+        const matches = new RegExp(`^${source}$`).test(name);
+        assert.equal(matchesPattern(pattern, name), matches);
+        if (matches) assert.ok(overlapsPlace(pattern, name.slice(0, 3)) && overlapsPlace(pattern, `${name}/`));
+      }),
+      { numRuns: 2_000 },
+    );
+    assert.equal(overlapsPlace("kafka/topics/orders2", "kafka/topics/orders/"), false);
+  });
+});
