@@ -31,7 +31,7 @@ changes:
     written: 2
     ttl: 1h
     fields:
-      coupon: text (in some)
+      coupon: text (in 1)
       email: text
       items[].sku: text
       total: positive number

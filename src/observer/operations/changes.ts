@@ -165,7 +165,10 @@ async function compare(
   // A run under another mask would differ in the fields that only one of them hides.
   const agents = observer.profiles.byId(taken.locations[0]?.profile ?? "")?.agents;
   const shapes = mask ? { mask, runName: `agent ${JSON.stringify(agents)}` } : frontEnd.chooseBaseline && {};
-  const whole = await taken.compare({ hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes }, signal);
+  const whole = await taken.compare(
+    { hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes },
+    signal,
+  );
   const report = place ? judgeReport(narrowReport(whole, place), observer.readFindingSettings()) : whole;
   return summarizeReport(call, taken, report);
 }

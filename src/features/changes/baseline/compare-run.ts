@@ -1,6 +1,8 @@
 // Compares the shape of a run with a baseline. A gap opens the upper end of a count, so a count differs only if it is
 // certainly outside its range, and matches only if it is certainly inside. Anything between is unknown.
+
 import { groupBy } from "../../../core/group-by";
+import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
 import { findBestMatch, overlapsPlace } from "./patterns";
 import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape } from "./run-shapes";
@@ -13,7 +15,6 @@ import {
   type CountName,
   EMPTY_SHAPE,
   type FieldShape,
-  type Fields,
   includesRange,
   orMore,
   type Range,
@@ -150,7 +151,7 @@ function compareShapes(expected: Shape, earlier: Affected, seen: SeenShape | und
   if (expected.ttl && seen.ttl && !allowsTtls(expected.ttl, seen))
     differences.push({ kind: "ttl", expected: expected.ttl, actual: seen.ttl });
   const isWhole = !seen.hasUnreadValues && !isCut(own, "written");
-  if (expected.fields) differences.push(...compareFields(expected.fields, seen.fields, isWhole));
+  if (expected.fields) differences.push(...compareFields(expected, seen, isWhole));
   return { differences, isUncertain: isUncertain || (expected.fields !== undefined && !isWhole) };
 }
 
@@ -166,26 +167,32 @@ export const UNKNOWN_GROUPS: Shape["consumed"] = new Map([["**", ANY]]);
 export const allowsValueType = ({ types }: FieldShape, type: ValueType): boolean =>
   types.includes(type) || types.includes("any") || (types.includes("number") && SIGNS.includes(type));
 
-/** @param actual undefined: the run wrote no value, which its counts show */
-export function compareFields(expected: Fields, actual: Fields | undefined, isWhole: boolean) {
-  if (!actual) return [];
-  const found = groupBy(actual, ([path]) => findBestMatch(expected.keys(), path) ?? path);
+/** If the run wrote no value, only its counts differ. */
+export function compareFields(shape: Shape, seen: Shape, isWhole: boolean) {
+  const { fields: expected } = shape;
+  if (!expected || !seen.fields) return [];
+  // With another total, each field that only some values have would repeat that difference.
+  const comparesCounts = isWhole && VALUE_COUNTS.every((name) => same(shape.counts.get(name), seen.counts.get(name)));
+  const found = groupBy(seen.fields, ([path]) => findBestMatch(expected.keys(), path) ?? path);
+  const isAllowed = (wanted: FieldShape | undefined, field: FieldShape | undefined): boolean => {
+    if (!field) return wanted?.presence === "optional" || !isWhole;
+    if (!wanted || !field.types.every((type) => allowsValueType(wanted, type))) return false;
+    if (wanted.presence === "all") return field.presence === "all";
+    return wanted.presence === "optional" || !comparesCounts || (wanted.count ?? field.count) === field.count;
+  };
   return unite(expected.keys(), found.keys())
     .sort()
     .flatMap((name): readonly (Difference & { kind: "field" })[] => {
-      const [wanted, parts] = [expected.get(name), found.get(name)?.map(([, field]) => field)];
-      const field: FieldShape | undefined = parts && {
-        types: unite(
-          parts.flatMap(({ types }) => types),
-          [],
-        ),
-        presence: parts.some(({ presence }) => presence === "all") ? "all" : "some",
-      };
-      const isAllowed = !field
-        ? wanted?.presence === "optional" || !isWhole
-        : wanted &&
-          field.types.every((type) => allowsValueType(wanted, type)) &&
-          (wanted.presence !== "all" || field.presence === "all");
-      return isAllowed ? [] : [{ kind: "field", name, expected: wanted, actual: field }];
+      const parts = found.get(name)?.map(([, field]) => field);
+      const [wanted, actual] = [expected.get(name), parts?.reduce(uniteFields)];
+      return isAllowed(wanted, actual) ? [] : [{ kind: "field", name, expected: wanted, actual }];
     });
 }
+
+const VALUE_COUNTS = ["written", "membersWritten"] as const;
+
+/** Two fields of the same values, which one wildcard matches. */
+const uniteFields = (one: FieldShape, other: FieldShape): FieldShape => ({
+  types: unite(one.types, other.types),
+  presence: one.presence === "all" || other.presence === "all" ? "all" : "some",
+});

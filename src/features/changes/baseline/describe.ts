@@ -3,7 +3,7 @@ import { clip } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { TYPE_TITLES } from "../field-types";
-import type { Difference, PatternDifferences } from "./compare-run";
+import { allowsValueType, type Difference, type PatternDifferences } from "./compare-run";
 import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
 import type { CountName, FieldShape, Range, TtlShape, ValueType } from "./shape";
 
@@ -75,10 +75,11 @@ export function describeDifference(difference: Difference, { expected, seen }: P
     case "field": {
       const { name, expected: was, actual } = difference;
       if (!was || !actual) return describeFields([name], !was);
-      const isRetyped = formatField({ ...was, presence: "all" }) !== formatField({ ...actual, presence: "all" });
-      return was.presence === "all" && actual.presence === "some" && !isRetyped
+      if (!actual.types.every((type) => allowsValueType(was, type)))
+        return text("{0} is now {1} instead of {2}", name, describeTypes(actual), describeTypes(was));
+      return was.presence === "all" || was.count === undefined || actual.count === undefined
         ? text("{0} is now missing in some", name)
-        : text("{0} is now {1} instead of {2}", name, describeTypes(actual), describeTypes(was));
+        : text("{0} is now in {1} of them instead of {2}", name, count(actual.count), count(was.count));
     }
   }
 }

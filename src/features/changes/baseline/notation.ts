@@ -5,13 +5,12 @@ import { TTL_UNITS } from "./ttl";
 const listOf = (item: string): string => `(?:${item})(?: *\\| *(?:${item}))*`;
 
 const DURATION = `\\d{1,12}(?:${Object.keys(TTL_UNITS).join("|")})`;
-const PRESENCE_WORDS = { all: "", some: " (in some)", optional: " (optional)" } as const;
 
 export const SYNTAX = {
   count: /^(?:any|\d{1,15}|\d{1,15} *\.\.(?: *\d{1,15})?)$/,
   type: new RegExp(`^${listOf("[\\w-]+")}$`),
   ttl: new RegExp(`^${listOf(`none|kept|${DURATION}(?: *\\.\\. *${DURATION})?`)}$`),
-  field: new RegExp(`^${listOf(VALUE_TYPES.join("|"))}(?: *\\((?:in some|optional)\\))?$`),
+  field: new RegExp(`^${listOf(VALUE_TYPES.join("|"))}(?: *\\((?:in some|in [1-9]\\d{0,14}|optional)\\))?$`),
 } as const;
 
 const splitList = (written: string): string[] => written.split("|").map((item) => item.trim());
@@ -59,11 +58,15 @@ export const formatTtl = ({ none, kept, range }: TtlShape): string =>
 export function parseField(written: string): FieldShape | undefined {
   if (!SYNTAX.field.test(written)) return undefined;
   const [types = "", remark] = written.split("(");
+  const [count] = remark?.match(/\d+/) ?? [];
   return {
     types: splitList(types) as ValueType[],
+    ...(count && { count: Number(count) }),
     presence: remark === undefined ? "all" : remark.startsWith("optional") ? "optional" : "some",
   };
 }
 
-export const formatField = ({ types, presence }: FieldShape): string =>
-  VALUE_TYPES.filter((type) => types.includes(type)).join(" | ") + PRESENCE_WORDS[presence];
+export function formatField({ types, presence, count }: FieldShape): string {
+  const remark = presence === "all" ? "" : presence === "optional" ? " (optional)" : ` (in ${count ?? "some"})`;
+  return VALUE_TYPES.filter((type) => types.includes(type)).join(" | ") + remark;
+}

@@ -53,7 +53,7 @@ const TTL = text("A time to live looks like {0}.", "30s, 10m..2h, 7d | none");
 const TYPE = text("A type looks like {0}.", "hash, string | list");
 const FIELD = text(
   "A field looks like {0}. Its types are: {1}.",
-  "text, number | null, text (optional), text (in some)",
+  "text, number | null, text (optional), text (in some), text (in 3)",
   VALUE_TYPES.join(", "),
 );
 

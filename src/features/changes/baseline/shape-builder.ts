@@ -119,6 +119,7 @@ export class ShapeBuilder {
     const toShape = ({ count, ...field }: SeenField): FieldShape => ({
       types: withoutStrayZero(listTypes(field)),
       presence: count === values ? "all" : "some",
+      count,
     });
     return {
       ...this.pattern,

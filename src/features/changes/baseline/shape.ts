@@ -55,6 +55,8 @@ export interface FieldShape {
   readonly types: readonly ValueType[];
   /** Which values have the field: all, at least one, or perhaps none. */
   readonly presence: "all" | "some" | "optional";
+  /** How many values have it. A baseline has this only for "some", and it is compared only if their total is the same. */
+  readonly count?: number;
 }
 
 /** By path, such as `items[].price`. */
@@ -150,6 +152,10 @@ function addFields(one: FieldShape | undefined, other: FieldShape | undefined): 
   const isRequired = presences.includes("all") || presences.includes("some");
   return {
     types: unite(one?.types ?? [], other?.types ?? []),
+    count:
+      (one && one.count === undefined) || (other && other.count === undefined)
+        ? undefined
+        : (one?.count ?? 0) + (other?.count ?? 0),
     presence: presences.every((presence) => presence === "all") ? "all" : isRequired ? "some" : "optional",
   };
 }

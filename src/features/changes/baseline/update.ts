@@ -120,7 +120,11 @@ class ShapeUpdate {
       consumed,
       types: types ? this.updateTypes(expected, seen) : isNew ? seen.types : undefined,
       ttl: ttl ? this.updateTtl(ttl, seen) : wasWritten ? undefined : seen.ttl,
-      fields: fields ? this.updateFields(fields, seen) : wasWritten || seen.hasUnreadValues ? undefined : seen.fields,
+      fields: fields
+        ? this.updateFields({ ...expected, counts }, seen)
+        : wasWritten || seen.hasUnreadValues
+          ? undefined
+          : seen.fields,
     };
   }
 
@@ -143,10 +147,10 @@ class ShapeUpdate {
     return actual.max ? actual : undefined;
   };
 
-  private updateFields(fields: Fields, seen: SeenShape): Fields {
+  private updateFields(shape: Shape, seen: SeenShape): Fields {
     const { isMerge, hasComment } = this.options;
-    const updated = new Map(fields);
-    for (const { name, expected, actual } of compareFields(fields, seen.fields, !seen.hasUnreadValues)) {
+    const updated = new Map(shape.fields);
+    for (const { name, expected, actual } of compareFields(shape, seen, !seen.hasUnreadValues)) {
       const field = expected && actual ? updateField(expected, actual, isMerge) : (expected ?? actual);
       const isOptional = (!expected || !actual) && (isMerge || (!actual && hasComment?.(this.pattern, name)));
       if (field && (actual || isOptional)) updated.set(name, isOptional ? { ...field, presence: "optional" } : field);
@@ -165,7 +169,12 @@ function updateField(expected: FieldShape, actual: FieldShape, isMerge = false):
     (type) =>
       isMerge || !others.length || actual.types.some((one) => allowsValueType({ ...expected, types: [type] }, one)),
   );
-  return { types: [...kept, ...others], presence: expected.presence === "all" ? actual.presence : expected.presence };
+  const types = [...kept, ...others];
+  const isLoose = expected.presence === "optional" || (expected.presence === "some" && expected.count === undefined);
+  if (isLoose || !isMerge) return { ...(isLoose ? expected : actual), types };
+  const isSame =
+    expected.presence === actual.presence && (actual.presence === "all" || expected.count === actual.count);
+  return isSame ? { ...expected, types } : { types, presence: "some" };
 }
 
 /**

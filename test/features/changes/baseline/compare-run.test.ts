@@ -29,6 +29,13 @@ describe("the comparison of two runs", () => {
     );
   });
 
+  it("counts the values that have a field, unless their total differs", () => {
+    const users = (length: number, coupons: number) =>
+      times(length, (at) => ({ key: `user:${at}`, value: { id: 1, coupon: at < coupons ? "x" : undefined } }));
+    assert.deepEqual(compare(users(4, 1), users(4, 3)), ["user:* coupon is now in 3 of them instead of 1"]);
+    assert.deepEqual(compare(users(4, 1), users(8, 2)), ["user:* 4 written before, 8 now"]);
+  });
+
   it("takes a zero among other numbers for chance, but not only zeros", () => {
     const counters = (...values: number[]) => values.map((value, at) => ({ key: `n:${at}`, value }));
     assert.deepEqual(compare(counters(1, 2), counters(0, 2)), []);
