@@ -131,6 +131,8 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     (name) => given.get(name)?.[0],
   );
   const baseline = parseBaseline(parsed, operands);
+  if (command === "changes" && sample !== undefined && !baseline?.update)
+    throw new UsageError("--for needs --update-baseline.");
   checkOperands(command, operands, program, profiles !== undefined);
   return {
     command,

@@ -41,6 +41,8 @@ export interface BaselineVerdict {
 export class BaselineTarget {
   /** Set by the comparison. */
   private run?: RunShapes;
+  /** Set with `--for`. */
+  background?: RunShapes;
 
   private constructor(
     private readonly given: BaselineArguments,
@@ -116,9 +118,9 @@ export class BaselineTarget {
 
   /** Saves the run. A partial one is not saved, since what it has missed would later count as a difference. */
   private async update(): Promise<keyof typeof OUTCOMES> {
-    const { run, path, file } = this;
-    if (!run || listGaps(file.baseline, run, run.gaps).length) return "partial";
-    const content = file.update(run, this.given.update === "merge");
+    const { run, background, path, file } = this;
+    if (!run || listGaps(file.baseline, run, [...run.gaps, ...(background?.gaps ?? [])]).length) return "partial";
+    const content = file.update(run, { isMerge: this.given.update === "merge", background });
     if (content === this.content) return "unchanged";
     const target = await realpath(path).catch(() => path);
     await replaceFile(target, content, (await stat(target).catch(() => undefined))?.mode ?? 0o666);

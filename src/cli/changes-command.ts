@@ -1,6 +1,10 @@
 // The command `changes`: mark, run the program, print the report, and compare it with a baseline.
+
 import { throwIfAborted } from "../core/deadline";
+import { watchBackground } from "../observer/changes/background";
 import type { ChangesSummary, FrontEnd } from "../observer/operations/call";
+import { OPERATIONS } from "../observer/operations/operations";
+import { resolveLink } from "../observer/operations/run";
 import type { BaselineTarget } from "./baseline";
 import { type CommandContext, MAX_ROWS, type Status } from "./command-context";
 import { EXIT } from "./exit-codes";
@@ -28,10 +32,12 @@ export async function runChanges(context: CommandContext): Promise<number> {
     throwIfAborted(io.signal);
     if (!hasStarted) return EXIT.failure;
     progress.update("Comparing…");
+    const readBackground = failure ? undefined : await markBackground(context);
     const result = await printChanges(context, id, baseline);
     const reasons = isCheck ? checkChanges(result, isStrict) : [];
     if (format === "jsonl") printFindingNotes(result, reasons, terminal);
     for (const why of result.unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
+    if (baseline && readBackground) baseline.background = await readBackground();
     const verdict = await baseline?.conclude(result.baseline, failure !== undefined, context.invocation, terminal);
     const isPartial = (isStrict && result.unchecked.length > 0) || verdict?.isComplete === false;
     const code = context.judge(isPartial ? { complete: false } : result, [...(verdict?.reasons ?? []), ...reasons]);
@@ -40,6 +46,18 @@ export async function runChanges(context: CommandContext): Promise<number> {
     progress.clear();
     if (failure && !io.signal.aborted) printError(failure, terminal);
   }
+}
+
+/** With `--for`, marks again at once. The returned function waits for the rest of that time. */
+async function markBackground({ invocation: { sampleMs: ms, options }, target, io, progress }: CommandContext) {
+  if (ms === undefined) return undefined;
+  const address = resolveLink(target.link, OPERATIONS.mark.target, target.frontEnd);
+  const allowTrace = options.allowTrace as boolean | undefined;
+  const read = await watchBackground(target.observer, address, { ms, allowTrace }, io.signal);
+  return () => {
+    progress.update(`Watching for background work for ${ms / 1_000} s…`);
+    return read().finally(() => progress.clear());
+  };
 }
 
 /** Prints each change as it arrives, since all of them together may take gigabytes. */

@@ -3,6 +3,7 @@ import type { FrontEnd } from "../observer/operations/call";
 import type { OperationName, Results } from "../observer/operations/operations";
 import type { Invocation } from "./arguments";
 import type { Io } from "./io";
+import type { Target } from "./open-target";
 import type { JsonRows } from "./output/json-rows";
 import type { ProgressLine } from "./output/progress";
 import type { Terminal } from "./output/terminal";
@@ -15,6 +16,7 @@ export type Status = ApiCompleteness & { readonly cursor?: string };
 /** What a command in a file of its own needs of its `Execution`. */
 export interface CommandContext {
   readonly invocation: Invocation;
+  readonly target: Target;
   readonly io: Io;
   readonly terminal: Terminal;
   readonly progress: ProgressLine;

@@ -184,6 +184,7 @@ const TABLE = {
       strict: "with --check: exit with 4 for a warning too",
       "baseline FILE": "compare the run with this file; with --check, a difference gives 4",
       "update-baseline[=merge]": "save the run in that file; merge: so that earlier runs pass too",
+      "for DURATION": "with --update-baseline: also allow what is written for this long after the command",
       ...ignore("no-expiry:cart:*"),
       ...COMMON,
     },

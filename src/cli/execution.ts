@@ -35,7 +35,7 @@ const MAX_REASONS = 10;
 export class Execution implements CommandContext {
   constructor(
     readonly invocation: Invocation,
-    private readonly target: Target,
+    readonly target: Target,
     readonly io: Io,
     readonly terminal: Terminal,
     readonly progress: ProgressLine,

@@ -156,6 +156,13 @@ describe("changes with a baseline", () => {
       assert.equal((await run(["--check"], [...CHECKOUT.slice(2), "set user:eve x"])).code, EXIT.complete);
     });
 
+    it("allows for a worker that writes after the command has ended", async () => {
+      const timer = setInterval(() => void redis.incr("beats"), 20);
+      await run(["--update-baseline", "--for", "1s"]).finally(() => clearInterval(timer));
+      assert.match(read(), /beats:\n +type: string\n +written: 0\.\./);
+      assert.equal((await run(["--check"])).code, EXIT.complete);
+    });
+
     it("counts a gap neither as a difference nor as a match, and does not save it", async () => {
       writeFileSync(file, RECORDED);
       await redis.acl("SETUSER", "narrow", "on", "nopass", "~ranking", "+@all", "-client");

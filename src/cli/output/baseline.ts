@@ -3,8 +3,8 @@ import { shown } from "../../core/bytes";
 import { groupBy } from "../../core/group-by";
 import type { Channel } from "./terminal";
 
-/** Max lines of a diff, unless all rows are asked for. */
-const MAX_LINES = 100;
+/** Limits of a diff, unless all rows are asked for. */
+const [MAX_PATTERNS, MAX_FACTS] = [30, 12];
 
 /** The differences as a diff of the baseline's file. A field or group stands on one line with its parent's name. */
 export function formatDiff(
@@ -14,18 +14,20 @@ export function formatDiff(
   out: Channel,
 ): readonly string[] {
   if (!differences.length) return [];
-  const lines = [...groupBy(differences, ({ pattern }) => pattern)].flatMap(([pattern, all]) => [
-    `  ${shown(pattern)}:`,
-    ...all.flatMap(({ fact, expected, actual }) => [
-      ...(expected === undefined ? [] : [out.paint("red", `-   ${shown(fact)}: ${expected}`)]),
-      ...(actual === undefined ? [] : [out.paint("green", `+   ${shown(fact)}: ${actual}`)]),
-    ]),
-  ]);
-  const max = isWhole ? lines.length : MAX_LINES;
+  const abridge = <T>(all: readonly T[], max: number, indent: string, format: (item: T) => readonly string[]) =>
+    isWhole || all.length <= max
+      ? all.flatMap(format)
+      : [...all.slice(0, max).flatMap(format), `${indent}… and ${all.length - max} more; --limit all prints them`];
+  const formatFact = ({ fact, expected, actual }: ApiDifference) => [
+    ...(expected === undefined ? [] : [out.paint("red", `-   ${shown(fact)}: ${expected}`)]),
+    ...(actual === undefined ? [] : [out.paint("green", `+   ${shown(fact)}: ${actual}`)]),
+  ];
   return [
     out.paint("bold", `--- ${shown(file)}`),
     out.paint("bold", "+++ this run"),
-    ...lines.slice(0, max),
-    ...(lines.length > max ? [`… and ${lines.length - max} more lines. --limit all prints them.`] : []),
+    ...abridge([...groupBy(differences, ({ pattern }) => pattern)], MAX_PATTERNS, "  ", ([pattern, own]) => [
+      `  ${shown(pattern)}:`,
+      ...abridge(own, MAX_FACTS, "    ", formatFact),
+    ]),
   ];
 }

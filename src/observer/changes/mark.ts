@@ -25,6 +25,8 @@ export interface CompareOptions extends ProgramState, ReadingListener {
   onPartial?(report: JudgedReport): void;
   /** If set, the report has the shape of the run, for which all new values are decoded once more. */
   readonly shapes?: ShapeOptions;
+  /** True: no program ran since the mark, so the findings of runs are neither checked again nor replaced. */
+  readonly isBackground?: boolean;
 }
 
 export interface ShapeOptions {
@@ -85,7 +87,7 @@ export class Mark {
     reportPartial();
     await Promise.all(locations.map((location) => location.runChecks(options, reportPartial, signal)));
     if (options.isPaused) return buildReport();
-    const history = await this.history.update(locations, signal);
+    const history = options.isBackground ? {} : await this.history.update(locations, signal);
     const shapes = options.shapes && (await this.readShapes(locations, comparedAt, options.shapes, signal));
     return buildReport({ ...shapes, ...history });
   }

@@ -6,12 +6,11 @@ import { type Address, containsAddress } from "../../core/address";
 import { TimeSlice } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import { getOrCreate, groupBy } from "../../core/group-by";
-import { derivePattern, formatSegment } from "../../features/changes/baseline/patterns";
+import { derivePattern, findNamedPattern, formatSegment } from "../../features/changes/baseline/patterns";
 import type { RunShapes, SeenShape } from "../../features/changes/baseline/run-shapes";
 import type { ShapeGap } from "../../features/changes/baseline/shape";
 import { ShapeBuilder } from "../../features/changes/baseline/shape-builder";
 import { type Change, cacheByTopic } from "../../features/changes/change";
-import { toNamedPattern, toOwnerPattern } from "../../features/changes/rules/named-siblings";
 import type { Mask } from "../../features/masking/mask";
 import type { Observer } from "../observer";
 import type { MarkedDocuments } from "./change-values";
@@ -131,7 +130,7 @@ async function groupByPattern(
     return getOrCreate(groups, container + name, () => ({
       container,
       name,
-      namedPattern: toNamedPattern(own, name) ?? toOwnerPattern(own, name),
+      namedPattern: findNamedPattern(own, name),
       changes: [[]],
     }));
   });

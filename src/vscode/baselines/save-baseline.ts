@@ -36,7 +36,7 @@ export async function saveBaseline(run: RunShapes, name = "run"): Promise<void> 
       fix: text("Correct it, or choose another file."),
     });
   const excluded = [...run.shapes.keys()].filter((one) => isLeftOut(run, one) && !file.baseline.ignore.includes(one));
-  await workspace.fs.writeFile(target, Buffer.from(file.update(run, false, excluded)));
+  await workspace.fs.writeFile(target, Buffer.from(file.update(run, { ignore: excluded })));
   await window.showTextDocument(target, { preview: false, viewColumn: ViewColumn.One });
 }
 

@@ -17,9 +17,9 @@ import { isRecord } from "../../../core/is-record";
 import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
 import { FILE_KEYS, type Path, type Plain, readPlain, SHAPE_KEYS, toPlain, VERSION } from "./plain";
-import type { RunShapes } from "./run-shapes";
+import { addBackground, type RunShapes } from "./run-shapes";
 import type { Baseline } from "./shape";
-import { EMPTY_BASELINE, updateBaseline } from "./update";
+import { EMPTY_BASELINE, type UpdateOptions, updateBaseline } from "./update";
 
 /** A file for review is far smaller, and the parser blocks for about a second at this size. */
 export const MAX_FILE_BYTES = 1024 * 1024;
@@ -35,6 +35,13 @@ export interface FileProblem {
   readonly start: number;
   readonly end: number;
   readonly why: Text;
+}
+
+export interface FileUpdate extends Pick<UpdateOptions, "isMerge"> {
+  /** Patterns to add to those that are ignored. */
+  readonly ignore?: readonly string[];
+  /** What was written after the run had ended, which later runs may or may not see. */
+  readonly background?: RunShapes;
 }
 
 export class BaselineFile {
@@ -62,14 +69,13 @@ export class BaselineFile {
   }
 
   /** The content with which the run passes. It is the old content if nothing had to change. */
-  update(run: RunShapes, isMerge = false, ignore: readonly string[] = []): string {
+  update(run: RunShapes, { isMerge, ignore = [], background }: FileUpdate = {}): string {
     const { baseline, content } = this;
     const hasComment = (pattern: string, field?: string) =>
       containsComment(this.findPair(["changes", pattern, ...(field === undefined ? [] : ["fields", field])]));
-    const updated = updateBaseline({ ...baseline, ignore: [...baseline.ignore, ...ignore] }, run, {
-      isMerge,
-      hasComment,
-    });
+    const ignoring = { ...baseline, ignore: [...baseline.ignore, ...ignore] };
+    let updated = updateBaseline(ignoring, run, { isMerge, hasComment });
+    if (background) updated = updateBaseline(updated, addBackground(run, background), { isMerge: true, hasComment });
     const [old, now] = [toPlain(baseline), toPlain(updated)];
     if (same(old, now)) return content;
     const document = this.document.clone();

@@ -5,7 +5,7 @@ import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { TYPE_TITLES } from "../field-types";
 import { allowsValueType, type Difference, type PatternDifferences } from "./compare-run";
 import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
-import type { CountName, FieldShape, Range, TtlShape, ValueType } from "./shape";
+import { type CountName, type FieldShape, type Range, type TtlShape, VALUE_TYPES, type ValueType } from "./shape";
 
 /** A difference in the notation of the file. A side is absent if the file would have no such line. */
 export interface DifferenceLine {
@@ -136,4 +136,5 @@ const VALUE_TITLES: Readonly<Record<ValueType, Text>> = {
   any: verbatim("any"),
 };
 
-const describeTypes = ({ types }: FieldShape): Text => types.map((type) => VALUE_TITLES[type]).reduce(joinWithOr);
+const describeTypes = ({ types }: FieldShape): Text =>
+  VALUE_TYPES.flatMap((type) => (types.includes(type) ? VALUE_TITLES[type] : [])).reduce(joinWithOr);

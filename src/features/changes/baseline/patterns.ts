@@ -1,8 +1,11 @@
 // Patterns name items without a host or an ID: `redis/2/cart:*`, `kafka/topics/orders`, `hdfs/out/dt=*/part-*`.
+
 import { segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import type { ItemName } from "../../../core/contract/changes";
 import { toWildcard } from "../../../core/name-patterns";
 import type { Change } from "../change";
+import { toNamedPattern, toOwnerPattern } from "../rules/named-siblings";
 
 /** A pattern, split where the name that the application chose begins. */
 export interface SplitPattern {
@@ -16,10 +19,18 @@ const readSegment = (escaped: string): string => segmentText(escaped) ?? escaped
 
 export const formatSegment = (escaped: string): string => shown(readSegment(escaped));
 
+/** Plain words, and then what may be a short Base64 token, whose own `-` and `_` must not leave words in a pattern. */
+const WORDS_AND_TOKEN = /^((?:[a-z]{2,}[-_.])+)(?=.*[A-Z])([\w-]{10,40})$/;
+
+function generalizeLevel(level: string): string {
+  const [, words, token] = (level.length < 200 && WORDS_AND_TOKEN.exec(level)) || [];
+  return token === undefined ? toWildcard(level) : words + (/\d/.test(token) ? "*" : toWildcard(token));
+}
+
 function generalizeSegment(escaped: string, delimiter: string | undefined): string {
   const name = readSegment(escaped);
   const levels = delimiter && delimiter !== "/" ? name.split(delimiter) : [name];
-  return shown(levels.map(toWildcard).join(delimiter));
+  return shown(levels.map(generalizeLevel).join(delimiter));
 }
 
 /** @param label names the connection */
@@ -33,6 +44,10 @@ export function derivePattern(label: string, { address, name }: Pick<Change, "ad
   const levels = path.slice(depth).map((segment) => generalizeSegment(segment, delimiter));
   return { container: `${label}/${container.join("")}`, name: levels.join("/") };
 }
+
+/** `cart:*` for `cart:ann`, and `user:*:cart` for `user:ann:cart`, whose word may be an ID. */
+export const findNamedPattern = (name: ItemName, pattern: string): string | undefined =>
+  toNamedPattern(name, pattern) ?? toOwnerPattern(name, pattern);
 
 const isSeparator = (character: string): boolean => character === ":" || character === "/";
 

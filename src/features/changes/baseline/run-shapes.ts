@@ -5,7 +5,19 @@ import type { Change } from "../change";
 import { findPlaceholder } from "../placeholders";
 import { MIN_NAMED_SIBLINGS } from "../rules/named-siblings";
 import { findBestMatch, overlapsPlace, type SplitPattern } from "./patterns";
-import { addShapes, type Baseline, mapFields, type Shape, type ShapeGap, spanRanges, withoutStrayZero } from "./shape";
+import {
+  addShapes,
+  type Baseline,
+  combineMaps,
+  EMPTY_SHAPE,
+  mapFields,
+  type Range,
+  type Shape,
+  type ShapeGap,
+  spanRanges,
+  withoutStrayZero,
+  ZERO,
+} from "./shape";
 import type { SeenTtls } from "./ttl";
 
 /** What one run did to the items of a pattern. */
@@ -14,7 +26,7 @@ export interface SeenShape extends Shape, SplitPattern, SeenTtls {
   readonly changes: readonly (readonly Change[])[];
   /** True: some values could not be read, so they may have further fields. */
   readonly hasUnreadValues: boolean;
-  /** `cart:*` for `cart:ann`, whose last word may be an ID. */
+  /** See `findNamedPattern`. */
   readonly namedPattern?: string;
 }
 
@@ -96,9 +108,31 @@ function findGlob(globs: readonly Glob[], pattern: string, shape: Shape): string
 /** Whether a pattern has only the stray letters of a token where a glob has its `*`, as `session:xk*` for `session:*`. */
 function isTokenOf(glob: string, pattern: string): boolean {
   const levels = glob.split(/[:/]/);
-  return pattern
-    .split(/[:/]/)
-    .every((level, at) => level === levels[at] || (/[*A-Z]/.test(level) && !/^[a-z]{3,}[-_.=]/.test(level)));
+  return pattern.split(/[:/]/).every((level, at) => {
+    const rest = level.slice(levels[at]?.indexOf("*"));
+    return level === levels[at] || (/[A-Z]|^[a-z-]{0,4}\*/.test(rest) && !/^[a-z]{4,}[-_.=]/.test(rest));
+  });
+}
+
+/**
+ * A run together with what was written after its end. Another run may see those writes on top of its own, and this one
+ * may have counted as many as its own.
+ */
+export function addBackground(run: RunShapes, background: RunShapes): RunShapes {
+  const spread = (own = ZERO, extra = ZERO): Range => ({
+    min: Math.max(0, own.min - extra.max),
+    max: own.max + extra.max,
+  });
+  const shapes = combineMaps(run.shapes, background.shapes, (own, extra): SeenShape | undefined => {
+    if (!extra) return own;
+    const { counts, consumed } = own ?? EMPTY_SHAPE;
+    return {
+      ...(own ? addSeenShapes(own, extra) : extra),
+      counts: combineMaps(counts, extra.counts, spread),
+      consumed: combineMaps(consumed, extra.consumed, spread),
+    };
+  });
+  return { ...run, shapes, gaps: [...run.gaps, ...background.gaps] };
 }
 
 function addSeenShapes(one: SeenShape, other: SeenShape): SeenShape {

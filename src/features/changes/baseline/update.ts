@@ -34,6 +34,9 @@ export interface UpdateOptions {
   hasComment?(pattern: string, field?: string): boolean;
 }
 
+/** How many such names a baseline must have already. */
+const MIN_SIBLINGS = 2;
+
 export const EMPTY_BASELINE: Baseline = { shapes: new Map(), ignore: [] };
 
 /** The baseline that a run alone gives. It keeps the run's gaps, so it can stand for an earlier run. */
@@ -63,7 +66,7 @@ export function updateBaseline(baseline: Baseline, run: RunShapes, options: Upda
 
 /**
  * If one healthy run has only `user:ann` and the next only `user:bob`, that level is data. Both become `user:*`, since
- * no number of merges could list all names.
+ * no number of merges could list all names. So does a new name beside several others that differ only in that word.
  */
 function joinVaryingNames(
   baseline: Baseline,
@@ -86,6 +89,10 @@ function joinVaryingNames(
       );
       break;
     }
+    const named = shape.namedPattern && shape.container + shape.namedPattern;
+    if (!named || shapes.has(named)) continue;
+    const siblings = [...shapes].filter(([own, old]) => matchesPattern(named, own) && hasTypesOf(old, shape));
+    if (siblings.length >= MIN_SIBLINGS) shapes.set(named, { ...EMPTY_SHAPE, types: shape.types });
   }
   return shapes;
 }

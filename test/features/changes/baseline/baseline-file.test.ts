@@ -14,7 +14,7 @@ const listProblems = (content: string) =>
   new BaselineFile(content).problems.map(({ line, why }) => `${line}: ${inEnglish(why)}`);
 
 const update = (content: string | undefined, writes: readonly Write[], isMerge = false) =>
-  new BaselineFile(content).update(buildRun(writes), isMerge);
+  new BaselineFile(content).update(buildRun(writes), { isMerge });
 
 const check = (content: string, writes: readonly Write[]) => [
   ...listProblems(content),
@@ -73,6 +73,26 @@ describe("the file of a baseline", () => {
         for (const run of [first, ...others]) assert.deepEqual(check(content, run), [], content);
       }),
     );
+  });
+
+  it("allows for what was written after a run, but still needs the run's own writes", () => {
+    const results = (length: number) => Array.from({ length }, (_, at) => ({ key: `result:${at}`, value: 1 }));
+    const [stats, beat] = [
+      { key: "stats", value: 1 },
+      { key: "result:99", value: null },
+    ];
+    const options = { background: buildRun([stats, beat]), isMerge: true };
+    const content = new BaselineFile().update(buildRun([...results(4), stats]), { ...options, isMerge: false });
+    assert.deepEqual([check(content, results(4)), check(content, [...results(4), beat, stats])], [[], []]);
+    assert.match(check(content, [stats]).join(), /^result:\* 1 to 10 written before, none now$/);
+    assert.equal(new BaselineFile(content).update(buildRun([...results(4), stats]), options), content);
+  });
+
+  it("takes a word for data if a merged run adds one to several", () => {
+    const words = (...all: string[]) => all.map((word) => ({ key: `index:${word}:id`, value: 1 }));
+    const content = update(update(undefined, words("tea", "pot")), words("tea", "pot", "ann"), true);
+    assert.deepEqual(check(content, words("tea", "pot", "bob")), []);
+    assert.deepEqual(check(content, words("tea")), ["index:pot:id 1 written before, none now"]);
   });
 
   const EDITED = `# Checkout

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
+import { chunks } from "../../../../src/core/chunks";
 import { derivePattern, matchesPattern, overlapsPlace } from "../../../../src/features/changes/baseline/patterns";
 import type { ShapeGap } from "../../../../src/features/changes/baseline/shape";
 import { toBaseline } from "../../../../src/features/changes/baseline/update";
@@ -66,6 +67,23 @@ describe("the comparison of two runs", () => {
     assert.deepEqual(compare(named("ann", "bob", "cy", "dee", "eve"), named("fay", "gus", "hal", "ida", "jo")), []);
     assert.deepEqual(compare(named("8f3a9c2d", "x7k2p"), named("qwerty", "Zk-a9")), []);
     assert.deepEqual(compare(named("Zk-a9", "8f3a9c2d"), named("x7k2p", "77")), []);
+  });
+
+  it("finds the short tokens that follow a prefix without a delimiter", () => {
+    const bytes = fc.uint8Array({ minLength: 8, maxLength: 8 });
+    const tokens = fc.sample(fc.noBias(bytes), 120).map((one) => Buffer.from(one).toString("base64url"));
+    const runs = chunks(tokens, 20).map((some) => some.map((token) => ({ key: `app_filter_cache${token}`, value: 1 })));
+    // A few tokens begin like one more word.
+    for (const run of runs)
+      assert.ok((toBaseline(buildRun(run)).shapes.get("redis/0/app_filter_*")?.counts.get("written")?.min ?? 0) >= 17);
+    for (const run of runs)
+      assert.deepEqual(
+        compare(
+          run.map(({ value }, at) => ({ key: `app_filter_${at}`, value })),
+          run,
+        ),
+        [],
+      );
   });
 
   it("does not take a placeholder, another type or another level for an ID", () => {

@@ -3,12 +3,11 @@ import { inEnglish } from "../../../../src/core/text";
 import { parseJson } from "../../../../src/decoders/values/json";
 import { compareRun } from "../../../../src/features/changes/baseline/compare-run";
 import { describeDifferences } from "../../../../src/features/changes/baseline/describe";
-import { derivePattern } from "../../../../src/features/changes/baseline/patterns";
+import { derivePattern, findNamedPattern } from "../../../../src/features/changes/baseline/patterns";
 import type { RunShapes } from "../../../../src/features/changes/baseline/run-shapes";
 import type { Baseline, ShapeGap } from "../../../../src/features/changes/baseline/shape";
 import { ShapeBuilder } from "../../../../src/features/changes/baseline/shape-builder";
 import type { Change } from "../../../../src/features/changes/change";
-import { toNamedPattern } from "../../../../src/features/changes/rules/named-siblings";
 import { FlatValue } from "../../../../src/features/changes/rules/wrong-values/flat-value";
 
 /** A write of a key in a run that took one second. Without a value, the key is deleted. */
@@ -33,7 +32,7 @@ export function buildRun(writes: readonly Write[], gaps: readonly ShapeGap[] = [
       after: value === undefined ? undefined : state,
     };
     const { container, name } = derivePattern("redis", change);
-    const pattern = { container, name, namedPattern: toNamedPattern(change.name, name) };
+    const pattern = { container, name, namedPattern: findNamedPattern(change.name, name) };
     const builder = builders.get(container + name) ?? new ShapeBuilder(pattern, { markedAt: -1_000, comparedAt: 0 });
     builders.set(container + name, builder);
     builder.addChange(change);

@@ -1,0 +1,24 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { Address } from "../../core/address";
+import type { RunShapes } from "../../features/changes/baseline/run-shapes";
+import type { Observer } from "../observer";
+import { listMarkedLocations } from "./locations";
+import { takeMark } from "./take-mark";
+
+/**
+ * Marks an address at the end of a run. The returned function waits until `ms` have passed since, and tells what workers
+ * and timers have written meanwhile. A short run sees such writes only by chance.
+ */
+export async function watchBackground(
+  observer: Observer,
+  address: Address,
+  { ms, allowTrace }: { readonly ms: number; readonly allowTrace?: boolean },
+  signal: AbortSignal,
+): Promise<() => Promise<RunShapes | undefined>> {
+  const options = { allowTrace: (location: Address) => observer.decideTrace(location, allowTrace) };
+  const mark = await takeMark(observer, listMarkedLocations(observer, address), options, signal);
+  return async () => {
+    await delay(Math.max(0, mark.takenAt + ms - Date.now()), undefined, { signal });
+    return (await mark.compare({ isBackground: true, shapes: {} }, signal)).shapes;
+  };
+}
