@@ -200,6 +200,16 @@ describe("changes with a baseline", () => {
       assert.match(read(), /membersWritten: 2\n +membersRemoved: 12\n/);
     });
 
+    it("has one pattern for thousands of names without an ID", async () => {
+      const name = 'string.gsub(tostring(n),"%d",function(d)return(string.char(103+d))end)';
+      const lua = `for\tn=1,3000\tdo\tlocal\tw=${name}\tredis.call("mset","a:"..w,1,"b:"..w..":"..n,1,w,1)end`;
+      await run(["--update-baseline"], [`eval ${lua} 0`]);
+      assert.deepEqual(
+        read().match(/redis\/0\/.*:|written.*/g),
+        ["**", "a:*", "b:**"].flatMap((one) => [`redis/0/${one}:`, "written: 3000"]),
+      );
+    });
+
     it("refuses a missing or invalid file before the command runs, and saves no failed run", async () => {
       const missing = await run(["--check"]);
       assert.deepEqual([missing.code, await redis.exists("ranking")], [EXIT.usage, 0]);
@@ -221,7 +231,8 @@ describe("changes with a baseline", () => {
       const [broker, topic, sent, read] = process.argv.slice(1);
       const kafka = new Kafka({ brokers: [broker], logLevel: 0 });
       const [producer, admin] = [kafka.producer(), kafka.admin()];
-      const messages = Array.from({ length: sent }, (_, n) => ({ key: "k" + n, value: n ? JSON.stringify({ n }) : null }));
+      const timestamp = sent < 30 ? "0" : undefined;
+      const messages = Array.from({ length: sent }, (_, n) => ({ timestamp, key: "k" + n, value: n ? JSON.stringify({ n }) : null }));
       (async () => {
         await Promise.all([producer.connect(), admin.connect()]);
         const [{ baseOffset }] = await producer.send({ topic, messages });
@@ -243,7 +254,7 @@ describe("changes with a baseline", () => {
       );
       assert.deepEqual(
         listDifferences(await run("--json", 25, 20))?.map((line) => line.replace(/\S*baseline\.servers\S* /g, "")),
-        ["30 records before, 24 now", "consumed 31 before, 20 now"],
+        ["30 records before, 24 now", "consumed 31 before, 20 now", "(timestamp) is new"],
       );
     });
   });

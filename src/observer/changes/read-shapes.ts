@@ -3,9 +3,9 @@
 // 3. The new values of each pattern pass through its builder, one at a time.
 
 import { type Address, containsAddress } from "../../core/address";
-import { TimeSlice } from "../../core/deadline";
+import { inSlices, TimeSlice } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
-import { getOrCreate, groupBy } from "../../core/group-by";
+import { getOrCreate } from "../../core/group-by";
 import { derivePattern, findNamedPattern, formatSegment } from "../../features/changes/baseline/patterns";
 import type { RunShapes, SeenShape } from "../../features/changes/baseline/run-shapes";
 import type { ShapeGap } from "../../features/changes/baseline/shape";
@@ -25,7 +25,7 @@ const [MAX_PATTERNS_OF_PREFIX, MAX_PATTERNS] = [200, 1_000];
 type Pattern = Pick<SeenShape, "container" | "name" | "namedPattern">;
 
 interface PatternChanges extends Pattern {
-  readonly changes: readonly (readonly Change[])[];
+  readonly changes: Change[];
 }
 
 /** @param mask for an agent, whose shapes tell nothing about a masked field */
@@ -50,15 +50,15 @@ export async function readShapes(
   for (const location of locations) {
     const label = getLabel(location.mark.address);
     const readValues = createShapeReader(observer, mark, location.mark, mask, signal);
-    for (const group of limitPatterns(await groupByPattern(label, location.changes, signal))) {
+    const groups = await groupByPattern(label, location.changes, signal);
+    for (const group of await inSlices(limitPatterns(groups), signal)) {
       const builder = getBuilder(group);
-      for (const changes of group.changes)
-        for (const change of changes) {
-          if (slice.isOver) await slice.next(signal);
-          builder.addChange(change);
-          if (!hasWrittenValue(change.after?.type ?? "topic")) continue;
-          if (isFailure(await readValues(change, builder).catch(orFailure(signal)))) builder.hasUnreadValues = true;
-        }
+      for (const change of group.changes) {
+        if (slice.isOver) await slice.next(signal);
+        builder.addChange(change);
+        if (!hasWrittenValue(change.after?.type ?? "topic")) continue;
+        if (isFailure(await readValues(change, builder).catch(orFailure(signal)))) builder.hasUnreadValues = true;
+      }
     }
     for (const consumption of location.list("consumed")) {
       const { address, source } = consumption;
@@ -124,35 +124,55 @@ async function groupByPattern(
   changes: readonly Change[],
   signal: AbortSignal,
 ): Promise<readonly PatternChanges[]> {
-  const groups = new Map<string, Pattern & { readonly changes: Change[][] }>();
+  const groups = new Map<string, PatternChanges>();
   const findGroup = cacheByTopic(({ address, name: own }) => {
     const { container, name } = derivePattern(label, { address, name: own });
     return getOrCreate(groups, container + name, () => ({
       container,
       name,
       namedPattern: findNamedPattern(own, name),
-      changes: [[]],
+      changes: [],
     }));
   });
   const slice = new TimeSlice();
   for (const change of changes) {
     if (slice.isOver) await slice.next(signal);
     if (change.isExpired || change.record?.isUncommitted || change.before?.type === "partition") continue;
-    findGroup(change).changes[0]?.push(change);
+    findGroup(change).changes.push(change);
   }
   return [...groups.values()];
 }
 
-function limitPatterns(groups: readonly PatternChanges[]): readonly PatternChanges[] {
-  const limit = (all: readonly PatternChanges[], max: number, widen: (group: PatternChanges) => string | undefined) =>
-    all.length <= max
-      ? all
-      : [...groupBy(all, (group) => `${group.container}${widen(group) ?? group.name}`).values()].flatMap((same) => {
-          const [first] = same;
-          if (!first || same.length <= max) return same;
-          return { container: first.container, name: widen(first) ?? "", changes: same.flatMap((one) => one.changes) };
-        });
-  const named = limit(groups, MAX_PATTERNS_OF_PREFIX, ({ namedPattern }) => namedPattern);
-  const byPrefix = limit(named, MAX_PATTERNS_OF_PREFIX, ({ name }) => /^[^:/]*[:/]/.exec(name)?.[0].concat("**"));
-  return limit(byPrefix, MAX_PATTERNS, () => "**");
+/** Replaces too many similar patterns with one, in three ever wider steps. Run it with `inSlices`. */
+function* limitPatterns(groups: readonly PatternChanges[]): Generator<void, readonly PatternChanges[]> {
+  const named = yield* joinPatterns(groups, MAX_PATTERNS_OF_PREFIX, ({ namedPattern }) => namedPattern);
+  const toPrefix = ({ name }: Pattern) => /^[^:/]*[:/]/.exec(name)?.[0].concat("**");
+  const toAll = ({ changes }: PatternChanges) => (changes.length > MAX_PATTERNS_OF_PREFIX ? undefined : "**");
+  return yield* joinPatterns(yield* joinPatterns(named, MAX_PATTERNS_OF_PREFIX, toPrefix), MAX_PATTERNS, toAll);
+}
+
+/** Joins the patterns that have the same wider one, where there are more than `max` of them. */
+function* joinPatterns(
+  groups: readonly PatternChanges[],
+  max: number,
+  widen: (group: PatternChanges) => string | undefined,
+): Generator<void, readonly PatternChanges[]> {
+  const toId = (group: PatternChanges) => group.container + (widen(group) ?? group.name);
+  const sizes = new Map<string, number>();
+  for (const [at, group] of groups.entries()) {
+    sizes.set(toId(group), (sizes.get(toId(group)) ?? 0) + 1);
+    if (at % 1_000 === 999) yield;
+  }
+  const joined = new Map<string, PatternChanges>();
+  const kept: PatternChanges[] = [];
+  for (const [at, group] of groups.entries()) {
+    if ((sizes.get(toId(group)) ?? 0) <= max) kept.push(group);
+    else {
+      const create = () => ({ container: group.container, name: widen(group) ?? "", changes: [] });
+      const { changes } = getOrCreate(joined, toId(group), create);
+      for (const change of group.changes) changes.push(change);
+    }
+    if (at % 1_000 === 999) yield;
+  }
+  return kept.concat(...joined.values());
 }

@@ -83,7 +83,8 @@ export const matchesPattern = (pattern: string, text: string): boolean =>
  * Whether a pattern may have items in a place.
  * @param place what the names in it begin with, if they end with a slash: `redis/2/cart:`, `kafka/topics/orders/`
  */
-export const overlapsPlace = (pattern: string, place: string): boolean => follow(`${pattern}/`, place).size > 0;
+export const overlapsPlace = (pattern: string, place: string): boolean =>
+  pattern.startsWith(place) || follow(`${pattern}/`, place).size > 0;
 
 const countLiteral = (pattern: string): number => pattern.replaceAll("*", "").length - Number(pattern.includes("**"));
 

@@ -60,22 +60,23 @@ export function compileIgnored({ ignore }: Baseline, run: RunShapes): (pattern: 
 export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<string, SeenShape> {
   const isIgnored = compileIgnored(baseline, run);
   const all = [...run.shapes].filter(([pattern]) => !isIgnored(pattern));
-  const [known, own] = [listGlobs(baseline.shapes), listGlobs(all)];
+  const [known, own] = [new Globs(baseline.shapes), new Globs(all)];
   const findKnown = (pattern: string, shape: Shape): string | undefined => {
     const exact = baseline.shapes.get(pattern);
     if (exact && hasTypesOf(exact, shape)) return pattern;
-    return findGlob(known, pattern, shape) ?? (exact && pattern);
+    return findBestMatch(known.list(pattern, shape), pattern) ?? (exact && pattern);
   };
-  const unknown = all.filter(([pattern, shape]) => findKnown(pattern, shape) === undefined && !hasPlaceholder(pattern));
+  const matches = new Map(all.map(([pattern, shape]) => [pattern, findKnown(pattern, shape)]));
+  const unknown = all.filter(([pattern]) => matches.get(pattern) === undefined && !hasPlaceholder(pattern));
   const siblings = groupBy(unknown, ([, { namedPattern, types }]) => `${namedPattern} ${types}`);
   const findPattern = ([pattern, shape]: readonly [string, SeenShape]): string => {
     const { container, namedPattern, types } = shape;
-    const match = findKnown(pattern, shape);
+    const match = matches.get(pattern);
     if (match !== undefined || hasPlaceholder(pattern)) return match ?? pattern;
     if (namedPattern && (siblings.get(`${namedPattern} ${types}`)?.length ?? 0) >= MIN_NAMED_SIBLINGS)
       return container + namedPattern;
-    const isWider = ([glob]: Glob) => glob !== pattern && isTokenOf(glob, pattern);
-    return findGlob(own.filter(isWider), pattern, shape) ?? pattern;
+    const wider = own.list(pattern, shape).filter((glob) => glob !== pattern && isTokenOf(glob, pattern));
+    return findBestMatch(wider, pattern) ?? pattern;
   };
   return new Map(
     [...groupBy(all, findPattern)].map(([pattern, parts]) => [
@@ -85,25 +86,33 @@ export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<s
   );
 }
 
-type Glob = readonly [pattern: string, shape: Shape];
+/** The patterns with a wildcard, by what precedes it, so that a thousand of them are not tried for each name. */
+class Globs {
+  private readonly byHead: ReadonlyMap<string, readonly (readonly [pattern: string, shape: Shape])[]>;
+  private readonly headLengths: readonly number[];
 
-const listGlobs = (shapes: Iterable<Glob>): readonly Glob[] => [...shapes].filter(([pattern]) => pattern.includes("*"));
+  constructor(shapes: Iterable<readonly [string, Shape]>) {
+    const globs = [...shapes].filter(([pattern]) => pattern.includes("*"));
+    this.byHead = groupBy(globs, ([pattern]) => pattern.slice(0, pattern.indexOf("*")));
+    this.headLengths = [...new Set([...this.byHead.keys()].map(({ length }) => length))].sort(
+      (one, other) => one - other,
+    );
+  }
+
+  /** Those that may match. A wildcard takes no other type and no `cart:undefined`, which a comparison should show. */
+  list(pattern: string, shape: Shape): readonly string[] {
+    if (hasPlaceholder(pattern)) return [];
+    return this.headLengths
+      .flatMap((length) => (length > pattern.length ? [] : (this.byHead.get(pattern.slice(0, length)) ?? [])))
+      .flatMap(([glob, expected]) => (hasTypesOf(expected, shape) ? glob : []));
+  }
+}
 
 export const hasTypesOf = ({ types: allowed }: Shape, { types = [] }: Shape): boolean =>
   !allowed || types.every((type) => allowed.includes(type));
 
 /** Braces are also the hash tags of Redis. */
 export const hasPlaceholder = (pattern: string): boolean => (findPlaceholder(pattern)?.kind ?? "braces") !== "braces";
-
-/** A wildcard takes no item of another type, and no `cart:undefined`, since those are what a comparison should show. */
-function findGlob(globs: readonly Glob[], pattern: string, shape: Shape): string | undefined {
-  if (hasPlaceholder(pattern)) return undefined;
-  const fitting = globs.filter(([, expected]) => hasTypesOf(expected, shape));
-  return findBestMatch(
-    fitting.map(([glob]) => glob),
-    pattern,
-  );
-}
 
 /** Whether a pattern has only the stray letters of a token where a glob has its `*`, as `session:xk*` for `session:*`. */
 function isTokenOf(glob: string, pattern: string): boolean {

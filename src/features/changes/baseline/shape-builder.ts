@@ -105,6 +105,8 @@ export class ShapeBuilder {
     let parents: ReadonlySet<string | undefined> | undefined;
     for (const cell of cells) {
       const { path, type } = cell;
+      // Each record has a timestamp, so only an impossible one gets a line.
+      if (path === TIMESTAMP && Number(cell.content) <= 0) this.addField(path, toSign(Number(cell.content)));
       if (type === "absent" || path === TIMESTAMP || path.endsWith(CLASS)) continue;
       if (type === "object" || type === "list") {
         parents ??= new Set(cells.map(({ parent }) => parent));
