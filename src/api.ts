@@ -664,20 +664,20 @@ export interface ApiChanges<Link = Uri> extends ApiCompleteness {
    * Only for the command line with `--baseline`, and for agents, whose baseline is the run of their previous mark of
    * the same address.
    */
-  readonly baseline?: ApiBaselineComparison;
+  readonly baseline?: ApiBaselineComparison<Link>;
   readonly coverage: ApiCoverage;
   /** absent on the last page */
   readonly cursor?: string;
 }
 
-export interface ApiBaselineComparison {
+export interface ApiBaselineComparison<Link = Uri> {
   /** Sorted by pattern. */
-  readonly differences: readonly ApiDifference[];
+  readonly differences: readonly ApiDifference<Link>[];
   /** What is neither a difference nor a match, because it could not be read. */
   readonly uncompared: readonly string[];
 }
 
-export interface ApiDifference {
+export interface ApiDifference<Link = Uri> {
   /** Such as `redis/2/cart:*` or `kafka/topics/orders`. */
   readonly pattern: string;
   /** Such as `deleted`, `ttl`, `fields.total` or `consumed.billing`. */
@@ -687,6 +687,8 @@ export interface ApiDifference {
   readonly actual?: string;
   /** Such as "3 deleted before, none now". */
   readonly text: string;
+  /** An item with the new pattern, field or type. */
+  readonly example?: Link;
 }
 
 export interface ApiChange<Link = Uri> {

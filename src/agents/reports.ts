@@ -218,8 +218,8 @@ async function changes({ run, options }: ToolCall): Promise<Report> {
   const ending = (result.cursor === undefined ? all : []).flatMap(({ uris }, index) =>
     uris.slice(MAX_LEADING).map((uri) => dataLine("affected", { finding: index + 1, uri })),
   );
-  const differences = (baseline?.differences ?? []).map(({ pattern, text }) =>
-    dataLine("sincePreviousRun", { pattern, text }),
+  const differences = (baseline?.differences ?? []).map(({ pattern, text, example }) =>
+    dataLine("sincePreviousRun", { pattern, text, example }),
   );
   const summary = [
     ...previous

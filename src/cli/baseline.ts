@@ -25,7 +25,7 @@ import { UsageError } from "./usage-error";
 const MAX_PROBLEMS = 5;
 
 const OUTCOMES = {
-  created: (file: string) => `Created ${file}.`,
+  created: (file: string) => `Created ${file}. It has the words of keys and fields, so read it before you commit it.`,
   updated: (file: string) => `Updated ${file}.`,
   unchanged: (file: string) => `${file} is up to date.`,
   failed: (file: string) => `${file} was not written, since the command failed.`,
@@ -50,6 +50,7 @@ export class BaselineTarget {
     /** Undefined if the file does not exist yet. */
     private readonly content: string | undefined,
     private readonly file: BaselineFile,
+    private readonly byteOrderMark: string,
   ) {}
 
   /** Throws a `UsageError` for a file that cannot be used, so that the command does not run in vain. */
@@ -74,7 +75,7 @@ export class BaselineTarget {
         .catch((error: unknown) => {
           throw invalid(`It cannot be written: ${errorMessage(error)}.`);
         });
-    return new BaselineTarget(given, path, content, file);
+    return new BaselineTarget(given, path, content, file, bytes?.[0] === 0xef ? "\ufeff" : "");
   }
 
   /** For the comparison. A new file has nothing to compare with. */
@@ -92,7 +93,7 @@ export class BaselineTarget {
    * @param hasFailed true: the command has failed, so its run is not saved
    */
   async conclude(
-    comparison: ApiBaselineComparison | undefined,
+    comparison: ApiBaselineComparison<string> | undefined,
     hasFailed: boolean,
     { format, options }: Invocation,
     terminal: Terminal,
@@ -106,7 +107,12 @@ export class BaselineTarget {
     const summary = `${formatAmount(differences.length, "difference")} from ${file}.`;
     if (!update) {
       if (!differences.length)
-        printNote(uncompared.length ? `No difference from ${file} is certain.` : `The run matches ${file}.`, terminal);
+        printNote(
+          uncompared.length
+            ? `No difference from ${file} was found, but not all could be compared.`
+            : `The run matches ${file}.`,
+          terminal,
+        );
       const fix = "Accept the run with --update-baseline, or allow both with --update-baseline=merge.";
       return { reasons: differences.length ? [`${summary} ${fix}`] : [], isComplete: !uncompared.length };
     }
@@ -123,7 +129,7 @@ export class BaselineTarget {
     const content = file.update(run, { isMerge: this.given.update === "merge", background });
     if (content === this.content) return "unchanged";
     const target = await realpath(path).catch(() => path);
-    await replaceFile(target, content, (await stat(target).catch(() => undefined))?.mode ?? 0o666);
+    await replaceFile(target, this.byteOrderMark + content, (await stat(target).catch(() => undefined))?.mode ?? 0o666);
     return this.isNew ? "created" : "updated";
   }
 }

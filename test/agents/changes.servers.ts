@@ -141,12 +141,12 @@ describe("the report of a run, for programs and agents", () => {
       const input = { id: /"id":"(\w+)"/.exec(text)?.[1] };
       // A second look is not another run.
       await ask(input);
-      return (await ask(input)).match(/^sincePreviousRun .*/gm);
+      return (await ask(input)).replace(/(?<="example":")[^"]*\/pay:[01]/, "…").match(/^sincePreviousRun .*/gm);
     };
     assert.equal(await run({ salary: 5, hours: 8, extra: { name: "salary", value: 1 } }, 3), null);
     assert.deepEqual(await run({ salary: { canary: -5 }, hours: "8", extra: { name: "salary", value: -1 } }, 2), [
       'sincePreviousRun {"pattern":"redis/0/pay:*","text":"3 written before, 2 now"}',
-      'sincePreviousRun {"pattern":"redis/0/pay:*","text":"hours is now text instead of a positive number"}',
+      'sincePreviousRun {"pattern":"redis/0/pay:*","text":"hours is now text instead of a positive number","example":"…"}',
     ]);
   });
 });

@@ -109,7 +109,9 @@ describe("changes with a baseline", () => {
       const buggy = replace('"total":7', '"total":"7"').filter((line) => !line.startsWith("del"));
       const { code, stdout } = await run(["--check"], buggy);
       assert.equal(code, EXIT.bad);
-      assert.deepEqual(stdout.slice(stdout.indexOf("--- ")).trimEnd().split("\n"), [
+      const [diff = "", example] = stdout.slice(stdout.indexOf("--- ")).trimEnd().split(`  # ${server.url}/0/`);
+      assert.match((await redis.get(example ?? "")) ?? "", /"total":"7"/);
+      assert.deepEqual(diff.split("\n"), [
         `--- ${file}`,
         "+++ this run",
         "  redis/0/cache:*:",
@@ -144,7 +146,7 @@ describe("changes with a baseline", () => {
     });
 
     it("keeps edits and comments in an update, and settles by a merge", async () => {
-      const edited = RECORDED.replace("changes:", "ignore:\n  - redis/0/tmp:* # other tests\nchanges:")
+      const edited = RECORDED.replace("changes:", "ignore:\n  - tmp:* # other tests\nchanges:")
         .replace("  redis/0/cart:*:", "  # One for each customer.\n$&")
         .replace("written: 2", "written: 2..5 # up to five")
         .replace("total: positive number", "total: number");
@@ -172,6 +174,15 @@ describe("changes with a baseline", () => {
       const updated = await run(["--update-baseline"], CHECKOUT.slice(1), address);
       assert.deepEqual([updated.code, read()], [EXIT.partial, RECORDED]);
       assert.match(updated.stderr, /was not written, since the run is only partly known/);
+    });
+
+    it("applies to another database, and keeps a byte order mark", async () => {
+      const other = `\ufeff${RECORDED.replaceAll("redis/0/", "redis/5/")}`;
+      writeFileSync(file, other);
+      assert.equal((await run(["--check"])).code, EXIT.complete);
+      await run(["--update-baseline"], CHECKOUT.slice(1));
+      assert.equal(read(), other.replace("deleted: 3", "deleted: 2"));
+      assert.equal((await run(["--check"], CHECKOUT.slice(1), server.url)).code, EXIT.bad);
     });
 
     it("does not compare or remove what the address leaves out", async () => {

@@ -8,7 +8,7 @@ const [MAX_PATTERNS, MAX_FACTS] = [30, 12];
 
 /** The differences as a diff of the baseline's file. A field or group stands on one line with its parent's name. */
 export function formatDiff(
-  differences: readonly ApiDifference[],
+  differences: readonly ApiDifference<string>[],
   file: string,
   isWhole: boolean,
   out: Channel,
@@ -18,9 +18,10 @@ export function formatDiff(
     isWhole || all.length <= max
       ? all.flatMap(format)
       : [...all.slice(0, max).flatMap(format), `${indent}… and ${all.length - max} more; --limit all prints them`];
-  const formatFact = ({ fact, expected, actual }: ApiDifference) => [
+  const formatExample = (uri?: string) => (uri === undefined ? "" : out.paint("dim", `  # ${shown(uri)}`));
+  const formatFact = ({ fact, expected, actual, example }: ApiDifference<string>) => [
     ...(expected === undefined ? [] : [out.paint("red", `-   ${shown(fact)}: ${expected}`)]),
-    ...(actual === undefined ? [] : [out.paint("green", `+   ${shown(fact)}: ${actual}`)]),
+    ...(actual === undefined ? [] : [out.paint("green", `+   ${shown(fact)}: ${actual}`) + formatExample(example)]),
   ];
   return [
     out.paint("bold", `--- ${shown(file)}`),

@@ -70,6 +70,11 @@ export async function readShapes(
   return {
     shapes: new Map([...builders].map(([pattern, builder]) => [pattern, builder.finish()])),
     marked: mark.locations.map(toPlace),
+    databases: locations.flatMap(({ mark: { address, nameItem } }) =>
+      address.path.length && nameItem?.(address).scope !== undefined
+        ? toPlace({ ...address, path: address.path.slice(0, 1) })
+        : [],
+    ),
     gaps: mark.locations.flatMap((address) => listGaps(address, findLocation(address), toPlace)),
     toPlace: (address) => (labels.has(toConnectionId(address)) ? toPlace(address) : undefined),
   };

@@ -133,7 +133,7 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     checked: report.checked,
     unchecked: (screen?.screenCoverage(unchecked) ?? unchecked).gaps.map(({ why }) => render(why)),
     ...(hint && { hint }),
-    ...(report.comparison && { baseline: exportDifferences(report.comparison, render) }),
+    ...(report.comparison && { baseline: exportDifferences(call, report.comparison) }),
   };
 }
 

@@ -1,4 +1,5 @@
 // The YAML of a baseline. An update edits the parsed document, so comments, order and spelling stay.
+
 import {
   type Document,
   isCollection,
@@ -16,6 +17,7 @@ import {
 import { isRecord } from "../../../core/is-record";
 import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
+import { alignDatabases } from "./database";
 import { FILE_KEYS, type Path, type Plain, readPlain, SHAPE_KEYS, toPlain, VERSION } from "./plain";
 import { addBackground, type RunShapes } from "./run-shapes";
 import type { Baseline } from "./shape";
@@ -69,13 +71,18 @@ export class BaselineFile {
   }
 
   /** The content with which the run passes. It is the old content if nothing had to change. */
-  update(run: RunShapes, { isMerge, ignore = [], background }: FileUpdate = {}): string {
+  update(own: RunShapes, { isMerge, ignore = [], background }: FileUpdate = {}): string {
     const { baseline, content } = this;
     const hasComment = (pattern: string, field?: string) =>
       containsComment(this.findPair(["changes", pattern, ...(field === undefined ? [] : ["fields", field])]));
+    const run = alignDatabases(baseline, own);
     const ignoring = { ...baseline, ignore: [...baseline.ignore, ...ignore] };
     let updated = updateBaseline(ignoring, run, { isMerge, hasComment });
-    if (background) updated = updateBaseline(updated, addBackground(run, background), { isMerge: true, hasComment });
+    if (background)
+      updated = updateBaseline(updated, alignDatabases(baseline, addBackground(own, background)), {
+        isMerge: true,
+        hasComment,
+      });
     const [old, now] = [toPlain(baseline), toPlain(updated)];
     if (same(old, now)) return content;
     const document = this.document.clone();

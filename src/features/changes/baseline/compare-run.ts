@@ -4,8 +4,10 @@
 import { groupBy } from "../../../core/group-by";
 import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
+import type { Change } from "../change";
+import { alignDatabases } from "./database";
 import { findBestMatch, overlapsPlace } from "./patterns";
-import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape } from "./run-shapes";
+import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape, toExampleId } from "./run-shapes";
 import {
   ANY,
   addRanges,
@@ -57,7 +59,8 @@ export interface RunComparison {
   readonly uncompared: readonly Text[];
 }
 
-export function compareRun(baseline: Baseline, run: RunShapes): RunComparison {
+export function compareRun(baseline: Baseline, own: RunShapes): RunComparison {
+  const run = alignDatabases(baseline, own);
   const shapes = regroupShapes(baseline, run);
   const isIgnored = compileIgnored(baseline, run);
   const gaps = listGaps(baseline, run, run.gaps);
@@ -70,11 +73,11 @@ export function compareRun(baseline: Baseline, run: RunShapes): RunComparison {
       unmarked.push(pattern);
       continue;
     }
-    const [earlier, own] = [baseline.gaps ?? [], run.gaps].map((all) => findAffected(all, pattern)) as [
+    const [earlier, now] = [baseline.gaps ?? [], run.gaps].map((all) => findAffected(all, pattern)) as [
       Affected,
       Affected,
     ];
-    const { differences, isUncertain } = compareShapes(expected ?? EMPTY_SHAPE, earlier, seen, own);
+    const { differences, isUncertain } = compareShapes(expected ?? EMPTY_SHAPE, earlier, seen, now);
     if (differences.length) patterns.push({ pattern, differences, expected, seen });
     if (isUncertain && !findAffected(gaps, pattern).size) unread.push(pattern);
   }
@@ -91,6 +94,14 @@ export function compareRun(baseline: Baseline, run: RunShapes): RunComparison {
       ...describe(unmarked, (names) => text("The baseline has {0}, which the address does not cover.", names)),
     ],
   };
+}
+
+/** An item that has a new field or type, or the first one of a new pattern. */
+export function findExample(difference: Difference, { expected, seen }: PatternDifferences): Change | undefined {
+  if (difference.kind !== "field") return expected ? undefined : seen?.changes[0]?.[0];
+  const { name, expected: wanted, actual } = difference;
+  const type = actual?.types.find((one) => !wanted || !allowsValueType(wanted, one));
+  return type && seen?.examples.get(toExampleId(name, type));
 }
 
 const MAX_NAMED = 5;

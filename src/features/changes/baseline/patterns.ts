@@ -4,6 +4,7 @@ import { segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName } from "../../../core/contract/changes";
 import { toWildcard } from "../../../core/name-patterns";
+import { isSecretName } from "../../../core/secret-names";
 import type { Change } from "../change";
 import { toNamedPattern, toOwnerPattern } from "../rules/named-siblings";
 
@@ -30,7 +31,11 @@ function generalizeLevel(level: string): string {
 function generalizeSegment(escaped: string, delimiter: string | undefined): string {
   const name = readSegment(escaped);
   const levels = delimiter && delimiter !== "/" ? name.split(delimiter) : [name];
-  return shown(levels.map(generalizeLevel).join(delimiter));
+  // What follows `apikey:` is the secret itself, even if it looks like a word.
+  const general = levels
+    .map(generalizeLevel)
+    .map((level, at) => (level !== "*" && at && isSecretName(levels[at - 1] ?? "") ? "*" : level));
+  return shown(general.join(delimiter));
 }
 
 /** @param label names the connection */

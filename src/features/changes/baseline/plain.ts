@@ -79,6 +79,8 @@ class PlainReader {
   constructor(private readonly report: ReportProblem) {}
 
   readShape(content: unknown, path: Path): Shape {
+    if (!`${path.at(-1)}`.includes("/"))
+      this.report(path, text("A pattern begins with its system, as in {0}.", "redis/2/cart:*"), true);
     const own = new Map(this.listEntries(content, path, SHAPE_KEYS));
     const read = <T>(name: string, parse: (written: string) => T | undefined, why: Text) =>
       own.has(name) ? this.read(own.get(name), [...path, name], parse, why) : undefined;
@@ -133,4 +135,4 @@ class PlainReader {
 }
 
 const parseBoolean = (written: string): boolean | undefined =>
-  written === "true" ? true : written === "false" ? false : undefined;
+  /^(?:true|false)$/i.test(written) ? written.toLowerCase() === "true" : undefined;

@@ -15,6 +15,7 @@ import {
   type Shape,
   type ShapeGap,
   spanRanges,
+  type ValueType,
   withoutStrayZero,
   ZERO,
 } from "./shape";
@@ -24,17 +25,23 @@ import type { SeenTtls } from "./ttl";
 export interface SeenShape extends Shape, SplitPattern, SeenTtls {
   /** In parts, so that adding shapes copies no long list. */
   readonly changes: readonly (readonly Change[])[];
+  /** For each field and type, the first item that has it; see `toExampleId`. */
+  readonly examples: ReadonlyMap<string, Change>;
   /** True: some values could not be read, so they may have further fields. */
   readonly hasUnreadValues: boolean;
   /** See `findNamedPattern`. */
   readonly namedPattern?: string;
 }
 
+export const toExampleId = (path: string, type: ValueType): string => `${type} ${path}`;
+
 export interface RunShapes {
   /** By the pattern that follows from each name alone. */
   readonly shapes: ReadonlyMap<string, SeenShape>;
   /** The places of the mark; see `overlapsPlace`. */
   readonly marked: readonly string[];
+  /** The databases that those places are in, such as `redis/2/`. */
+  readonly databases: readonly string[];
   readonly gaps: readonly ShapeGap[];
   /** Places that the user has left out of the report. */
   readonly excluded?: readonly string[];
@@ -47,9 +54,9 @@ export interface RunShapes {
 export const isLeftOut = ({ excluded = [], within }: RunShapes, pattern: string): boolean =>
   excluded.some((place) => overlapsPlace(pattern, place)) || (within !== undefined && !overlapsPlace(pattern, within));
 
-/** Returns the test for the patterns and places that are not compared. */
+/** Returns the test for the patterns and places that are not compared. An entry may omit its system and database. */
 export function compileIgnored({ ignore }: Baseline, run: RunShapes): (pattern: string) => boolean {
-  const globs = ignore.map(textGlobber);
+  const globs = ignore.flatMap((glob) => [glob, `*/${glob}`]).map(textGlobber);
   return (pattern) => globs.some((matches) => matches(pattern)) || isLeftOut(run, pattern);
 }
 
@@ -81,7 +88,7 @@ export function regroupShapes(baseline: Baseline, run: RunShapes): ReadonlyMap<s
   return new Map(
     [...groupBy(all, findPattern)].map(([pattern, parts]) => [
       pattern,
-      parts.map(([, shape]) => shape).reduce(addSeenShapes),
+      parts.map(([, shape]) => shape).reduce((one, other) => dropStrayZeros(addSeenShapes(one, other))),
     ]),
   );
 }
@@ -147,14 +154,18 @@ export function addBackground(run: RunShapes, background: RunShapes): RunShapes 
 function addSeenShapes(one: SeenShape, other: SeenShape): SeenShape {
   const span = (member: keyof SeenTtls) =>
     one[member] && other[member] ? spanRanges(one[member], other[member]) : (one[member] ?? other[member]);
-  const sum = addShapes(one, other);
   return {
     ...one,
-    ...sum,
-    fields: sum.fields && mapFields(sum.fields, (field) => ({ ...field, types: withoutStrayZero(field.types) })),
+    ...addShapes(one, other),
     setTtls: span("setTtls"),
     keptTtls: span("keptTtls"),
     changes: [...one.changes, ...other.changes],
+    examples: new Map([...other.examples, ...one.examples]),
     hasUnreadValues: one.hasUnreadValues || other.hasUnreadValues,
   };
 }
+
+const dropStrayZeros = ({ fields, ...shape }: SeenShape): SeenShape => ({
+  ...shape,
+  fields: fields && mapFields(fields, (field) => ({ ...field, types: withoutStrayZero(field.types) })),
+});

@@ -11,6 +11,7 @@ export interface Schema {
   readonly type?: string | readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | false;
+  readonly propertyNames?: Schema;
   readonly required?: readonly string[];
   readonly items?: Schema;
   readonly pattern?: string;
@@ -72,6 +73,7 @@ export function buildSchema(render: RenderText): Schema {
     }),
     changes: describe(text("What a run does to the items of each pattern, such as redis/2/cart:*"), {
       type: MAPPING,
+      propertyNames: { pattern: "/" },
       additionalProperties: { type: MAPPING, properties: shape, additionalProperties: false },
     }),
   };

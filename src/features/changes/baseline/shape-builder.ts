@@ -6,7 +6,7 @@ import type { Consumption } from "../consumption";
 import type { FieldType } from "../field-types";
 import { type Cell, CLASS, type FlatValue, TIMESTAMP } from "../rules/wrong-values/flat-value";
 import type { SplitPattern } from "./patterns";
-import type { SeenShape } from "./run-shapes";
+import { type SeenShape, toExampleId } from "./run-shapes";
 import {
   addRanges,
   type CountName,
@@ -46,6 +46,7 @@ const toSign = (amount: number): ValueType =>
   amount > 0 ? "positive number" : amount < 0 ? "negative number" : "zero";
 
 interface SeenField {
+  readonly path: string;
   readonly types: Set<ValueType>;
   /** The number of values that have it, and the number of the last of them. */
   count: number;
@@ -65,6 +66,7 @@ export class ShapeBuilder {
   private readonly fields = new Map<string, SeenField>();
   /** The same by the paths of cells, which may have IDs. */
   private readonly fieldsByCell = new Map<string, SeenField>();
+  private readonly examples = new Map<string, Change>();
   private values = 0;
 
   constructor(
@@ -131,6 +133,7 @@ export class ShapeBuilder {
       types: this.types.size ? [...this.types] : undefined,
       fields: values ? new Map([...this.fields].map(([path, field]) => [path, toShape(field)])) : undefined,
       changes: [this.changes],
+      examples: this.examples,
       hasUnreadValues,
     };
   }
@@ -138,6 +141,7 @@ export class ShapeBuilder {
   private addField(path: string, type: ValueType, cell?: Cell): void {
     const field = this.fieldsByCell.get(path) ?? this.findField(path);
     if (!field) return;
+    if (!field.types.has(type)) this.examples.set(toExampleId(field.path, type), this.changes.at(-1) as Change);
     field.types.add(type);
     field.hasTypedNumber ||= cell?.type === "number" && !cell.isUntyped;
     if (field.lastValue !== this.values) field.count++;
@@ -150,7 +154,7 @@ export class ShapeBuilder {
       this.hasUnreadValues = true;
       return undefined;
     }
-    const create = (): SeenField => ({ types: new Set(), count: 0, lastValue: 0, hasTypedNumber: false });
+    const create = (): SeenField => ({ path, types: new Set(), count: 0, lastValue: 0, hasTypedNumber: false });
     const field = getOrCreate(this.fields, path, create);
     if (this.fieldsByCell.size < MAX_FIELDS) this.fieldsByCell.set(own, field);
     return field;

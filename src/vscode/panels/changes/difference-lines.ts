@@ -35,7 +35,7 @@ function chooseHeading(comparison: RunComparison | undefined): Text {
   if (!comparison) return text("The next run will be compared with this one.");
   if (comparison.patterns.length) return text("This run differs from the previous one.");
   return comparison.uncompared.length
-    ? text("No difference from the previous run is certain.")
+    ? text("No difference from the previous run was found, but not all could be compared.")
     : text("No difference from the previous run.");
 }
 

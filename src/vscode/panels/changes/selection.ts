@@ -1,7 +1,7 @@
 import { inSlices, TimeSlice } from "../../../core/deadline";
 import { getOrCreate } from "../../../core/group-by";
 import { matcher } from "../../../core/matcher";
-import type { RunComparison } from "../../../features/changes/baseline/compare-run";
+import { findExample, type RunComparison } from "../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../features/changes/change";
 import { formatField } from "../../../features/changes/fields";
 import {
@@ -87,8 +87,9 @@ export async function selectChanges(
   const hint = hints.get(facets.finding?.[0] ?? "");
   const hinted = new Map<Change, Hint[]>();
   for (const one of hints.values()) for (const change of one.changes) getOrCreate(hinted, change, () => []).push(one);
-  const pattern = comparison?.patterns.find((one) => toDifferenceId(one) === facets.finding?.[0])?.seen;
-  const differing = pattern && (await inSlices(collectChanges(pattern.changes), signal));
+  const pattern = comparison?.patterns.find((one) => toDifferenceId(one) === facets.finding?.[0]);
+  const differing = pattern?.seen && (await inSlices(collectChanges(pattern.seen.changes), signal));
+  const examples = new Set(pattern?.expected && pattern.differences.map((one) => findExample(one, pattern)));
   const chosen = await findGroup(grouped, facets.group?.[0], signal);
   const search = filter.trim() ? new TextSearch(filter, readValues, signal) : undefined;
   const found: Pick<SelectedGroup, "group" | "matches" | "counts" | "rank">[] = [];
@@ -106,7 +107,7 @@ export async function selectChanges(
         continue;
       const isRare = !group.queue && group.counts[kind] * 5 <= group.changes.length;
       const byKind = change.isExpired ? RANKS.expired : isRare ? RANKS.rareKind : RANKS.plain;
-      ranked[own ? RANKS.finding : unusual ? RANKS.hint : byKind]?.push(change);
+      ranked[own ? RANKS.finding : unusual || examples.has(change) ? RANKS.hint : byKind]?.push(change);
       counts[kind]++;
     }
     const matches = ranked

@@ -81,9 +81,12 @@ describe("the file of a baseline", () => {
       { key: "stats", value: 1 },
       { key: "result:99", value: null },
     ];
-    const options = { background: buildRun([stats, beat]), isMerge: true };
+    const options = { background: buildRun([{ ...stats, value: 0 }, beat]), isMerge: true };
     const content = new BaselineFile().update(buildRun([...results(4), stats]), { ...options, isMerge: false });
-    assert.deepEqual([check(content, results(4)), check(content, [...results(4), beat, stats])], [[], []]);
+    assert.deepEqual(
+      [check(content, results(4)), check(content, [...results(4), beat, { ...stats, value: 0 }])],
+      [[], []],
+    );
     assert.match(check(content, [stats]).join(), /^result:\* 1 to 10 written before, none now$/);
     assert.equal(new BaselineFile(content).update(buildRun([...results(4), stats]), options), content);
   });
@@ -133,6 +136,7 @@ changes:
       ["written: 2", "written: 1-2", /^17: A count looks like 3, 10\.\.20/],
       ["written: 2", "written:", /^17: A count/],
       ["optional: true", "optinal: true", /^16: “optinal” is unknown here\. Did you mean “optional”\?/],
+      ["redis/0/e:", "e:*:", /^15: A pattern begins with its system/],
       ["10m..2h", "10 minutes", /^5: A time to live/],
       ["vat: text", "vat: string", /^12: A field looks like/],
       ["    deleted: 1 # the lock", "    - deleted", /^6: This must have names/],

@@ -134,11 +134,12 @@ describe("patterns of a baseline", () => {
     assert.deepEqual(
       [
         derive(key, "2", "page:/users/17:ann@example.com"),
+        derive(key, "2", "apikey:sk_live_abcdefghijklmnop"),
         derive(key, "2", Buffer.from("\xac\xed\0\x05t\0\x08user:123", "latin1")),
         derive({ path: "", delimiter: "/" }, "out", "dt=2026-03-04", "part-00003.csv"),
         derive({ path: "", member: "1@5" }, "topics", "orders.v2", "1", "5"),
       ],
-      ["x/2/ page:/users/*:*", "x/2/ *user:*", "x/ out/dt=*/part-*.csv", "x/topics/ orders.v2"],
+      ["x/2/ page:/users/*:*", "x/2/ apikey:*", "x/2/ *user:*", "x/ out/dt=*/part-*.csv", "x/topics/ orders.v2"],
     );
   });
 

@@ -39,7 +39,7 @@ export function buildRun(writes: readonly Write[], gaps: readonly ShapeGap[] = [
     if (value !== undefined) builder.addValue(new FlatValue(change).add(parseJson(JSON.stringify(value))));
   }
   const shapes = new Map([...builders].map(([pattern, builder]) => [pattern, builder.finish()]));
-  return { shapes, marked: ["redis/"], gaps, toPlace: () => undefined };
+  return { shapes, marked: ["redis/"], databases: [], gaps, toPlace: () => undefined };
 }
 
 /** The differences of each pattern, and then what was not compared. */
