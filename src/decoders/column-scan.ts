@@ -47,7 +47,7 @@ export interface Batch {
 
 /** One column of a batch. */
 export interface Vector {
-  /** the same object in all batches that share a page or a dictionary, so that each value is judged once */
+  /** the same object in all batches that share a page or a dictionary, so that each value is tested once */
   readonly values: Values;
   /** for each row its slot in `values`, or `NULL_SLOT`; absent: the slot is the row's position in the batch */
   readonly slots?: Int32Array;
@@ -70,7 +70,7 @@ export interface SearchedVector extends Vector {
   /** absent in a vector of whole records */
   readonly column?: number;
   /** A nested column has the requested text only in rows where one of these leaves has `text`. See `findLeafText`. */
-  readonly screen?: { readonly text: string; readonly leaves: readonly ItemVector[] };
+  readonly prefilter?: { readonly text: string; readonly leaves: readonly ItemVector[] };
 }
 
 /** A leaf that may have any number of items for a row, as in a list. */

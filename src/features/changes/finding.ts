@@ -23,7 +23,7 @@ export interface Finding {
   /** text that the faulty code probably contains: a prefix, a topic or a directory */
   readonly searchText?: string;
   /** true: programs get it in `warnings`, and it fails only a strict check */
-  readonly isWarning?: boolean;
+  readonly isStrictOnly?: boolean;
   /** What the `recheck` of its rule needs, such as a field and its type. It is stored, so it has no values of items. */
   readonly symptom?: Readonly<Record<string, string | number | boolean | readonly string[]>>;
   /** For masking a sentence that quotes more than its first item: the plain names in it, and the quoted items. */

@@ -106,7 +106,7 @@ export function anyValue(
   outline?: Outline,
 ): Condition {
   const { part, inValue } = field;
-  const judge = ({ values, unread }: FieldValues): Truth => {
+  const decide = ({ values, unread }: FieldValues): Truth => {
     let result: Truth = unread ?? false;
     for (const value of values) {
       const truth = test(value);
@@ -119,11 +119,11 @@ export function anyValue(
     literal: next && part && { next, parts: [part] },
     fields: [field],
     form: { field, test, next, outline },
-    holds: async (item) => judge(await field.read(item)),
+    holds: async (item) => decide(await field.read(item)),
     holdsFor(value) {
       const found = inValue?.read(value);
       // Whether such a text stands for its content depends on the item.
-      const truth = found && !found.values.some(isSerialized) ? judge(found) : undefined;
+      const truth = found && !found.values.some(isSerialized) ? decide(found) : undefined;
       return typeof truth === "boolean" ? truth : undefined;
     },
   };

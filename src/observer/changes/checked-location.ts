@@ -92,7 +92,7 @@ export class CheckedLocation implements Comparison {
   }
 
   private async runCheck(
-    { rules, needs, isWarning }: ListedCheck,
+    { rules, needs, isStrictOnly }: ListedCheck,
     check: RunCheck | Failure,
     changes: readonly Change[],
     { isPaused = false, hasEnded, isRestarted, samplesValues }: ProgramState,
@@ -103,7 +103,9 @@ export class CheckedLocation implements Comparison {
       : await check({ changes, isPaused, hasEnded, samplesValues, signal }).catch(orFailure(signal));
     if (isFailure(result)) return { findings: [], gaps: [unchecked(result)] };
     const applies = (rule: RuleId) => !isRestarted || rule !== "duplicate-record";
-    const findings = result.findings.filter(({ rule }) => applies(rule)).map((finding) => ({ isWarning, ...finding }));
+    const findings = result.findings
+      .filter(({ rule }) => applies(rule))
+      .map((finding) => ({ isStrictOnly, ...finding }));
     return {
       ...result,
       findings,

@@ -47,7 +47,7 @@ export interface ListedCheck {
   /** Without this, a location does not count as checked by the rule. */
   readonly needs?: LocationContent;
   /** Set for each rule or case that 0.3.0 lacks, so that neither its findings nor its gaps fail a check that passed. */
-  readonly isWarning?: boolean;
+  readonly isStrictOnly?: boolean;
   /** true: it also runs where nothing was written, since a run may only consume. */
   readonly runsWithoutChanges?: boolean;
   /** true: it also gets the keys of a job queue that only received jobs, and has no warning. */

@@ -35,8 +35,8 @@ export interface ShapeOptions {
   readonly mask?: Mask;
 }
 
-const FINDING_CHECKS = CHECKS.filter(({ isWarning }) => !isWarning);
-const WARNING_CHECKS = CHECKS.filter(({ isWarning }) => isWarning);
+const FINDING_CHECKS = CHECKS.filter(({ isStrictOnly }) => !isStrictOnly);
+const WARNING_CHECKS = CHECKS.filter(({ isStrictOnly }) => isStrictOnly);
 
 /** The state of some locations at one moment. It lives in memory, for as long as something refers to it. */
 export class Mark {

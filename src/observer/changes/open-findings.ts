@@ -28,6 +28,7 @@ const OPEN_FINDING = v.object({
   rule: v.picklist(Object.keys(CHANGE_RULES) as RuleId[]),
   subject: v.string(),
   searchText: v.optional(v.string()),
+  /** `isStrictOnly` of its finding. */
   isWarning: v.optional(v.boolean()),
   symptom: v.optional(v.record(v.string(), v.union([v.string(), v.number(), v.boolean(), STRINGS]))),
   /** Paths, each with the result of `toFingerprint`. */
@@ -98,7 +99,7 @@ export class OpenFindings {
       rule,
       subject,
       searchText,
-      isWarning,
+      isStrictOnly: isWarning,
       symptom,
       text: sentence,
       items: items.map(([path]) => ({ address: { ...place, path } })),

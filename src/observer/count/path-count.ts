@@ -3,7 +3,7 @@ import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Counter } from "../../features/count/counter";
 import type { ColumnPath } from "../tables/column-names";
-import { type Judge, NO, OPEN } from "../tables/columns/judge";
+import { type BatchFilter, NO, OPEN } from "../tables/columns/batch-filter";
 import { FieldSamples } from "../tables/field-samples";
 import { flattenBatch, getVector, mayHaveUnreadCells, readSparseRow, type TableBatch } from "../tables/read-batches";
 import type { RowFilter } from "../tables/row-filter";
@@ -65,14 +65,14 @@ export class PathCount {
   private select(batch: TableBatch, rows: Int32Array, signal: AbortSignal) {
     const { condition } = this;
     if (!condition) return { rows, undecided: [] };
-    const judge: Judge = (_, verdicts) => {
+    const filterBatch: BatchFilter = (_, verdicts) => {
       if (rows.length < verdicts.length) {
         verdicts.fill(NO);
         for (const at of rows) verdicts[at] = OPEN;
       }
-      condition.judge?.(batch, verdicts);
+      condition.filterBatch?.(batch, verdicts);
     };
-    return selectRows({ ...condition, judge }, batch, signal);
+    return selectRows({ ...condition, filterBatch }, batch, signal);
   }
 
   private createTally(flat: TableBatch): Tally {

@@ -7,7 +7,7 @@ import type { GroupHandle } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
 import { MAX_DIGITS } from "../../features/count/measures";
 import { DIGITS_ERROR, Digits, LIMB, POWERS } from "../tables/columns/digits";
-import { TimeScreen } from "./time-screen";
+import { TimePrefilter } from "./time-prefilter";
 
 /** Each code has a record of doubles: the scales in its sum as bits, and its minimum and maximum as `Digits` has them. */
 const SCALES = 0;
@@ -36,7 +36,7 @@ export class Sums {
   /** by scale: the high and the low part of each code's sum */
   private readonly totals: (Float64Array | undefined)[] = [];
   private readonly digits: Digits;
-  private readonly times: TimeScreen | undefined;
+  private readonly times: TimePrefilter | undefined;
   private passedTimes = 0;
   /** the values that need the general path, and their codes */
   private readonly values: Decoded[] = [];
@@ -47,7 +47,7 @@ export class Sums {
     private readonly measure: MeasuredColumn,
   ) {
     this.digits = new Digits(measure.decimal);
-    this.times = measure.hasTimes ? new TimeScreen(capacity) : undefined;
+    this.times = measure.hasTimes ? new TimePrefilter(capacity) : undefined;
     this.records = new Float64Array(capacity * RECORD);
   }
 
@@ -60,7 +60,7 @@ export class Sums {
     const { digits, times } = this;
     if (times) {
       const keep = (code: number, slot: number) => this.addLeftover(code, values.value(slot) ?? null);
-      this.passedTimes += times.screen({ values, slots }, rows, codes, keep);
+      this.passedTimes += times.prefilter({ values, slots }, rows, codes, keep);
       return;
     }
     const text = values.text ?? values.json;

@@ -48,7 +48,7 @@ export async function summarizeReport(
   const visible = new Map<Finding, (part: string) => boolean>();
   for (const [change, findings] of mask ? grouped.flagged : [])
     for (const finding of findings) {
-      if (!mask || !finding.isWarning || finding.quotes || finding.items[0] !== change) continue;
+      if (!mask || !finding.isStrictOnly || finding.quotes || finding.items[0] !== change) continue;
       const own = maskAt(observer, mask, change.address);
       visible.set(finding, findVisibleParts(finding, change, own, await source.readValues(change, signal)));
     }
@@ -95,10 +95,10 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
   return {
     total: report.changes.length,
     findings: findings
-      .filter(({ isWarning }) => !isWarning)
+      .filter(({ isStrictOnly }) => !isStrictOnly)
       .map((one) => exportFinding(call, one) as ApiChangeFinding<Link>),
     warnings: findings
-      .filter(({ isWarning }) => isWarning)
+      .filter(({ isStrictOnly }) => isStrictOnly)
       .map((one) => exportFinding(call, one, report.visible.get(one))),
     previous: previous.map((one) => ({ ...exportFinding(call, one), status: one.status, repeated: one.isRepeated })),
     groups: grouped.groups.slice(0, MAX_GROUPS).map((group) => exportGroup(call, group, hints)),

@@ -4,7 +4,16 @@ import type { Row } from "../../decoders/tables/blocks";
 import { readValues } from "../../features/count/counter";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
-import { ASK, CellJudge, combineJudges, type Judge, NO, OPEN, replaceOpen, YES } from "./columns/judge";
+import {
+  ASK,
+  type BatchFilter,
+  CellFilter,
+  combineBatchFilters,
+  NO,
+  OPEN,
+  replaceOpen,
+  YES,
+} from "./columns/batch-filter";
 import { explainUnreadCell, flattenBatch, getVector, mayHaveUnreadCells, readSparseRow } from "./read-batches";
 import { bothFilters, compileRowItems, type RowFilter } from "./row-filter";
 
@@ -27,12 +36,12 @@ export function narrowToRowGroup(
     return bothFilters(filter, { kind: "condition", paths, ...compileColumnTest(table, columns, id) });
   }
   const leaves = compileColumnTest(table, [...paths.keys()], id);
-  const judge: Judge = (batch, verdicts) => {
+  const filterBatch: BatchFilter = (batch, verdicts) => {
     const flat = flattenBatch(batch, paths);
-    if (flat) leaves.judge(flat, verdicts);
+    if (flat) leaves.filterBatch(flat, verdicts);
     else replaceOpen(verdicts, ASK);
   };
-  return bothFilters(filter, { ...compilePathFilter(table, by, id, paths), judge });
+  return bothFilters(filter, { ...compilePathFilter(table, by, id, paths), filterBatch });
 }
 
 /** Tests for the rows of a group whose fields are whole columns. */
@@ -44,27 +53,27 @@ function compileColumnTest(table: Pick<Table, "format">, counted: readonly numbe
     const values = counted.map((column) => row[column] ?? null);
     return identifyGroup(values, key) === id;
   };
-  const compileJudge = (column: number, wanted: string | undefined): Judge => {
+  const compileColumn = (column: number, wanted: string | undefined): BatchFilter => {
     const isEqual = (cell: Decoded) => (identifyGroup([cell], key) === wanted ? YES : NO);
-    const complete = new CellJudge((cell) => isEqual(cell ?? null));
-    const partial = new CellJudge((cell) => (cell === undefined ? ASK : isEqual(cell)));
+    const complete = new CellFilter((cell) => isEqual(cell ?? null));
+    const partial = new CellFilter((cell) => (cell === undefined ? ASK : isEqual(cell)));
     return (batch, verdicts) =>
-      (batch.gaps.length > 0 || batch.isIntact ? partial : complete).judge(getVector(batch, column), verdicts);
+      (batch.gaps.length > 0 || batch.isIntact ? partial : complete).filterBatch(getVector(batch, column), verdicts);
   };
   // The id hides the values of several columns. The first row of the group tells them.
-  let byColumn = counted.length === 1 && columns[0] !== undefined ? compileJudge(columns[0], id) : undefined;
-  const judge: Judge = (batch, verdicts) => {
+  let byColumn = counted.length === 1 && columns[0] !== undefined ? compileColumn(columns[0], id) : undefined;
+  const filterBatch: BatchFilter = (batch, verdicts) => {
     for (let at = verdicts.indexOf(OPEN); !byColumn && at >= 0; at = verdicts.indexOf(OPEN, at + 1)) {
       const row = readSparseRow(batch, at);
       const truth = test(row, mayHaveUnreadCells(batch, at));
       verdicts[at] = truth === true ? YES : truth ? ASK : NO;
       if (truth !== true) continue;
-      const judges = columns.map((column) => compileJudge(column, identifyGroup([row[column] ?? null], key)));
-      byColumn = combineJudges(judges, NO);
+      const filters = columns.map((column) => compileColumn(column, identifyGroup([row[column] ?? null], key)));
+      byColumn = combineBatchFilters(filters, NO);
     }
     byColumn?.(batch, verdicts);
   };
-  return { judge, test };
+  return { filterBatch, test };
 }
 
 /**
@@ -88,7 +97,7 @@ function compilePathFilter(
     kind: "condition",
     paths: paths ?? [],
     needsRows: !paths,
-    judge: (_, verdicts) => replaceOpen(verdicts, ASK),
+    filterBatch: (_, verdicts) => replaceOpen(verdicts, ASK),
     async test(row, hasGaps) {
       const values = await readValues(fields, toItem(row, hasGaps));
       return Array.isArray(values) ? identifyGroup(values, key) === id : values;

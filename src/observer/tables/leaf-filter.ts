@@ -1,6 +1,6 @@
 import { TimeSlice } from "../../core/deadline";
 import type { Table } from "../../decoders/table";
-import { ASK, replaceOpen } from "./columns/judge";
+import { ASK, replaceOpen } from "./columns/batch-filter";
 import { FieldSamples } from "./field-samples";
 import { flattenBatch, hasLeaves, mayHaveUnreadCells, readSparseRow } from "./read-batches";
 import type { RowFilter } from "./row-filter";
@@ -27,10 +27,10 @@ export function preferLeaves(
   return {
     kind: "condition",
     paths: condition.paths,
-    judge(batch, verdicts) {
+    filterBatch(batch, verdicts) {
       isSettled ||= hasSample && !isAnyAbsent();
       isByLeaf = isSettled || hasLeaves(batch);
-      if (isByLeaf) condition.judge?.(batch, verdicts);
+      if (isByLeaf) condition.filterBatch?.(batch, verdicts);
       else replaceOpen(verdicts, ASK);
     },
     test: (row, hasGaps) => (isByLeaf ? condition.test(row, hasGaps) : sample(row, hasGaps)),

@@ -14,9 +14,9 @@ import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
 import { explainFields, type UsedColumn } from "../../features/search/remarks";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
-import { combineJudges, type Judge, NO } from "./columns/judge";
-import { judgeCondition } from "./columns/judge-condition";
-import { findFixedText, judgeText } from "./columns/judge-text";
+import { compileBatchCondition } from "./columns/batch-condition";
+import { type BatchFilter, combineBatchFilters, NO } from "./columns/batch-filter";
+import { compileBatchText, findFixedText } from "./columns/batch-text";
 import { explainUnreadCell, type TableBatch } from "./read-batches";
 import { formatValue, toNamedRow } from "./rows";
 
@@ -33,7 +33,7 @@ export interface RowFilter {
   /** true: `test` needs all cells of a row */
   readonly needsRows?: boolean;
   /** Decides most rows of a batch without `test`. Absent: every row matches. */
-  readonly judge?: Judge;
+  readonly filterBatch?: BatchFilter;
   /** @param hasGaps true: a missing cell may have a value that could not be read */
   test(row: Row, hasGaps: boolean): Truth | Promise<Truth>;
   /** A hint about the values that a condition has met so far. */
@@ -89,7 +89,7 @@ export function textFilter(input: string, hint?: Text): RowFilter {
   if (/^\**$/.test(input.trim())) return { ...ALL_ROWS, hint };
   const fixed = findFixedText(input);
   const test = (row: Row) => row.some((value) => matches(formatValue(value)));
-  return { kind: "text", hint, paths: [], text: fixed, judge: judgeText(fixed, matches), test };
+  return { kind: "text", hint, paths: [], text: fixed, filterBatch: compileBatchText(fixed, matches), test };
 }
 
 export function conditionFilter(
@@ -115,7 +115,7 @@ export function conditionFilter(
     paths: [...paths.values()],
     used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
     explain: () => explainFields(condition.fields),
-    judge: judgeCondition(condition, ({ inValue }) => paths.get(inValue), findDecimalMark(shape)),
+    filterBatch: compileBatchCondition(condition, ({ inValue }) => paths.get(inValue), findDecimalMark(shape)),
     test(row, hasGaps) {
       const cells = new Map<string, Decoded>();
       for (const column of used) if (row[column] !== undefined) cells.set(`c${column}`, row[column]);
@@ -185,7 +185,7 @@ export function bothFilters(filter: RowFilter, condition: RowFilter): RowFilter 
     explain: filter.explain ?? condition.explain,
     needsRows: filter.needsRows || condition.needsRows,
     paths: [...filter.paths, ...condition.paths],
-    judge: combineJudges([filter.judge ?? [], condition.judge ?? []].flat(), NO),
+    filterBatch: combineBatchFilters([filter.filterBatch ?? [], condition.filterBatch ?? []].flat(), NO),
     async test(row, hasGaps) {
       const first = await filter.test(row, hasGaps);
       const second = first && (await condition.test(row, hasGaps));

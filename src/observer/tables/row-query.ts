@@ -7,8 +7,8 @@ import { allOf } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { compileFieldCondition, compileFinders, compileQuery, mayCrossCells } from "../../features/search/filter";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
-import { ASK, replaceOpen, YES } from "./columns/judge";
-import { judgeText } from "./columns/judge-text";
+import { ASK, replaceOpen, YES } from "./columns/batch-filter";
+import { compileBatchText } from "./columns/batch-text";
 import { findBytes } from "./columns/text-bytes";
 import { preferLeaves } from "./leaf-filter";
 import { ALL_ROWS, bothFilters, compileRowItems, conditionFilter, type RowFilter } from "./row-filter";
@@ -50,7 +50,7 @@ export function compileRowQuery(table: Table, query: SearchQuery): RowQuery {
     kind: "condition",
     paths: [],
     needsRows,
-    judge: (_batch, verdicts) => replaceOpen(verdicts, ASK),
+    filterBatch: (_batch, verdicts) => replaceOpen(verdicts, ASK),
     test: toRowTest(table, matches),
   };
   return { filter: bothFilters((isFlat && usesShortcuts() && condition) || ALL_ROWS, byRow), explainAbsentFields };
@@ -87,14 +87,14 @@ export function compileTextFilter(table: Table, { text, matchCase = false }: Sea
   const { find, forms } = compileFinders(wanted, matchCase);
   if (mayCrossCells(wanted) || wanted.includes("\\") || find("null") || !forms.next) return undefined;
   const mayMatch = (cell: string) => /\\|"base64"/.test(cell) || (find(cell) ?? forms.inText(cell)) !== undefined;
-  const judge = judgeText(fixed, mayMatch, [forms.next, findBytes("\\"), findBytes("%")]);
+  const filterBatch = compileBatchText(fixed, mayMatch, [forms.next, findBytes("\\"), findBytes("%")]);
   return {
     kind: "text",
     paths: [],
     text: fixed,
-    judge(batch, verdicts) {
+    filterBatch(batch, verdicts) {
       const found = verdicts.slice();
-      judge(batch, found);
+      filterBatch(batch, found);
       for (let at = 0; at < found.length; at++) verdicts[at] ||= found[at] === YES ? ASK : (found[at] as number);
     },
     test: toRowTest(table, compileQuery({ text, matchCase }, []).filter.matches),

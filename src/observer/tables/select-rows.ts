@@ -1,7 +1,7 @@
 import { TimeSlice } from "../../core/deadline";
 import type { Text } from "../../core/text";
 import { listPositions } from "../../decoders/column-scan";
-import { ASK, NO, YES } from "./columns/judge";
+import { ASK, NO, YES } from "./columns/batch-filter";
 import { mayHaveUnreadCells, readSearchedRow, readSparseRow, type TableBatch } from "./read-batches";
 import type { RowFilter } from "./row-filter";
 
@@ -23,12 +23,12 @@ export async function selectRows(
   from = 0,
 ): Promise<Selection> {
   const { count, row } = batch;
-  if (!filter.judge) {
+  if (!filter.filterBatch) {
     const looked = Math.min(count, from + limit);
     return { rows: listPositions(from, looked), looked, undecided: [] };
   }
   const verdicts = new Uint8Array(count).fill(NO, 0, from);
-  filter.judge(batch, verdicts);
+  filter.filterBatch(batch, verdicts);
   const undecided: Text[] = [];
   const undecidedRows: number[] = [];
   const slice = new TimeSlice();

@@ -146,7 +146,7 @@ describe("the leaves of structs and maps", () => {
           const { filter, explainAbsentFields } = compileRowQuery(table, { expression });
           const found = await find(table, filter, limit);
           const hint = explainAbsentFields?.(false);
-          // A batch is judged beyond the limit, so only there can a condition meet a value that has a hint of its own.
+          // A batch is tested beyond the limit, so only there can a condition meet a value that has a hint of its own.
           const ofFields = say(hint).replace(
             / ?(?:In an expression, null .*? one\.|The condition takes .*? is text”\.)/g,
             "",

@@ -12,7 +12,7 @@ import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { readDecodedJson } from "../../../src/systems/mongodb/documents/documents";
 import { idText } from "../../../src/systems/mongodb/documents/id";
 import { isPlain, PlainDocument } from "../../../src/systems/mongodb/documents/plain-document";
-import { screenDocuments } from "../../../src/systems/mongodb/listing/screen-documents";
+import { prefilterDocuments } from "../../../src/systems/mongodb/listing/prefilter-documents";
 import { withLoggedForms } from "../../../src/systems/mongodb/search";
 import { NEVER } from "../../support/session";
 
@@ -83,8 +83,9 @@ describe("a search of MongoDB's documents without their JSON", () => {
         const expected = await filter.matches(general);
         const message = `${JSON.stringify(QUERIES[at])} in ${bytes}`;
         if (direct) assert.deepEqual(await filter.matches(direct), expected, message);
-        if (screenDocuments([stored], filter, "names")(0)) assert.equal(filter.matchesName?.(name), undefined, message);
-        if (!screenDocuments([stored], filter, "contents")(0)) continue;
+        if (prefilterDocuments([stored], filter, "names")(0))
+          assert.equal(filter.matchesName?.(name), undefined, message);
+        if (!prefilterDocuments([stored], filter, "contents")(0)) continue;
         assert.ok(direct && expected === undefined, message);
         ruledOut[filter.projection ? "byFields" : "byText"]++;
       }

@@ -99,7 +99,7 @@ export class AvroPlan {
     return (records) => ({
       ...buildVector(step, records),
       column,
-      screen: isInBytes ? { text, leaves: [buildRecordVector(records, text)] } : undefined,
+      prefilter: isInBytes ? { text, leaves: [buildRecordVector(records, text)] } : undefined,
     });
   }
 }

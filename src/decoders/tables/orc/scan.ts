@@ -79,12 +79,12 @@ export function planScan(
           ...toVector(find(id)),
           leaves: keyPaths ? lookUpKeys(id, keyPaths) : leaves && buildLeaves(id, leaves),
         })),
-        searched: searched?.map(({ id, column, screen }) => ({
+        searched: searched?.map(({ id, column, prefilter }) => ({
           ...toVector(find(id)),
           column,
-          screen: screen && {
-            text: screen.text,
-            leaves: listItems(vectors.get(id) as OrcVector, positions, screen.ids),
+          prefilter: prefilter && {
+            text: prefilter.text,
+            leaves: listItems(vectors.get(id) as OrcVector, positions, prefilter.ids),
           },
         })),
         gaps: [],
@@ -133,7 +133,7 @@ interface SearchPlan {
   readonly column: number;
   readonly ids: readonly number[];
   /** `ids`: the leaves that can contain the text */
-  readonly screen?: { readonly text: string; readonly ids: ReadonlySet<number> };
+  readonly prefilter?: { readonly text: string; readonly ids: ReadonlySet<number> };
 }
 
 /** Undefined if the column cannot contain the text. */
@@ -147,7 +147,7 @@ function planSearch(types: readonly OrcType[], id: number, column: number, wante
   );
   const text = findLeafText(wanted, names);
   if (text === undefined || inner.some(({ kind }) => kind === "uniontype")) return plan;
-  return { ...plan, screen: { text, ids: new Set(plan.ids.filter((leaf) => mayContain(leaf, text))) } };
+  return { ...plan, prefilter: { text, ids: new Set(plan.ids.filter((leaf) => mayContain(leaf, text))) } };
 }
 
 /** The wanted leaves of a nested vector. @param positions where each row starts in it, and where the last ends */

@@ -100,10 +100,13 @@ export class ParquetScanner {
           yield {
             count,
             vectors: plans.map((plan) => buildVector(plan, slices)),
-            searched: searched?.map(({ column, screen, ...plan }) => ({
+            searched: searched?.map(({ column, prefilter, ...plan }) => ({
               ...buildVector(plan, slices),
               column,
-              screen: screen && { text: screen.text, leaves: screen.leaves.flatMap((leaf) => listItems(leaf, slices)) },
+              prefilter: prefilter && {
+                text: prefilter.text,
+                leaves: prefilter.leaves.flatMap((leaf) => listItems(leaf, slices)),
+              },
             })),
             gaps: [],
           };
@@ -172,7 +175,7 @@ function readCell(column: Pages<unknown> | undefined, row: number): Decoded | un
 
 interface SearchPlan extends ColumnPlan {
   readonly column: number;
-  readonly screen?: { readonly text: string; readonly leaves: readonly Field[] };
+  readonly prefilter?: { readonly text: string; readonly leaves: readonly Field[] };
 }
 
 /** Undefined if the column cannot contain the text. */
@@ -182,7 +185,7 @@ function planSearch(field: Field, column: number, wanted: string): SearchPlan | 
   const text = findLeafText(wanted, [...ENTRY_NAMES, ...listMembers(field).map(({ name }) => name)]);
   if (text === undefined) return plan;
   // A struct always stays, since a lake table may give its members other names.
-  return { ...plan, screen: { text, leaves: plan.stored.filter((leaf) => mayContain(leaf, text)) } };
+  return { ...plan, prefilter: { text, leaves: plan.stored.filter((leaf) => mayContain(leaf, text)) } };
 }
 
 /** Whether the values of a field can be converted and put together without failing. */

@@ -90,5 +90,5 @@ export function buildSearched({ count, records }: JsonRun, needle: string): Sear
   if (!records.irregular || !SPANS_TOKENS.test(needle)) return stored;
   // Text without punctuation may also be searched in other forms, such as Base64.
   const piece = /[[\]{}":,\\]/.test(needle) ? findLeafText(needle.replace(/\p{Cc}/gu, ","), []) : undefined;
-  return { values: { count, value, text: records }, screen: piece ? { text: piece, leaves: [stored] } : undefined };
+  return { values: { count, value, text: records }, prefilter: piece ? { text: piece, leaves: [stored] } : undefined };
 }

@@ -5,14 +5,14 @@ import { fileOutput, recheckMarker } from "./failed-work/file-output";
 import { openTransaction } from "./failed-work/open-transaction";
 
 export const FAILED_WORK: readonly ListedCheck[] = [
-  { rules: ["dead-letter"], check: deadLetter, recheck: recheckDeadLetters, isWarning: true },
-  { rules: ["failed-task"], check: failedTask, recheck: recheckTasks, needs: "records", isWarning: true },
-  { rules: ["open-transaction"], check: openTransaction, needs: "records", isWarning: true },
+  { rules: ["dead-letter"], check: deadLetter, recheck: recheckDeadLetters, isStrictOnly: true },
+  { rules: ["failed-task"], check: failedTask, recheck: recheckTasks, needs: "records", isStrictOnly: true },
+  { rules: ["open-transaction"], check: openTransaction, needs: "records", isStrictOnly: true },
   {
     rules: ["unfinished-output", "overwritten-file"],
     check: fileOutput,
     recheck: recheckMarker,
     needs: "items",
-    isWarning: true,
+    isStrictOnly: true,
   },
 ];

@@ -96,4 +96,4 @@ const recheck: Recheck = async ({ rule, symptom = {}, items }, { observer, mark,
 };
 
 /** It runs before the other checks, which do not get the keys of its `queues`. */
-export const JOBS: ListedCheck = { rules: RULES, check, recheck, isWarning: true };
+export const JOBS: ListedCheck = { rules: RULES, check, recheck, isStrictOnly: true };

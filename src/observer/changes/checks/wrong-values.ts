@@ -7,6 +7,6 @@ export const WRONG_VALUES: readonly ListedCheck[] = [
     rules: ["missing-value", "changed-shape", "wrong-unit", "undecodable", "duplicate-record"],
     check: wrongValues,
     recheck: stillHasSymptom,
-    isWarning: true,
+    isStrictOnly: true,
   },
 ];

@@ -2,7 +2,7 @@ import { TimeSlice } from "../../../core/deadline";
 import { decompressedRecords, LARGEST_BATCH, type RecordBatch } from "../client/records/batch";
 import { type LogRecord, RecordCursor } from "../client/records/record-cursor";
 import { OpenBatch } from "./open-batch";
-import type { JudgedBatch } from "./window";
+import type { FetchedBatch } from "./window";
 
 /** largest buffer that is reused for decompression */
 const MAX_MEMORY_BYTES = 8 * 1024 * 1024;
@@ -23,16 +23,16 @@ export class BatchOpener {
   constructor(readonly signal: AbortSignal) {}
 
   /** Only asynchronous for a large batch. One that cannot be read has no records, but its `damage`. */
-  open(judged: JudgedBatch): OpenBatch | Promise<OpenBatch> {
+  open(fetched: FetchedBatch): OpenBatch | Promise<OpenBatch> {
     try {
-      const bytes = decompressedRecords(judged.batch, { unpacked: LARGEST_BATCH, memory: this.memory });
-      if (!(bytes instanceof Promise)) return this.locate(judged, bytes);
+      const bytes = decompressedRecords(fetched.batch, { unpacked: LARGEST_BATCH, memory: this.memory });
+      if (!(bytes instanceof Promise)) return this.locate(fetched, bytes);
       return bytes.then(
-        (decompressed) => this.locate(judged, decompressed),
-        (error) => toUnreadable(judged, error),
+        (decompressed) => this.locate(fetched, decompressed),
+        (error) => toUnreadable(fetched, error),
       );
     } catch (error) {
-      return toUnreadable(judged, error);
+      return toUnreadable(fetched, error);
     }
   }
 
@@ -60,7 +60,7 @@ export class BatchOpener {
     this.borrower = undefined;
   }
 
-  private locate({ batch, outcome }: JudgedBatch, bytes: Uint8Array): OpenBatch | Promise<OpenBatch> {
+  private locate({ batch, outcome }: FetchedBatch, bytes: Uint8Array): OpenBatch | Promise<OpenBatch> {
     const open = new OpenBatch(batch, outcome, bytes);
     if (batch.codec !== "none") {
       if (bytes.buffer === this.memory?.buffer) this.borrower = open;
@@ -77,5 +77,5 @@ export class BatchOpener {
   }
 }
 
-const toUnreadable = ({ batch, outcome }: JudgedBatch, damage: unknown): OpenBatch =>
+const toUnreadable = ({ batch, outcome }: FetchedBatch, damage: unknown): OpenBatch =>
   Object.assign(new OpenBatch(batch, outcome, NO_BYTES), { damage });

@@ -12,11 +12,11 @@ import type { Head, Hit, HitSource } from "./hits";
 import type { RecordReader } from "./item";
 import type { OpenBatch } from "./open-batch";
 import { isWaiting, type SearchRange } from "./ranges";
-import type { RecordScreen } from "./record-screen";
+import type { RecordPrefilter } from "./record-prefilter";
 import type { Skips } from "./skips";
-import type { Chunk, JudgedBatch } from "./window";
+import type { Chunk, FetchedBatch } from "./window";
 
-/** Limits for the records that are screened at once. A page that ends among them has the rest screened again. */
+/** Limits for the records that are prefiltered at once. A page that ends among them has the rest prefiltered again. */
 const BLOCK = { records: 128, bytes: 256 * 1024 } as const;
 const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
 
@@ -59,19 +59,19 @@ export class PartitionSearch implements HitSource {
   taken = 0;
   /** the indexes of the records in the current block that may match, with the next one at the end */
   private readonly candidates: number[] = [];
-  /** the offsets that the range had left when the block was screened, relative to the batch */
+  /** the offsets that the range had left when the block was prefiltered, relative to the batch */
   private readonly wanted = { low: 0, high: 0 };
   private readonly counted: { next: bigint } | undefined;
   private print: PrintRecord | undefined;
   private isStopped = false;
-  private ownScreen: RecordScreen | undefined;
+  private ownPrefilter: RecordPrefilter | undefined;
 
   constructor(
     readonly range: SearchRange,
     readonly backlog: Backlog,
     private readonly step: StepContext,
     private readonly opener: BatchOpener,
-    private readonly getScreen: () => RecordScreen,
+    private readonly getPrefilter: () => RecordPrefilter,
   ) {
     const { sink } = step.criteria;
     this.counted = sink && findProgress(sink, range);
@@ -84,9 +84,9 @@ export class PartitionSearch implements HitSource {
   }
 
   /** Created at its first use, since a step reaches only a few of thousands of topics. */
-  private get screen(): RecordScreen {
-    this.ownScreen ??= this.getScreen();
-    return this.ownScreen;
+  private get prefilter(): RecordPrefilter {
+    this.ownPrefilter ??= this.getPrefilter();
+    return this.ownPrefilter;
   }
 
   add(chunk: Chunk): void {
@@ -119,16 +119,16 @@ export class PartitionSearch implements HitSource {
   }
 
   async findHead(needsHit = false): Promise<void> {
-    const { backlog, opener, screen } = this;
+    const { backlog, opener, prefilter } = this;
     const { filter, sink, printer } = this.step.criteria;
     if (needsHit) this.head = undefined;
     while (!this.head && !this.isStopped) {
       if (opener.slice.isOver) await opener.slice.next(opener.signal);
       let { open } = backlog;
       if (!open) {
-        const judged = this.takeBatch();
-        if (!judged) return;
-        const opening = opener.open(judged);
+        const fetched = this.takeBatch();
+        if (!fetched) return;
+        const opening = opener.open(fetched);
         open = this.enter(opening instanceof Promise ? await opening : opening);
       }
       try {
@@ -136,13 +136,13 @@ export class PartitionSearch implements HitSource {
           if (open.low >= open.high) this.close(open);
           continue;
         }
-        if (printer && !needsHit && !screen.hasRules) return this.setHead(open);
+        if (printer && !needsHit && !prefilter.hasRules) return this.setHead(open);
         const record = opener.copyRecord(open.batch);
-        const item = this.step.reader.createItem(this.range, record, screen.projected);
+        const item = this.step.reader.createItem(this.range, record, prefilter.projected);
         const found = await filter.matches(item);
         const result = sink && typeof found === "string" ? await sink.prepare(item) : found;
         if (item.unanswered) return this.stop(item.unanswered);
-        if (screen.lacksSchema) await screen.loadSchemas(record);
+        if (prefilter.lacksSchema) await prefilter.loadSchemas(record);
         if (typeof result === "string") {
           opener.keepRecord();
           this.setHead(open, { range: this.range, record, item: item.reset(), found: result, outcome: open.outcome });
@@ -197,20 +197,20 @@ export class PartitionSearch implements HitSource {
   }
 
   /** The next batch whose records are wanted. */
-  private takeBatch(): JudgedBatch | undefined {
+  private takeBatch(): FetchedBatch | undefined {
     const { backlog, range, step } = this;
     const { isNewest, sink, from } = step.criteria;
     for (let chunk = backlog.chunks[0]; chunk; chunk = backlog.chunks[0]) {
       const { batches, low, high } = chunk;
       while (backlog.opened < batches.length) {
-        const judged = batches[isNewest ? batches.length - 1 - backlog.opened : backlog.opened] as JudgedBatch;
-        const { batch, outcome } = judged;
+        const fetched = batches[isNewest ? batches.length - 1 - backlog.opened : backlog.opened] as FetchedBatch;
+        const { batch, outcome } = fetched;
         if (!step.admit(batch)) return undefined;
         backlog.opened++;
         if (batch.appendTime !== undefined) range.isAppended = true;
         const isEarly = from !== undefined && batch.codec && batch.maxTimestamp < from;
         if (batch.control || !batch.count || isEarly || (sink && outcome === "aborted")) continue;
-        if (!sink || outcome !== "unstable") return judged;
+        if (!sink || outcome !== "unstable") return fetched;
         this.skip(batch, batch.firstOffset, UNSTABLE);
       }
       if (chunk.isDeleted) step.skips.addUnread(range, low, high, DELETED);
@@ -243,12 +243,12 @@ export class PartitionSearch implements HitSource {
   }
 
   /**
-   * Moves the cursor to the next record of a block that only the filter can judge, and counts those before it whose
+   * Moves the cursor to the next record of a block that only the filter can decide, and counts those before it whose
    * fields suffice. Returns false at the end of the block.
    */
   private findCandidate(open: OpenBatch): boolean {
-    const { candidates, counted, wanted, screen } = this;
-    if (!candidates.length) this.screenBlock(open);
+    const { candidates, counted, wanted, prefilter } = this;
+    if (!candidates.length) this.prefilterBlock(open);
     if (!candidates.length) return false;
     const { batch, bytes, starts } = open;
     const { cursor } = this.opener;
@@ -258,8 +258,8 @@ export class PartitionSearch implements HitSource {
     let lastCounted = -1;
     for (; candidates.length; this.dropCandidate(open)) {
       const { offsetDelta } = cursor.read(bytes, starts[candidates.at(-1) as number] as number);
-      if (offsetDelta < low || offsetDelta >= high || !this.isInTime(batch) || screen.excludes(cursor)) continue;
-      if (!screen.projected || offsetDelta < uncounted || !sink?.addProjected?.(screen.projected)) break;
+      if (offsetDelta < low || offsetDelta >= high || !this.isInTime(batch) || prefilter.excludes(cursor)) continue;
+      if (!prefilter.projected || offsetDelta < uncounted || !sink?.addProjected?.(prefilter.projected)) break;
       lastCounted = offsetDelta;
     }
     if (counted && lastCounted >= 0)
@@ -268,7 +268,7 @@ export class PartitionSearch implements HitSource {
     return candidates.length > 0;
   }
 
-  private screenBlock(open: OpenBatch): void {
+  private prefilterBlock(open: OpenBatch): void {
     const { candidates } = this;
     const { isNewest } = this.step.criteria;
     const { starts, low, high } = open;
@@ -278,7 +278,7 @@ export class PartitionSearch implements HitSource {
       count >>= 1;
       if (isNewest) first = high - count;
     }
-    this.screen.select(open, first, first + count, candidates);
+    this.prefilter.select(open, first, first + count, candidates);
     this.wanted.low = open.toDelta(this.range.low);
     this.wanted.high = open.toDelta(this.range.high);
     if (!isNewest && candidates.length > 1) candidates.reverse();

@@ -1,7 +1,7 @@
 // Searches a topic in steps. A step searches each partition up to its next match, and merges the matches by time. The
 // batches that are left stay in the session, under the cursor.
 //
-// Two shortcuts avoid decoding: record-screen.ts rules out records by their bytes and a few fields, with
+// Two shortcuts avoid decoding: record-prefilter.ts rules out records by their bytes and a few fields, with
 // decoders/schemas/skim/ for registry schemas, and observer/operations/record-lines.ts prints records from their bytes.
 // shortcuts.test.ts compares both with full decoding.
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,7 +21,7 @@ import { type Hit, MAX_ORDERED_PARTITIONS, mergeHits } from "./hits";
 import type { RecordReader } from "./item";
 import { PartitionSearch, type SearchCriteria, type StepContext } from "./partition-search";
 import { isLeft, type SearchRange } from "./ranges";
-import { RecordScreen } from "./record-screen";
+import { RecordPrefilter } from "./record-prefilter";
 import { Skips } from "./skips";
 import { type Chunk, PartitionWindows } from "./window";
 
@@ -121,15 +121,16 @@ export class Scan implements StepContext {
   private createSearches(ranges: readonly SearchRange[]): void {
     const { filter, sink, backlogs } = this.criteria;
     const opener = new BatchOpener(this.cluster.signal);
-    const screens = new Map<string, RecordScreen>();
+    const prefilters = new Map<string, RecordPrefilter>();
     for (const range of ranges) {
       const { topic } = range;
       const left = backlogs?.get(identifyRange(range));
       const backlog: Backlog = left?.chunks.every(({ expiresAt }) => expiresAt > this.begin)
         ? left
         : { chunks: [], opened: 0, open: undefined };
-      const getScreen = () => getOrCreate(screens, topic, () => new RecordScreen(topic, this.reader, filter, sink));
-      this.searches.set(range, new PartitionSearch(range, backlog, this, opener, getScreen));
+      const getPrefilter = () =>
+        getOrCreate(prefilters, topic, () => new RecordPrefilter(topic, this.reader, filter, sink));
+      this.searches.set(range, new PartitionSearch(range, backlog, this, opener, getPrefilter));
     }
   }
 

@@ -19,7 +19,7 @@ const MIN_BYTES = 64 * 1024;
 /** bytes of an incomplete window that are kept; if there are more, a narrower one is read */
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
-export interface JudgedBatch {
+export interface FetchedBatch {
   readonly batch: RecordBatch;
   readonly outcome: Outcome;
 }
@@ -27,7 +27,7 @@ export interface JudgedBatch {
 /** Consecutive batches that contain all records from `low` to `high` (exclusive). */
 export interface Chunk {
   readonly range: SearchRange;
-  readonly batches: readonly JudgedBatch[];
+  readonly batches: readonly FetchedBatch[];
   readonly low: bigint;
   readonly high: bigint;
   /** the memory that the batches are views of */
@@ -54,7 +54,7 @@ export class PartitionWindows {
   private width: bigint;
   /** position within the current window; undefined: at its beginning */
   private at?: bigint;
-  private held: JudgedBatch[] = [];
+  private held: FetchedBatch[] = [];
   private responses: ArrayBufferLike[] = [];
   private heldBytes = 0;
   private readonly maxBytes: number;

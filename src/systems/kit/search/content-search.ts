@@ -5,7 +5,7 @@ import type { SearchedItem, SearchFilter, SearchHit, SearchRequest } from "../..
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { text } from "../../../core/text";
-import { findFieldScreen } from "./field-screen";
+import { findFieldPrefilter } from "./field-prefilter";
 import { type Content, NamedItem, textPartContent } from "./items";
 import { readJsonValue } from "./json-content";
 import { readFile, readRows } from "./read-file";
@@ -111,7 +111,7 @@ export class ContentSearch {
       // The part's gaps report a row with unread cells.
       if (sink && content.isPart) continue;
       if (filter.matchesName && content.lacksText?.(filter)) continue;
-      if (content.plainJson && findFieldScreen(request)?.settleJson(content.plainJson)) continue;
+      if (content.plainJson && findFieldPrefilter(request)?.settleJson(content.plainJson)) continue;
       const item = new NamedItem(named, content, signal);
       const match = await filter.matches(item);
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;

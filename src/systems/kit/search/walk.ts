@@ -18,7 +18,7 @@ import { type KeyPage, LONG_NAME } from "../names/name-tree";
 import { buildPage } from "../paging";
 import { BulkCount } from "./bulk-count";
 import { ContentSearch, hitAt } from "./content-search";
-import { findFieldScreen } from "./field-screen";
+import { findFieldPrefilter } from "./field-prefilter";
 import { matchName, NO_CONTENT, namedItem } from "./items";
 import { copyItem, ListedKey } from "./listed-key";
 import { findPlainJson, namesWithout, valuesWithout } from "./prefilter";
@@ -342,7 +342,7 @@ export class Walk {
   private takeKeyValues({ top, names, values, types, unreadable }: ListedKeys, request: SearchRequest): void {
     const { filter, from, to } = request;
     const { decoder = UNDECODED } = this.session;
-    const screen = from || to ? undefined : findFieldScreen(request);
+    const fields = from || to ? undefined : findFieldPrefilter(request);
     const nameLacks = namesWithout(names, filter.literal);
     const valueLacks = values && valuesWithout(names, values, filter.literal, decoder);
     for (let at = 0; at < names.length; at++) {
@@ -352,7 +352,7 @@ export class Walk {
       const length = values?.size(at) ?? 0;
       const isWhole = values !== undefined && length > 0 && length <= SHORT_VALUE_BYTES;
       const lacksLiteral = isWhole && (!mayMatchName || filter.matchesName) && valueLacks?.(at);
-      if (lacksLiteral || (isWhole && screen?.settleJson(findPlainJson(names, values, at, decoder)))) {
+      if (lacksLiteral || (isWhole && fields?.settleJson(findPlainJson(names, values, at, decoder)))) {
         this.readable.read++;
         this.readable.readBytes += length;
         continue;

@@ -16,7 +16,7 @@ import { isPlain, PlainDocument } from "../documents/plain-document";
 import { documentNode } from "../tree/documents";
 import { fullName } from "../tree/target";
 import type { ListedDocument, Listings } from "./listings";
-import { screenDocuments } from "./screen-documents";
+import { prefilterDocuments } from "./prefilter-documents";
 
 const PAGE_SIZES = { names: 10_000, contents: 2_000 };
 
@@ -38,7 +38,7 @@ export async function listSearchedDocuments(
   const request = { cursor, limit: PAGE_SIZES[pass], needsOnlyIds: pass === "names" };
   const { documents, next, gap } = await listings.page(target, undefined, request, signal);
   const stored = documents.map(({ document }) => document);
-  const cannotMatch = filter && screenDocuments(stored, filter, pass);
+  const cannotMatch = filter && prefilterDocuments(stored, filter, pass);
   const kept = documents.filter((_, at) => !cannotMatch?.(at));
   lookup.keep(target, kept);
   const collection = fullName(target);

@@ -8,7 +8,7 @@ import { type Text, text } from "../../../core/text";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
-import { findFieldScreen } from "../../kit/search/field-screen";
+import { findFieldPrefilter } from "../../kit/search/field-prefilter";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { rawContent } from "../../kit/search/read-value";
 import { toStoredJson } from "../../kit/stored-json";
@@ -69,20 +69,20 @@ export class EntryContents {
 
   /**
    * Like `build`, for an encoded array that passes `hasOnlyPlainElements`. It applies no mask, and leaves out the entries that the
-   * request's `FieldScreen` settles.
+   * request's `FieldPrefilter` settles.
    */
   buildPlain(value: Buffer, starts: readonly number[], first: number, request: SearchRequest): readonly Content[] {
     const { type } = this;
-    const screen = type === "stream" ? undefined : findFieldScreen(request);
+    const prefilter = type === "stream" ? undefined : findFieldPrefilter(request);
     const reader = new ReplyReader(value);
     const contents: Content[] = [];
     for (let at = 0; at < starts.length; at++) {
       const start = starts[at] as number;
-      if (screen && !screen.mayReadEntryFacts) {
+      if (prefilter && !prefilter.mayReadEntryFacts) {
         reader.at = start;
         if (type === "hash") reader.skip(1);
         const length = reader.readLength();
-        if (length > 0 && screen.settleJson(value, reader.at, reader.at + length)) continue;
+        if (length > 0 && prefilter.settleJson(value, reader.at, reader.at + length)) continue;
       }
       contents.push(new PlainEntry(this, readEntryAt(type, value, start), first + at));
     }

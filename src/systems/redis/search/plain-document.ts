@@ -4,7 +4,7 @@ import { decodedJson } from "../../../core/decoded-json";
 import { jsonValue } from "../../../core/plain-value";
 import { MAX_DEPTH } from "../../../decoders/json/layout";
 import { parseJson } from "../../../decoders/values/json";
-import type { FieldScreen } from "../../kit/search/field-screen";
+import type { FieldPrefilter } from "../../kit/search/field-prefilter";
 import type { Content, DecodedContent } from "../../kit/search/items";
 import { toStoredJson } from "../../kit/stored-json";
 import { fromLatin1, listEntries, type TextEntry } from "../values/entries";
@@ -93,8 +93,8 @@ function addFields(fields: Map<string, Decoded>, entry: TextEntry, first: number
   return true;
 }
 
-/** The fields of a plain hash that a screen reads. Undefined unless they are simple text, and no other field causes a gap. */
-export function projectHash(value: Buffer, { paths, hasNestedPaths }: FieldScreen): Fields | undefined {
+/** The fields of a plain hash that a prefilter reads. Undefined unless they are simple text, and no other field causes a gap. */
+export function projectHash(value: Buffer, { paths, hasNestedPaths }: FieldPrefilter): Fields | undefined {
   if (hasNestedPaths) return undefined;
   const fields = new Map<string, Decoded>();
   for (const entry of listEntries("hash", value)) {

@@ -4,7 +4,7 @@ import type { DocumentPart } from "../../../core/contract/document";
 import type { CollectionType } from "../../../core/contract/entries";
 import type { SearchRequest } from "../../../core/contract/search";
 import { keyValue } from "../../kit/names/name-address";
-import { findFieldScreen } from "../../kit/search/field-screen";
+import { findFieldPrefilter } from "../../kit/search/field-prefilter";
 import type { Part, PrefetchedCollection } from "../../kit/search/reading";
 import { MAX_PIECE_LENGTH, PieceWriter } from "../documents/piece-writer";
 import { compareNames, countEntries, listEntries, listEntryStarts, type TextEntry } from "../values/entries";
@@ -36,8 +36,8 @@ export class SmallCollection implements PrefetchedCollection {
       const contents = this.openEntries().buildPlain(value, starts, 0, request);
       return { contents, bytes, hasEntries: true, ruledOut: starts.length - contents.length };
     }
-    const screen = type === "hash" ? findFieldScreen(request) : undefined;
-    if (screen?.settle(projectHash(value, screen))) return { contents: [], bytes };
+    const prefilter = type === "hash" ? findFieldPrefilter(request) : undefined;
+    if (prefilter?.settle(projectHash(value, prefilter))) return { contents: [], bytes };
     if (filter.text) return undefined;
     const shown = this.listShown();
     const unparsed = request.sink || filter.projection ? undefined : PlainDocument.ofObjects(type, shown, bytes);

@@ -86,7 +86,7 @@ describe("the files of a run in HDFS", () => {
     await runJobs();
     assert.deepEqual(listFindings(await taken.compare({ isPaused: true }, NEVER)), []);
     const { findings } = await taken.compare({}, NEVER);
-    assert.ok(findings.every(({ rule, isWarning }) => rule === "unfinished-output" && isWarning));
+    assert.ok(findings.every(({ rule, isStrictOnly }) => rule === "unfinished-output" && isStrictOnly));
     assert.deepEqual(
       toSentences(findings)
         .map((one) => one.replace(`/${TOP}/jobs`, ""))

@@ -6,7 +6,7 @@ const MARGIN_MS = findMargin("time", 0, 0);
 const [FIRST_MS, LAST_MS] = [Date.UTC(1000, 0), Date.UTC(9999, 11, 30)];
 
 /** Tells by estimates which times of a column may be the earliest or latest of their code, so that few are decoded. */
-export class TimeScreen {
+export class TimePrefilter {
   private readonly min: Float64Array;
   private readonly max: Float64Array;
   private page: { readonly values: Values; readonly doubles: Float64Array | undefined } | undefined;
@@ -23,7 +23,7 @@ export class TimeScreen {
   }
 
   /** Calls `keep` for all other values, and returns the number of times that are within their code's range. */
-  screen(
+  prefilter(
     { values, slots }: Vector,
     rows: Int32Array,
     codes: Int32Array,

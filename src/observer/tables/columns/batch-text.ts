@@ -2,13 +2,13 @@ import type { Decoded } from "../../../core/decoded";
 import type { Batch, SearchedVector, Values } from "../../../decoders/column-scan";
 import { compilePatterns, toPattern } from "../../../features/search/literal";
 import { formatValue } from "../rows";
-import { ASK, CellJudge, NO, OPEN, replaceOpen, YES } from "./judge";
+import { ASK, CellFilter, NO, OPEN, replaceOpen, YES } from "./batch-filter";
 import { type Finder, listFoldedFinders, markSlots } from "./text-bytes";
 
 /** Lower-case letters that are also the lower case of a character other than their own upper case, such as Ω and ω. */
 const AMBIGUOUS = /[ßåθσςωǆǉǌǳ\u1f80-\u1fff]|\u0307/u;
 
-type TextJudge = (batch: Pick<Batch, "searched" | "row">, verdicts: Uint8Array) => void;
+type TextFilter = (batch: Pick<Batch, "searched" | "row">, verdicts: Uint8Array) => void;
 
 const DIGITS = /^\d+$/;
 
@@ -18,35 +18,39 @@ const findLongest = (pieces: readonly string[]): string => pieces.reduce((a, b) 
 export const findFixedText = (pattern: string): string => findLongest(pattern.trim().toLowerCase().split(/[*?]/));
 
 /**
- * Compiles a text search to a judge of batches. It searches the bytes of a whole page, and decodes only values with a hit.
+ * Compiles a text search to a filter of batches. It searches the bytes of a whole page, and decodes only values with a hit.
  * @param fixed from `findFixedText`
  * @param forms find the bytes of values that may match without `fixed`
  */
-export function judgeText(fixed: string, matches: (text: string) => boolean, forms: readonly Finder[] = []): TextJudge {
+export function compileBatchText(
+  fixed: string,
+  matches: (text: string) => boolean,
+  forms: readonly Finder[] = [],
+): TextFilter {
   const finders = compileFinders(fixed)?.concat(forms);
-  const screen = (values: Values, known: Uint8Array) => {
+  const prefilter = (values: Values, known: Uint8Array) => {
     const { text } = values;
     if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
-    else if (!text && DIGITS.test(fixed)) screenDigits(values, fixed, known);
+    else if (!text && DIGITS.test(fixed)) prefilterDigits(values, fixed, known);
   };
   const test = (cell: Decoded | undefined) => (matches(formatValue(cell)) ? YES : NO);
-  const judges: CellJudge[] = [];
-  const leafJudges = new Map<string, TextJudge>();
+  const filters: CellFilter[] = [];
+  const leafFilters = new Map<string, TextFilter>();
   /** Leaves only the rows open in which a leaf has its part of the text. */
-  const screenStruct = (
+  const prefilterStruct = (
     index: number,
-    { text, leaves }: NonNullable<SearchedVector["screen"]>,
+    { text, leaves }: NonNullable<SearchedVector["prefilter"]>,
     verdicts: Uint8Array,
   ) => {
     const hasHit = new Uint8Array(verdicts.length);
     const mayMatch = (shown: string) => shown.toLowerCase().includes(text) || (forms.length > 0 && matches(shown));
     for (const [nth, leaf] of leaves.entries()) {
       const key = `${index} ${nth} ${text}`;
-      const judge = leafJudges.get(key) ?? judgeText(text, mayMatch, forms);
-      leafJudges.set(key, judge);
+      const filterBatch = leafFilters.get(key) ?? compileBatchText(text, mayMatch, forms);
+      leafFilters.set(key, filterBatch);
       const { offsets } = leaf;
       const hits = offsets ? new Uint8Array(offsets.at(-1) ?? 0) : verdicts.slice();
-      judge({ searched: [leaf] }, hits);
+      filterBatch({ searched: [leaf] }, hits);
       for (let item = hits.indexOf(YES, offsets?.[0]), at = 0; item >= 0; item = hits.indexOf(YES, item + 1)) {
         while (offsets && (offsets[at + 1] as number) <= item) at++;
         hasHit[offsets ? at : item] = 1;
@@ -56,14 +60,14 @@ export function judgeText(fixed: string, matches: (text: string) => boolean, for
   };
   return ({ searched, row }, verdicts) => {
     for (const [index, vector] of searched?.entries() ?? []) {
-      const judge = judges[index] ?? new CellJudge(test, screen);
-      judges[index] = judge;
-      const known = judge.prepare(vector.values);
+      const cells = filters[index] ?? new CellFilter(test, prefilter);
+      filters[index] = cells;
+      const known = cells.prepare(vector.values);
       if (!known.includes(OPEN) && !known.includes(YES)) continue;
       const isRecord = row !== undefined && vector.column === undefined;
       const inner = isRecord ? known : verdicts.slice();
-      if (vector.screen) screenStruct(index, vector.screen, inner);
-      if (!isRecord) judge.judge(vector, inner);
+      if (vector.prefilter) prefilterStruct(index, vector.prefilter, inner);
+      if (!isRecord) cells.filterBatch(vector, inner);
       takeHits(verdicts, inner, isRecord ? OPEN : YES, isRecord ? ASK : YES, isRecord ? vector.slots : undefined);
     }
     replaceOpen(verdicts, searched ? NO : ASK);
@@ -71,7 +75,7 @@ export function judgeText(fixed: string, matches: (text: string) => boolean, for
 }
 
 /** Rules out the numbers and times that cannot contain these digits. Formatting each would take most of a search for an id. */
-function screenDigits(values: Values, digits: string, known: Uint8Array): void {
+function prefilterDigits(values: Values, digits: string, known: Uint8Array): void {
   const numbers = values.numbers?.();
   if (!numbers) return;
   const { kind, doubles, scale } = numbers;

@@ -12,7 +12,7 @@ import { RecordCursor } from "../../../../src/systems/kafka/client/records/recor
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { RecordReader } from "../../../../src/systems/kafka/search/item";
 import { OpenBatch } from "../../../../src/systems/kafka/search/open-batch";
-import { RecordScreen } from "../../../../src/systems/kafka/search/record-screen";
+import { RecordPrefilter } from "../../../../src/systems/kafka/search/record-prefilter";
 import { SpecialBytes } from "../../../../src/systems/kafka/search/special-bytes";
 import { NEVER } from "../../../support/session";
 import { batchOf } from "../client/records/written";
@@ -59,7 +59,7 @@ function candidatesOf(batch: RecordBatch, filter: SearchFilter): number[] {
   assert.ok(open.locate(new RecordCursor()));
   assert.ok(!open.damage || open.damage instanceof MalformedError, String(open.damage));
   const found: number[] = [];
-  new RecordScreen("t", reader, filter).select(open, 0, open.high, found);
+  new RecordPrefilter("t", reader, filter).select(open, 0, open.high, found);
   return found;
 }
 

@@ -10,10 +10,10 @@ import { PlainText } from "./plain-text";
 import { Skimmers } from "./skimmers";
 
 /** Larger values are left to the decoder, which has a budget. */
-const MAX_SCREENED_BYTES = 256 * 1024;
+const MAX_PREFILTERED_BYTES = 256 * 1024;
 
 /** Rules out the records of one topic without decoding them: by the filter's literal, and by a few fields of their values. */
-export class RecordScreen {
+export class RecordPrefilter {
   /** the fields that the last call of `excludes` has read */
   projected: ProjectedValue | undefined;
   /** whether keys or values are decoded even if they are text */
@@ -98,7 +98,7 @@ export class RecordScreen {
   private project(record: RecordCursor, json: JsonFieldReader): Decoded | undefined {
     const { bytes, valueAt: start, valueLength: length } = record;
     const end = start + length;
-    if (length <= 0 || length > MAX_SCREENED_BYTES || record.mayNameSchema) return undefined;
+    if (length <= 0 || length > MAX_PREFILTERED_BYTES || record.mayNameSchema) return undefined;
     if (bytes[start] === 0) return this.values.find(bytes, start, end)?.project(bytes, start, end);
     return classifyText(bytes, start, end, IN_RECORD) === "json" ? json.read(bytes, start, end) : undefined;
   }
@@ -130,7 +130,7 @@ export class RecordScreen {
     const { bytes, keyAt, valueAt } = record;
     return (
       !record.mayNameSchema &&
-      record.end - record.start <= MAX_SCREENED_BYTES &&
+      record.end - record.start <= MAX_PREFILTERED_BYTES &&
       this.hasPlainHeaders(record) &&
       this.partLacksText(this.keys, bytes, keyAt, keyAt + record.keyLength) &&
       this.partLacksText(this.values, bytes, valueAt, valueAt + record.valueLength)

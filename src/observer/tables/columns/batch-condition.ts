@@ -6,22 +6,32 @@ import type { Condition, Outline, Span, ValueTest } from "../../../features/sear
 import type { Field } from "../../../features/search/fields";
 import type { ColumnPath } from "../column-names";
 import { findVector } from "../read-batches";
+import {
+  ASK,
+  type BatchFilter,
+  CellFilter,
+  combineBatchFilters,
+  NO,
+  negateBatchFilter,
+  OPEN,
+  replaceOpen,
+  YES,
+} from "./batch-filter";
 import { estimateValues, findMargin } from "./estimates";
-import { ASK, CellJudge, combineJudges, type Judge, NO, negateJudge, OPEN, replaceOpen, YES } from "./judge";
 import { compareBytes, findBytes, listFoldedFinders, markSlots, mayBePadded } from "./text-bytes";
 
 /**
- * Compiles a condition to a judge of batches.
+ * Compiles a condition to a filter of batches.
  * @param decimal set for delimited text, where spaces around a cell may be only layout
  */
-export function judgeCondition(
+export function compileBatchCondition(
   { form }: Condition,
   findPath: (field: Field) => ColumnPath | undefined,
   decimal: DecimalMark | undefined,
-): Judge {
-  const compile = (inner: Condition) => judgeCondition(inner, findPath, decimal);
-  if ("not" in form) return negateJudge(compile(form.not));
-  if ("operands" in form) return combineJudges(form.operands.map(compile), form.deciding ? YES : NO);
+): BatchFilter {
+  const compile = (inner: Condition) => compileBatchCondition(inner, findPath, decimal);
+  if ("not" in form) return negateBatchFilter(compile(form.not));
+  if ("operands" in form) return combineBatchFilters(form.operands.map(compile), form.deciding ? YES : NO);
   const path = findPath(form.field);
   if (!path) return (_, verdicts) => replaceOpen(verdicts, ASK);
   const trims = decimal !== undefined && form.field.isTrimmed === true;
@@ -33,9 +43,9 @@ export function judgeCondition(
   };
   const passesNull = form.outline?.passesNull;
   const onNull = passesNull === undefined ? test(null) : passesNull ? YES : NO;
-  const cells = new CellJudge(
+  const cells = new CellFilter(
     test,
-    compileScreen(form, trims, form.field.asNumber === undefined ? undefined : decimal),
+    compilePrefilter(form, trims, form.field.asNumber === undefined ? undefined : decimal),
   );
   return (batch, verdicts) => {
     const vector = findVector(batch, path);
@@ -45,11 +55,11 @@ export function judgeCondition(
     const onAbsent = batch.gaps.length > 0 || batch.isIntact ? ASK : NO;
     if (isAbsent && (path.rest === "" || onAbsent !== onNull))
       for (let at = 0; at < verdicts.length; at++) if (isAbsent(at)) verdicts[at] ||= onAbsent;
-    cells.judge(vector, verdicts);
+    cells.filterBatch(vector, verdicts);
   };
 }
 
-function compileScreen(
+function compilePrefilter(
   { outline = {}, next }: ValueTest,
   trims: boolean,
   decimal: DecimalMark | undefined,
@@ -58,14 +68,14 @@ function compileScreen(
   // Escapes and case can hide the literal, and so can a file's format of numbers.
   const finders = !outline.number && next && [next, findBytes("\\"), findBytes("%"), ...listFoldedFinders("ki")];
   return (values, known) => {
-    if (screenSpan(values, outline, known, decimal)) return;
+    if (prefilterSpan(values, outline, known, decimal)) return;
     const { text } = values;
-    if (text && equal) screenEqual(text, equal, trims, known);
+    if (text && equal) prefilterEqual(text, equal, trims, known);
     else if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
   };
 }
 
-function screenSpan(values: Values, outline: Outline, known: Uint8Array, decimal: DecimalMark | undefined): boolean {
+function prefilterSpan(values: Values, outline: Outline, known: Uint8Array, decimal: DecimalMark | undefined): boolean {
   for (const kind of ["number", "time"] as const) {
     const span = outline[kind];
     const estimates = span && estimateValues(values, kind, true, decimal);
@@ -87,7 +97,7 @@ function markOutside(doubles: Float64Array, { from, to, below, above }: Span, kn
   }
 }
 
-function screenEqual(text: TextRanges, wanted: Uint8Array, trims: boolean, known: Uint8Array): void {
+function prefilterEqual(text: TextRanges, wanted: Uint8Array, trims: boolean, known: Uint8Array): void {
   const { bytes, starts, ends, irregular } = text;
   for (let slot = 0; slot < known.length; slot++) {
     const start = starts[slot] as number;

@@ -11,7 +11,7 @@ import { idText } from "../documents/id";
 import { isPlain } from "../documents/plain-document";
 
 /** Rules out documents by the shortcuts of a filter, before any of them gets an address. */
-export function screenDocuments(documents: readonly Buffer[], filter: SearchFilter, pass: Pass): CannotMatch {
+export function prefilterDocuments(documents: readonly Buffer[], filter: SearchFilter, pass: Pass): CannotMatch {
   const { literal, projection, matchesName } = filter;
   if (pass === "names") return matchesName ? namesWithout(listNames(documents), literal) : () => true;
   if (projection) {

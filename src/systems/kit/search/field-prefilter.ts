@@ -3,7 +3,7 @@ import type { Decoded } from "../../../core/decoded";
 import { JsonFieldReader } from "../../../decoders/json/field-reader";
 
 /** Rules out or counts values by the few fields that a request reads. Such a value is settled: it needs no parser and no filter. */
-export class FieldScreen {
+export class FieldPrefilter {
   /** true: a path may mean a fact of an entry, which its value does not have */
   readonly mayReadEntryFacts: boolean;
   readonly hasNestedPaths: boolean;
@@ -32,15 +32,15 @@ export class FieldScreen {
   }
 }
 
-const screens = new WeakMap<SearchRequest, FieldScreen>();
+const prefilters = new WeakMap<SearchRequest, FieldPrefilter>();
 
 /** Undefined if the filter has to see every item. */
-export function findFieldScreen(request: SearchRequest): FieldScreen | undefined {
+export function findFieldPrefilter(request: SearchRequest): FieldPrefilter | undefined {
   const { filter, sink } = request;
   if (filter.mask || filter.readsKeyFacts || !(filter.projection || sink?.paths?.size)) return undefined;
-  if (!screens.has(request)) {
+  if (!prefilters.has(request)) {
     const compared = filter.projection?.paths.map((path) => path.join(".")) ?? [];
-    screens.set(request, new FieldScreen(request, new Set([...compared, ...(sink?.paths ?? [])])));
+    prefilters.set(request, new FieldPrefilter(request, new Set([...compared, ...(sink?.paths ?? [])])));
   }
-  return screens.get(request);
+  return prefilters.get(request);
 }

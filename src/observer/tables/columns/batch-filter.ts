@@ -4,16 +4,16 @@ import { NEW_ARRAYS } from "../../../decoders/scratch";
 import type { TableBatch } from "../read-batches";
 import { TextMemo } from "./text-memo";
 
-/** Verdicts on rows and values. `ASK`: only the filter's test of the row can tell. `OPEN`: not judged yet. */
+/** Verdicts on rows and values. `ASK`: only the filter's test of the row can tell. `OPEN`: not decided yet. */
 export const OPEN = 0;
 export const NO = 1;
 export const YES = 2;
 export const ASK = 3;
 
 /** Replaces each `OPEN` in the verdicts on the rows of a batch. */
-export type Judge = (batch: TableBatch, verdicts: Uint8Array) => void;
+export type BatchFilter = (batch: TableBatch, verdicts: Uint8Array) => void;
 
-/** A table of the next verdict on a row, by its verdict so far and that of an inner judge. */
+/** A table of the next verdict on a row, by its verdict so far and that of an inner filter. */
 const tabulate = (next: (verdict: number, inner: number) => number): Uint8Array =>
   Uint8Array.from({ length: 16 }, (_, index) => next(index >> 2, index & 3));
 
@@ -24,28 +24,28 @@ function update(target: Uint8Array, verdicts: Uint8Array, inner: Uint8Array, tab
 
 const NEGATE = tabulate((verdict, inner) => verdict || (inner === ASK ? ASK : YES + NO - inner));
 
-export const negateJudge =
-  (judge: Judge): Judge =>
+export const negateBatchFilter =
+  (filterBatch: BatchFilter): BatchFilter =>
   (batch, verdicts) => {
     const inner = verdicts.slice();
-    judge(batch, inner);
+    filterBatch(batch, inner);
     update(verdicts, verdicts, inner, NEGATE);
   };
 
-/** @param deciding the verdict of one judge that decides the whole: `NO` for "and", `YES` for "or" */
-export function combineJudges(judges: readonly Judge[], deciding: number): Judge {
-  const [first, ...others] = judges;
+/** @param deciding the verdict of one filter that decides the whole: `NO` for "and", `YES` for "or" */
+export function combineBatchFilters(filters: readonly BatchFilter[], deciding: number): BatchFilter {
+  const [first, ...others] = filters;
   if (!first) return (_, verdicts) => replaceOpen(verdicts, YES + NO - deciding);
   if (others.length === 0) return first;
-  const rest = combineJudges(others, deciding);
+  const rest = combineBatchFilters(others, deciding);
   const keepDecided = tabulate((verdict, inner) => verdict || (inner === deciding ? deciding : OPEN));
   const keepDoubt = tabulate((verdict, inner) => (inner === ASK && verdict !== deciding ? ASK : verdict));
-  const clearJudged = tabulate((verdict, inner) => (verdict === OPEN ? inner : OPEN));
+  const clearDecided = tabulate((verdict, inner) => (verdict === OPEN ? inner : OPEN));
   return (batch, verdicts) => {
     const inner = verdicts.slice();
     first(batch, inner);
     const doubts = inner.includes(ASK) ? new Uint8Array(inner.length) : undefined;
-    if (doubts) update(doubts, verdicts, inner, clearJudged);
+    if (doubts) update(doubts, verdicts, inner, clearDecided);
     update(verdicts, verdicts, inner, keepDecided);
     rest(batch, verdicts);
     if (doubts) update(verdicts, verdicts, doubts, keepDoubt);
@@ -56,18 +56,18 @@ export function replaceOpen(verdicts: Uint8Array, verdict: number): void {
   for (let at = 0; at < verdicts.length; at++) verdicts[at] ||= verdict;
 }
 
-/** Judges the rows of one column by a test of its cells, which runs once for each stored value that is still in doubt. */
-export class CellJudge {
+/** Filters the rows of one column by a test of its cells, which runs once for each stored value that is still in doubt. */
+export class CellFilter {
   private values: Values | undefined;
   /** by slot of `values` */
   private known: Uint8Array = new Uint8Array();
   private memo: TextMemo | undefined;
   private readonly onNull: number;
 
-  /** @param screen sets the verdicts that are evident without decoding, by slot */
+  /** @param prefilter sets the verdicts that are evident without decoding, by slot */
   constructor(
     private readonly test: (cell: Decoded | undefined) => number,
-    private readonly screen?: (values: Values, known: Uint8Array) => void,
+    private readonly prefilter?: (values: Values, known: Uint8Array) => void,
   ) {
     this.onNull = test(null);
   }
@@ -77,21 +77,21 @@ export class CellJudge {
     if (values !== this.values) {
       this.values = values;
       this.known = (values.arrays ?? NEW_ARRAYS).uint8(values.count);
-      this.screen?.(values, this.known);
+      this.prefilter?.(values, this.known);
     }
     return this.known;
   }
 
-  judge({ values, slots }: Vector, verdicts: Uint8Array): void {
+  filterBatch({ values, slots }: Vector, verdicts: Uint8Array): void {
     const known = this.prepare(values);
     for (let at = 0; at < verdicts.length; at++) {
       if (verdicts[at] !== OPEN) continue;
       const slot = slots ? (slots[at] as number) : at;
-      verdicts[at] = slot === NULL_SLOT ? this.onNull : known[slot] || this.judgeSlot(values, slot);
+      verdicts[at] = slot === NULL_SLOT ? this.onNull : known[slot] || this.testSlot(values, slot);
     }
   }
 
-  private judgeSlot(values: Values, slot: number): number {
+  private testSlot(values: Values, slot: number): number {
     const { text } = values;
     if (text) this.memo ??= new TextMemo();
     const { memo } = this;
