@@ -65,7 +65,7 @@ function buildPaletteCondition(feature: Feature, command: string): string {
 
 /** Whether a system has a command under its own name that opens the feature for a whole connection. */
 const hasOwnCommand = (feature: Feature, system: System): boolean =>
-  listShortcuts(feature, [system]).some(({ asksLocation, prompt }) => !asksLocation && !prompt);
+  listShortcuts(feature, [system]).some(({ asksPlace, prompt }) => !asksPlace && !prompt);
 
 const isWatching = ({ id }: Feature): string => `${ID}.watching.${id}`;
 
@@ -129,7 +129,7 @@ export function rowItems(feature: Feature, system: System): Entry[] {
     ...(polling ? [item(showRow, profileConnection, `2_panel@${menuOrder}`)] : []),
     ...listShortcuts(feature, [system]).flatMap(({ id: command, rows }) =>
       (rows ? [...(rows.icon ? ["inline@1"] : []), `1_panel@${menuOrder}`] : []).map((group) =>
-        item(command, on(`node ${rowPattern([...(rows?.locations ?? []), ...(rows?.lists ?? [])])}\\b`), group),
+        item(command, on(`node ${rowPattern([...(rows?.places ?? []), ...(rows?.lists ?? [])])}\\b`), group),
       ),
     ),
     ...marked(watches?.watch, "unwatched", "1_panel@2"),

@@ -60,7 +60,7 @@ export interface ClusterObserverApi<Link = Uri> {
 
   /**
    * Finds Kafka records by text, field, key and time, and keys, files and documents by name and content. `uri` is that of
-   * a connection, of anything in it, or of a profile (`cluster://local`), whose search locations are searched one after
+   * a connection, of anything in it, or of a profile (`cluster://local`), whose search places are searched one after
    * the other. All conditions must hold. The search ends at `limit` hits, or when everything was read: only then is
    * `complete` true. It uses no consumer group.
    */
@@ -74,7 +74,7 @@ export interface ClusterObserverApi<Link = Uri> {
 
   /**
    * Records the state of a profile, a connection or a place in memory, for `changes`. Of a profile, it covers the search
-   * locations, or else all connections.
+   * places, or else all connections.
    */
   mark(uri: Link, options?: MarkOptions): Promise<ApiMark>;
 

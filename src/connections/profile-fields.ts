@@ -120,11 +120,11 @@ export const PROFILE_FIELDS = {
       type: "array",
       items: { type: "string" },
       markdownDescription: text(
-        "The default locations for “Find Everywhere”: a connection name followed by a path, such as `kafka/topics/orders`, `redis/0/order:/` or `hdfs/data/orders`. If not set, all connections are searched.",
+        "The default places for “Find Everywhere”: a connection name followed by a path, such as `kafka/topics/orders`, `redis/0/order:/` or `hdfs/data/orders`. If not set, all connections are searched.",
       ),
     },
     fallback: [],
-    read: readSearchLocations,
+    read: readSearchPlaces,
   }),
   marksReadValues: field<boolean>({
     schema: {
@@ -150,13 +150,13 @@ export const PROFILE_FIELDS = {
 export type ProfileFieldName = keyof typeof PROFILE_FIELDS;
 export type ProfileValues = { readonly [Name in ProfileFieldName]: (typeof PROFILE_FIELDS)[Name]["fallback"] };
 
-function readSearchLocations(raw: unknown, { connections, report }: ReadContext): readonly string[] {
+function readSearchPlaces(raw: unknown, { connections, report }: ReadContext): readonly string[] {
   if (!Array.isArray(raw)) {
     report("", text("must be a list of strings like {0}", '["kafka/topics/orders"]'));
     return [];
   }
-  return raw.filter((location: unknown, index): location is string => {
-    const [connection] = typeof location === "string" ? location.split("/") : [];
+  return raw.filter((place: unknown, index): place is string => {
+    const [connection] = typeof place === "string" ? place.split("/") : [];
     const isKnown = connections.some(({ name }) => name === connection);
     if (!isKnown) report(`[${index}]`, text("must begin with the name of a connection of this profile"));
     return isKnown;

@@ -81,7 +81,7 @@ describe("queries of files in HDFS", () => {
     const observer = createPlainObserver({ profiles, timeoutMs: 300_000 });
     after(() => observer.dispose());
 
-    it("count the rows of its locations, also in a chosen format", async () => {
+    it("count the rows of its places, also in a chosen format", async () => {
       const options = { as: "csv(header=none)" };
       assert.equal((await runOperation(observer, TEXT_ADDRESSES, "count", "cluster://shop", options)).total, 2);
     });

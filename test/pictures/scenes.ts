@@ -107,7 +107,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.quickInput.accept();
     await panel.button("Search Values").click();
     await panel.has("the order in Redis", (rows) => rows.some((row) => row.includes("redis › db0")));
-    await panel.button("Searched 4 locations").waitFor();
+    await panel.button("Searched 4 places").waitFor();
     await resize(workbench, 320);
     await shoot(workbench, "search", "editor");
   },

@@ -27,7 +27,7 @@ export class SearchPanel {
     await box.press("Enter");
   }
 
-  /** The status line, followed by the lines of the locations that are listed. */
+  /** The status line, followed by the lines of the places that are listed. */
   progress(): Promise<string[]> {
     return this.frame.locator(".search-state").allInnerTexts();
   }

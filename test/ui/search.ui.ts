@@ -235,14 +235,14 @@ describe("searching in the workbench", () => {
     await eventually(
       "one line",
       () => panel.progress(),
-      (lines) => /^4 results\s*Searched 4 locations$/.test(lines.join()),
+      (lines) => /^4 results\s*Searched 4 places$/.test(lines.join()),
     );
     await tab("Find Everywhere: shop").waitFor();
     await workbench.picture("find-everywhere");
     await panel.frame.locator("main .list tbody td", { hasText: "hdfs ›" }).click();
     await panel.frame.locator("section.details").getByText("hdfs › data/shop/export/orders").waitFor();
     await workbench.picture("find-everywhere-details");
-    await panel.button("Searched 4 locations").click();
+    await panel.button("Searched 4 places").click();
     await panel.frame
       .getByRole("listitem")
       .getByText(/Searched \d+ files/)

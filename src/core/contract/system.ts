@@ -457,21 +457,21 @@ export interface Shortcut {
   /** the last part of the command's name */
   readonly id: string;
   readonly title: Text;
-  /** true: asks for a location with the system's first `GoTo`; absent: opens the whole connection */
-  readonly asksLocation?: boolean;
+  /** true: asks for a place with the system's first `GoTo`; absent: opens the whole connection */
+  readonly asksPlace?: boolean;
   /** true: shows new data as it arrives */
   readonly isLive?: boolean;
-  /** the location that it opens in a connection; absent: the whole connection */
+  /** the place that it opens in a connection; absent: the whole connection */
   readonly path?: Address["path"];
-  /** asks for a location that the system's `GoTo` does not find */
-  readonly prompt?: LocationPrompt;
-  /** kinds of rows that have it in their menu, and with `icon` as a button: `locations` open at once, `lists` show the prompt */
-  readonly rows?: { readonly locations: readonly string[]; readonly lists: readonly string[]; readonly icon?: string };
+  /** asks for a place that the system's `GoTo` does not find */
+  readonly prompt?: PlacePrompt;
+  /** kinds of rows that have it in their menu, and with `icon` as a button: `places` open at once, `lists` show the prompt */
+  readonly rows?: { readonly places: readonly string[]; readonly lists: readonly string[]; readonly icon?: string };
 }
 
-export interface LocationPrompt {
+export interface PlacePrompt {
   readonly help: Text;
-  /** The locations that a typed text may mean, the likeliest first. */
+  /** The places that a typed text may mean, the likeliest first. */
   choices(
     typed: string,
     root: Address,

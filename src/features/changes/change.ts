@@ -50,7 +50,7 @@ export type Side = "before" | "after";
 export interface ChangeReport {
   /** milliseconds since 1970 */
   readonly comparedAt: number;
-  /** by location, and in each in the order of reading */
+  /** by place, and in each in the order of reading */
   readonly changes: readonly Change[];
   /** has the gaps of the mark, too */
   readonly coverage: Coverage;

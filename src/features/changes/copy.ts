@@ -4,7 +4,7 @@ import type { ItemState } from "../../core/contract/changes";
 import { type ByteCursor, measurePart } from "./packed/packed-list";
 import { ABSENT, beginKey, PackedTable } from "./packed/packed-table";
 
-/** Limits of one mark, for all its locations together. */
+/** Limits of one mark, for all its places together. */
 export const MAX_MARKED_ITEMS = 2_000_000;
 export const MAX_KEPT_BYTES = 64 * 1024 * 1024;
 /** Limit of one comparison. It is lower, because rules and views keep several references to each change. */

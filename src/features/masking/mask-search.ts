@@ -29,7 +29,7 @@ export class MaskedSearch implements SearchMask {
    */
   constructor(
     private readonly maskAt: (address: Address) => Mask,
-    private readonly location: Address,
+    private readonly place: Address,
     private readonly query: SearchQuery,
     counted: readonly string[] = [],
   ) {
@@ -48,16 +48,16 @@ export class MaskedSearch implements SearchMask {
   }
 
   get version(): object {
-    return this.maskAt({ ...this.location, path: [] });
+    return this.maskAt({ ...this.place, path: [] });
   }
 
   hides(name: string): boolean {
-    return this.maskAt(this.location).hides(name);
+    return this.maskAt(this.place).hides(name);
   }
 
   maskItem(item: SearchedItem): Promise<SearchedItem> {
     if (item.isMasked) return Promise.resolve(item);
-    return getOrCreate(this.items, item, () => maskItem(item, this.maskAt(item.address ?? this.location)));
+    return getOrCreate(this.items, item, () => maskItem(item, this.maskAt(item.address ?? this.place)));
   }
 
   /** The filter without `literal` and `projection`, which look at stored bytes. */

@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Address } from "../../core/address";
 import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Observer } from "../observer";
-import { listMarkedLocations } from "./locations";
+import { listMarkedPlaces } from "./marked-places";
 import { takeMark } from "./take-mark";
 
 /**
@@ -15,8 +15,8 @@ export async function watchBackground(
   { ms, allowTrace }: { readonly ms: number; readonly allowTrace?: boolean },
   signal: AbortSignal,
 ): Promise<() => Promise<RunShapes | undefined>> {
-  const options = { allowTrace: (location: Address) => observer.decideTrace(location, allowTrace) };
-  const mark = await takeMark(observer, listMarkedLocations(observer, address), options, signal);
+  const options = { allowTrace: (place: Address) => observer.decideTrace(place, allowTrace) };
+  const mark = await takeMark(observer, listMarkedPlaces(observer, address), options, signal);
   return async () => {
     await delay(Math.max(0, mark.takenAt + ms - Date.now()), undefined, { signal });
     return (await mark.compare({ isBackground: true, shapes: {} }, signal)).shapes;

@@ -12,7 +12,7 @@ import type { Mask } from "../../features/masking/mask";
 import { decodeItem } from "../decoding/decode-item";
 import { formatDecoded } from "../decoding/decoded-document";
 import type { Observer } from "../observer";
-import type { LocationMark } from "./location-mark";
+import type { PlaceMark } from "./place-mark";
 
 /** The decoded value of one side of a change. */
 export interface ChangeValue {
@@ -45,7 +45,7 @@ export const hasValue = (side: ChangeValue | MissingValue | undefined): side is 
 const NOT_KEPT = text("The value was not read, or was too large to keep.");
 
 /** What decoding needs of a mark. */
-export type MarkedDocuments = Pick<LocationMark, "readDocument">;
+export type MarkedDocuments = Pick<PlaceMark, "readDocument">;
 
 export type Decoders = Pick<Observer, "decoder" | "createDecoder">;
 

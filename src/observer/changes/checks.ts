@@ -4,19 +4,19 @@ import type { Consumption } from "../../features/changes/consumption";
 import type { Finding, RuleId } from "../../features/changes/finding";
 import type { QueueActivity } from "../../features/changes/queue-activity";
 import type { Observer } from "../observer";
-import type { LocationMark } from "./location-mark";
+import type { PlaceMark } from "./place-mark";
 
 /** Reads what a rule of features/changes/rules needs beside the changes, and applies the rule. */
 export interface Check {
-  /** Called for each location while it is marked. What it reads of that moment stays in the returned function. */
-  start(observer: Observer, mark: LocationMark, signal: AbortSignal): RunCheck | Promise<RunCheck>;
+  /** Called for each place while it is marked. What it reads of that moment stays in the returned function. */
+  start(observer: Observer, mark: PlaceMark, signal: AbortSignal): RunCheck | Promise<RunCheck>;
 }
 
 /** A rejection with a `Failure` becomes a gap. */
 export type RunCheck = (comparison: CheckedComparison) => Promise<CheckResult>;
 
 export interface CheckedComparison {
-  /** those of the location, without the keys of job queues; empty only for a check with `runsWithoutChanges` */
+  /** those of the place, without the keys of job queues; empty only for a check with `runsWithoutChanges` */
   readonly changes: readonly Change[];
   /** true: the program is stopped at a breakpoint, so it may still release its locks and read its records */
   readonly isPaused: boolean;
@@ -37,15 +37,15 @@ export interface CheckResult {
   readonly gaps?: readonly Gap[];
 }
 
-/** What a location has: items, the records of a log, or locks that can be recognized. */
-export type LocationContent = "items" | "records" | "locks";
+/** What a place has: items, the records of a log, or locks that can be recognized. */
+export type PlaceContent = "items" | "records" | "locks";
 
 export interface ListedCheck {
   /** Several if they share what the check reads. */
   readonly rules: readonly RuleId[];
   readonly check: Check;
-  /** Without this, a location does not count as checked by the rule. */
-  readonly needs?: LocationContent;
+  /** Without this, a place does not count as checked by the rule. */
+  readonly needs?: PlaceContent;
   /** Set for each rule or case that 0.3.0 lacks, so that neither its findings nor its gaps fail a check that passed. */
   readonly isStrictOnly?: boolean;
   /** true: it also runs where nothing was written, since a run may only consume. */
@@ -65,7 +65,7 @@ export type Recheck = (finding: Finding, run: LaterRun) => boolean | undefined |
 export interface LaterRun {
   readonly observer: Observer;
   /** The later mark. Its `readDocument` reads the side "after" of each of `items`. */
-  readonly mark: LocationMark;
+  readonly mark: PlaceMark;
   /** The finding's items that still exist, and the siblings that this run wrote. Of a topic, only the new records. */
   readonly items: readonly Change[];
   readonly queues?: readonly QueueActivity[];

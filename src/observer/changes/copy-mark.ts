@@ -13,16 +13,16 @@ import { copyChange, type FileChange } from "../../features/changes/file-change"
 import {
   type ComparedCopies,
   ItemChange,
-  type ItemLocation,
+  type ItemPlace,
   readAddress,
 } from "../../features/changes/packed/item-change";
 import { ABSENT } from "../../features/changes/packed/packed-table";
 import { isKey } from "../../features/changes/rules/evidence";
 import { withTraceField } from "../../systems/kit/search/trace";
 import { FileTexts } from "./file-texts";
-import type { Comparison, LocationMark, Reading } from "./location-mark";
+import type { Comparison, PlaceMark, Reading } from "./place-mark";
 
-/** Runs one call on the item source of a location. */
+/** Runs one call on the item source of a place. */
 export type WithItems = <T>(
   signal: AbortSignal,
   call: (source: ItemSource, signal: AbortSignal) => Promise<T>,
@@ -50,7 +50,7 @@ interface Scan {
   readonly open: ReadonlySet<string>;
 }
 
-interface Location extends ItemLocation {
+interface Place extends ItemPlace {
   readonly withItems: WithItems;
   readonly readsValues: boolean;
   readonly confirmsDeleted: boolean;
@@ -58,14 +58,14 @@ interface Location extends ItemLocation {
   readonly texts?: FileTexts;
 }
 
-/** Marks a location by copying its items. Rejects with a `Failure` if nothing can be read. */
+/** Marks a place by copying its items. Rejects with a `Failure` if nothing can be read. */
 export async function takeCopyMark(
   address: Address,
   withItems: WithItems,
   allowTrace: AllowTrace,
   reading: Reading,
   traceFix: Text = SET_ALLOW_TRACE,
-): Promise<LocationMark> {
+): Promise<PlaceMark> {
   const { budget, signal } = reading;
   const { trace, files, ...source } = await withItems(signal, async (items, inner) => ({
     nameItem: items.nameItem,
@@ -77,10 +77,10 @@ export async function takeCopyMark(
   const refused =
     trace && !(await allowTrace(trace)) ? gap([trace, NAMES_ONLY, traceFix].reduce(joinSentences)) : undefined;
   const texts = files && (await allowTrace(files.trace)) ? createFileTexts(withItems) : undefined;
-  const location = { ...source, address, withItems, texts, isSameFile: files?.isSameFile, readsValues: !refused };
-  await announceSize(location, reading, TOO_MANY_ITEMS);
+  const place = { ...source, address, withItems, texts, isSameFile: files?.isSameFile, readsValues: !refused };
+  await announceSize(place, reading, TOO_MANY_ITEMS);
   const copy = new Copy();
-  const scan = await scanAll(location, reading, (item) => {
+  const scan = await scanAll(place, reading, (item) => {
     const { path } = item.address;
     if (budget.items === 0) return copy.indexOf(path) === ABSENT ? TOO_MANY_ITEMS : undefined;
     if (copy.add(path, item, budget) === ABSENT) return undefined;
@@ -91,14 +91,14 @@ export async function takeCopyMark(
   if (scan.coverage.gaps.some(({ why }) => why === TOO_MANY_ITEMS.why))
     reading.expect?.(Number.POSITIVE_INFINITY, TOO_MANY_ITEMS);
   await texts?.readMarked(reading);
-  return new CopyMark(location, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
+  return new CopyMark(place, copy, { ...scan, coverage: coverageOf(copy.size, refused, ...scan.coverage.gaps) });
 }
 
 /**
  * Tells before a scan that it will reach a limit, if the server knows its number of items.
  * @param marked the number of items at the mark
  */
-async function announceSize({ address, withItems }: Location, reading: Reading, limit: Gap, marked = 0): Promise<void> {
+async function announceSize({ address, withItems }: Place, reading: Reading, limit: Gap, marked = 0): Promise<void> {
   const { expect, signal } = reading;
   if (!expect) return;
   const items = await withItems(signal, async (source, inner) => source.countItems?.(address, inner).catch(orUnknown));
@@ -115,7 +115,7 @@ const createFileTexts = (withItems: WithItems): FileTexts =>
     return result;
   });
 
-class CopyMark implements LocationMark {
+class CopyMark implements PlaceMark {
   readonly address: Address;
   readonly takenAt: number;
   readonly coverage: Coverage;
@@ -123,11 +123,11 @@ class CopyMark implements LocationMark {
   private readonly converters = new WeakMap<AbortSignal, Pick<ItemSource, "toDocument">>();
 
   constructor(
-    private readonly location: Location,
+    private readonly place: Place,
     private readonly copy: Copy,
     private readonly marked: Scan,
   ) {
-    this.address = location.address;
+    this.address = place.address;
     this.takenAt = marked.startedAt;
     this.coverage = marked.coverage;
   }
@@ -140,11 +140,11 @@ class CopyMark implements LocationMark {
   }
 
   get nameItem(): ItemSource["nameItem"] {
-    return this.location.nameItem;
+    return this.place.nameItem;
   }
 
   get readsValues(): boolean {
-    return this.location.readsValues;
+    return this.place.readsValues;
   }
 
   async findKeys(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]> {
@@ -160,21 +160,21 @@ class CopyMark implements LocationMark {
   }
 
   async compare(reading: Reading): Promise<Comparison> {
-    const { copy, marked, location } = this;
+    const { copy, marked, place } = this;
     const { budget, signal } = reading;
     const changes: FileChange[] = [];
     const isSeen = new Uint8Array(copy.size);
-    if (!marked.unlisted.size) await announceSize(location, reading, TOO_MANY_CHANGES, copy.size);
+    if (!marked.unlisted.size) await announceSize(place, reading, TOO_MANY_CHANGES, copy.size);
     const written = new Copy();
     const copies: ComparedCopies = {
-      location,
+      place,
       marked: copy,
       written,
       markedAt: this.takenAt,
       comparedAt: Date.now(),
       endedAt: 0,
     };
-    const scan = await scanAll(location, reading, (item) => {
+    const scan = await scanAll(place, reading, (item) => {
       const { address, deadLettersFrom } = item;
       const index = copy.indexOf(address.path);
       if (index !== ABSENT) {
@@ -213,7 +213,7 @@ class CopyMark implements LocationMark {
       if (at % 1_000 === 0 && slice.isOver) await slice.next(signal);
       if (scan.open.has(toId(change.address))) changes[at] = copyChange(change, { isOpen: true });
     }
-    await location.texts?.addTo(changes, reading);
+    await place.texts?.addTo(changes, reading);
     const absent = marked.isAbsent && scan.isAbsent ? this.describeAbsence() : undefined;
     return { changes, coverage: coverageOf(scan.coverage.read, absent, cut, ...scan.coverage.gaps) };
   }
@@ -228,7 +228,7 @@ class CopyMark implements LocationMark {
       .catch(() => undefined);
     return (
       part ??
-      this.location.withItems(signal, (source, inner) => {
+      this.place.withItems(signal, (source, inner) => {
         this.converters.set(signal, source);
         return source.toDocument(change.address, state as KeptState, inner);
       })
@@ -237,20 +237,20 @@ class CopyMark implements LocationMark {
 
   private describeAbsence(): Gap {
     const absent = neverExisted(this.address);
-    return isKey(this.location.nameItem(this.address)) ? gap(joinSentences(absent.why, NOT_A_PREFIX)) : absent;
+    return isKey(this.place.nameItem(this.address)) ? gap(joinSentences(absent.why, NOT_A_PREFIX)) : absent;
   }
 
   /** The indexes of the items that an incomplete scan did not return, and that the source finds to be gone. */
   private async confirmDeleted(scan: Scan, isSeen: Uint8Array, signal: AbortSignal): Promise<ReadonlySet<number>> {
     const confirmed = new Set<number>();
-    if (!this.location.confirmsDeleted || scan.unlisted.size === 0) return confirmed;
+    if (!this.place.confirmsDeleted || scan.unlisted.size === 0) return confirmed;
     const missing: number[] = [];
     for (let index = 0; index < isSeen.length; index++) if (!isSeen[index]) missing.push(index);
     for (let at = 0; at < missing.length; at += CONFIRMED_AT_ONCE) {
       const addresses = missing
         .slice(at, at + CONFIRMED_AT_ONCE)
-        .map((index) => readAddress(this.location, this.copy, index));
-      const gone = await this.location
+        .map((index) => readAddress(this.place, this.copy, index));
+      const gone = await this.place
         .withItems(signal, async (items, inner) => (await items.confirmDeleted?.(addresses, inner)) ?? [])
         .catch(orFailure(signal));
       // The scan has a gap for them already.
@@ -261,8 +261,8 @@ class CopyMark implements LocationMark {
   }
 
   private toItem(index: number): MarkedItem {
-    const address = readAddress(this.location, this.copy, index);
-    return { address, name: this.location.nameItem(address), state: this.copy.readState(index) };
+    const address = readAddress(this.place, this.copy, index);
+    return { address, name: this.place.nameItem(address), state: this.copy.readState(index) };
   }
 }
 
@@ -280,7 +280,7 @@ export const neverExisted = (address: Address): Gap =>
  * @param take returns a gap to end the scan
  */
 async function scanAll(
-  { address, withItems, readsValues }: Location,
+  { address, withItems, readsValues }: Place,
   { signal, isUrgent, onRead }: Reading,
   take: (item: ScannedItem) => Gap | undefined,
 ): Promise<Scan> {

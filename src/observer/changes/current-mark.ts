@@ -138,7 +138,7 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
     }
   }
 
-  /** Also ends what a finished request has left running, such as the other locations after a failure. */
+  /** Also ends what a finished request has left running, such as the other places after a failure. */
   private cancel(): void {
     this.running?.abort();
     this.running = undefined;

@@ -16,9 +16,9 @@ export class ErrorCounter {
     private readonly marked: readonly { readonly address: Address; readonly cursor: string }[],
   ) {}
 
-  static async start(observer: Observer, locations: readonly Address[], signal: AbortSignal): Promise<ErrorCounter> {
+  static async start(observer: Observer, places: readonly Address[], signal: AbortSignal): Promise<ErrorCounter> {
     const connections = new Map(
-      locations.map(({ profile, connection }) => [`${profile}/${connection}`, root(profile, connection)]),
+      places.map(({ profile, connection }) => [`${profile}/${connection}`, root(profile, connection)]),
     );
     const read = await Promise.all(
       [...connections.values()].map(async (address) => ({
@@ -37,7 +37,7 @@ export class ErrorCounter {
 
   /**
    * The most frequent first. Undefined if there are none to show, and some are unknown or no server counts them.
-   * @param reachable the locations that the comparison could read; the others are not waited for again
+   * @param reachable the places that the comparison could read; the others are not waited for again
    */
   async compare(reachable: readonly Address[], signal: AbortSignal): Promise<readonly CountedFailure[] | undefined> {
     const results = await Promise.all(

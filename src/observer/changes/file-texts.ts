@@ -5,9 +5,9 @@ import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure, isUnanswered } from "../../core/failure";
 import { isBinaryData, SUCCESS_MARKER } from "../../core/frameworks/hadoop-output";
 import { copyChange, type FileChange, type FileText, hasSameContent } from "../../features/changes/file-change";
-import type { Reading } from "./location-mark";
+import type { Reading } from "./place-mark";
 
-/** Limits of one location, at the mark and at each comparison. */
+/** Limits of one place, at the mark and at each comparison. */
 const MAX_FILES = 64;
 const MAX_FILE_BYTES = 64 * 1024;
 const MAX_PARALLEL_READS = 8;

@@ -13,22 +13,22 @@ import { MarkBudget } from "../../features/changes/copy";
 import { RecordChange } from "../../features/changes/packed/record-change";
 import { RecordStore } from "../../features/changes/packed/record-store";
 import { neverExisted, TOO_MANY_CHANGES } from "./copy-mark";
-import type { Comparison, LocationMark, Reading } from "./location-mark";
 import { type PartitionChanges, readNewRecords, toPageRange, type WithLog } from "./new-records";
+import type { Comparison, PlaceMark, Reading } from "./place-mark";
 
 /** Number of partitions that are read in parallel. */
 const MAX_PARALLEL_READS = 8;
 /** The offsets at the mark of a partition that was created since. */
 const EMPTY: LogOffsets = { start: 0n, stable: 0n, end: 0n };
 
-/** Marks a location by the offsets of its partitions. Rejects with a `Failure` if nothing can be read. */
-export async function takeLogMark(address: Address, withLog: WithLog, { signal }: Reading): Promise<LocationMark> {
+/** Marks a place by the offsets of its partitions. Rejects with a `Failure` if nothing can be read. */
+export async function takeLogMark(address: Address, withLog: WithLog, { signal }: Reading): Promise<PlaceMark> {
   const takenAt = Date.now();
   const marked = await withLog(signal, (log, inner) => log.listTopics(address, true, inner));
   return new LogMark(address, takenAt, withLog, marked);
 }
 
-export class LogMark implements LocationMark {
+export class LogMark implements PlaceMark {
   /** counts topics */
   readonly coverage: Coverage;
   /** The last page that was read on demand, since the next record is usually wanted next. */

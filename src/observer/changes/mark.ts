@@ -13,7 +13,7 @@ import { type CheckedReport, type JudgedReport, judgeReport } from "../../featur
 import type { Mask } from "../../features/masking/mask";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
-import { CheckedLocation, type Marked, type ProgramState } from "./checked-location";
+import { CheckedPlace, type Marked, type ProgramState } from "./checked-place";
 import type { ErrorCounter } from "./error-counter";
 import { PreviousRuns } from "./previous-runs";
 import { readShapes } from "./read-shapes";
@@ -38,7 +38,7 @@ export interface ShapeOptions {
 const FINDING_CHECKS = CHECKS.filter(({ isStrictOnly }) => !isStrictOnly);
 const WARNING_CHECKS = CHECKS.filter(({ isStrictOnly }) => isStrictOnly);
 
-/** The state of some locations at one moment. It lives in memory, for as long as something refers to it. */
+/** The state of some places at one moment. It lives in memory, for as long as something refers to it. */
 export class Mark {
   /** Random, so that an ID from another window or process never names a different mark. */
   readonly id = randomBytes(6).toString("hex");
@@ -48,7 +48,7 @@ export class Mark {
   /** @param takenAt milliseconds since 1970 */
   constructor(
     readonly takenAt: number,
-    readonly locations: readonly Address[],
+    readonly places: readonly Address[],
     readonly coverage: Coverage,
     private readonly marked: readonly Marked[],
     private readonly observer: Observer,
@@ -58,47 +58,47 @@ export class Mark {
       observer,
       marked.map(({ mark }) => mark.address),
     );
-    this.previousRuns = new PreviousRuns(observer, locations);
+    this.previousRuns = new PreviousRuns(observer, places);
   }
 
-  /** Reads what has changed since the mark, by anyone, and applies the rules. A location that fails is a gap. */
+  /** Reads what has changed since the mark, by anyone, and applies the rules. A place that fails is a gap. */
   async compare(options: CompareOptions, signal: AbortSignal): Promise<JudgedReport> {
     const comparedAt = Date.now();
     const reading = startReading(options, MAX_CHANGES, signal);
-    const locations = await Promise.all(
+    const places = await Promise.all(
       this.marked.map(async (marked) => {
         const result = await marked.mark.compare(reading).catch(orFailure(signal));
         if (!isFailure(result)) marked.names?.addChanges(result.changes, comparedAt);
-        const location = new CheckedLocation(marked, result);
-        await location.checkJobs(options, signal);
-        return location;
+        const place = new CheckedPlace(marked, result);
+        await place.checkJobs(options, signal);
+        return place;
       }),
     );
-    const reachable = locations.flatMap(({ hasFailed, mark }) => (hasFailed ? [] : mark.address));
+    const reachable = places.flatMap(({ hasFailed, mark }) => (hasFailed ? [] : mark.address));
     const failedCommands = await this.errors.compare(reachable, signal);
     throwIfAborted(signal);
-    const changes = ([] as Change[]).concat(...locations.map((location) => location.changes));
+    const changes = ([] as Change[]).concat(...places.map((place) => place.changes));
     const buildReport = (history?: Partial<CheckedReport>): JudgedReport =>
       judgeReport(
-        { comparedAt, changes, failedCommands, rechecked: [], ...this.sumResults(locations), ...history },
+        { comparedAt, changes, failedCommands, rechecked: [], ...this.sumResults(places), ...history },
         this.observer.readFindingSettings(),
       );
     const reportPartial = () => options.onPartial?.(buildReport());
     reportPartial();
-    await Promise.all(locations.map((location) => location.runChecks(options, reportPartial, signal)));
+    await Promise.all(places.map((place) => place.runChecks(options, reportPartial, signal)));
     if (options.isPaused) return buildReport();
-    const history = options.isBackground ? {} : await this.history.update(locations, signal);
-    const shapes = options.shapes && (await this.readShapes(locations, comparedAt, options.shapes, signal));
+    const history = options.isBackground ? {} : await this.history.update(places, signal);
+    const shapes = options.shapes && (await this.readShapes(places, comparedAt, options.shapes, signal));
     return buildReport({ ...shapes, ...history });
   }
 
   private async readShapes(
-    locations: readonly CheckedLocation[],
+    places: readonly CheckedPlace[],
     comparedAt: number,
     { runName, mask }: ShapeOptions,
     signal: AbortSignal,
   ): Promise<Pick<CheckedReport, "shapes" | "previousRun" | "storeProblem">> {
-    const shapes = await readShapes(this.observer, this, locations, { comparedAt, mask }, signal);
+    const shapes = await readShapes(this.observer, this, places, { comparedAt, mask }, signal);
     if (runName === undefined) return { shapes };
     const storeProblem = await this.previousRuns.save(runName, shapes).then(
       () => undefined,
@@ -107,22 +107,20 @@ export class Mark {
     return { shapes, previousRun: this.previousRuns.find(runName), storeProblem };
   }
 
-  private sumResults(
-    locations: readonly CheckedLocation[],
-  ): Omit<CheckedReport, "comparedAt" | "changes" | "rechecked"> {
-    const places = locations.map(({ mark }) => mark.address);
-    const sum = (getCoverage: (location: CheckedLocation) => Coverage) =>
-      sumCoverage(places, locations.map(getCoverage), this.locations.length > 1);
+  private sumResults(places: readonly CheckedPlace[]): Omit<CheckedReport, "comparedAt" | "changes" | "rechecked"> {
+    const addresses = places.map(({ mark }) => mark.address);
+    const sum = (getCoverage: (place: CheckedPlace) => Coverage) =>
+      sumCoverage(addresses, places.map(getCoverage), this.places.length > 1);
     const { read, gaps } = sum((one) =>
       coverageOf(one.coverage.read, ...one.coverage.gaps, ...one.list("gaps", FINDING_CHECKS)),
     );
     const ofWarnings = sum((one) => coverageOf(0, ...one.list("gaps", WARNING_CHECKS)));
     return {
       coverage: coverageOf(read, ...uniteGaps(this.coverage.gaps, gaps)),
-      found: CHECKS.flatMap((check) => locations.flatMap((one) => one.list("findings", [check]))),
-      checked: [...new Set(CHECKS.flatMap((check) => locations.flatMap((one) => one.list("applied", [check]))))],
-      consumed: locations.flatMap((one) => one.list("consumed")),
-      queues: locations.flatMap((one) => one.list("queues")),
+      found: CHECKS.flatMap((check) => places.flatMap((one) => one.list("findings", [check]))),
+      checked: [...new Set(CHECKS.flatMap((check) => places.flatMap((one) => one.list("applied", [check]))))],
+      consumed: places.flatMap((one) => one.list("consumed")),
+      queues: places.flatMap((one) => one.list("queues")),
       unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
     };
   }
@@ -132,7 +130,7 @@ export class Mark {
     const [first, second] = this.marked;
     if (first && !second) return first.mark.readDocument(change, side, signal);
     const { profile, connection } = change.address;
-    // The locations of one connection read documents alike.
+    // The places of one connection read documents alike.
     const own = this.marked.find(
       ({ mark }) => mark.address.profile === profile && mark.address.connection === connection,
     );

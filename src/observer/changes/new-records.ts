@@ -7,9 +7,9 @@ import { getOrCreate } from "../../core/group-by";
 import type { Change } from "../../features/changes/change";
 import { RecordChange, type RecordOrigin } from "../../features/changes/packed/record-change";
 import { TOO_MANY_CHANGES } from "./copy-mark";
-import type { Reading } from "./location-mark";
+import type { Reading } from "./place-mark";
 
-/** Runs one call on the log source of a location. */
+/** Runs one call on the log source of a place. */
 export type WithLog = <T>(
   signal: AbortSignal,
   call: (source: LogSource, signal: AbortSignal) => Promise<T>,

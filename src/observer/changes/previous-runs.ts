@@ -45,7 +45,7 @@ export class PreviousRuns {
 
   constructor(
     private readonly observer: Observer,
-    private readonly locations: readonly Address[],
+    private readonly places: readonly Address[],
   ) {
     this.store = observer.runStore ?? getOrCreate(inMemory, observer, createMemoryStore);
     this.earlier = this.load();
@@ -67,7 +67,7 @@ export class PreviousRuns {
   }
 
   private toId(name: string): string {
-    const places = this.locations.map((address) => `${formatAddress(address)} ${this.observer.endpoint(address)}`);
+    const places = this.places.map((address) => `${formatAddress(address)} ${this.observer.endpoint(address)}`);
     return hash("sha256", JSON.stringify([name, ...places.sort()]), "base64url").slice(0, 16);
   }
 

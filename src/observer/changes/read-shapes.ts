@@ -14,7 +14,7 @@ import { type Change, cacheByTopic } from "../../features/changes/change";
 import type { Mask } from "../../features/masking/mask";
 import type { Observer } from "../observer";
 import type { MarkedDocuments } from "./change-values";
-import type { CheckedLocation } from "./checked-location";
+import type { CheckedPlace } from "./checked-place";
 import { UNREAD_WORK } from "./checks/unread-work";
 import { hasWrittenValue } from "./checks/wrong-values/value-reader";
 import { createShapeReader } from "./shape-reader";
@@ -31,12 +31,12 @@ interface PatternChanges extends Pattern {
 /** @param mask for an agent, whose shapes tell nothing about a masked field */
 export async function readShapes(
   observer: Observer,
-  mark: MarkedDocuments & { readonly takenAt: number; readonly locations: readonly Address[] },
-  locations: readonly CheckedLocation[],
+  mark: MarkedDocuments & { readonly takenAt: number; readonly places: readonly Address[] },
+  compared: readonly CheckedPlace[],
   { comparedAt, mask }: { readonly comparedAt: number; readonly mask?: Mask },
   signal: AbortSignal,
 ): Promise<RunShapes> {
-  const labels = labelConnections(observer, mark.locations);
+  const labels = labelConnections(observer, mark.places);
   const getLabel = (address: Address) => labels.get(toConnectionId(address)) ?? "";
   const toPlace = (address: Address) => formatPlace(getLabel(address), address);
   const builders = new Map<string, ShapeBuilder>();
@@ -47,10 +47,10 @@ export async function readShapes(
       () => new ShapeBuilder({ container, name, namedPattern }, { markedAt: mark.takenAt, comparedAt }),
     );
   const slice = new TimeSlice();
-  for (const location of locations) {
-    const label = getLabel(location.mark.address);
-    const readValues = createShapeReader(observer, mark, location.mark, mask, signal);
-    const groups = await groupByPattern(label, location.changes, signal);
+  for (const checked of compared) {
+    const label = getLabel(checked.mark.address);
+    const readValues = createShapeReader(observer, mark, checked.mark, mask, signal);
+    const groups = await groupByPattern(label, checked.changes, signal);
     for (const group of await inSlices(limitPatterns(groups), signal)) {
       const builder = getBuilder(group);
       for (const change of group.changes) {
@@ -60,22 +60,22 @@ export async function readShapes(
         if (isFailure(await readValues(change, builder).catch(orFailure(signal)))) builder.hasUnreadValues = true;
       }
     }
-    for (const consumption of location.list("consumed")) {
+    for (const consumption of checked.list("consumed")) {
       const { address, source } = consumption;
-      const name = location.mark.nameItem?.(address) ?? { path: source };
+      const name = checked.mark.nameItem?.(address) ?? { path: source };
       if (consumption.consumed) getBuilder(derivePattern(label, { address, name })).addConsumption(consumption);
     }
   }
-  const findLocation = (address: Address) => locations.find(({ mark: own }) => containsAddress(own.address, address));
+  const findChecked = (address: Address) => compared.find(({ mark: own }) => containsAddress(own.address, address));
   return {
     shapes: new Map([...builders].map(([pattern, builder]) => [pattern, builder.finish()])),
-    marked: mark.locations.map(toPlace),
-    databases: locations.flatMap(({ mark: { address, nameItem } }) =>
+    marked: mark.places.map(toPlace),
+    databases: compared.flatMap(({ mark: { address, nameItem } }) =>
       address.path.length && nameItem?.(address).scope !== undefined
         ? toPlace({ ...address, path: address.path.slice(0, 1) })
         : [],
     ),
-    gaps: mark.locations.flatMap((address) => listGaps(address, findLocation(address), toPlace)),
+    gaps: mark.places.flatMap((address) => listGaps(address, findChecked(address), toPlace)),
     toPlace: (address) => (labels.has(toConnectionId(address)) ? toPlace(address) : undefined),
   };
 }
@@ -83,8 +83,8 @@ export async function readShapes(
 const toConnectionId = ({ profile, connection }: Address): string => `${profile}:${connection}`;
 
 /** A connection is named by its system, which is the same on every machine, unless the mark has several of them. */
-function labelConnections(observer: Observer, locations: readonly Address[]): ReadonlyMap<string, string> {
-  const all = [...new Map(locations.map((address) => [toConnectionId(address), address])).values()];
+function labelConnections(observer: Observer, places: readonly Address[]): ReadonlyMap<string, string> {
+  const all = [...new Map(places.map((address) => [toConnectionId(address), address])).values()];
   const getSystem = (address: Address) => observer.connection(address)?.system ?? address.connection;
   const namings = [getSystem, ({ connection }: Address) => connection];
   return new Map(
@@ -101,18 +101,18 @@ function formatPlace(label: string, { path }: Address): string {
   return path.at(-1) === "" ? place.slice(0, -1) : `${place}/`;
 }
 
-/** @param location undefined: it could not be marked */
+/** @param checked undefined: it could not be marked */
 function listGaps(
   address: Address,
-  location: CheckedLocation | undefined,
+  checked: CheckedPlace | undefined,
   toPlace: (address: Address) => string,
 ): readonly ShapeGap[] {
-  if (!location) return [{ place: toPlace(address), affects: "all" }];
-  const { mark, coverage } = location;
+  if (!checked) return [{ place: toPlace(address), affects: "all" }];
+  const { mark, coverage } = checked;
   // A mark that may not read values says so in its first gap.
   const isNamesOnly = mark.readsValues === false;
   const all = [...mark.coverage.gaps.slice(Number(isNamesOnly)), ...coverage.gaps];
-  const ofGroups = location.list(
+  const ofGroups = checked.list(
     "gaps",
     UNREAD_WORK.filter(({ runsWithoutChanges }) => runsWithoutChanges),
   );

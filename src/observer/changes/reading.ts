@@ -4,7 +4,7 @@ import { coverageOf, gap } from "../../core/coverage";
 import { type Failure, formatReason } from "../../core/failure";
 import { count, joinSentences, type Text, text } from "../../core/text";
 import { MarkBudget } from "../../features/changes/copy";
-import type { Reading } from "./location-mark";
+import type { Reading } from "./place-mark";
 
 export interface ReadingListener {
   /** Reports the number of items that have been read. */
@@ -43,18 +43,18 @@ export function startReading(
 
 export const failedCoverage = (failure: Failure): Coverage => coverageOf(0, gap(formatReason(failure)));
 
-/** @param namesLocations true: each gap begins with the name of its location */
+/** @param namesPlaces true: each gap begins with the name of its place */
 export function sumCoverage(
-  locations: readonly Address[],
+  places: readonly Address[],
   coverages: readonly Coverage[],
-  namesLocations = locations.length > 1,
+  namesPlaces = places.length > 1,
 ): Coverage {
-  const gaps = locations.flatMap((location, at) => {
-    const { connection, path } = location;
+  const gaps = places.flatMap((place, at) => {
+    const { connection, path } = place;
     const name = path.length ? `${connection}/${shownPath(path)}` : connection;
     const own = coverages[at]?.gaps ?? [];
-    return namesLocations
-      ? own.map((one) => ({ ...one, place: one.place ?? location, why: text("{0}: {1}", name, one.why) }))
+    return namesPlaces
+      ? own.map((one) => ({ ...one, place: one.place ?? place, why: text("{0}: {1}", name, one.why) }))
       : own;
   });
   return coverageOf(

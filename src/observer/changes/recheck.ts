@@ -10,7 +10,7 @@ import type { PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
-import type { CheckedLocation } from "./checked-location";
+import type { CheckedPlace } from "./checked-place";
 import type { LaterRun } from "./checks";
 import { LogMark } from "./log-mark";
 import { type OpenFinding, toFingerprint } from "./open-findings";
@@ -32,41 +32,38 @@ export const toItemId = ({ path }: Pick<Address, "path">): string => path.join("
 
 export async function recheckFindings(
   observer: Observer,
-  location: CheckedLocation,
+  checked: CheckedPlace,
   earlier: readonly EarlierFinding[],
   signal: AbortSignal,
 ): Promise<readonly (EarlierFinding & { readonly previous: PreviousFinding })[]> {
   let present: Present | undefined;
-  const found = location.list("findings");
+  const found = checked.list("findings");
   const results = [];
   for (const one of earlier) {
     const { finding } = one;
     const isRepeated = found.some((other) => isSameFinding(other, finding));
     let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
-    if (!isRepeated && !location.hasFailed) {
-      present ??= await inSlices(findPresent(location, earlier), signal);
+    if (!isRepeated && !checked.hasFailed) {
+      present ??= await inSlices(findPresent(checked, earlier), signal);
       const run = {
         observer,
-        mark: location.mark,
+        mark: checked.mark,
         items: listItems(one, present),
-        queues: location.list("queues"),
+        queues: checked.list("queues"),
         signal,
       };
       const isThere = finding.symptom
         ? await askChecks(finding, run)
-        : hasUnchangedItem(one.open, location, run.items, present);
+        : hasUnchangedItem(one.open, checked, run.items, present);
       if (isThere) status = "stillThere";
-      else if (isThere === false && wasSeenWhole(one, location, present)) status = "gone";
+      else if (isThere === false && wasSeenWhole(one, checked, present)) status = "gone";
     }
     results.push({ ...one, previous: { ...finding, status, isRepeated } });
   }
   return results;
 }
 
-function* findPresent(
-  { mark, changes }: CheckedLocation,
-  earlier: readonly EarlierFinding[],
-): Generator<void, Present> {
+function* findPresent({ mark, changes }: CheckedPlace, earlier: readonly EarlierFinding[]): Generator<void, Present> {
   const wanted = new Set(earlier.flatMap(({ finding }) => finding.items.map(({ address }) => toItemId(address))));
   const written = new Map<string, Change[]>(earlier.flatMap(({ open }) => open.siblings.map((key) => [key, []])));
   const items = new Map<string, Change>();
@@ -102,7 +99,7 @@ async function askChecks(finding: Finding, run: LaterRun): Promise<boolean | und
 /** Records never change, so there the question is whether the run has written others without the finding. */
 function hasUnchangedItem(
   open: OpenFinding,
-  { mark, changes }: CheckedLocation,
+  { mark, changes }: CheckedPlace,
   items: readonly Change[],
   present: Present,
 ): boolean | undefined {
@@ -119,8 +116,8 @@ function hasUnchangedItem(
 }
 
 /** Whether no part of a finding can hide in what was not marked, read, checked or remembered. */
-function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocation, present: Present): boolean {
-  const { mark, coverage } = location;
+function wasSeenWhole({ open, finding }: EarlierFinding, checked: CheckedPlace, present: Present): boolean {
+  const { mark, coverage } = checked;
   const checks = CHECKS.filter(({ rules }) => rules.includes(finding.rule));
   const mayHide = ({ place }: Gap) =>
     !place ||
@@ -128,7 +125,7 @@ function wasSeenWhole({ open, finding }: EarlierFinding, location: CheckedLocati
     finding.items.some(
       ({ address }) => containsAddress(place, address) || containsAddress(toParentAddress(address) ?? address, place),
     );
-  if (location.list("gaps", checks).some(mayHide)) return false;
+  if (checked.list("gaps", checks).some(mayHide)) return false;
   if (open.hasMoreItems && !(mark instanceof LogMark)) return false;
   if (finding.items.length && finding.items.every(({ address }) => present.items.has(toItemId(address)))) return true;
   const isMarked =

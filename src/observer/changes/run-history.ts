@@ -8,7 +8,7 @@ import { isChange, isSameFinding } from "../../features/changes/finding";
 import type { CheckedReport, PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
-import type { CheckedLocation } from "./checked-location";
+import type { CheckedPlace } from "./checked-place";
 import {
   type FindingPlace,
   getOpenFindings,
@@ -19,7 +19,7 @@ import {
 } from "./open-findings";
 import { type EarlierFinding, recheckFindings, toItemId } from "./recheck";
 
-/** The items that the findings of one location share. */
+/** The items that the findings of one place share. */
 const MAX_ITEMS = 10_000;
 /** A finding is dropped after this many runs in a row that could not check it. */
 const MAX_MISSED_RUNS = 3;
@@ -32,10 +32,10 @@ export class RunHistory {
 
   constructor(
     private readonly observer: Observer,
-    locations: readonly Address[],
+    addresses: readonly Address[],
   ) {
     this.store = getOpenFindings(observer);
-    const places = locations.map((address) => this.store.locate(address));
+    const places = addresses.map((address) => this.store.locate(address));
     const lists = this.store.list(places);
     this.places = places.map((place, at) => ({
       ...place,
@@ -45,18 +45,18 @@ export class RunHistory {
 
   /**
    * Checks the earlier findings again, and stores all that are not gone with the new ones.
-   * @param locations in the order of the constructor
+   * @param compared in the order of the constructor
    */
   async update(
-    locations: readonly CheckedLocation[],
+    compared: readonly CheckedPlace[],
     signal: AbortSignal,
   ): Promise<Pick<CheckedReport, "rechecked" | "storeProblem">> {
     const rechecked: PreviousFinding[] = [];
     let kept: OpenFinding[] = [];
     for (const [at, place] of this.places.entries()) {
-      const location = locations[at] as CheckedLocation;
-      const results = await recheckFindings(this.observer, location, place.earlier, signal);
-      const found = await inSlices(this.record(location, place), signal);
+      const checked = compared[at] as CheckedPlace;
+      const results = await recheckFindings(this.observer, checked, place.earlier, signal);
+      const found = await inSlices(this.record(checked, place), signal);
       kept = kept.concat(found.map((open) => addEarlierItems(open, place.earlier)));
       for (const { open, previous } of results) {
         rechecked.push(previous);
@@ -77,8 +77,8 @@ export class RunHistory {
     }
   }
 
-  private *record(location: CheckedLocation, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
-    const found = location.list("findings").slice(0, MAX_FINDINGS);
+  private *record(checked: CheckedPlace, place: FindingPlace): Generator<void, readonly OpenFinding[]> {
+    const found = checked.list("findings").slice(0, MAX_FINDINGS);
     const max = Math.ceil(MAX_ITEMS / found.length);
     const wanted = new Set(
       found.flatMap(({ items }) =>
@@ -86,7 +86,7 @@ export class RunHistory {
       ),
     );
     const byId = new Map<string, Change>();
-    for (const [at, change] of wanted.size ? location.changes.entries() : []) {
+    for (const [at, change] of wanted.size ? checked.changes.entries() : []) {
       if (at % 1_000 === 0) yield;
       const id = toItemId(change.address);
       if (wanted.has(id)) byId.set(id, change);

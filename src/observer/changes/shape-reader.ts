@@ -11,7 +11,7 @@ import { maskAt } from "../masking/mask-at";
 import type { Observer } from "../observer";
 import { type ChangeValue, cacheDecoders, hasValue, type MarkedDocuments, readValues } from "./change-values";
 import { createValueReader, type ValueReader } from "./checks/wrong-values/value-reader";
-import type { LocationMark } from "./location-mark";
+import type { PlaceMark } from "./place-mark";
 
 /** Masking takes far longer than decoding, so an agent's shapes have the fields of only this many values. */
 const MAX_MASKED_VALUES = 10_000;
@@ -23,7 +23,7 @@ const UNTYPED = /^(?:hash|string)$/;
 export function createShapeReader(
   observer: Observer,
   mark: MarkedDocuments,
-  location: LocationMark,
+  place: PlaceMark,
   mask: Mask | undefined,
   signal: AbortSignal,
 ): (change: Change, builder: ShapeBuilder) => Promise<void> {
@@ -31,7 +31,7 @@ export function createShapeReader(
   let reader: ValueReader | undefined;
   let left = MAX_MASKED_VALUES;
   return async (change, builder) => {
-    reader ??= await createValueReader(observer, location, signal);
+    reader ??= await createValueReader(observer, place, signal);
     const { members, isComplete } = await reader.readEach(change, mask ? undefined : (one) => builder.addValue(one));
     const isUnknown = !members && !isComplete && COLLECTION.test(change.after?.type ?? "");
     if (members || isUnknown) {

@@ -17,7 +17,7 @@ const LEVELS: readonly RestoreWarning["level"][] = ["loss", "warning", "note"];
 
 /** A difference with the database or connection that it is in, such as `redis db0`. */
 export interface LocatedDifference extends Difference {
-  readonly location: string;
+  readonly place: string;
   /** true: the checkpoint has the whole connection, so the user may not expect this database */
   readonly isAnywhere: boolean;
 }
@@ -45,7 +45,7 @@ export function listDifferences({ parts }: PlannedRestore): readonly LocatedDiff
     const { profile, connection } = part.places[0];
     const owner = hasProfiles ? `${profile} › ${connection}` : connection;
     const isAnywhere = part.places.some(({ path }) => path.length === 0);
-    return differences.all.map((one) => ({ ...one, isAnywhere, location: `${owner} ${one.group.database}`.trimEnd() }));
+    return differences.all.map((one) => ({ ...one, isAnywhere, place: `${owner} ${one.group.database}`.trimEnd() }));
   });
 }
 
@@ -131,20 +131,20 @@ export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name
 
 /** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. */
 function formatLocated(differences: readonly LocatedDifference[]): Text {
-  const locations = sortBySize(groupBy(differences, ({ location }) => location)).map(([location, own]) => {
+  const places = sortBySize(groupBy(differences, ({ place }) => place)).map(([place, own]) => {
     const groups = sortBySize(groupBy(own, ({ group }) => group)).map(([group]) =>
       nameGroup({ ...group, name: clip(group.name, MAX_NAME_LENGTH) }),
     );
-    return text("{0} in {1} ({2})", formatAmount(own), location, abbreviate(groups));
+    return text("{0} in {1} ({2})", formatAmount(own), place, abbreviate(groups));
   });
-  return abbreviate(locations, locations.length, 2 * MAX_NAMES);
+  return abbreviate(places, places.length, 2 * MAX_NAMES);
 }
 
 /** `15 keys`, or `15 keys in redis db0` where that is not obvious. */
 function formatWrites(differences: readonly LocatedDifference[]): Text {
   if (!differences.some(({ isAnywhere }) => isAnywhere)) return formatAmount(differences);
-  const locations = sortBySize(groupBy(differences, ({ location }) => location));
-  return abbreviate(locations.map(([location, own]) => text("{0} in {1}", formatAmount(own), location)));
+  const places = sortBySize(groupBy(differences, ({ place }) => place));
+  return abbreviate(places.map(([place, own]) => text("{0} in {1}", formatAmount(own), place)));
 }
 
 const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>

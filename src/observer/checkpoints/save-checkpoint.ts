@@ -6,7 +6,7 @@ import { Failure, formatReason, hasCode, orFailure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text } from "../../core/text";
 import { withYoungLimit } from "../../core/young-generation";
-import { withoutNested } from "../changes/locations";
+import { withoutNested } from "../changes/marked-places";
 import type { Observer } from "../observer";
 import { exportToFile } from "../transfer/export-file";
 import { findTrace } from "../transfer/export-items";

@@ -3,7 +3,7 @@ import type { DecodeEmbedded } from "../../features/masking/mask";
 
 /** Limits for one attempt, lower than those of a stored value, which may have thousands of encoded parts. */
 const LIMITS = { unpacked: 16 * 1024 * 1024, values: 200_000, time: 1_000 };
-/** A cache is the location where the most formats are tried. */
+/** A cache is the place where the most formats are tried. */
 const SOURCE: ValueSource = { name: "", role: "value", isCached: true };
 /** Nothing here waits for a server. */
 const NEVER_ABORTED = new AbortController().signal;

@@ -1,25 +1,25 @@
 import { type Address, shownPath } from "../../core/address";
-import { type LocationStep, type LocationsResult, searchLocations } from "../search/search-locations";
+import { type PlaceStep, type PlacesResult, searchPlaces } from "../search/search-places";
 import type { Screen } from "./screen";
 import { withoutQuotes } from "./screen-texts";
 
-/** `searchLocations` for an agent: with a sealed cursor, and without masked keys in the names of skipped rows. */
+/** `searchPlaces` for an agent: with a sealed cursor, and without masked keys in the names of skipped rows. */
 export async function searchScreened(
   screen: Screen,
   address: Address,
-  steps: readonly LocationStep[],
+  steps: readonly PlaceStep[],
   { limit, cursor, maxSearchMs }: { readonly limit: number; readonly cursor?: string; readonly maxSearchMs?: number },
   signal: AbortSignal,
-): Promise<LocationsResult> {
+): Promise<PlacesResult> {
   // The gaps are screened before a cursor takes them: quotes are known by identity, which a cursor loses.
   const screened = steps.map(
-    (step): LocationStep =>
+    (step): PlaceStep =>
       async (left, after) => {
         const result = await step(left, after);
         return { ...result, coverage: screen.screenCoverage(result.coverage) };
       },
   );
-  const result = await searchLocations(screened, limit, screen.unsealCursor(address, cursor), maxSearchMs);
+  const result = await searchPlaces(screened, limit, screen.unsealCursor(address, cursor), maxSearchMs);
   await screen.prepare(
     [...result.hits, ...result.searched].flatMap((one) => one.address ?? []),
     signal,

@@ -10,7 +10,7 @@ import type { Change, MarkedItem } from "../../features/changes/change";
 /** Limits for each connection. The names that were seen longest ago are dropped first. */
 export const MAX_KNOWN_NAMES = 10_000;
 export const MAX_NAME_LENGTH = 300;
-/** Number of items that are taken from one mark or comparison of a location, which may have millions. */
+/** Number of items that are taken from one mark or comparison of a place, which may have millions. */
 const MAX_BATCH = 4_000;
 
 export interface KnownName extends CodeName {

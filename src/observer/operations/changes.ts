@@ -13,8 +13,8 @@ import { isLong } from "../../features/changes/examples";
 import { judgeReport } from "../../features/changes/judge";
 import { narrowReport } from "../../features/changes/narrow";
 import { cacheDecoders } from "../changes/change-values";
-import { listMarkedLocations } from "../changes/locations";
 import type { Mark } from "../changes/mark";
+import { listMarkedPlaces } from "../changes/marked-places";
 import { takeMark } from "../changes/take-mark";
 import type { Observer } from "../observer";
 import { type Call, listenForLimit } from "./call";
@@ -58,9 +58,9 @@ export async function mark(
 ): Promise<ApiMark> {
   const taken = await takeMark(
     observer,
-    listMarkedLocations(observer, address),
+    listMarkedPlaces(observer, address),
     {
-      allowTrace: (location) => observer.decideTrace(location, allowTrace),
+      allowTrace: (place) => observer.decideTrace(place, allowTrace),
       onLimit: listenForLimit({ frontEnd, render }),
     },
     signal,
@@ -163,7 +163,7 @@ async function compare(
   const { observer, signal, mask, frontEnd } = call;
   const place = within === undefined ? undefined : await resolveWithin(call, taken, within);
   // A run under another mask would differ in the fields that only one of them hides.
-  const agents = observer.profiles.byId(taken.locations[0]?.profile ?? "")?.agents;
+  const agents = observer.profiles.byId(taken.places[0]?.profile ?? "")?.agents;
   const shapes = mask ? { mask, runName: `agent ${JSON.stringify(agents)}` } : frontEnd.chooseBaseline && {};
   const whole = await taken.compare(
     { hasEnded: ended, samplesValues: frontEnd.samplesValues, onLimit: listenForLimit(call), shapes },
@@ -174,15 +174,15 @@ async function compare(
 }
 
 /** A place that was not marked is refused, since "no changes" would be untrue. */
-async function resolveWithin({ screen, signal }: Call, { locations }: Mark, within: string): Promise<Address> {
+async function resolveWithin({ screen, signal }: Call, { places }: Mark, within: string): Promise<Address> {
   const given = parseAddress(within);
   if (!given) throw new InvalidOption("within must be the cluster:// address of a connection, or of a place in it");
-  if (locations.some((one) => containsAddress(one, given) || containsAddress(given, one)))
+  if (places.some((one) => containsAddress(one, given) || containsAddress(given, one)))
     return (await screen?.admit(given, signal)) ?? given;
   throw new Failure({
     code: "notFound",
     what: text("The mark does not cover {0}.", within),
-    fix: text("Use an address in {0}.", locations.map(formatAddress).join(", ")),
+    fix: text("Use an address in {0}.", places.map(formatAddress).join(", ")),
   });
 }
 

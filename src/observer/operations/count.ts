@@ -6,8 +6,8 @@ import { formatReason, isFailure } from "../../core/failure";
 import type { Text } from "../../core/text";
 import { Counter } from "../../features/count/counter";
 import type { Group } from "../../features/count/groups";
-import { type CountedLocation, countLocation } from "../count/count-location";
-import { listLocations } from "../search/profile-locations";
+import { type CountedPlace, countPlace } from "../count/count-place";
+import { listPlaces } from "../search/profile-places";
 import type { Query } from "../search/query";
 import { checkRangeOfRecord } from "../search/ranges";
 import { type Call, chooseExport, listenForLimit } from "./call";
@@ -15,7 +15,7 @@ import { apiCoverage, apiOrigin } from "./completeness";
 import type { CountInput } from "./query-input";
 import { runQuery } from "./run-query";
 
-/** Counts the items at an address, or at the default locations of a profile, by the values of their fields. */
+/** Counts the items at an address, or at the default places of a profile, by the values of their fields. */
 export async function count(call: Call, input: CountInput): Promise<ApiCount> {
   checkRangeOfRecord(call.observer, call.address, input);
   const endsAt = performance.now() + (call.frontEnd.maxSearchMs ?? Number.POSITIVE_INFINITY);
@@ -41,19 +41,19 @@ async function countQuery(
   let coverage: Coverage = { read: 0, of: 0, gaps: [] };
   let origin: ReadSource | undefined;
   let hint: Text | undefined;
-  const locations = listLocations(observer, address);
+  const places = listPlaces(observer, address);
   const onProgress = frontEnd.onProgress && ((line: Text) => frontEnd.onProgress?.(render(line)));
-  for (const location of locations) {
-    const counted = await countLocation(
+  for (const place of places) {
+    const counted = await countPlace(
       observer,
-      location,
+      place,
       counter,
-      { query, endsAt, allowTrace: observer.decideTrace(location, allowTrace), onProgress, screen },
+      { query, endsAt, allowTrace: observer.decideTrace(place, allowTrace), onProgress, screen },
       signal,
       mask,
-    ).catch((error: unknown): CountedLocation => {
+    ).catch((error: unknown): CountedPlace => {
       // A system that has nothing to count does not end the count of a whole profile.
-      if (locations.length === 1 || !isFailure(error) || error.code !== "unsupported") throw error;
+      if (places.length === 1 || !isFailure(error) || error.code !== "unsupported") throw error;
       return { coverage: coverageOf(0, gap(formatReason(error))) };
     });
     coverage = addCoverage(coverage, screen?.screenCoverage(counted.coverage) ?? counted.coverage);

@@ -2,7 +2,7 @@ import type { ApiPage } from "../../api";
 import { explainDropped } from "../../connections/profile";
 import type { Address } from "../../core/address";
 import type { Observer } from "../observer";
-import { profileLocations } from "../search/profile-locations";
+import { profilePlaces } from "../search/profile-places";
 import type { Call } from "./call";
 
 /** Rejects an address for which invalid settings have left no connection, with their problem. */
@@ -21,7 +21,7 @@ export function addDroppedGaps<Result>(
 ): Result {
   const { profile, connection } = address;
   const dropped = connection ? [] : observer.profiles.dropped.filter((one) => one.profile === profile);
-  if (!dropped.length || profileLocations(observer, profile).named.length) return result;
+  if (!dropped.length || profilePlaces(observer, profile).named.length) return result;
   // Every operation that takes a profile has these members.
   const { coverage, why } = result as Pick<ApiPage, "coverage" | "why">;
   const reasons = dropped.map((one) => render(one.why));

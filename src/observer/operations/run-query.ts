@@ -8,11 +8,11 @@ import { globber, hasWildcard } from "../../core/matcher";
 import { type Text, text } from "../../core/text";
 import { compileFilter } from "../../features/search/filter";
 import { explainWildcards } from "../../features/search/wildcards";
-import { listLocations } from "../search/profile-locations";
+import { listPlaces } from "../search/profile-places";
 import { allowsRows, type Query } from "../search/query";
 import { explainEmptyRange } from "../search/ranges";
 import { findKey, findLevels, tryFind } from "../search/scope";
-import { type LocationStep, searchLocations } from "../search/search-locations";
+import { type PlaceStep, searchPlaces } from "../search/search-places";
 import {
   explainUnusedConditions,
   findSearchOffer,
@@ -57,15 +57,15 @@ export async function runQuery<Result extends ApiCompleteness>(
     item: node,
     isTable: hasRows && isTabular && allowsRows({ source, chain }),
   };
-  const locations = listLocations(observer, address);
-  const stores = locations.filter((location) => findLevels(observer, location) === "keys");
+  const places = listPlaces(observer, address);
+  const stores = places.filter((place) => findLevels(observer, place) === "keys");
   const byKey = stores.length ? readKeyAsPattern(literal) : undefined;
   const byText = readTextAsPattern(literal, stores.length > 0 && !node);
   if (first) return run((first.wasPattern && (byKey ?? byText)) || literal);
 
   const unused = [
     ...explainUnusedConditions(literal.conditions, Boolean(from ?? to)),
-    entries && !locations.some((location) => mayHaveEntries(observer, location, literal)) && NO_ENTRIES,
+    entries && !places.some((place) => mayHaveEntries(observer, place, literal)) && NO_ENTRIES,
     chain && findSearchOffer(observer, address)?.isDescriptive && NO_FORMAT,
   ];
   const pattern = byKey?.conditions.keyPattern;
@@ -139,14 +139,14 @@ function readTextAsPattern(query: Query, hasKeys: boolean): Query | undefined {
 /** Whether a key has exactly this name. It reads only names. */
 export async function hasKey(
   { observer, signal }: Pick<Call, "observer" | "signal">,
-  locations: readonly Address[],
+  places: readonly Address[],
   key: string,
 ): Promise<boolean> {
   const request = { filter: compileFilter({ key }), allowTrace: false };
-  const steps = locations.map(
-    (location): LocationStep =>
+  const steps = places.map(
+    (place): PlaceStep =>
       (limit, cursor) =>
-        observer.searchStep(location, { ...request, limit, cursor }, signal),
+        observer.searchStep(place, { ...request, limit, cursor }, signal),
   );
-  return (await searchLocations(steps, 1)).hits.length > 0;
+  return (await searchPlaces(steps, 1)).hits.length > 0;
 }

@@ -10,11 +10,11 @@ import { compileFilter } from "../../features/search/filter";
 import { isLocalAddress } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
 import { searchScreened } from "../masking/screen-search";
-import { listLocations } from "../search/profile-locations";
+import { listPlaces } from "../search/profile-places";
 import { isPattern, type Query } from "../search/query";
 import { buildRangeHint } from "../search/ranges";
 import { findLevels } from "../search/scope";
-import { type LocationStep, searchLocations } from "../search/search-locations";
+import { type PlaceStep, searchPlaces } from "../search/search-places";
 import { findSearchOffer, mayHaveEntries, NO_ENTRIES } from "../search/unused-options";
 import type { Call } from "./call";
 import { addHints, apiCoverage, apiOrigin } from "./completeness";
@@ -30,7 +30,7 @@ const PATTERN_MARK = "*";
 /** Lines of one step that prints. They need far less memory than the hits of a page. */
 const PRINTED_LINES = 5_000;
 
-/** Searches an address, or the default locations of a profile one after the other. */
+/** Searches an address, or the default places of a profile one after the other. */
 export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiSearch<Link>> {
   const wasPattern = input.cursor?.startsWith(PATTERN_MARK) ?? false;
   const cursor = wasPattern ? input.cursor?.slice(PATTERN_MARK.length) : input.cursor;
@@ -55,10 +55,10 @@ function explainHits<Link>(
   { order, entries }: SearchInput,
   hits: ApiSearch<Link>["hits"],
 ): readonly (Text | false | undefined)[] {
-  const locations = listLocations(observer, address);
+  const places = listPlaces(observer, address);
   const isOrdered =
     hits.every(({ entry, time }) => entry && time !== undefined) ||
-    locations.every((location) => findSearchOffer(observer, location)?.follows?.(location));
+    places.every((place) => findSearchOffer(observer, place)?.follows?.(place));
   return [
     order &&
       hits.length > 1 &&
@@ -67,7 +67,7 @@ function explainHits<Link>(
     // Which types the keys of a prefix have shows only in the hits.
     entries &&
       hits.length > 0 &&
-      locations.some((location) => mayHaveEntries(observer, location, query)) &&
+      places.some((place) => mayHaveEntries(observer, place, query)) &&
       !hits.some(({ entry, row }) => entry ?? row) &&
       NO_ENTRIES,
     findSearchOffer(observer, address)?.isRecord?.(address) &&
@@ -80,24 +80,23 @@ async function searchItems<Link>(
   { conditions, source }: Query,
   { limit, cursor, order, values, allowTrace: traceOption }: SearchInput,
 ): Promise<ApiSearch<Link>> {
-  const locations = listLocations(observer, address);
+  const places = listPlaces(observer, address);
   const request = { ...source, filter: compileFilter(conditions), order, values, screen };
   const contents = new Map<SearchHit, HitContent>();
   const exportHits = (hits: readonly SearchHit[]) => hits.map((hit) => exportHit(hit, contents.get(hit), frontEnd));
   const { lineOutput }: PrintingFrontEnd<Link> = frontEnd;
-  const hasRecords = locations.length === 1 && locations.every((location) => !findLevels(observer, location));
+  const hasRecords = places.length === 1 && places.every((place) => !findLevels(observer, place));
   const printer =
     lineOutput && cursor !== undefined && hasRecords && !mask && !hasConditions(conditions) && usesShortcuts()
       ? new (await import("./record-lines")).RecordLines(lineOutput, (at) => `${frontEnd.toLink(at)}`, !!values)
       : undefined;
-  const steps = locations.map((location): LocationStep => {
-    const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), location, conditions);
+  const steps = places.map((place): PlaceStep => {
+    const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), place, conditions);
     const filter = masked?.wrap(request.filter) ?? request.filter;
-    const allowTrace =
-      observer.decideTrace(location, traceOption) || (frontEnd.cursorAllowsTrace ? traceOption : false);
+    const allowTrace = observer.decideTrace(place, traceOption) || (frontEnd.cursorAllowsTrace ? traceOption : false);
     return async (left, after) => {
       const step = await observer.searchStep(
-        location,
+        place,
         { ...request, filter, allowTrace, printer, limit: printer ? PRINTED_LINES : left, cursor: after },
         signal,
       );
@@ -127,12 +126,10 @@ async function searchItems<Link>(
   const { maxSearchMs } = frontEnd;
   const result = await (screen
     ? searchScreened(screen, address, steps, { limit, cursor, maxSearchMs }, signal)
-    : searchLocations(steps, limit, cursor, maxSearchMs));
+    : searchPlaces(steps, limit, cursor, maxSearchMs));
   // A continued search does not know which fields its earlier calls have seen.
   const absent = cursor === undefined && request.filter.explainAbsentFields?.(result.hits.length > 0);
-  const hint = [absent, buildRangeHint(observer, locations, request)]
-    .flatMap((one) => (one ? render(one) : []))
-    .join(" ");
+  const hint = [absent, buildRangeHint(observer, places, request)].flatMap((one) => (one ? render(one) : [])).join(" ");
   return {
     hits: exportHits(result.hits),
     searched: result.searched.map((range) => apiSearched(range, render)),

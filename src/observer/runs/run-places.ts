@@ -29,9 +29,9 @@ export function readRunPlace(observer: Observer, entry: string): Address | Failu
   return new Failure({ code: "forbidden", what });
 }
 
-/** The failure of a location whose connection lacks consent. Reading it would open the dialog that asks for it. */
-export function checkConsent(observer: Observer, location: Address): Failure | undefined {
-  const connection = observer.connection(location);
+/** The failure of a place whose connection lacks consent. Reading it would open the dialog that asks for it. */
+export function checkConsent(observer: Observer, place: Address): Failure | undefined {
+  const connection = observer.connection(place);
   if (!connection || observer.consent.isAllowed(connection)) return undefined;
   const what = text("It was not marked, because you have not allowed it to connect.");
   return new Failure({ code: "forbidden", what, fix: text("Expand it in the sidebar to be asked.") });

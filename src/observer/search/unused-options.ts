@@ -37,12 +37,11 @@ export const NO_ENTRIES = text(
 
 export const NO_FORMAT = text("No messages are read, so the chosen format applies to nothing.");
 
-/** Whether the items at a location can be entries or rows. */
-export function mayHaveEntries(observer: Observer, location: Address, { item, isTable }: Query): boolean {
-  if (observer.disclosure(location)?.isEntry?.(location)) return false;
-  if (findSearchOffer(observer, location)?.hasEntries)
-    return !item?.readable || item.offers?.includes("entries") === true;
+/** Whether the items at a place can be entries or rows. */
+export function mayHaveEntries(observer: Observer, place: Address, { item, isTable }: Query): boolean {
+  if (observer.disclosure(place)?.isEntry?.(place)) return false;
+  if (findSearchOffer(observer, place)?.hasEntries) return !item?.readable || item.offers?.includes("entries") === true;
   // Of the systems with paths, those that have a disk usage have files.
-  const hasFiles = isLocalAddress(location) || findOffers(observer, location)?.diskUsage !== undefined;
+  const hasFiles = isLocalAddress(place) || findOffers(observer, place)?.diskUsage !== undefined;
   return hasFiles && (item ? isTable : true);
 }

@@ -7,7 +7,7 @@ import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./tree/target";
 
-const ON_TOPICS = { locations: ["kafka.topic"], lists: [] };
+const ON_TOPICS = { places: ["kafka.topic"], lists: [] };
 
 export const kafka: System = {
   id: "kafka",
@@ -62,11 +62,11 @@ export const kafka: System = {
       },
       menu: ["kafka.topics", "kafka.partition", "kafka.group"],
       shortcuts: [
-        { id: "browseMessages", title: text("Browse Messages…"), asksLocation: true, rows: ON_TOPICS },
+        { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true, rows: ON_TOPICS },
         {
           id: "tailTopic",
           title: text("Tail Topic…"),
-          asksLocation: true,
+          asksPlace: true,
           isLive: true,
           rows: { ...ON_TOPICS, icon: "pulse" },
         },

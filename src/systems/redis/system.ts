@@ -25,7 +25,7 @@ export const redis: System = {
     entries: {
       menu: [],
       onMarkedRows: true,
-      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksLocation: true }],
+      shortcuts: [{ id: "openKeyAsTable", title: text("Open Key as Table…"), asksPlace: true }],
     },
     lag: lagOffer,
     locks: lockRows,

@@ -4,7 +4,7 @@ import { CHECKPOINTS_FOLDER } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
-import { listMarkedLocations } from "../../observer/changes/locations";
+import { listMarkedPlaces } from "../../observer/changes/marked-places";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isCovered, listPlaces, refuseProduction } from "../../observer/checkpoints/checkpoint";
 import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
@@ -168,6 +168,6 @@ export class EditorCheckpoints {
   }
 
   private toPlaces(addresses: readonly Address[]): readonly Address[] {
-    return addresses.flatMap((address) => listMarkedLocations(this.host.services.observer, address));
+    return addresses.flatMap((address) => listMarkedPlaces(this.host.services.observer, address));
   }
 }

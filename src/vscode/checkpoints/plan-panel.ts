@@ -111,14 +111,14 @@ export class PlanPanel implements PanelKind<ShownPlan> {
     const chosen = new Set(rows.map(toGroupId));
     const json = listGroups(planned)
       .filter(({ id }) => chosen.has(id))
-      .flatMap(({ group, location, differences }) =>
+      .flatMap(({ group, place, differences }) =>
         differences.flatMap(({ action, items, count: total }) =>
           [...items.map(({ name }) => ({ name, count: 1 })), { name: "…", count: total - items.length }]
             .filter((item) => item.count > 0)
-            .map((item) => ({ location, group: group.name, ...item, action, leftOut: group.isLeftOut })),
+            .map((item) => ({ place, group: group.name, ...item, action, leftOut: group.isLeftOut })),
         ),
       );
-    const header = ["location", "group", "name", "count", "action", "leftOut"] as const;
+    const header = ["place", "group", "name", "count", "action", "leftOut"] as const;
     return { header, lines: json.map((one) => header.map((field) => `${one[field]}`)), json };
   }
 
@@ -150,12 +150,12 @@ function buildOverview({ planned, warnings }: ShownPlan, groups: readonly PlanGr
       tone: TONES[level],
       actions: [],
     })),
-    totals: groups.slice(0, MAX_TOTALS).map(({ id, group, location, differences }) => ({
+    totals: groups.slice(0, MAX_TOTALS).map(({ id, group, place, differences }) => ({
       facet: "group",
       value: id,
-      label: write.say(names.get(group.name) === 1 ? nameGroup(group) : text("{0} › {1}", location, nameGroup(group))),
+      label: write.say(names.get(group.name) === 1 ? nameGroup(group) : text("{0} › {1}", place, nameGroup(group))),
       counts: write.say(count(sumCounts(differences))),
-      title: location,
+      title: place,
       ...(group.isLeftOut && { tone: "muted" }),
     })),
     ...(more > 0 && { moreTotals: write.say(text("and {0} more", count(more))) }),

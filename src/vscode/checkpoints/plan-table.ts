@@ -27,7 +27,7 @@ export interface PlanGroup {
   /** The same in every plan of a restore. */
   readonly id: string;
   readonly group: RestoreGroup;
-  readonly location: string;
+  readonly place: string;
   /** The most destructive first. */
   readonly differences: readonly LocatedDifference[];
 }
@@ -38,8 +38,8 @@ const rank = ({ action }: LocatedDifference): number => RESTORE_ACTIONS.indexOf(
 export function listGroups(planned: PlannedRestore): readonly PlanGroup[] {
   const sorted = listDifferences(planned).toSorted((one, other) => rank(one) - rank(other) || other.count - one.count);
   return [...groupBy(sorted, ({ group }) => group)].map(([group, differences]) => {
-    const location = differences[0]?.location ?? "";
-    return { id: JSON.stringify([location, group.name, group.isExcluded]), group, location, differences };
+    const place = differences[0]?.place ?? "";
+    return { id: JSON.stringify([place, group.name, group.isExcluded]), group, place, differences };
   });
 }
 
@@ -48,7 +48,7 @@ export function buildRows(groups: readonly PlanGroup[], { filter, facets }: Choi
   const matches = matcher(filter);
   return groups.flatMap((one) => {
     if (only !== undefined && one.id !== only) return [];
-    const isWhole = !filter.trim() || matches(one.group.name) || matches(one.location);
+    const isWhole = !filter.trim() || matches(one.group.name) || matches(one.place);
     const items = one.differences.flatMap((difference) =>
       isWhole
         ? buildItemRows(one, difference, only === undefined ? FIRST_ITEMS : difference.count, write)
@@ -63,7 +63,7 @@ function selectItems(difference: LocatedDifference, matches: (name: string) => b
   return { ...difference, items, count: items.length };
 }
 
-function buildGroupRow({ id, group, location, differences }: PlanGroup, write: TableWriter): Row {
+function buildGroupRow({ id, group, place, differences }: PlanGroup, write: TableWriter): Row {
   const counts = [...groupBy(differences, ({ action }) => action)].map(([action, own]) =>
     write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))),
   );
@@ -72,7 +72,7 @@ function buildGroupRow({ id, group, location, differences }: PlanGroup, write: T
   return {
     id,
     cells: {
-      name: { ...write.cell(nameGroup(group), { tone }), suffix: `· ${location}` },
+      name: { ...write.cell(nameGroup(group), { tone }), suffix: `· ${place}` },
       action: group.isLeftOut
         ? write.cell(LEFT_OUT.word, { tone, title: counts.join(" · ") })
         : { text: counts.join(" · "), title: counts.join(" · ") },

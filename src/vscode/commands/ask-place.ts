@@ -4,7 +4,7 @@ import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
 import { pickConnection } from "./command";
-import { askLocation } from "./go-to";
+import { askInConnection } from "./go-to";
 
 /**
  * Asks for a connection, and then for something in it.
@@ -18,5 +18,5 @@ export async function askPlace(
   const list = () => observer.connections().filter(({ system }) => systems?.includes(system) ?? true);
   const none = l10n.t("No profile has a connection that supports this command yet.");
   const connection = await pickConnection(list, { title: localize(title), none });
-  return connection && askLocation(observer, connection, title);
+  return connection && askInConnection(observer, connection, title);
 }

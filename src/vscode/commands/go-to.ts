@@ -45,7 +45,7 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
 }
 
 /** Asks for something below a connection, in the first way that its system has. */
-export async function askLocation(
+export async function askInConnection(
   observer: Observer,
   connection: Address,
   command: Text,
@@ -98,7 +98,7 @@ export async function show(view: ClusterView, address: Address): Promise<Row> {
 /** milliseconds without a key until suggestions are asked for */
 const PAUSE = 150;
 
-interface LocationItem extends QuickPickItem {
+interface PlaceItem extends QuickPickItem {
   readonly address?: Address;
 }
 
@@ -113,13 +113,13 @@ export function askAddress(
   title: string,
   value = "",
 ): Promise<Address | undefined> {
-  const box = window.createQuickPick<LocationItem>();
+  const box = window.createQuickPick<PlaceItem>();
   let asking = new AbortController();
   let timer: NodeJS.Timeout | undefined;
   /** the items for the current text: Enter may be pressed before the list has been updated */
-  let suggested: readonly LocationItem[] = [];
+  let suggested: readonly PlaceItem[] = [];
 
-  const typedItem = (problem?: string): LocationItem | undefined => {
+  const typedItem = (problem?: string): PlaceItem | undefined => {
     if (!box.value) return undefined;
     const parsed = way.parse(box.value, top, observer.connection(top)?.values);
     const item = { label: escapeMarkup(box.value), alwaysShow: true };

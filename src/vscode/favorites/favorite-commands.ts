@@ -15,7 +15,7 @@ import type { FeatureLoader } from "../panels/feature-loader";
 import type { Services } from "../services";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import type { Favorites } from "./favorites";
-import { formatLocation } from "./favorites-view";
+import { formatPlace } from "./favorites-view";
 
 interface FavoriteHost {
   readonly services: Services;
@@ -46,7 +46,7 @@ export function favoriteCommands(host: FavoriteHost): Record<string, Command> {
     goToFavorite: async () => {
       const items = favorites.all.map((favorite) => ({
         label: `$(${favorite.icon}) ${escapeMarkup(shown(favorite.label))}`,
-        description: escapeMarkup(formatLocation(favorite, services.profiles)),
+        description: escapeMarkup(formatPlace(favorite, services.profiles)),
         favorite,
       }));
       const none = l10n.t("There are no favorites yet. Use “Add to Favorites” on a row or a search.");

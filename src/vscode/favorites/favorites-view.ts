@@ -45,7 +45,7 @@ export class FavoritesView implements TreeDataProvider<StoredFavorite>, Disposab
 
   getTreeItem(favorite: StoredFavorite): TreeItem {
     const item = new TreeItem(shown(favorite.label));
-    item.description = formatLocation(favorite, this.profiles);
+    item.description = formatPlace(favorite, this.profiles);
     item.iconPath = new ThemeIcon(favorite.icon);
     item.tooltip = favorite.address;
     item.command = { command: `${SECTION}.openFavorite`, title: l10n.t("Open"), arguments: [favorite] };
@@ -58,7 +58,7 @@ export class FavoritesView implements TreeDataProvider<StoredFavorite>, Disposab
 }
 
 /** "staging › redis" */
-export function formatLocation({ address }: StoredFavorite, profiles: Profiles): string {
+export function formatPlace({ address }: StoredFavorite, profiles: Profiles): string {
   const { profile = "", connection = "" } = parseAddress(address) ?? {};
   const name = profiles.byId(profile)?.name;
   if (name === undefined) return l10n.t("no profile “{0}” in this window", shown(profile));

@@ -8,7 +8,7 @@ import type { Observer } from "../../observer/observer";
 import { localize, localizeAll } from "../localize";
 import { toAbortSignal } from "../notifications";
 import { SECTION } from "../settings";
-import { describeLocation } from "./open-name";
+import { describePlace } from "./open-name";
 import { findLiteralAt } from "./selection";
 
 /** How long a hover waits for an open session before it shows what was seen earlier. */
@@ -42,7 +42,7 @@ function formatName(observer: Observer, name: RecalledName): string {
   );
   const title = escapeMarkdown(l10n.t("Open in Cluster Observer"));
   return [
-    `**${escapeMarkdown(name.text)}** · ${escapeMarkdown(describeLocation(observer, name))}`,
+    `**${escapeMarkdown(name.text)}** · ${escapeMarkdown(describePlace(observer, name))}`,
     ...[facts, seen].flatMap((line) => (line ? escapeMarkdown(line) : [])),
     `[${title}](command:${OPEN}?${encodeURIComponent(json)} "${title}")`,
   ].join("  \n");

@@ -17,12 +17,12 @@ import type { Show } from "./links";
 import { getNameAtCursor } from "./selection";
 
 /** "key in local › redis › db2" */
-export function describeLocation(observer: Observer, { address, role }: CodeName): string {
+export function describePlace(observer: Observer, { address, role }: CodeName): string {
   const connection = observer.connection(address);
   const hasScope = connection && observer.codeNames(connection)?.scopeKind;
   const scope = hasScope ? [shownPath(labelPath(connection, address.path.slice(0, 1)))] : [];
-  const location = [connection?.profile.name ?? address.profile, address.connection, ...scope].join(" › ");
-  return l10n.t("{0} in {1}", localize(role), location);
+  const place = [connection?.profile.name ?? address.profile, address.connection, ...scope].join(" › ");
+  return l10n.t("{0} in {1}", localize(role), place);
 }
 
 /** @param target the address in a hover's link; anything else: opens the name at the cursor */
@@ -72,7 +72,7 @@ async function findInProfile(observer: Observer, id: string, written: WrittenNam
   if (found.length) {
     const items = found.map((one) => ({
       label: escapeMarkup(shown(one.text)),
-      description: escapeMarkup(describeLocation(observer, one)),
+      description: escapeMarkup(describePlace(observer, one)),
       address: one.address,
     }));
     return (await pickOne(items, { title: l10n.t("Open in Cluster Observer") }))?.address;

@@ -37,10 +37,10 @@ export class ClusterUriHandler implements UriHandler {
       const wanted = new URLSearchParams(query).get("search") ?? undefined;
       const part = wanted === undefined ? query : "";
       const address = addressFromUriParts({ scheme: SCHEME, authority, path: `/${rest.join("/")}`, query: part });
-      if (!address || !observer.connection(address)) throw noSuchLocation(path);
+      if (!address || !observer.connection(address)) throw noSuchPlace(path);
       const question = l10n.t("Open this link in Cluster Observer? Opening it does not change any data.");
-      const location = shown([formatAddress(address), wanted].filter(Boolean).join("\n"));
-      if (!(await confirm(question, location, l10n.t("Open")))) return;
+      const place = shown([formatAddress(address), wanted].filter(Boolean).join("\n"));
+      if (!(await confirm(question, place, l10n.t("Open")))) return;
       if (wanted === undefined) await this.show(address);
       else await this.search(address, wanted);
     } catch (error) {
@@ -49,7 +49,7 @@ export class ClusterUriHandler implements UriHandler {
   }
 }
 
-const noSuchLocation = (path: string): Failure =>
+const noSuchPlace = (path: string): Failure =>
   new Failure({
     code: "notFound",
     what: text("The link points to a profile or connection that you do not have: {0}", shown(path)),

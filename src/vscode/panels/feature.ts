@@ -18,7 +18,7 @@ import {
   type Target,
   type WatchWords,
 } from "../commands/command";
-import { askLocation } from "../commands/go-to";
+import { askInConnection } from "../commands/go-to";
 import { addressOfUri, PRESERVE_FOCUS } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
@@ -28,8 +28,8 @@ import { addressOfRow, type Row } from "../tree/rows";
 import type { FeatureContext } from "./context";
 import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-overlay";
 import type { InitialChoices, PanelKind } from "./kind";
-import { promptLocation } from "./location-prompt";
 import { Panels } from "./panels";
+import { promptPlace } from "./place-prompt";
 import { type Watch, Watches, type WatchKind, type WatchMessage } from "./watches";
 
 type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh">;
@@ -84,17 +84,14 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
     const usesRow = showRow === show && !system.offers?.[id]?.onMarkedRows;
     context.addCommands({ [command]: open(usesRow ? options.wanted : undefined, system.id) });
   }
-  for (const { id: command, system, title, asksLocation, isLive, path, prompt, rows } of listShortcuts(
-    feature,
-    systems,
-  )) {
+  for (const { id: command, system, title, asksPlace, isLive, path, prompt, rows } of listShortcuts(feature, systems)) {
     const locate = async (target?: Target) => {
       const clicked = rows && addressOfTarget(target);
-      if (clicked && target?.type === "node" && rows.locations.includes(target.node.kind)) return clicked;
+      if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
-      if (connection && prompt) return promptLocation(title, prompt, connection);
+      if (connection && prompt) return promptPlace(title, prompt, connection);
       if (connection && path) return { ...connection, path };
-      return connection && asksLocation ? askLocation(observer, connection, title) : connection;
+      return connection && asksPlace ? askInConnection(observer, connection, title) : connection;
     };
     const run = async (target?: Target) => {
       const address = await locate(target);

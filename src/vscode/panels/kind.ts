@@ -58,7 +58,7 @@ export interface PanelKind<S> {
   /** Runs one of `allActions` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
   /** Asks which places to search. undefined: nothing has changed */
-  chooseLocations?(connection: Address, locations: readonly string[]): Promise<readonly string[] | undefined>;
+  choosePlaces?(connection: Address, places: readonly string[]): Promise<readonly string[] | undefined>;
   /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
   onDidChange?(listener: () => void): () => void;
 }
@@ -75,7 +75,7 @@ export interface PanelSubscription<S> extends Subscription<S> {
    * Continues in a place where enough was found, or where something was left out.
    * @param isAlways true: also allows the traces of its connection for good
    */
-  more?(location: string, isAlways?: boolean): void;
+  more?(place: string, isAlways?: boolean): void;
 }
 
 export interface FrameParts extends Omit<Frame, "title" | "intervals" | "words" | "locale"> {

@@ -88,7 +88,7 @@ const message = v.variant("type", [
   v.object({ type: v.literal("choices"), choices }),
   v.object({ type: v.literal("inSight"), rows: strings }),
   v.object({ type: v.picklist(["now", "places"]) }),
-  v.object({ type: v.literal("more"), location: string, isAlways: v.optional(v.boolean()) }),
+  v.object({ type: v.literal("more"), place: string, isAlways: v.optional(v.boolean()) }),
   v.object({
     type: v.literal("search"),
     query: compactObject({ ...searchFields, from: lenient(position), to: lenient(position) }),

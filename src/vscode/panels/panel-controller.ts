@@ -129,10 +129,10 @@ export class PanelController<S> {
         this.isReopened = false;
         break;
       case "more":
-        this.subscription?.more?.(message.location, message.isAlways);
+        this.subscription?.more?.(message.place, message.isAlways);
         break;
       case "places":
-        this.chooseLocations();
+        this.choosePlaces();
         break;
       case "action":
         this.act(message.action, message.row);
@@ -231,11 +231,11 @@ export class PanelController<S> {
     this.host.attempt(async () => this.host.deliver(records instanceof Promise ? await records : records, to, format));
   }
 
-  private chooseLocations(): void {
+  private choosePlaces(): void {
     const { search } = this.choices;
     this.host.attempt(async () => {
-      const locations = search && (await this.kind.chooseLocations?.(this.connection, search.places));
-      if (locations) this.show({ search: { ...search, places: locations } });
+      const places = search && (await this.kind.choosePlaces?.(this.connection, search.places));
+      if (places) this.show({ search: { ...search, places: places } });
     });
   }
 

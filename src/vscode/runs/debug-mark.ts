@@ -38,7 +38,7 @@ export async function markForLaunch(
   const mark = await editorMark.markNow(places, {
     timeLimit,
     timeSpent: getSpent(),
-    refuse: (location) => checkConsent(services.observer, location),
+    refuse: (place) => checkConsent(services.observer, place),
     isSilent: true,
     isFromSetting: true,
     getRunName,

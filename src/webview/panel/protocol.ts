@@ -423,7 +423,7 @@ export type Position =
 
 /** How far a search has come. */
 export interface SearchView {
-  readonly locations: readonly SearchedLocation[];
+  readonly places: readonly SearchedPlace[];
   /** "1.2 million records and 300 MB per second", while it reads */
   readonly speed?: string;
   /** "12 hidden by your rules" */
@@ -447,7 +447,7 @@ export interface SearchView {
 }
 
 /** How far one of the places was searched. */
-export interface SearchedLocation {
+export interface SearchedPlace {
   /** its address */
   readonly id: string;
   readonly label: string;
@@ -488,7 +488,7 @@ export interface Frame {
   readonly withoutLive?: boolean;
   /** true: something that is searched cannot be counted */
   readonly withoutCount?: boolean;
-  /** Present for a profiler, which has one location and counts while it is live. `by`: the fields of its summary. */
+  /** Present for a profiler, which has one place and counts while it is live. `by`: the fields of its summary. */
   readonly profiler?: { readonly summary: string; readonly by: readonly string[] };
   /** true: the host finds the rows for the text of the filter, and the webview shows all that it gets */
   readonly finds?: boolean;
@@ -603,7 +603,7 @@ export type FromPanel =
    */
   | { readonly type: "search"; readonly query: Query; readonly isRestored: boolean }
   /** the search of a place has found enough or was paused, and goes on */
-  | { readonly type: "more"; readonly location: string; readonly isAlways?: boolean }
+  | { readonly type: "more"; readonly place: string; readonly isAlways?: boolean }
   /** asks which places to search */
   | { readonly type: "places" }
   | { readonly type: "action"; readonly action: string; readonly row: string }

@@ -226,7 +226,7 @@ describe("the changes since a mark", () => {
     assert.deepEqual((await list(allowed.id)).rows, ["changed a/same", "changed a/longer"]);
   });
 
-  it("cover a profile's search locations once, and say if one never existed", async () => {
+  it("cover a profile's search places once, and say if one never existed", async () => {
     const [a, b] = [new Store().set({ "in/x": "1", out: "1" }), new Store().set({ x: "1" })];
     const { api, list } = observe({ a, b }, ["a/in/x", "a/in", "a/in", "a/typo"]);
     const { id } = await api.mark("cluster://p");

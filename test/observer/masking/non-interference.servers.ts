@@ -41,7 +41,7 @@ const redisAt = (key: string) => `redis/0/TWIN:${key}`;
 const fileAt = (name: string) => `hdfs/masking-TWIN/${name}`;
 const TOPIC = "kafka/topics/masking-TWIN";
 const VALUES = [...REDIS_KEYS.map(redisAt), ...FILES.map(fileAt), ...[0, 1, 2, 3, 4].map((at) => `${TOPIC}/0/${at}`)];
-const LOCATIONS = [redisAt("/"), TOPIC, "hdfs/masking-TWIN", ...FILES.slice(0, 4).map(fileAt)];
+const PLACES = [redisAt("/"), TOPIC, "hdfs/masking-TWIN", ...FILES.slice(0, 4).map(fileAt)];
 
 const WORDS = [...Object.values(SECRETS).flat(), "CANARY", "paid", "Ann", "masked", "41", '"card":4'];
 const FIELDS =
@@ -164,7 +164,7 @@ describe("masking for agents", () => {
         () => ({ key: JSON.stringify({ id: 0, card: pick(WORDS) }) }),
       ])();
     for (let round = 0; round < 56; round++) {
-      const path = LOCATIONS[round % LOCATIONS.length] ?? "";
+      const path = PLACES[round % PLACES.length] ?? "";
       const name = random(2) ? "search" : "count";
       const options = { ...drawQuery(), by: [pick(FIELDS)], measure: random(3) ? undefined : pick(FIELDS) };
       const [one, other] = await runTwins(name, path, options);
@@ -173,8 +173,8 @@ describe("masking for agents", () => {
   });
 
   it("still finds and counts the other fields, and never a masked value", async () => {
-    for (const location of LOCATIONS) {
-      const path = location.replace("TWIN", "twin1");
+    for (const place of PLACES) {
+      const path = place.replace("TWIN", "twin1");
       assert.notEqual((await run("search", path, { text: "paid" })).hits.length, 0, path);
       assert.deepEqual((await run("search", path, { text: "CANARY" })).hits, [], path);
       assert.notEqual((await run("search", path, { text: "CANARY" }, false)).hits.length, 0, path);

@@ -37,8 +37,8 @@ describe("what a launch may mark", () => {
     const place = readRunPlace(observer, entry);
     return isFailure(place) ? place.code : formatAddress(place);
   };
-  const listGaps = async (location: Address, options: Partial<MarkOptions>) => {
-    const mark = await takeMark(observer, [location], { allowTrace: () => false, timeLimit: 3_000, ...options }, NEVER);
+  const listGaps = async (place: Address, options: Partial<MarkOptions>) => {
+    const mark = await takeMark(observer, [place], { allowTrace: () => false, timeLimit: 3_000, ...options }, NEVER);
     return mark.coverage.gaps.map(({ why }) => render(why, english())).join();
   };
 
@@ -54,7 +54,7 @@ describe("what a launch may mark", () => {
   });
 
   it("has a gap for a connection without consent, which is neither opened nor asked about", async () => {
-    const gaps = await listGaps(root("cloned", "redis"), { refuse: (location) => checkConsent(observer, location) });
+    const gaps = await listGaps(root("cloned", "redis"), { refuse: (place) => checkConsent(observer, place) });
     assert.match(gaps, /you have not allowed it to connect/);
     assert.deepEqual(calls, []);
     assert.equal(checkConsent(observer, root("my-shop", "redis")), undefined);

@@ -17,7 +17,7 @@ import { createReport } from "../../features/changes/sample-report";
 import { eventually } from "../../support/eventually";
 
 const REDIS = root("local", "redis");
-const MARK: NonNullable<ShownState["mark"]> = { takenAt: 0, locations: [REDIS], coverage: coverageOf(0) };
+const MARK: NonNullable<ShownState["mark"]> = { takenAt: 0, places: [REDIS], coverage: coverageOf(0) };
 
 /** @param before and `after`: JSON; null: the value was not kept */
 function createChange(key: string, before?: string | null, after?: string | null, more: Partial<Change> = {}): Change {

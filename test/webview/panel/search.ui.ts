@@ -9,7 +9,7 @@ import { choices, frame, groupRow, rowsMessage } from "./example";
 
 const FROM = Date.UTC(2026, 11, 23, 12);
 const search: SearchView = {
-  locations: [
+  places: [
     {
       id: "cluster://shop/kafka/topics/orders",
       label: "kafka › topics/orders",
@@ -106,7 +106,7 @@ describe("the search of a panel", () => {
       [FROM + 120_000, FROM + 240_000],
     );
     await button(/^Load More/).click();
-    assert.equal((await panel.said("more")).location, "cluster://shop/kafka/topics/orders");
+    assert.equal((await panel.said("more")).place, "cluster://shop/kafka/topics/orders");
   });
 
   it("does not draw a time that was not searched as one without records", async () => {
@@ -115,12 +115,12 @@ describe("the search of a panel", () => {
     await panel.page.getByText("Shaded times may have more matches").waitFor();
   });
 
-  it("has one status line, and lists unasked only the locations that have stopped early", async () => {
+  it("has one status line, and lists unasked only the places that have stopped early", async () => {
     await open();
     const listed = () => panel.page.locator(".search-progress strong").allInnerTexts();
     assert.deepEqual(await listed(), ["kafka › topics/orders"]);
     assert.equal(await panel.page.locator("footer").count(), 0);
-    await button("Fully searched 0 of 2 locations").click();
+    await button("Fully searched 0 of 2 places").click();
     await panel.page.getByText("Searched 119 names").waitFor();
     assert.deepEqual(await panel.page.locator("header li strong").allInnerTexts(), [
       "kafka › topics/orders",
@@ -130,16 +130,16 @@ describe("the search of a panel", () => {
 
   it("leaves the table in place when notices arrive, and has one button for the values of all databases", async () => {
     await open({ width: 560 });
-    const locations = ["0", "1", "2"].map(
+    const places = ["0", "1", "2"].map(
       (id) => ({ id, label: id, text: "", state: "searching", canContinue: false }) as const,
     );
     const top = async () => (await panel.page.locator(".list").boundingBox())?.y;
-    await panel.receive(rowsMessage([], { search: { fields: [], locations } }));
+    await panel.receive(rowsMessage([], { search: { fields: [], places } }));
     const before = await top();
-    const asking = locations.map((one) => ({ ...one, state: "paused", canContinue: true, traceAt: "redis" }) as const);
+    const asking = places.map((one) => ({ ...one, state: "paused", canContinue: true, traceAt: "redis" }) as const);
     await panel.receive(
       rowsMessage([groupRow(0)], {
-        search: { ...search, hidden: undefined, locations: asking },
+        search: { ...search, hidden: undefined, places: asking },
         missing: [{ text: "Denied." }],
       }),
     );

@@ -7,14 +7,14 @@ import type { Copy } from "../copy";
 import type { FileChange } from "../file-change";
 import { ABSENT } from "./packed-table";
 
-export interface ItemLocation extends Pick<ItemSource, "nameItem" | "describeChange"> {
+export interface ItemPlace extends Pick<ItemSource, "nameItem" | "describeChange"> {
   readonly address: Address;
   readonly isSameFile?: FileSource["isSameFile"];
 }
 
 /** What the changes of one comparison share. */
 export interface ComparedCopies extends ScanTimes {
-  readonly location: ItemLocation;
+  readonly place: ItemPlace;
   readonly marked: Copy;
   /** The items that were added or changed. */
   readonly written: Copy;
@@ -22,11 +22,7 @@ export interface ComparedCopies extends ScanTimes {
   endedAt: number;
 }
 
-export const readAddress = (
-  { address: { profile, connection } }: ItemLocation,
-  copy: Copy,
-  index: number,
-): Address => ({
+export const readAddress = ({ address: { profile, connection } }: ItemPlace, copy: Copy, index: number): Address => ({
   profile,
   connection,
   path: copy.readPath(index),
@@ -43,14 +39,14 @@ export class ItemChange implements FileChange {
   ) {}
 
   get address(): Address {
-    const { location, marked, written } = this.copies;
+    const { place, marked, written } = this.copies;
     return this.writtenIndex === ABSENT
-      ? readAddress(location, marked, this.markedIndex)
-      : readAddress(location, written, this.writtenIndex);
+      ? readAddress(place, marked, this.markedIndex)
+      : readAddress(place, written, this.writtenIndex);
   }
 
   get name(): ItemName {
-    return this.copies.location.nameItem(this.address);
+    return this.copies.place.nameItem(this.address);
   }
 
   get kind(): ChangeKind {
@@ -69,7 +65,7 @@ export class ItemChange implements FileChange {
     if (this.isExpired) return EXPIRED;
     const { before, after, copies } = this;
     return (
-      copies.location.describeChange?.(before, after) ?? (before && after && compareStates(before, after, copies)?.note)
+      copies.place.describeChange?.(before, after) ?? (before && after && compareStates(before, after, copies)?.note)
     );
   }
 
@@ -79,6 +75,6 @@ export class ItemChange implements FileChange {
 
   get isReplaced(): true | undefined {
     const { before, after, copies } = this;
-    return (before && after?.type === "file" && !copies.location.isSameFile?.(before, after)) || undefined;
+    return (before && after?.type === "file" && !copies.place.isSameFile?.(before, after)) || undefined;
   }
 }

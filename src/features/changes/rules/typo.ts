@@ -12,7 +12,7 @@ const WORDS: ReadonlySet<string> = new Set(
   delete deletion deliver deploy detail detect device draft driver email entity entry error event expert expire
   expiry export failure feature feed field file filter flag float flow folder follow followee follower food form
   format from grant graph group guest health host image import index input insert internal interval invite invoice
-  item label lead leader lease ledger like line link list load local locale location lock log login logon
+  item label lead leader lease ledger like line link list load local locale place lock log login logon
   logout market match media member merge message meter metric modal mode model module monitor mount node note notice
   notify offer older order other output owner package packet page paint panel parent parse part partner party patch
   patent path patient pause payload payment payout peak pick place plan plane plant play player point policy poll

@@ -24,13 +24,13 @@ export const lockLeft: Check = {
 /** Reads the lock source directly, so that the Lock Status panel neither follows these locks nor scans again. */
 async function watchLocks(
   observer: Observer,
-  location: Address,
+  place: Address,
   { changes, isPaused, signal }: CheckedComparison,
 ): Promise<CheckResult> {
   if (isPaused) return NOT_APPLIED;
   const { locks } = await observer.monitors();
-  if (!locks.offer(location)) return NOT_APPLIED;
-  const source = await locks.run(location, signal, async (own) => own).catch(orFailure(signal));
+  if (!locks.offer(place)) return NOT_APPLIED;
+  const source = await locks.run(place, signal, async (own) => own).catch(orFailure(signal));
   if (hasCode(source, "unsupported")) return NOT_APPLIED;
   if (isFailure(source)) throw source;
   // The profile may keep its locks on other servers than the marked one.
@@ -53,9 +53,7 @@ async function watchLocks(
     if (lock) watch.add(change, lock);
   }
   for (watch.start(); !watch.isDone; ) {
-    const { masters } = await locks.run(location, signal, (own, inner) =>
-      own.sample({ locks: watch.listReads() }, inner),
-    );
+    const { masters } = await locks.run(place, signal, (own, inner) => own.sample({ locks: watch.listReads() }, inner));
     const sample = masters[master];
     if (!sample) break;
     watch.take(sample);

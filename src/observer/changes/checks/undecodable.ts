@@ -29,8 +29,8 @@ import {
 import { MAX_NEIGHBORS } from "../../../systems/kit/usual-format";
 import type { Observer } from "../../observer";
 import type { Check, CheckResult, Recheck } from "../checks";
-import type { LocationMark } from "../location-mark";
 import { LogMark } from "../log-mark";
+import type { PlaceMark } from "../place-mark";
 import { JSON_FORMAT, recognizeQuickly, toValueFormat } from "./value-format";
 
 /** Number of topics whose last records before the mark are read. */
@@ -56,7 +56,7 @@ const results = new WeakMap<readonly Change[], Promise<CheckResult>>();
 /** Runs once for each comparison. The rules for fields ask too, so that they report no value a second time. */
 export const checkFormats = (
   observer: Observer,
-  mark: LocationMark,
+  mark: PlaceMark,
   changes: readonly Change[],
   signal: AbortSignal,
 ): Promise<CheckResult> =>
@@ -68,7 +68,7 @@ export const stillHasFormat: Recheck = async ({ symptom }, { observer, mark, ite
   return (await createCheck(observer, mark, signal)).hasCause(items, symptom.format);
 };
 
-async function createCheck(observer: Observer, mark: LocationMark, signal: AbortSignal): Promise<FormatCheck> {
+async function createCheck(observer: Observer, mark: PlaceMark, signal: AbortSignal): Promise<FormatCheck> {
   const decoder = (await observer.decoder(mark.address, signal)) ?? observer.createDecoder(mark.address.profile);
   return new FormatCheck(observer, mark, decoder, signal);
 }
@@ -94,7 +94,7 @@ class FormatCheck {
 
   constructor(
     private readonly observer: Observer,
-    private readonly mark: LocationMark,
+    private readonly mark: PlaceMark,
     private readonly decoder: ValueDecoder,
     private readonly signal: AbortSignal,
   ) {}

@@ -4,7 +4,7 @@ import type { SearchedRange } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { english, render } from "../../../core/text";
 
-/** max skipped locations that are listed by name; all are counted */
+/** max skipped places that are listed by name; all are counted */
 const MAX_LISTED = 100;
 /** gaps that are collected before they are merged */
 const MAX_UNMERGED = 1_000;
@@ -14,7 +14,7 @@ export type Pass = "names" | "contents";
 /** Collects the gaps of a search: folders and contents that could not be read or evaluated. */
 export class Skipped {
   private all: Gap[] = [];
-  private readonly locations = new Map<string, SearchedRange>();
+  private readonly places = new Map<string, SearchedRange>();
   /** the pass that reported a gap, by folder and reason */
   private readonly listings = new Map<string, Pass>();
 
@@ -25,7 +25,7 @@ export class Skipped {
   }
 
   get ranges(): readonly SearchedRange[] {
-    return [...this.locations.values()];
+    return [...this.places.values()];
   }
 
   /** Adds the gaps of a listing. Each folder is listed in both passes, but its gaps count once. */
@@ -47,7 +47,7 @@ export class Skipped {
   private add(address: Address, skipped: Gap): void {
     if (this.all.push(skipped) > MAX_UNMERGED) this.all = [...mergeGaps(this.all)];
     const what = shownPath(address.path);
-    if (this.locations.has(what) || this.locations.size >= MAX_LISTED) return;
-    this.locations.set(what, { what, address, from: 0n, to: 0n, problem: skipped.why });
+    if (this.places.has(what) || this.places.size >= MAX_LISTED) return;
+    this.places.set(what, { what, address, from: 0n, to: 0n, problem: skipped.why });
   }
 }

@@ -49,7 +49,7 @@ export const listenShortcut: Shortcut = {
   id: "listenToChannel",
   title: text("Listen to Channel as a Subscriber…"),
   isLive: true,
-  rows: { locations: ["redis.channel"], lists: ["redis.channels"], icon: "broadcast" },
+  rows: { places: ["redis.channel"], lists: ["redis.channels"], icon: "broadcast" },
   prompt: {
     help: text("A channel or pattern, such as orders.*. Publishers will count you as a subscriber."),
     choices(typed, connection) {

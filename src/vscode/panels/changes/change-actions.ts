@@ -8,7 +8,7 @@ import { escapeMarkup } from "../../escape-markup";
 import { copy } from "../../notifications";
 import type { FeatureHost } from "../context";
 import type { SideDocument } from "./change-details";
-import { formatLocation, formatName } from "./change-texts";
+import { formatName, formatScope } from "./change-texts";
 
 /** Where a document opens, so that the panel stays visible. */
 function besidePanel(): TextDocumentShowOptions {
@@ -26,7 +26,7 @@ export async function showDocuments(
 ): Promise<void> {
   const name = clip(formatName(change), 200);
   const add = ({ content, isJson }: SideDocument, side: string) =>
-    reports.add(`${name} (${side}, ${formatLocation(change)}).${isJson ? "jsonc" : "txt"}`, content);
+    reports.add(`${name} (${side}, ${formatScope(change)}).${isJson ? "jsonc" : "txt"}`, content);
   const [left, right] = [before && add(before, l10n.t("Before")), after && add(after, l10n.t("After"))];
   const options = besidePanel();
   const title = escapeMarkup(l10n.t("{0} (Before ↔ After)", name));

@@ -17,8 +17,8 @@ import {
   describeHint,
   formatExpiry,
   formatGroupName,
-  formatLocation,
   formatName,
+  formatScope,
   hasNewExpiry,
   KINDS,
   spellCounts,
@@ -58,7 +58,7 @@ export function buildChangeDetails(change: Change, parts: ChangeParts, write: Ta
       : (after ?? before);
   };
   const facts = write.facts("facts", [
-    [text("Kind"), text("{0} · {1}", KINDS[getListedKind(change)].word, formatLocation(change))],
+    [text("Kind"), text("{0} · {1}", KINDS[getListedKind(change)].word, formatScope(change))],
     [
       text("Type"),
       change.record?.isTombstone ? text("tombstone") : both((side) => change[side] && verbatim(change[side].type)),
@@ -159,7 +159,7 @@ export function buildGroupDetails(
   ];
   const title = text("Fields in {0} of {1} new values", count(read), count(counts.added + counts.changed));
   const lines: Sentence[] = [
-    { text: `${formatLocation(group.first)} · ${spellCounts(counts, write)}` },
+    { text: `${formatScope(group.first)} · ${spellCounts(counts, write)}` },
     ...(summary && !group.queue ? describeOutliers(summary) : []).map((line) => ({
       text: write.say(line),
       tone: "info" as const,

@@ -14,13 +14,13 @@ import type { Mark } from "../../../observer/changes/mark";
 import { formatPlace, formatPlaces } from "../../../observer/changes/place-names";
 import type { Overview, Sentence } from "../../../webview/panel/protocol";
 import type { TableWriter } from "../table-writer";
-import { formatCounts, formatGroupName, formatLocation, spellCounts, toGroupId, toPlaceId } from "./change-texts";
+import { formatCounts, formatGroupName, formatScope, spellCounts, toGroupId, toPlaceId } from "./change-texts";
 import { buildDifferences } from "./difference-lines";
 import { buildFindingLines, MAX_FINDINGS } from "./finding-lines";
 import type { Selected } from "./selection";
 
 /** The state, with as much of its mark as the panel shows. */
-export type ShownState = MarkState<Pick<Mark, "takenAt" | "locations" | "coverage">>;
+export type ShownState = MarkState<Pick<Mark, "takenAt" | "places" | "coverage">>;
 
 const MAX_TOTALS = 10;
 /** Smaller groups that are named too because something was deleted in them. */
@@ -64,7 +64,7 @@ export function buildIntroduction({ phase, mark }: ShownState, write: TableWrite
     );
     return build(note, "mark", text("Mark Now"));
   }
-  const marked = text("{0} was marked at {1}.", formatPlaces(mark.locations), time(mark.takenAt));
+  const marked = text("{0} was marked at {1}.", formatPlaces(mark.places), time(mark.takenAt));
   if (phase !== "marked") return build(marked, "stop", text("Stop"));
   const ready = build(joinSentences(marked, text("Now run your program.")), "compare", text("Show Changes"));
   const save = {
@@ -85,7 +85,7 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     mark &&
     text(
       "Changes in {0} by anyone since {1}. What was undone in between is not seen.",
-      formatPlaces(mark.locations),
+      formatPlaces(mark.places),
       time(mark.takenAt),
     );
   const restore = {
@@ -94,7 +94,7 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     title: write.say(text("Restore Checkpoint")),
   };
   return {
-    note: mark ? formatPlaces(mark.locations) : "",
+    note: mark ? formatPlaces(mark.places) : "",
     help: note && write.say(note),
     links: [...buildLinks(state, write), restore],
     findings: report ? buildFindingLines(report, selected, write) : [],
@@ -102,13 +102,13 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
     ...(report?.failedCommands?.length && { evidence: buildEvidence(report.failedCommands, write) }),
     ...(report?.shapes && { differences: buildDifferences(selected.comparison, write) }),
     totals: groups.map((group) => {
-      const [name, location] = [formatGroupName(group), formatLocation(group.first)];
+      const [name, scope] = [formatGroupName(group), formatScope(group.first)];
       return {
         facet: "group",
         value: toGroupId(group),
-        label: names.get(name) === 1 ? name : `${location} › ${name}`,
+        label: names.get(name) === 1 ? name : `${scope} › ${name}`,
         counts: formatCounts(group.counts, write),
-        title: `${location} · ${spellCounts(group.counts, write)}`,
+        title: `${scope} · ${spellCounts(group.counts, write)}`,
         ...(countMade(group.counts) === 0 && { tone: "muted" }),
       };
     }),
@@ -196,7 +196,7 @@ export const listAllGaps = (state: ShownState): readonly Gap[] => [
 export function buildWarnings(state: ShownState, grouped: GroupedReport | undefined, write: TableWriter): Sentence[] {
   // A gap of a whole marked place, such as "names only", is no reason to hide its changes.
   const isOwn = (place: Address) =>
-    state.mark?.locations.some((location) => containsAddress(place, location)) &&
+    state.mark?.places.some((marked) => containsAddress(place, marked)) &&
     (grouped?.groups.some(({ first }) => containsAddress(place, first.address)) ?? true);
   const toLink = (place: Address) => ({
     label: write.say(text("Exclude {0}", formatPlace(place))),

@@ -24,8 +24,8 @@ import {
   formatCounts,
   formatExpiry,
   formatGroupName,
-  formatLocation,
   formatName,
+  formatScope,
   formatShortName,
   KINDS,
   spellCounts,
@@ -170,14 +170,14 @@ function buildGroupRow(
   write: TableWriter,
 ): Row {
   const tone = countMade(counts) ? undefined : "muted";
-  const [name, location] = [formatGroupName(group), formatLocation(group.first)];
-  const title = `${name}\n${location} · ${spellCounts(counts, write)}`;
+  const [name, scope] = [formatGroupName(group), formatScope(group.first)];
+  const title = `${name}\n${scope} · ${spellCounts(counts, write)}`;
   const summary = group.queue ? formatJobs(group.queue, write) : consumed && formatConsumed(consumed, write);
   return {
     id,
     cells: {
       name: { ...write.cell(verbatim(name), { tone, title }), suffix: formatCounts(counts, write) },
-      preview: summary ?? write.muted(group.name ? verbatim(location) : text("names without a prefix")),
+      preview: summary ?? write.muted(group.name ? verbatim(scope) : text("names without a prefix")),
     },
     actions: listGroupActions(group),
   };

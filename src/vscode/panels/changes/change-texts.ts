@@ -62,11 +62,11 @@ export function dropSharedStart(names: readonly string[]): readonly string[] {
 }
 
 /** `redis › db2` */
-export const formatLocation = ({ address, name }: Change): string =>
+export const formatScope = ({ address, name }: Change): string =>
   shown(name.scope ? `${address.connection} › ${name.scope}` : address.connection);
 
 export const formatGroupName = ({ name, first, queue }: ChangeGroup): string =>
-  queue ? formatQueueName(queue) : name ? clip(shown(name), MAX_NAME_LENGTH) : formatLocation(first);
+  queue ? formatQueueName(queue) : name ? clip(shown(name), MAX_NAME_LENGTH) : formatScope(first);
 
 /** `+301 ~2 −1`. Expired keys are counted only if nothing else has happened. */
 export function formatCounts(counts: KindCounts, write: TableWriter): string {

@@ -68,7 +68,7 @@ export class ChangesLoader {
       let wasComparing = false;
       current.onDidChange(() => {
         const { phase, mark } = current.state;
-        if (mark && phase === "comparing" && !wasComparing) this.onCompare(mark.locations);
+        if (mark && phase === "comparing" && !wasComparing) this.onCompare(mark.places);
         wasComparing = phase === "comparing";
       });
       return this.loaded;

@@ -42,7 +42,7 @@ type ShownMark = NonNullable<ShownState["mark"]>;
 export interface ChangesHost<M extends ShownMark> {
   readonly current: { readonly state: MarkState<M>; onDidChange(listener: () => void): () => void; stop(): void };
   readValues(mark: M, change: Change, signal: AbortSignal): Promise<ChangeValues>;
-  /** Marks the last locations again, or asks for some. */
+  /** Marks the last places again, or asks for some. */
   mark(): Promise<void>;
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;

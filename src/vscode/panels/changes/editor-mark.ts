@@ -16,8 +16,8 @@ import { text } from "../../../core/text";
 import type { JudgedReport } from "../../../features/changes/judge";
 import { readValues } from "../../../observer/changes/change-values";
 import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../../../observer/changes/current-mark";
-import { listMarkedLocations, withoutNested } from "../../../observer/changes/locations";
 import type { Mark } from "../../../observer/changes/mark";
+import { listMarkedPlaces, withoutNested } from "../../../observer/changes/marked-places";
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
 import type { Target } from "../../commands/command";
@@ -124,7 +124,7 @@ export class EditorMark implements Disposable {
     this.applyExclusions();
     const mark = await this.current.take(async (onProgress, signal) => {
       const own = { ...traces, timeLimit, timeSpent, refuse, onProgress };
-      const taken = await takeMark(observer, this.listLocations(addresses), own, signal);
+      const taken = await takeMark(observer, this.listPlaces(addresses), own, signal);
       this.runNames.set(taken, options.getRunName);
       return taken;
     });
@@ -145,14 +145,14 @@ export class EditorMark implements Disposable {
       toMarkedAddress(target) ?? (asksAgain ? this.addresses : undefined) ?? (await pickMarkedProfile(observer));
     if (!given) return;
     const addresses = [given].flat();
-    if (asksAgain) await this.traces.forget(this.listLocations(addresses));
+    if (asksAgain) await this.traces.forget(this.listPlaces(addresses));
     observer.allowRetry();
     await this.markNow(addresses, { isFromSetting: given === this.addresses && this.isFromSetting });
   }
 
   /** Asks the open questions about traces now, so that a later mark with a time limit can read values. */
   askAboutTraces(addresses: readonly Address[], signal: AbortSignal): Promise<void> {
-    return this.traces.askAhead(this.listLocations(addresses), signal);
+    return this.traces.askAhead(this.listPlaces(addresses), signal);
   }
 
   /** Opens the panel and compares. Resolves with undefined if there is no mark, or if it is canceled. */
@@ -223,7 +223,7 @@ export class EditorMark implements Disposable {
   private async changePlaces(): Promise<void> {
     const { observer } = this.host.services;
     const { addresses = [], isFromSetting = false } = this;
-    const places = await pickMarkedPlaces(observer, this.listLocations(addresses), isFromSetting ? "runs" : "mark");
+    const places = await pickMarkedPlaces(observer, this.listPlaces(addresses), isFromSetting ? "runs" : "mark");
     if (!places) return;
     if (!isFromSetting) {
       if (places.length) await this.markNow(places, { isSilent: true });
@@ -248,7 +248,7 @@ export class EditorMark implements Disposable {
     });
   }
 
-  private listLocations(addresses: readonly Address[]): readonly Address[] {
-    return withoutNested(addresses.flatMap((address) => listMarkedLocations(this.host.services.observer, address)));
+  private listPlaces(addresses: readonly Address[]): readonly Address[] {
+    return withoutNested(addresses.flatMap((address) => listMarkedPlaces(this.host.services.observer, address)));
   }
 }

@@ -5,7 +5,7 @@ import { text } from "../../../core/text";
 import type { Observer } from "../../../observer/observer";
 import { formatPlaceEntry } from "../../../observer/runs/run-places";
 import { pickConnection } from "../../commands/command";
-import { askLocation } from "../../commands/go-to";
+import { askInConnection } from "../../commands/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../settings";
 
@@ -41,7 +41,7 @@ export async function pickMarkedPlaces(
   if (!picked?.includes(another)) return places;
   const none = l10n.t("No profile has a connection to mark.");
   const connection = await pickConnection(() => connections, { title: another.label, none });
-  const added = connection && (await askLocation(observer, connection, text("Add Place…")));
+  const added = connection && (await askInConnection(observer, connection, text("Add Place…")));
   return pickMarkedPlaces(observer, [...(places ?? []), ...(added ? [added] : [])], purpose);
 }
 

@@ -15,15 +15,15 @@ import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { SECTION } from "../../settings";
 import type { FeatureHost } from "../context";
 
-/** A location, and the trace that reading its values leaves. */
-interface TracedLocation {
-  readonly location: Address;
+/** A place, and the trace that reading its values leaves. */
+interface TracedPlace {
+  readonly place: Address;
   readonly trace: Text;
 }
 
 /** Asks once for each connection whether a mark may read values although that leaves a trace. */
 export class TraceQuestions {
-  /** the questions on the screen, which the locations of a connection share */
+  /** the questions on the screen, which the places of a connection share */
   private readonly open = new Map<string, Promise<boolean | undefined>>();
 
   constructor(private readonly host: FeatureHost) {
@@ -33,51 +33,51 @@ export class TraceQuestions {
   /** @param waits false: a question that is still open counts as refused for this mark, as a dismissed one does */
   toMarkOptions({ waits }: { readonly waits: boolean }): Pick<MarkOptions, "allowTrace" | "traceFix"> {
     const asked = new Map<string, Promise<boolean | undefined>>();
-    const allowTrace = async (location: Address, trace: Text): Promise<boolean> => {
-      const key = this.toKey(location);
-      const known = this.findAnswer(location);
+    const allowTrace = async (place: Address, trace: Text): Promise<boolean> => {
+      const key = this.toKey(place);
+      const known = this.findAnswer(place);
       if (known !== undefined) return known;
-      const answer = getOrCreate(asked, key, () => this.ask([{ location, trace }], waits));
+      const answer = getOrCreate(asked, key, () => this.ask([{ place, trace }], waits));
       return waits && (await answer) === true;
     };
     return { allowTrace, traceFix: text("To compare values, run “Mark and Ask About Values”.") };
   }
 
   /** Asks one question for all connections. One that cannot be reached in time is skipped: the mark reports it. */
-  async askAhead(locations: readonly Address[], signal: AbortSignal): Promise<void> {
+  async askAhead(places: readonly Address[], signal: AbortSignal): Promise<void> {
     const { observer } = this.host.services;
-    const traced = new Map<string, TracedLocation>();
-    const findTrace = async (location: Address): Promise<void> => {
-      if (this.findAnswer(location) !== undefined) return;
-      const trace = await withDeadline(verbatim(location.connection), MAX_DELAY_MS, signal, (limited) =>
-        observer.withChanges(location, limited, async (source, inner) =>
-          source.kind === "items" ? ((await source.trace?.(location, inner)) ?? source.files?.trace) : undefined,
+    const traced = new Map<string, TracedPlace>();
+    const findTrace = async (place: Address): Promise<void> => {
+      if (this.findAnswer(place) !== undefined) return;
+      const trace = await withDeadline(verbatim(place.connection), MAX_DELAY_MS, signal, (limited) =>
+        observer.withChanges(place, limited, async (source, inner) =>
+          source.kind === "items" ? ((await source.trace?.(place, inner)) ?? source.files?.trace) : undefined,
         ),
       );
-      if (trace) traced.set(this.toKey(location), { location, trace });
+      if (trace) traced.set(this.toKey(place), { place, trace });
     };
-    await Promise.all(locations.map((location) => findTrace(location).catch(orFailure(signal))));
+    await Promise.all(places.map((place) => findTrace(place).catch(orFailure(signal))));
     if (traced.size) await this.ask([...traced.values()], true);
   }
 
-  /** Forgets the answers for these locations, so that the next mark asks again. */
-  async forget(locations: readonly Address[]): Promise<void> {
-    const keys = new Set(locations.map((location) => this.toKey(location)));
+  /** Forgets the answers for these places, so that the next mark asks again. */
+  async forget(places: readonly Address[]): Promise<void> {
+    const keys = new Set(places.map((place) => this.toKey(place)));
     await this.store(Object.fromEntries(Object.entries(this.answers).filter(([key]) => !keys.has(key))));
   }
 
   /** Resolves with undefined if the question is dismissed, which is not remembered. */
-  private ask(traced: readonly TracedLocation[], isModal: boolean): Promise<boolean | undefined> {
-    const keys = traced.map(({ location }) => this.toKey(location));
+  private ask(traced: readonly TracedPlace[], isModal: boolean): Promise<boolean | undefined> {
+    const keys = traced.map(({ place }) => this.toKey(place));
     const { observer, log } = this.host.services;
     // A notification may stay unanswered for good, so a dialog does not wait for it.
     const id = `${isModal} ${keys}`;
     return getOrCreate(this.open, id, async () => {
       const chosen = await this.show(traced, isModal);
       // A notification can stay open until the name belongs to another server.
-      for (const [at, { location }] of traced.entries())
-        if (chosen === "always" && keys[at] === this.toKey(location))
-          await saveAllowTrace(observer, location).catch((error) => void report(error, log));
+      for (const [at, { place }] of traced.entries())
+        if (chosen === "always" && keys[at] === this.toKey(place))
+          await saveAllowTrace(observer, place).catch((error) => void report(error, log));
       if (typeof chosen === "boolean")
         await this.store({ ...this.answers, ...Object.fromEntries(keys.map((key) => [key, chosen])) });
       this.open.delete(id);
@@ -86,10 +86,10 @@ export class TraceQuestions {
   }
 
   /** @param traced connections of one profile */
-  private async show(traced: readonly TracedLocation[], isModal: boolean): Promise<boolean | "always" | undefined> {
-    const id = traced[0]?.location.profile ?? "";
+  private async show(traced: readonly TracedPlace[], isModal: boolean): Promise<boolean | "always" | undefined> {
+    const id = traced[0]?.place.profile ?? "";
     const profile = this.host.services.profiles.byId(id)?.name ?? id;
-    const names = traced.map(({ location }) => location.connection).join(", ");
+    const names = traced.map(({ place }) => place.connection).join(", ");
     const question = localize(text("Compare the values of {0} › {1} too?", profile, names));
     const traces = [...new Set(traced.map(({ trace }) => localize(trace)))].join("\n");
     const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", traces));
@@ -102,19 +102,17 @@ export class TraceQuestions {
     return chosen === undefined ? undefined : chosen === buttons[0];
   }
 
-  findAnswer(location: Address): boolean | undefined {
+  findAnswer(place: Address): boolean | undefined {
     const { observer, profiles } = this.host.services;
     return (
-      observer.allowsTrace(location) ||
-      profiles.byId(location.profile)?.marksReadValues ||
-      this.answers[this.toKey(location)]
+      observer.allowsTrace(place) || profiles.byId(place.profile)?.marksReadValues || this.answers[this.toKey(place)]
     );
   }
 
-  private toKey(location: Address): string {
-    const connection = this.host.services.observer.connection(location);
+  private toKey(place: Address): string {
+    const connection = this.host.services.observer.connection(place);
     const endpoint = connection && findSystem(connection.system)?.endpoint(connection.values);
-    return `${formatAddress(root(location.profile, location.connection))} ${endpoint ?? ""}`;
+    return `${formatAddress(root(place.profile, place.connection))} ${endpoint ?? ""}`;
   }
 
   private get answers(): StoredTraces {

@@ -12,7 +12,7 @@ import type { Row } from "../../../webview/panel/protocol";
 import type { Details, FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { buildFieldCells, formatCell, MAX_CELL_LENGTH } from "./hit-rows";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 import { searchView, summarizeHits } from "./search-view";
 
 const SUMMARY_FIELDS = ["command", "pattern"];
@@ -21,9 +21,9 @@ const MAX_FACET_VALUES = 30;
 /** Further arguments share one section of the details. */
 const MAX_ARGUMENT_SECTIONS = 10;
 
-export function commandFrame(reader: LocaleContext, snapshot: LocationsSnapshot | undefined): FrameParts {
+export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | undefined): FrameParts {
   const write = new TableWriter(reader);
-  const isLive = snapshot?.locations.some(({ live, failure }) => live && !failure);
+  const isLive = snapshot?.places.some(({ live, failure }) => live && !failure);
   return {
     searches: true,
     readsOnce: true,
@@ -92,7 +92,7 @@ function formatArguments(all: readonly Decoded[], isCut: boolean): string {
 const written = new WeakMap<SearchHit, { readonly style: string; readonly row: Row }>();
 
 export async function commandTable(
-  snapshot: LocationsSnapshot,
+  snapshot: PlacesSnapshot,
   { reader, choices }: RowView,
   offer: ProfilerOffer,
 ): Promise<Table> {

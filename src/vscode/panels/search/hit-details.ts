@@ -9,16 +9,16 @@ import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
-import { ENTRY_TITLES, formatHitLocation, listActions, matchedLine } from "./hit-rows";
+import { ENTRY_TITLES, formatHitPlace, listActions, matchedLine } from "./hit-rows";
 import { describeHitTime, findHitTime } from "./hit-time";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 
 const formatValue = (value: Decoded): string => (typeof value === "string" ? value : decodedJson(value));
 
 const CONTEXT_LINES = 5;
 
 /** A hit keeps many kilobytes of a file, in which the match would be hard to find. */
-function aroundMatch(content: string, wanted: LocationsSnapshot["wanted"]): string {
+function aroundMatch(content: string, wanted: PlacesSnapshot["wanted"]): string {
   const at = compileHighlight(wanted)?.exec(content)?.index;
   if (at === undefined) return content;
   const lines = content.split("\n");
@@ -31,7 +31,7 @@ export function hitDetails(
   hit: SearchHit,
   reader: LocaleContext,
   formatPath: (address: Address) => string,
-  wanted?: LocationsSnapshot["wanted"],
+  wanted?: PlacesSnapshot["wanted"],
 ): Details {
   const write = new TableWriter(reader);
   const { item, outcome, file } = hit;
@@ -53,7 +53,7 @@ export function hitDetails(
         : []),
       write.facts("facts", [
         // The title of a record or a message has its topic or channel.
-        [text("Location"), item.facts.size ? undefined : verbatim(formatHitLocation(hit, formatPath))],
+        [text("Place"), item.facts.size ? undefined : verbatim(formatHitPlace(hit, formatPath))],
         ...Object.entries(ENTRY_TITLES).map(
           ([fact, title]) =>
             [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,

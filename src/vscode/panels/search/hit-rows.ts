@@ -15,7 +15,7 @@ import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 import { searchView, summarizeHits } from "./search-view";
 
 /** characters of a value in a cell */
@@ -42,13 +42,13 @@ const findEntryFact = ({ item }: SearchHit): string | undefined =>
   item.isEntry ? ENTRY_FACTS.find((name) => item.facts.has(name)) : undefined;
 
 /** @param mayEdit whether there is a profile that records can be sent to */
-export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: LocationsSnapshot): FrameParts {
+export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: PlacesSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
-  const hasSeveralLocations = (snapshot?.locations.length ?? 0) > 1;
-  const [first] = hasSeveralLocations ? [] : (snapshot?.hits ?? []);
+  const hasSeveralPlaces = (snapshot?.places.length ?? 0) > 1;
+  const [first] = hasSeveralPlaces ? [] : (snapshot?.hits ?? []);
   const keyField = (first && findEntryFact(first)) ?? "key";
-  const position = { grow: 0, align: "end", optional: true, priority: hasSeveralLocations ? 0 : 1 } as const;
+  const position = { grow: 0, align: "end", optional: true, priority: hasSeveralPlaces ? 0 : 1 } as const;
   // The time of a file may have a mark.
   const markWidth = snapshot?.hits.some(({ file }) => file) ? 30 : 0;
   return {
@@ -62,13 +62,13 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
         priority: 3,
         optional: true,
       }),
-      write.column("place", text("Location"), {
+      write.column("place", text("Place"), {
         grow: 3,
-        minWidth: hasSeveralLocations ? 170 : 110,
+        minWidth: hasSeveralPlaces ? 170 : 110,
         narrow: { minWidth: 110 },
         priority: 2,
         optional: true,
-        essential: hasSeveralLocations,
+        essential: hasSeveralPlaces,
       }),
       write.column("partition", text("Partition"), {
         ...position,
@@ -88,7 +88,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       write.column("value", text("Value"), {
         field: "value",
         grow: 8,
-        minWidth: hasSeveralLocations ? 160 : 200,
+        minWidth: hasSeveralPlaces ? 160 : 200,
         narrow: { minWidth: 130 },
         essential: true,
         showsMatches: true,
@@ -125,7 +125,7 @@ const KEY_LENGTH = 28;
 const KEY_LEAD = 8;
 
 /** The min width of the Key column in pixels, at which the matches in it are not cut off. */
-function keyWidth(snapshot: LocationsSnapshot | undefined): number {
+function keyWidth(snapshot: PlacesSnapshot | undefined): number {
   const highlight = compileHighlight(snapshot?.wanted);
   let length = 0;
   for (const { item } of snapshot?.hits ?? []) {
@@ -136,12 +136,12 @@ function keyWidth(snapshot: LocationsSnapshot | undefined): number {
   return Math.max(100, (Math.min(length, KEY_LENGTH) + 1) * 8 + 16);
 }
 
-function explainNoRows(snapshot: LocationsSnapshot | undefined): Text {
-  const { locations = [], wanted } = snapshot ?? {};
-  if (locations.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
-  const live = locations.filter((location) => location.live);
+function explainNoRows(snapshot: PlacesSnapshot | undefined): Text {
+  const { places = [], wanted } = snapshot ?? {};
+  if (places.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
+  const live = places.filter((place) => place.live);
   if (!live.length) {
-    if (!locations.length || !locations.every(hasNoRecords)) return text("No results found.");
+    if (!places.length || !places.every(hasNoRecords)) return text("No results found.");
     const hasRange = wanted?.from || wanted?.to || wanted?.partitions;
     return hasRange ? text("There are no records in this range.") : text("There are no records.");
   }
@@ -149,28 +149,28 @@ function explainNoRows(snapshot: LocationsSnapshot | undefined): Text {
   return live.some(({ searched }) => searched.length) ? text("Waiting for records…") : text("Waiting for messages…");
 }
 
-const hasNoRecords = ({ state, why, searched }: LocationsSnapshot["locations"][number]): boolean =>
+const hasNoRecords = ({ state, why, searched }: PlacesSnapshot["places"][number]): boolean =>
   state === "complete" && !why && searched.length > 0 && searched.every(({ of, problem }) => of === 0n && !problem);
 
 /** The topic of a record, the folder of everything else. */
-const locationName = ({ address, item }: SearchHit, formatPath: (address: Address) => string): string =>
+const placeName = ({ address, item }: SearchHit, formatPath: (address: Address) => string): string =>
   String(item.facts.get("topic") ?? (formatPath({ ...address, path: address.path.slice(0, -1) }) || "/"));
 
 /** `hdfs › data/orders` */
-export const formatHitLocation = (hit: SearchHit, formatPath: (address: Address) => string): string =>
-  `${hit.address.connection} › ${locationName(hit, formatPath)}`;
+export const formatHitPlace = (hit: SearchHit, formatPath: (address: Address) => string): string =>
+  `${hit.address.connection} › ${placeName(hit, formatPath)}`;
 
-/** @param formatPath writes the path of a location for the user */
+/** @param formatPath writes the path of a place for the user */
 export async function searchTable(
-  snapshot: LocationsSnapshot,
+  snapshot: PlacesSnapshot,
   { reader, choices, connection }: RowView,
   formatPath: (address: Address) => string,
 ): Promise<Table> {
   const write = new TableWriter(reader);
-  const { hits, takenAt, locations, wanted } = snapshot;
+  const { hits, takenAt, places, wanted } = snapshot;
   const { fields = [] } = choices.search ?? {};
-  const formatLocation = (hit: SearchHit) => formatHitLocation(hit, formatPath);
-  const isOwnLocation = locations.every(({ address }) => formatAddress(address) === formatAddress(connection));
+  const formatPlace = (hit: SearchHit) => formatHitPlace(hit, formatPath);
+  const isOwnPlace = places.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
   const timed: (Pick<SearchHit, "time" | "sequence"> & { readonly row: Row })[] = [];
   const slice = new TimeSlice();
@@ -189,13 +189,13 @@ export async function searchTable(
   return {
     rows: inOrder(timed, snapshot.order).map(({ row }) => row),
     facets:
-      locations.length > 1 && !snapshot.count
-        ? [write.facet("place", text("Location"), { rows: hits, getValues: (hit) => [formatLocation(hit)] })]
+      places.length > 1 && !snapshot.count
+        ? [write.facet("place", text("Place"), { rows: hits, getValues: (hit) => [formatPlace(hit)] })]
         : [],
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
     search,
-    missing: locations.flatMap(({ searched }) =>
+    missing: places.flatMap(({ searched }) =>
       searched.flatMap(({ what, problem }) =>
         problem ? [{ text: write.say(text("{0}: {1}", what, problem)), tone: "warning" as const }] : [],
       ),
@@ -208,11 +208,7 @@ export async function searchTable(
     time: HitTime | undefined,
   ): Promise<Row> {
     const { item, outcome } = hit;
-    const where = !isOwnLocation
-      ? formatLocation(hit)
-      : isNamedInTitle(connection, hit)
-        ? ""
-        : locationName(hit, formatPath);
+    const where = !isOwnPlace ? formatPlace(hit) : isNamedInTitle(connection, hit) ? "" : placeName(hit, formatPath);
     const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
     const warning = jsonError ? write.say(jsonError) : undefined;
     const offset = String(item.facts.get("offset") ?? "");
@@ -241,7 +237,7 @@ export async function searchTable(
       cells,
       actions: listActions(hit),
       ...(warning ? { tone: "warning" } : {}),
-      ...(locations.length > 1 ? { facets: { place: [formatLocation(hit)] } } : {}),
+      ...(places.length > 1 ? { facets: { place: [formatPlace(hit)] } } : {}),
     };
   }
 }

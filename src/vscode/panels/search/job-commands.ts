@@ -12,7 +12,7 @@ import type { Bound } from "../../../webview/panel/protocol";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { askPlace } from "../../commands/ask-place";
 import { type Command, pickOne } from "../../commands/command";
-import { askLocation } from "../../commands/go-to";
+import { askInConnection } from "../../commands/go-to";
 import { SEARCH_JOBS } from "../../commands/search-jobs";
 import { deliverRows } from "../../deliver-rows";
 import { pickEditableConnection } from "../../edits/allow-editing";
@@ -21,7 +21,7 @@ import { localize } from "../../localize";
 import { confirm, explain, inform, withProgress } from "../../notifications";
 import type { FeatureContext } from "../context";
 import type { Panels } from "../panels";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 import { readAll } from "./read-all";
 import { exportCoverage } from "./search-view";
 import { sendAgain } from "./send";
@@ -30,7 +30,7 @@ const MINUTE_MS = 60_000;
 
 export function jobCommands(
   context: FeatureContext,
-  panels: Panels<LocationsSnapshot>,
+  panels: Panels<PlacesSnapshot>,
 ): Record<keyof typeof SEARCH_JOBS, Command> {
   const { observer, profiles } = context.services;
   const isLog = (address: Address) =>
@@ -46,7 +46,7 @@ export function jobCommands(
   }
 
   /** Asks how much of a place is meant, and reads it. Undefined if there is nothing to continue with. */
-  async function read(title: Text, address: Address, panelHelp: string): Promise<LocationsSnapshot | undefined> {
+  async function read(title: Text, address: Address, panelHelp: string): Promise<PlacesSnapshot | undefined> {
     const range = await askRange(title, isLog(address), panelHelp);
     if (range && !range.from) panels.show(address);
     if (!range?.from) return undefined;
@@ -80,7 +80,7 @@ export function jobCommands(
     ] as const;
     const chosen = await pickOne(formats, { title: localize(title) });
     if (!chosen) return;
-    const fromReplica = snapshot.locations.some(({ origin }) => origin?.isReplica);
+    const fromReplica = snapshot.places.some(({ origin }) => origin?.isReplica);
     const rows = { ...exportedHits(snapshot.hits), coverage: exportCoverage(snapshot), fromReplica };
     await deliverRows(rows, "export", chosen.format, panels.subject(address));
   }
@@ -90,7 +90,7 @@ export function jobCommands(
     const list = () => observer.connections().filter(({ system }) => SEARCH_JOBS["kafka.replay"].includes(system));
     const none = l10n.t("No profile has a connection to {0} yet.", "Kafka");
     const connection = await pickEditableConnection(profiles, list, { title: localize(title), none });
-    const address = connection && (await askLocation(observer, connection, title));
+    const address = connection && (await askInConnection(observer, connection, title));
     const help = l10n.t("Narrow the list there, then choose “Send All Again…” from its “…” menu.");
     const range = address && (await askRange(title, isLog(address), help));
     if (!address || !range) return;

@@ -6,7 +6,7 @@ import type { DocumentCache } from "../../documents/document-cache";
 import { ensureUtf8 } from "../../documents/encoding";
 import { openDocument, partUri, sourceUri, toUri } from "../../documents/uris";
 import { settings } from "../../settings";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 
 /** A search reads parts of this size, and an editor's parts may be smaller. */
 const SEARCHED_PART_BYTES = 1024 * 1024;
@@ -17,7 +17,7 @@ const REPLACEMENT_MS = 10_000;
 export async function openMatch(
   documents: DocumentCache,
   hit: SearchHit,
-  wanted: LocationsSnapshot["wanted"],
+  wanted: PlacesSnapshot["wanted"],
 ): Promise<void> {
   const hinted = toUri({ ...hit.address, part: hit.part });
   const pattern = compileHighlight(wanted);

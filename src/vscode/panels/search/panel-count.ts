@@ -26,7 +26,7 @@ export class PanelCount {
     this.lister = new GroupLister(counter.groups, onListed);
   }
 
-  /** A sink for one location. Sources keep their progress by it, and two connections may have topics of the same name. */
+  /** A sink for one place. Sources keep their progress by it, and two connections may have topics of the same name. */
   createSink(): SearchSink {
     const { counter, rules } = this;
     const { readsContents, paths, addProjected } = counter;

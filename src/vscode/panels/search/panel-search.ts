@@ -32,42 +32,42 @@ import { PROFILER_SHARE, ProfilerControl } from "./profiler-control";
 import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange } from "./queries";
 
 /** What was found in several places, and how far each of them was searched. */
-export interface LocationsSnapshot {
+export interface PlacesSnapshot {
   readonly takenAt: number;
   /** of all places, newest or oldest first */
   readonly hits: readonly SearchHit[];
   readonly order?: Query["order"];
   readonly wanted?: Pick<Query, "text" | "matchCase"> & Partial<Pick<Query, "from" | "to" | "partitions" | "live">>;
-  readonly locations: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
+  readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;
   /** see `SearchFilter.explainAbsentFields` and `buildRangeHint` */
   readonly hint?: Text;
   /** present if groups are shown; then there are no hits */
   readonly count?: CountSnapshot;
-  /** All matches in one of the locations, also those that are not loaded. */
-  readonly selectMatches?: (location: Address) => Selection;
+  /** All matches in one of the places, also those that are not loaded. */
+  readonly selectMatches?: (place: Address) => Selection;
 }
 
-interface SearchLocation {
+interface SearchPlace {
   readonly address: Address;
   readonly search: RunningSearch;
 }
 
-interface PanelSearchOptions extends SubscribeOptions<LocationsSnapshot> {
+interface PanelSearchOptions extends SubscribeOptions<PlacesSnapshot> {
   /** Reports the first new match of a hidden panel, or the failure that ended its search. */
   notify?(failure?: Failure): void;
-  /** Sets `allowTrace` in the connection of a location. */
-  saveAllowTrace?(location: Address): void;
+  /** Sets `allowTrace` in the connection of a place. */
+  saveAllowTrace?(place: Address): void;
   /** Set for a profiler. Asks before each start, if that is needed; false: the user has declined. */
   confirmProfiler?(): Promise<boolean>;
   readonly clock?: Clock;
 }
 
 /** The search of one panel, in one place or several. Each query replaces the one before. */
-export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
-  state: MonitorState<LocationsSnapshot> = { status: "waiting" };
-  private locations: readonly SearchLocation[] = [];
+export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
+  state: MonitorState<PlacesSnapshot> = { status: "waiting" };
+  private places: readonly SearchPlace[] = [];
   private readonly origins = new WeakMap<RunningSearch, ReadSource>();
   /** when the search began, or its last step succeeded */
   private readAt = 0;
@@ -75,16 +75,14 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private query: Query | undefined;
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
   private readonly continued = new Set<string>();
-  /** those of them whose trace the user has allowed, also for the locations that are still listing names */
+  /** those of them whose trace the user has allowed, also for the places that are still listing names */
   private readonly traceAllowed = new Set<string>();
   private filter: SearchFilter | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
-  private selectMatches: LocationsSnapshot["selectMatches"];
+  private selectMatches: PlacesSnapshot["selectMatches"];
   private hidden: () => number = () => 0;
   /** The count with its searches. It is kept, paused, while the rows of one of its groups are shown. */
-  private counted:
-    | { readonly count: PanelCount; readonly locations: readonly SearchLocation[]; readAt: number }
-    | undefined;
+  private counted: { readonly count: PanelCount; readonly places: readonly SearchPlace[]; readAt: number } | undefined;
   /** present while the panel's own address may be subscribed to */
   private subscription: AbortController | undefined;
   private readonly profiler: ProfilerControl | undefined;
@@ -113,7 +111,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     const keepsCount = previous !== undefined && isSameCount(wanted, previous);
     // The rows of a group are those of the counted range, although “10 minutes ago” has moved since.
     const query = keepsCount ? { ...wanted, from: previous.from, to: previous.to } : wanted;
-    const before = this.locations;
+    const before = this.places;
     this.stopSearches(keepsCount);
     // Restoring a panel must not subscribe or count again after the user has paused it.
     this.paused = this.pausedByUser = isRestored && staysPaused(query) && this.pausedByUser;
@@ -129,7 +127,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
       if (query.count && !query.count.group) this.showGroups(query, query.count);
       else this.findRows(query, isSameRange && !isRepeated ? before : [], togglesLive ? before : []);
-      for (const { search } of this.locations) search.pause(this.paused);
+      for (const { search } of this.places) search.pause(this.paused);
       // Rows and groups must not stand in for each other until the first step has ended.
       if (this.paused || query.count || previous?.count) this.changed();
     } catch (error) {
@@ -141,7 +139,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
    * @param before searches of the same range, whose hits are shown meanwhile if they still match
    * @param loaded searches that differ only in Live, of which as many rows are loaded again
    */
-  private findRows(query: Query, before: readonly SearchLocation[], loaded: readonly SearchLocation[]): void {
+  private findRows(query: Query, before: readonly SearchPlace[], loaded: readonly SearchPlace[]): void {
     const { count } = query;
     const rules = this.rules();
     const compile = () => {
@@ -156,14 +154,14 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     this.range = plan;
     const { from, to, partitions } = plan;
     const isNarrowed = hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions;
-    this.selectMatches = (location) => ({
-      places: [location],
+    this.selectMatches = (place) => ({
+      places: [place],
       // A filter counts what it hides, so the panel's own is not shared.
       search: isNarrowed ? { filter: compile().filter, from, to, partitions } : undefined,
-      allowTrace: this.traceAllowed.has(connectionKey(location)),
+      allowTrace: this.traceAllowed.has(connectionKey(place)),
     });
-    this.locations = this.beginAll(query, () => plan, loaded);
-    for (const { address, search } of this.locations) {
+    this.places = this.beginAll(query, () => plan, loaded);
+    for (const { address, search } of this.places) {
       const known = findHitsAt(before, address);
       if (known) void search.remember(known);
     }
@@ -182,15 +180,15 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       } as const;
       this.counted = {
         count,
-        locations: this.beginAll(query, () => ({ ...plan, sink: count.createSink() })),
+        places: this.beginAll(query, () => ({ ...plan, sink: count.createSink() })),
         readAt: Date.now(),
       };
     }
-    const { count, locations, readAt } = this.counted;
+    const { count, places, readAt } = this.counted;
     this.filter = count.filter;
     this.hidden = count.hidden;
     this.readAt = readAt;
-    this.locations = locations;
+    this.places = places;
   }
 
   get isSubscribed(): boolean {
@@ -198,11 +196,11 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   }
 
   private get shownCount(): PanelCount | undefined {
-    return this.counted?.locations === this.locations ? this.counted.count : undefined;
+    return this.counted?.places === this.places ? this.counted.count : undefined;
   }
 
-  more(location: string, isAlways = false): void {
-    const found = this.locations.find(({ address }) => formatAddress(address) === location);
+  more(place: string, isAlways = false): void {
+    const found = this.places.find(({ address }) => formatAddress(address) === place);
     if (this.profiler && found?.search.snapshot.failure && !this.paused) {
       this.pausedByUser = false;
       this.updateSubscription(this.query);
@@ -211,7 +209,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     if (found?.search.snapshot.asksAboutTrace) {
       this.traceAllowed.add(connectionKey(found.address));
       if (isAlways) this.options.saveAllowTrace?.(found.address);
-      for (const { address, search } of this.locations)
+      for (const { address, search } of this.places)
         if (search.snapshot.asksAboutTrace && connectionKey(address) === connectionKey(found.address)) search.more();
     } else found?.search.more();
     this.changed();
@@ -235,7 +233,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     this.arrivedWhenHidden = undefined;
     // Resuming a profiler that has failed is another attempt.
     if (this.profiler && this.paused && !paused)
-      for (const { search } of this.locations) if (search.snapshot.failure) search.more();
+      for (const { search } of this.places) if (search.snapshot.failure) search.more();
     this.pause(paused);
   }
 
@@ -249,7 +247,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private pause(paused: boolean): void {
     if (paused === this.paused) return;
     this.paused = paused;
-    for (const { search } of this.locations) search.pause(paused);
+    for (const { search } of this.places) search.pause(paused);
     this.changed();
   }
 
@@ -270,14 +268,14 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private stopSearches(keepsCount: boolean): void {
     const { counted, shownCount } = this;
     if (counted && shownCount) counted.readAt = this.readAt;
-    for (const { search } of this.locations) {
+    for (const { search } of this.places) {
       if (shownCount) search.pause(true);
       else search.dispose();
     }
     if (keepsCount) return;
     counted?.count.lister.dispose();
     this.counted = undefined;
-    if (shownCount) this.locations = [];
+    if (shownCount) this.places = [];
   }
 
   /** A subscription outlasts a change of the conditions, so that no message is missed in between. */
@@ -298,9 +296,9 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   private beginAll(
     { places }: Query,
     createPlan: () => SearchPlan,
-    loaded: readonly SearchLocation[] = [],
-  ): readonly SearchLocation[] {
-    const addresses = places.length ? places.flatMap((location) => parseAddress(location) ?? []) : [this.address];
+    loaded: readonly SearchPlace[] = [],
+  ): readonly SearchPlace[] {
+    const addresses = places.length ? places.flatMap((place) => parseAddress(place) ?? []) : [this.address];
     return addresses.map((address) => ({
       address,
       search: this.begin(address, createPlan(), {
@@ -347,7 +345,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   }
 
   private get isReading(): boolean {
-    return !this.paused && this.locations.some(({ search }) => search.snapshot.state === "searching");
+    return !this.paused && this.places.some(({ search }) => search.snapshot.state === "searching");
   }
 
   private changed(): void {
@@ -357,22 +355,22 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
   }
 
   private publish(): void {
-    const locations = this.locations.map(({ address, search }) => ({
+    const places = this.places.map(({ address, search }) => ({
       address,
       origin: this.origins.get(search),
       ...search.snapshot,
     }));
-    if (!locations.length) return;
+    if (!places.length) return;
     const hits = inOrder(
-      locations.flatMap((location) => location.hits),
+      places.flatMap((place) => place.hits),
       this.query?.order,
     );
-    const count = this.shownCount?.snapshot(locations, this.isReading);
-    const isSearching = locations.some(({ state }) => state === "searching") || count?.state === "reading";
+    const count = this.shownCount?.snapshot(places, this.isReading);
+    const isSearching = places.some(({ state }) => state === "searching") || count?.state === "reading";
     // Whoever stops a count that has only the group null needs the hint, too.
     const absent =
       isSearching && count?.state !== "partial" ? undefined : this.filter?.explainAbsentFields?.(hits.length > 0);
-    const withHits = locations.filter((location) => location.hits.length).map(({ address }) => address);
+    const withHits = places.filter((place) => place.hits.length).map(({ address }) => address);
     const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
     const wildcards = isEmpty && this.query ? explainWildcards(pickConditions(this.query)) : undefined;
     const snapshot = {
@@ -380,7 +378,7 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       hits,
       order: this.query?.order,
       wanted: this.query,
-      locations,
+      places,
       hidden: this.hidden(),
       hint:
         absent ??
@@ -392,17 +390,17 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
       count,
       selectMatches: count ? undefined : this.selectMatches,
     };
-    const isLive = locations.some(({ live }) => live);
-    const atRest = locations.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";
+    const isLive = places.some(({ live }) => live);
+    const atRest = places.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";
     // Of several places, each one says itself why it has failed.
-    const failure = locations.length === 1 ? locations[0]?.failure : undefined;
+    const failure = places.length === 1 ? places[0]?.failure : undefined;
     const status = this.paused ? "paused" : isSearching ? "searching" : isLive ? "live" : atRest;
     this.tell(failure ? { status: "failed", snapshot, failure } : { status, snapshot });
-    this.notifyOnce(locations.find((location) => location.failure)?.failure);
+    this.notifyOnce(places.find((place) => place.failure)?.failure);
   }
 
   private countArrived(): number {
-    return this.locations.reduce((sum, { search }) => sum + search.snapshot.arrived, 0);
+    return this.places.reduce((sum, { search }) => sum + search.snapshot.arrived, 0);
   }
 
   /** One notification each time the panel is hidden. After it, the search pauses like that of any hidden panel. */
@@ -415,11 +413,11 @@ export class PanelSearch implements PanelSubscription<LocationsSnapshot> {
     this.options.notify?.(hasMatch ? undefined : failure);
   }
 
-  private tell(state: MonitorState<LocationsSnapshot>): void {
+  private tell(state: MonitorState<PlacesSnapshot>): void {
     this.state = state;
     this.options.listener(state);
   }
 }
 
-const findHitsAt = (locations: readonly SearchLocation[], address: Address): readonly SearchHit[] | undefined =>
-  locations.find((location) => formatAddress(location.address) === formatAddress(address))?.search.snapshot.hits;
+const findHitsAt = (places: readonly SearchPlace[], address: Address): readonly SearchHit[] | undefined =>
+  places.find((place) => formatAddress(place.address) === formatAddress(address))?.search.snapshot.hits;

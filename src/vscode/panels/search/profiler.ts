@@ -12,7 +12,7 @@ import type { Services } from "../../services";
 import type { FeatureContext } from "../context";
 import type { PanelKind } from "../kind";
 import { commandDetails, commandFrame, commandTable } from "./command-rows";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 
 export const findProfiler = ({ observer }: Services, address: Address): ProfilerOffer | undefined =>
   findSystem(observer.connection(address)?.system ?? "")?.offers?.search?.profilerAt?.(address);
@@ -32,10 +32,10 @@ export async function confirmProfiler({ services, extension }: FeatureContext, a
 }
 
 export function withProfilers(
-  search: PanelKind<LocationsSnapshot>,
+  search: PanelKind<PlacesSnapshot>,
   { services }: FeatureContext,
-): PanelKind<LocationsSnapshot> {
-  const find = (snapshot: LocationsSnapshot | undefined, id: string) => snapshot?.hits.find((hit) => hitId(hit) === id);
+): PanelKind<PlacesSnapshot> {
+  const find = (snapshot: PlacesSnapshot | undefined, id: string) => snapshot?.hits.find((hit) => hitId(hit) === id);
   return {
     ...search,
     needsRequest: (address) => findProfiler(services, address) !== undefined,

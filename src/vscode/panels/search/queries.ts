@@ -36,20 +36,12 @@ export const pickConditions = ({ text: wanted, matchCase, conditions, key, timeZ
 });
 
 /** Throws a `Failure` where the list of partitions cannot be read. */
-export function buildPlan({
-  places: locations,
-  from,
-  to,
-  partitions,
-  order,
-  live,
-  timeZone,
-}: Query): Omit<SearchPlan, "filter"> {
+export function buildPlan({ places, from, to, partitions, order, live, timeZone }: Query): Omit<SearchPlan, "filter"> {
   const only = parsePartitions(partitions);
   return {
     order,
     live,
-    asksFirst: locations.length > 0,
+    asksFirst: places.length > 0,
     ...(from ? { from: parsePosition(from, timeZone) } : {}),
     ...(to ? { to: parsePosition(to, timeZone) } : {}),
     ...(only ? { partitions: only } : {}),

@@ -4,9 +4,9 @@ import { MAX_HITS } from "../../../features/search/kept-hits";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Sessions } from "../../../observer/sessions";
 import type { Query } from "../../../webview/panel/protocol";
-import { type LocationsSnapshot, PanelSearch } from "./panel-search";
+import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 
-type Location = LocationsSnapshot["locations"][number];
+type Place = PlacesSnapshot["places"][number];
 
 /**
  * Runs a search without a panel, until it ends or has as many hits as a panel keeps. Resolves with undefined if it is
@@ -16,9 +16,9 @@ export async function readAll(
   sessions: Sessions,
   address: Address,
   query: Query,
-  mayContinue: (location: Location) => Promise<boolean>,
+  mayContinue: (place: Place) => Promise<boolean>,
   signal: AbortSignal,
-): Promise<LocationsSnapshot | undefined> {
+): Promise<PlacesSnapshot | undefined> {
   let wake = () => {};
   const listener = () => wake();
   const search = new PanelSearch(sessions, address, () => [], { intervalMs: 0, listener });
@@ -28,8 +28,8 @@ export async function readAll(
     while (!signal.aborted) {
       const { snapshot, failure } = search.state;
       if (failure) throw failure;
-      const [location] = snapshot?.locations ?? [];
-      if (!location || location.state === "searching") {
+      const [place] = snapshot?.places ?? [];
+      if (!place || place.state === "searching") {
         await new Promise<void>((resolve) => {
           wake = resolve;
         });
@@ -37,13 +37,13 @@ export async function readAll(
       }
       // An item reads its schema with the search's signal, which continuing or ending the search aborts.
       const slice = new TimeSlice();
-      for (const { item } of location.hits) {
+      for (const { item } of place.hits) {
         await readParts(item);
         if (slice.isOver) await slice.next(signal);
       }
       if (signal.aborted) break;
-      if (!location.canContinue || location.dropped || location.hits.length >= MAX_HITS) return snapshot;
-      if (location.state === "enough" || (await mayContinue(location))) search.more(formatAddress(address));
+      if (!place.canContinue || place.dropped || place.hits.length >= MAX_HITS) return snapshot;
+      if (place.state === "enough" || (await mayContinue(place))) search.more(formatAddress(address));
       else break;
     }
     return undefined;

@@ -10,7 +10,7 @@ import type { SearchView } from "../../../webview/panel/protocol";
 import { buildGroupsView } from "../../count/groups-view";
 import { writeFailureLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 
 /** hits whose fields are offered for columns and conditions */
 const SAMPLES = 50;
@@ -29,20 +29,20 @@ function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): T
     : text("Showing the newest {0}.", count(hits.length));
 }
 
-/** "9 results". If the only location has stopped at its limit, it says which ones they are, unless they have holes. */
-export function summarizeHits({ hits, locations, order }: LocationsSnapshot): Text {
+/** "9 results". If the only place has stopped at its limit, it says which ones they are, unless they have holes. */
+export function summarizeHits({ hits, places, order }: PlacesSnapshot): Text {
   const number = count(hits.length);
   let found = plural(hits.length, "1 result", "{0} results");
-  if (locations.length === 1 && locations[0]?.state === "enough" && !locations[0].hasHoles) {
+  if (places.length === 1 && places[0]?.state === "enough" && !places[0].hasHoles) {
     if (!areRecords(hits)) found = text("First {0} results", number);
     else found = order === "oldest" ? text("Oldest {0} results", number) : text("Newest {0} results", number);
   }
-  const dropped = locations.reduce((sum, location) => sum + location.dropped, 0);
+  const dropped = places.reduce((sum, place) => sum + place.dropped, 0);
   return dropped ? plural(dropped, "{1}, 1 older one dropped", "{1}, {0} older ones dropped", found) : found;
 }
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
-export function locationWarning(
+export function placeWarning(
   { failure, state, hits, hasHoles, why }: SearchSnapshot,
   order: SearchRequest["order"],
 ): Text | undefined {
@@ -51,29 +51,29 @@ export function locationWarning(
 }
 
 /** What an export of the hits so far lacks, as the panel says it. */
-export function exportCoverage({ hits, locations, order }: LocationsSnapshot): Coverage {
-  const gaps = locations.flatMap((location) => {
-    const warning = locationWarning(location, order);
-    const dropped = location.dropped
-      ? gap(plural(location.dropped, "1 older match was dropped.", "{0} older matches were dropped."))
+export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverage {
+  const gaps = places.flatMap((place) => {
+    const warning = placeWarning(place, order);
+    const dropped = place.dropped
+      ? gap(plural(place.dropped, "1 older match was dropped.", "{0} older matches were dropped."))
       : undefined;
-    return [location.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
+    return [place.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
   });
   return coverageOf(hits.length, ...gaps);
 }
 
 /** What the panel shows around its rows: the progress in each place, and the histogram. */
 export async function searchView(
-  { locations, hits, hidden, hint, order, wanted, count: counted }: LocationsSnapshot,
+  { places, hits, hidden, hint, order, wanted, count: counted }: PlacesSnapshot,
   times: readonly number[],
   write: TableWriter,
   formatPath: (address: Address) => string,
 ): Promise<SearchView> {
-  const sum = (of: "records" | "bytes" | "spent") => locations.reduce((all, location) => all + location[of], 0);
-  const seconds = Math.max(...locations.map(({ spent }) => spent)) / 1_000;
-  const isSearching = locations.some(({ state }) => state === "searching");
+  const sum = (of: "records" | "bytes" | "spent") => places.reduce((all, place) => all + place[of], 0);
+  const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
+  const isSearching = places.some(({ state }) => state === "searching");
   const speed = (of: "records" | "bytes") => Math.round(sum(of) / seconds);
-  const rates = locations.flatMap(({ rate }) => rate ?? []);
+  const rates = places.flatMap(({ rate }) => rate ?? []);
   const rate = rates.length
     ? plural(
         rates.reduce((all, one) => all + one, 0),
@@ -82,13 +82,13 @@ export async function searchView(
       )
     : undefined;
   return {
-    locations: locations.map((location) => {
-      const { address, searched, state, progress, canContinue, origin } = location;
+    places: places.map((place) => {
+      const { address, searched, state, progress, canContinue, origin } = place;
       let [read, all] = [0n, 0n];
       for (const { from, to, of = 0n } of searched) [read, all] = [read + to - from, all + of];
-      // The summary has the limit of a single location, and the strip below it has the failure.
-      const reason = locations.length === 1 ? location.why : locationWarning(location, order);
-      const link = reason && (location.failure?.link ?? searched.find((range) => range.link)?.link);
+      // The summary has the limit of a single place, and the strip below it has the failure.
+      const reason = places.length === 1 ? place.why : placeWarning(place, order);
+      const link = reason && (place.failure?.link ?? searched.find((range) => range.link)?.link);
       const path = formatPath(address);
       return {
         id: formatAddress(address),
@@ -99,7 +99,7 @@ export async function searchView(
         ...(reason ? { why: write.say(reason) } : {}),
         ...writeFailureLink(link, (title) => write.say(title)),
         canContinue,
-        ...(location.asksAboutTrace && { traceAt: address.connection }),
+        ...(place.asksAboutTrace && { traceAt: address.connection }),
       };
     }),
     ...(isSearching && seconds > 0
@@ -122,7 +122,7 @@ export async function searchView(
     fields: await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item)),
     times: histogram(
       times,
-      locations.flatMap(({ unread }) => unread),
+      places.flatMap(({ unread }) => unread),
     ),
     ...(counted && { groups: buildGroupsView(counted, write.reader) }),
   };

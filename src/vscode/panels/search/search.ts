@@ -29,9 +29,9 @@ import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
 import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
 import { jobCommands } from "./job-commands";
-import { chooseLocations } from "./locations";
 import { openMatch } from "./open-match";
-import { type LocationsSnapshot, PanelSearch } from "./panel-search";
+import { PanelSearch, type PlacesSnapshot } from "./panel-search";
+import { choosePlaces } from "./places";
 import { confirmProfiler, findProfiler, withProfilers } from "./profiler";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
@@ -44,7 +44,7 @@ export type OpenSearch = (address: Address, wanted?: string) => void;
 export function activateSearch(context: FeatureContext) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
-  const panels: Panels<LocationsSnapshot> = addPanel(context, feature, {
+  const panels: Panels<PlacesSnapshot> = addPanel(context, feature, {
     kind: withProfilers(
       searchPanel(context, (address, failure) => void notify(address, failure).catch(context.report)),
       context,
@@ -55,7 +55,7 @@ export function activateSearch(context: FeatureContext) {
   });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
-  /** The conditions and columns of the open panel at an address, without its range and locations. */
+  /** The conditions and columns of the open panel at an address, without its range and places. */
   function keptConditions(address: Address): SearchChoices {
     const { text, matchCase, conditions, key, fields } = panels.chosenAt(address)?.search ?? EVERYTHING;
     return { ...EVERYTHING, text, matchCase, conditions, key, fields };
@@ -93,9 +93,9 @@ export function activateSearch(context: FeatureContext) {
       ignoreFocusOut: true,
       value: getSearchTextAtCursor(),
     });
-    const locations = wanted && (await chooseLocations(services, profile, []));
-    if (locations)
-      panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: locations.map(formatAddress) } });
+    const places = wanted && (await choosePlaces(services, profile, []));
+    if (places)
+      panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: places.map(formatAddress) } });
   };
 
   context.addCommands({ [feature.showProfile]: findEverywhere, ...jobCommands(context, panels) });
@@ -103,9 +103,9 @@ export function activateSearch(context: FeatureContext) {
   function active() {
     const { panel: address, search = EVERYTHING } = panels.active?.chosen ?? {};
     if (address === undefined) return undefined;
-    const location = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
+    const place = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
     const query = [search.text, search.key, ...search.conditions].filter(Boolean).join(", ");
-    return { address, search, name: [location, query].filter(Boolean).join(": ") || l10n.t("Search") };
+    return { address, search, name: [place, query].filter(Boolean).join(": ") || l10n.t("Search") };
   }
 
   function restore(address: Address, stored: unknown): void {
@@ -124,11 +124,11 @@ export function activateSearch(context: FeatureContext) {
 function searchPanel(
   context: FeatureContext,
   notify: (address: Address, failure?: Failure) => void,
-): PanelKind<LocationsSnapshot> {
+): PanelKind<PlacesSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
   const formatPath = (address: Address) => shownPath(labelPath(services.observer.connection(address), address.path));
-  const find = ({ hits }: LocationsSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
+  const find = ({ hits }: PlacesSnapshot, id: string) => hits.find((hit) => hitId(hit) === id);
   return {
     id: feature.id,
     title: text("Search"),
@@ -138,7 +138,7 @@ function searchPanel(
       const { allActions = [], ...frame } = searchFrame(reader, mayEdit(), snapshot);
       return {
         ...frame,
-        ...controlsFor(snapshot?.locations.map((location) => location.address) ?? [address]),
+        ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
         allActions: [...allActions, ...listTransfers(services.observer, snapshot)],
       };
     },
@@ -147,7 +147,7 @@ function searchPanel(
         ...options,
         notify: (failure) => notify(address, failure),
         confirmProfiler: findProfiler(services, address) && (() => confirmProfiler(context, address)),
-        saveAllowTrace: (location) => void saveAllowTrace(services.observer, location).catch(context.report),
+        saveAllowTrace: (place) => void saveAllowTrace(services.observer, place).catch(context.report),
       }),
     table: (snapshot, view) => searchTable(snapshot, view, formatPath),
     details: (snapshot, id, { reader }) => {
@@ -158,12 +158,12 @@ function searchPanel(
       ...(snapshot.count
         ? exportGroups(snapshot.count, ids, exportCoverage(snapshot))
         : { ...exportedHits(chosenBy(ids, snapshot.hits, hitId)), coverage: exportCoverage(snapshot) }),
-      fromReplica: snapshot.locations.some(({ origin }) => origin?.isReplica),
+      fromReplica: snapshot.places.some(({ origin }) => origin?.isReplica),
     }),
-    async chooseLocations({ profile, ...address }, locations) {
+    async choosePlaces({ profile, ...address }, places) {
       const own = address.connection ? [{ profile, ...address }] : [];
-      const chosen = locations.length ? locations.flatMap((location) => parseAddress(location) ?? []) : own;
-      return (await chooseLocations(services, profile, chosen))?.map(formatAddress);
+      const chosen = places.length ? places.flatMap((place) => parseAddress(place) ?? []) : own;
+      return (await choosePlaces(services, profile, chosen))?.map(formatAddress);
     },
     async act(action, id, _, snapshot) {
       const hit = snapshot && find(snapshot, id);
@@ -183,32 +183,26 @@ function searchPanel(
         : sendMatches(context, snapshot, listed, open),
   };
 
-  function offerAt(location: Address) {
-    return findSystem(services.observer.connection(location)?.system ?? "")?.offers?.search;
+  function offerAt(place: Address) {
+    return findSystem(services.observer.connection(place)?.system ?? "")?.offers?.search;
   }
 
   function titleAt(address: Address, { search = EVERYTHING }: InitialChoices): Text | undefined {
     if (!address.connection) return text("Find Everywhere");
-    const isOnlyOwn = search.places.every((location) => location === formatAddress(address));
+    const isOnlyOwn = search.places.every((place) => place === formatAddress(address));
     return isOnlyOwn ? offerAt(address)?.titleAt?.(address, search.live) : undefined;
   }
 
-  function controlsFor(
-    locations: readonly Address[],
-  ): Pick<FrameParts, "withoutRange" | "withoutLive" | "withoutCount"> {
+  function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive" | "withoutCount"> {
     return {
-      withoutRange: !locations.some(
-        (location) => offerAt(location)?.hasTimes || offerAt(location)?.hasEntries?.(location),
-      ),
-      withoutLive: !locations.some((location) => offerAt(location)?.follows?.(location)),
+      withoutRange: !places.some((place) => offerAt(place)?.hasTimes || offerAt(place)?.hasEntries?.(place)),
+      withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
       // What can be followed but has no range, such as a channel, stores nothing.
-      withoutCount: locations.some(
-        (location) => offerAt(location)?.follows?.(location) && !offerAt(location)?.hasTimes,
-      ),
+      withoutCount: places.some((place) => offerAt(place)?.follows?.(place) && !offerAt(place)?.hasTimes),
     };
   }
 
-  async function open(hit: SearchHit, { wanted }: LocationsSnapshot): Promise<void> {
+  async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
     const { address } = hit;
     const { signal } = new AbortController();
     const node = await services.observer.find(address, signal);

@@ -11,7 +11,7 @@ import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
 import { pickEditableConnection } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 import { askMatches } from "./transfer-matches";
 
 const SENDING = { id: "send", title: text("Send Again") };
@@ -24,17 +24,17 @@ interface SendTarget extends NonNullable<ImportOptions["sendAgain"]> {
 /** Sends the matches of a search again: all, the listed ones, or some of them. Each connection has a plan of its own. */
 export async function sendMatches(
   context: FeatureContext,
-  { locations, selectMatches }: LocationsSnapshot,
+  { places, selectMatches }: PlacesSnapshot,
   listed: readonly string[],
   open?: string,
 ): Promise<void> {
-  const withRecords = locations.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
+  const withRecords = places.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
   for (const own of groupBy(withRecords, ({ address }) => context.services.observer.connection(address)).values()) {
     const [first, ...others] = own.map(({ address }) => address);
     if (!first || !selectMatches) return;
     const hits = chosenBy(
       listed,
-      own.flatMap((location) => location.hits),
+      own.flatMap((place) => place.hits),
       hitId,
     );
     const selection = await askMatches(

@@ -15,7 +15,7 @@ import { localize } from "../../localize";
 import { formatPlace } from "../../transfer/questions";
 import { canExport } from "../../transfer/transfer-rows";
 import { type TransferHost, Transfers } from "../../transfer/transfers";
-import type { LocationsSnapshot } from "./panel-search";
+import type { PlacesSnapshot } from "./panel-search";
 
 const ACTIONS = {
   exportItems: { title: text("Export…"), icon: "export" },
@@ -25,8 +25,8 @@ const ACTIONS = {
 export const isTransfer = (action: string): action is keyof typeof ACTIONS => Object.hasOwn(ACTIONS, action);
 
 /** The entries of the panel's “…” menu. */
-export function listTransfers(observer: Observer, snapshot: LocationsSnapshot | undefined): Action[] {
-  if (!snapshot?.locations.some(({ address }) => hasItems(observer, address))) return [];
+export function listTransfers(observer: Observer, snapshot: PlacesSnapshot | undefined): Action[] {
+  if (!snapshot?.places.some(({ address }) => hasItems(observer, address))) return [];
   return Object.entries(ACTIONS).map(([id, { title, icon }]) => ({ id, label: localize(title), icon }));
 }
 
@@ -43,16 +43,16 @@ interface ShownRows {
   readonly open?: string;
 }
 
-/** Exports or copies the matches of one location: all, the listed ones, or some of them. */
+/** Exports or copies the matches of one place: all, the listed ones, or some of them. */
 export async function transferMatches(
   host: TransferHost,
   action: keyof typeof ACTIONS,
-  { locations, selectMatches }: LocationsSnapshot,
+  { places, selectMatches }: PlacesSnapshot,
   { listed, open }: ShownRows,
 ): Promise<void> {
   const { observer } = host.services;
   const title = localize(ACTIONS[action].title).replace(/…$/, "");
-  const items = locations
+  const items = places
     .filter(({ address }) => hasItems(observer, address))
     .map(({ address, hits }) => ({
       label: escapeMarkup(formatPlace(observer, address)),
@@ -60,16 +60,10 @@ export async function transferMatches(
       address,
       hits,
     }));
-  const location =
-    locations.length > 1 ? await pickOne(items, { title, placeHolder: l10n.t("Select a location") }) : items[0];
-  if (!location || !selectMatches) return;
-  const selection = await askMatches(
-    title,
-    selectMatches(location.address),
-    chosenBy(listed, location.hits, hitId),
-    open,
-  );
-  if (selection) await new Transfers(host, observer.connection(location.address)?.system ?? "")[action](selection);
+  const place = places.length > 1 ? await pickOne(items, { title, placeHolder: l10n.t("Select a place") }) : items[0];
+  if (!place || !selectMatches) return;
+  const selection = await askMatches(title, selectMatches(place.address), chosenBy(listed, place.hits, hitId), open);
+  if (selection) await new Transfers(host, observer.connection(place.address)?.system ?? "")[action](selection);
 }
 
 export async function askMatches(

@@ -5,7 +5,7 @@ import { figure, fill } from "../../shared/text";
 import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
-import type { SearchedLocation, SearchView } from "../protocol";
+import type { SearchedPlace, SearchView } from "../protocol";
 import { TrailingLink } from "../trailing-link";
 import type { Words } from "../words";
 import { EVERYTHING } from "./choices";
@@ -20,7 +20,7 @@ interface ProgressProps {
   readonly children: ComponentChildren;
 }
 
-const isComplete = ({ state, why }: SearchedLocation): boolean => state === "complete" && !why;
+const isComplete = ({ state, why }: SearchedPlace): boolean => state === "complete" && !why;
 
 /**
  * The status line: what was found and read, and how to continue. It keeps its height during a search, so that the rows
@@ -29,14 +29,14 @@ const isComplete = ({ state, why }: SearchedLocation): boolean => state === "com
 export function SearchProgress({ model, summary, search, children }: ProgressProps) {
   const { words, locale } = usePanel();
   const [isExpanded, setExpanded] = useState(false);
-  const { locations = [], speed, hidden, hint, isExpression } = search ?? {};
-  const only = locations.length === 1 ? locations[0] : undefined;
-  const hasSeveral = locations.length > 1;
-  const [complete, all] = [figure(locations.filter(isComplete).length, locale), figure(locations.length, locale)];
+  const { places = [], speed, hidden, hint, isExpression } = search ?? {};
+  const only = places.length === 1 ? places[0] : undefined;
+  const hasSeveral = places.length > 1;
+  const [complete, all] = [figure(places.filter(isComplete).length, locale), figure(places.length, locale)];
   const searched = complete === all ? fill(words.searchedAll, all) : fill(words.searchedSome, complete, all);
-  const questions = hasSeveral ? listTraceQuestions(locations, words) : [];
+  const questions = hasSeveral ? listTraceQuestions(places, words) : [];
   const searchValues = () => {
-    for (const { id } of questions) model.post({ type: "more", location: id });
+    for (const { id } of questions) model.post({ type: "more", place: id });
   };
   return (
     <>
@@ -44,7 +44,7 @@ export function SearchProgress({ model, summary, search, children }: ProgressPro
         <div class="search-state">
           {only && needsAttention(only) ? <Icon name={chooseIcon(only)} /> : null}
           <h1>{summary}</h1>
-          {only ? <LocationProgress model={model} location={only} /> : null}
+          {only ? <PlaceProgress model={model} place={only} /> : null}
           {hasSeveral ? (
             <button
               type="button"
@@ -72,7 +72,7 @@ export function SearchProgress({ model, summary, search, children }: ProgressPro
         </div>
         <div class="tools-end">{children}</div>
       </div>
-      {hasSeveral && isExpanded ? <LocationList model={model} locations={locations} /> : null}
+      {hasSeveral && isExpanded ? <PlaceList model={model} places={places} /> : null}
       {hint ? (
         <p class="tools" role="status">
           <Icon name="info" />
@@ -84,40 +84,38 @@ export function SearchProgress({ model, summary, search, children }: ProgressPro
   );
 }
 
-/** Below the table: the locations that have stopped early or skipped something, and the chart. */
+/** Below the table: the places that have stopped early or skipped something, and the chart. */
 export function SearchNotes({ model, search }: Pick<ProgressProps, "model" | "search">) {
   const { words } = usePanel();
-  const { locations = [], times } = search ?? {};
-  const stopped = locations.filter(({ why, canContinue, traceAt }) => traceAt === undefined && (why || canContinue));
-  const listed = locations.length > 1 ? [...listTraceQuestions(locations, words), ...stopped] : [];
+  const { places = [], times } = search ?? {};
+  const stopped = places.filter(({ why, canContinue, traceAt }) => traceAt === undefined && (why || canContinue));
+  const listed = places.length > 1 ? [...listTraceQuestions(places, words), ...stopped] : [];
   return (
     <>
-      {listed.length ? (
-        <LocationList model={model} locations={listed.map((location) => ({ ...location, text: "" }))} />
-      ) : null}
+      {listed.length ? <PlaceList model={model} places={listed.map((place) => ({ ...place, text: "" }))} /> : null}
       {times ? <Histogram model={model} times={times} /> : null}
     </>
   );
 }
 
 /** One entry for each connection that waits for permission to read values. */
-function listTraceQuestions(locations: readonly SearchedLocation[], words: Words): readonly SearchedLocation[] {
-  const questions = new Map<string, SearchedLocation>();
-  for (const location of locations) {
-    const { traceAt: label } = location;
+function listTraceQuestions(places: readonly SearchedPlace[], words: Words): readonly SearchedPlace[] {
+  const questions = new Map<string, SearchedPlace>();
+  for (const place of places) {
+    const { traceAt: label } = place;
     if (label !== undefined)
-      questions.set(label, questions.has(label) ? { ...location, label, why: words.namesOnly } : location);
+      questions.set(label, questions.has(label) ? { ...place, label, why: words.namesOnly } : place);
   }
   return [...questions.values()];
 }
 
-const LocationList = ({ model, locations }: Pick<ProgressProps, "model"> & Pick<SearchView, "locations">) => (
+const PlaceList = ({ model, places }: Pick<ProgressProps, "model"> & Pick<SearchView, "places">) => (
   <ul class="search-progress">
-    {locations.map((location) => (
-      <li key={location.id} class="search-state">
-        <Icon name={chooseIcon(location)} />
-        <strong>{location.label}</strong>
-        <LocationProgress model={model} location={location} isNamed />
+    {places.map((place) => (
+      <li key={place.id} class="search-state">
+        <Icon name={chooseIcon(place)} />
+        <strong>{place.label}</strong>
+        <PlaceProgress model={model} place={place} isNamed />
       </li>
     ))}
   </ul>
@@ -142,36 +140,36 @@ function ConditionHint({ model }: { readonly model: PanelModel }) {
 
 const ICONS = { searching: "search", enough: "info", paused: "info", complete: "ok", failed: "error" } as const;
 
-const needsAttention = ({ state, why }: SearchedLocation): boolean => state === "paused" || why !== undefined;
+const needsAttention = ({ state, why }: SearchedPlace): boolean => state === "paused" || why !== undefined;
 
 /** A gap that continuing would not close is a warning. */
-const chooseIcon = (location: SearchedLocation): string =>
-  needsAttention(location) && !location.canContinue ? "warning" : ICONS[location.state];
+const chooseIcon = (place: SearchedPlace): string =>
+  needsAttention(place) && !place.canContinue ? "warning" : ICONS[place.state];
 
-interface LocationProps {
+interface PlaceProps {
   readonly model: PanelModel;
-  readonly location: SearchedLocation;
+  readonly place: SearchedPlace;
   /** true if there are several, whose buttons must be told apart */
   readonly isNamed?: boolean;
 }
 
-function LocationProgress({ model, location, isNamed }: LocationProps) {
+function PlaceProgress({ model, place, isNamed }: PlaceProps) {
   const { words } = usePanel();
-  const { id, state, text, progress, why, canContinue } = location;
-  const asksAboutTrace = location.traceAt !== undefined;
+  const { id, state, text, progress, why, canContinue } = place;
+  const asksAboutTrace = place.traceAt !== undefined;
   const label = asksAboutTrace ? words.searchValues : state === "enough" ? words.loadMore : words.searchOn;
   return (
     <>
       {text ? <span class="muted">{` · ${text}`}</span> : null}
       {progress === undefined || state !== "searching" ? null : <progress value={progress} aria-label={text} />}
       {why ? <span>{` · ${why}`}</span> : null}
-      <TrailingLink link={location.link} onAction={(action, row) => model.post({ type: "action", action, row })} />
+      <TrailingLink link={place.link} onAction={(action, row) => model.post({ type: "action", action, row })} />
       {canContinue && !(asksAboutTrace && isNamed) ? (
         <button
           type="button"
           class="button secondary"
-          aria-label={isNamed ? `${label}: ${location.label}` : undefined}
-          onClick={() => model.post({ type: "more", location: id })}
+          aria-label={isNamed ? `${label}: ${place.label}` : undefined}
+          onClick={() => model.post({ type: "more", place: id })}
         >
           {label}
         </button>
@@ -180,8 +178,8 @@ function LocationProgress({ model, location, isNamed }: LocationProps) {
         <button
           type="button"
           class="button secondary"
-          aria-label={isNamed ? `${words.alwaysAllowTrace}: ${location.label}` : undefined}
-          onClick={() => model.post({ type: "more", location: id, isAlways: true })}
+          aria-label={isNamed ? `${words.alwaysAllowTrace}: ${place.label}` : undefined}
+          onClick={() => model.post({ type: "more", place: id, isAlways: true })}
         >
           {words.alwaysAllowTrace}
         </button>

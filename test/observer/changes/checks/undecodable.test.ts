@@ -6,7 +6,7 @@ import { english, render, verbatim } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
 import type { Change } from "../../../../src/features/changes/change";
 import { undecodable } from "../../../../src/observer/changes/checks/undecodable";
-import type { LocationMark } from "../../../../src/observer/changes/location-mark";
+import type { PlaceMark } from "../../../../src/observer/changes/place-mark";
 import type { Observer } from "../../../../src/observer/observer";
 import { added, changed, type Item, key, times, toSentences } from "../../../features/changes/rules/sample-changes";
 
@@ -32,7 +32,7 @@ async function check(
   const observer = {
     decoder: async () => createDecoder({ registry: schemas ?? undefined }),
   } as Partial<Observer> as Observer;
-  const mark: Partial<LocationMark> = {
+  const mark: Partial<PlaceMark> = {
     listMarked: () => marked,
     async readDocument(change, side) {
       const { type, value: bytes } = change[side] ?? {};
@@ -40,7 +40,7 @@ async function check(
       return bytes && (type === "file" ? { bytes, language: "json" } : { bytes, source });
     },
   };
-  const run = await undecodable.start(observer, mark as LocationMark, signal);
+  const run = await undecodable.start(observer, mark as PlaceMark, signal);
   const { findings, gaps = [] } = await run({ changes: [...changes], isPaused: false, signal });
   return [...toSentences(findings), ...gaps.map(({ why }) => render(why, english()))];
 }

@@ -123,7 +123,7 @@ describe("the channels of a Redis server", () => {
     await eventually(
       "the end",
       async () => listener.panel.state.snapshot,
-      (found) => !found?.hits.length && found?.locations[0]?.state === "paused",
+      (found) => !found?.hits.length && found?.places[0]?.state === "paused",
     );
   });
 

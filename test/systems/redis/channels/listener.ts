@@ -55,7 +55,7 @@ export class Listener {
   says(pattern: RegExp): Promise<string> {
     const read = async () => {
       const { failure, snapshot } = this.panel.state;
-      return [failure?.message, ...(snapshot?.locations ?? []).map(({ why }) => say(why))].join(" ");
+      return [failure?.message, ...(snapshot?.places ?? []).map(({ why }) => say(why))].join(" ");
     };
     return eventually(String(pattern), read, (said) => pattern.test(said));
   }

@@ -9,7 +9,7 @@ import { profilerOffer } from "../../../../src/systems/redis/profiler/offer";
 import type { PanelKind } from "../../../../src/vscode/panels/kind";
 import { PanelController } from "../../../../src/vscode/panels/panel-controller";
 import { commandFrame, commandTable } from "../../../../src/vscode/panels/search/command-rows";
-import { type LocationsSnapshot, PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
+import { PanelSearch, type PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
 import { PanelModel } from "../../../../src/webview/panel/model";
 import type { Choices, SearchChoices } from "../../../../src/webview/panel/protocol";
 import { EVERYTHING } from "../../../../src/webview/panel/search/choices";
@@ -34,7 +34,7 @@ export class ProfilerPanel {
   /** the number of matches that the search has read, also while the page is hidden */
   matchesRead = 0;
   private search: PanelSearch | undefined;
-  private readonly controller: PanelController<LocationsSnapshot>;
+  private readonly controller: PanelController<PlacesSnapshot>;
   private readonly minuteTimers = new Set<() => void>();
 
   constructor(session: Session, { kept, confirms = true, pollsPerSecond = 20 }: PanelOptions = {}) {
@@ -56,7 +56,7 @@ export class ProfilerPanel {
       this.questions++;
       return confirms;
     };
-    const kind: PanelKind<LocationsSnapshot> = {
+    const kind: PanelKind<PlacesSnapshot> = {
       id: "search",
       title: verbatim("Profiler"),
       needsRequest: () => true,
@@ -110,7 +110,7 @@ export class ProfilerPanel {
   }
 
   /** oldest first */
-  get hits(): LocationsSnapshot["hits"] {
+  get hits(): PlacesSnapshot["hits"] {
     return this.search?.state.snapshot?.hits.toReversed() ?? [];
   }
 
@@ -127,8 +127,8 @@ export class ProfilerPanel {
   /** The status line, the hint and the failure. */
   get status(): string {
     const { taken, status } = this.page.state;
-    const [location] = taken?.search?.locations ?? [];
-    return [location?.text, location?.why, taken?.search?.hint, ...Object.values(status.problem ?? {})].join(" ");
+    const [place] = taken?.search?.places ?? [];
+    return [place?.text, place?.why, taken?.search?.hint, ...Object.values(status.problem ?? {})].join(" ");
   }
 
   async shows(...expected: readonly string[]): Promise<void> {

@@ -120,7 +120,7 @@ describe("a count in Search", () => {
     assert.deepEqual([panel.state.snapshot?.hidden, source.requests[0]?.sink?.readsContents], [3, true]);
   });
 
-  it("adds up several locations, each with a sink of its own", async () => {
+  it("adds up several places, each with a sink of its own", async () => {
     const { source, search, says } = openPanel(ORDERS);
     search({ count: BY_STATUS, places: ["cluster://p/one", "cluster://p/other"] });
     await says("12 items in 3 groups");

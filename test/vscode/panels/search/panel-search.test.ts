@@ -51,7 +51,7 @@ describe("“Search Values”", () => {
     const places = ["redis/0", "redis/1", "other/0"].map((path) => `cluster://p/${path}`);
     const { panel } = new Listener({ search: { search } } as never, root("p", ""), { live: false, places });
     const reaches = (states: string) =>
-      eventually(states, async () => panel.state.snapshot?.locations.map(({ state }) => state).join() === states);
+      eventually(states, async () => panel.state.snapshot?.places.map(({ state }) => state).join() === states);
     await reaches("paused,paused,paused");
     panel.more("cluster://p/redis/1");
     await reaches("complete,complete,paused");

@@ -9,7 +9,7 @@ import { exportedHits } from "../../../../src/observer/exports/hit-export";
 import { NamedItem, namedItem, textContent } from "../../../../src/systems/kit/search/items";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
-import type { LocationsSnapshot } from "../../../../src/vscode/panels/search/panel-search";
+import type { PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
 import { columnsThatFit, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
 import { NEVER } from "../../../support/session";
@@ -31,10 +31,10 @@ function record(offset: number, value = "{}", time = 0): SearchHit {
 function snapshot(
   hits: readonly SearchHit[],
   more: Partial<SearchSnapshot & { address: Address }> = {},
-): LocationsSnapshot {
+): PlacesSnapshot {
   const read = { dropped: 0, arrived: 0, records: 0, bytes: 0, spent: 0, hasHoles: false, unread: [] };
-  const location = { address: TOPIC, hits, searched: [], state: "complete", canContinue: false, live: false } as const;
-  return { takenAt: 0, hits, hidden: 0, locations: [{ ...location, ...read, ...more }] };
+  const place = { address: TOPIC, hits, searched: [], state: "complete", canContinue: false, live: false } as const;
+  return { takenAt: 0, hits, hidden: 0, places: [{ ...place, ...read, ...more }] };
 }
 
 const file = (name: string): SearchHit => ({
@@ -43,7 +43,7 @@ const file = (name: string): SearchHit => ({
   item: namedItem(Buffer.from(name), textContent("x"), NEVER),
 });
 
-const table = (shown: LocationsSnapshot, connection = TOPIC) =>
+const table = (shown: PlacesSnapshot, connection = TOPIC) =>
   searchTable(shown, { reader: english(), connection, choices }, ({ path }) => path.join("/"));
 
 describe("the table of a search", () => {
@@ -68,7 +68,7 @@ describe("the table of a search", () => {
 
   it("states its limit once", async () => {
     const { summary, search } = await table(snapshot([record(1), record(2)], { state: "enough", canContinue: true }));
-    assert.deepEqual([summary, search?.locations[0]?.why], ["Newest 2 results", undefined]);
+    assert.deepEqual([summary, search?.places[0]?.why], ["Newest 2 results", undefined]);
   });
 
   it("has a chart only for many records at different times", async () => {
@@ -105,14 +105,14 @@ describe("the table of a search", () => {
     }
   });
 
-  it("makes room for the match in a name, and for the location beside the details", async () => {
+  it("makes room for the match in a name, and for the place beside the details", async () => {
     const wanted = { text: "PX-7007", matchCase: false };
     const one = { ...snapshot(["parcel:PX-7007", `${"x".repeat(40)}PX-7007`].map(file)), wanted };
     assert.deepEqual(
       (await table(one)).rows.map(({ cells }) => cellText(cells.key)),
       ["parcel:PX-7007", "…xxxxxxxxPX-7007"],
     );
-    const { columns } = searchFrame(english(), false, { ...one, locations: [...one.locations, ...one.locations] });
+    const { columns } = searchFrame(english(), false, { ...one, places: [...one.places, ...one.places] });
     const idsAt = (width: number) => columnsThatFit(columns, width).map(({ id }) => id);
     assert.deepEqual(idsAt(476), ["time", "place", "key", "value"]);
     assert.deepEqual(idsAt(320), ["place", "key", "value"]);
@@ -168,7 +168,7 @@ describe("the table of a search", () => {
   it("has the folder of a file in its details", () => {
     const [facts] = hitDetails(file("day-3.log"), english(), ({ path }) => path.join("/")).sections;
     assert.ok(facts?.kind === "facts");
-    assert.deepEqual(facts.facts[0], { label: "Location", value: "kafka › tmp/parcels" });
+    assert.deepEqual(facts.facts[0], { label: "Place", value: "kafka › tmp/parcels" });
   });
 
   it("tells an empty topic or range from a search without a match", () => {

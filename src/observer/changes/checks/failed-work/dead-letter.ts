@@ -22,9 +22,9 @@ import {
 } from "../../../../features/changes/rules/failed-work/stored-error";
 import type { Observer } from "../../../observer";
 import type { Check, CheckResult, Recheck } from "../../checks";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 
-/** Number of values that are read in one topic, collection or key pattern, and in one location. */
+/** Number of values that are read in one topic, collection or key pattern, and in one place. */
 const MAX_PLACE_READS = 200;
 const MAX_READS = 5_000;
 /** A dead-letter topic has nothing else, so its first records tell it from an ordinary one. */
@@ -83,7 +83,7 @@ class LetterReader {
 
   constructor(
     private readonly observer: Observer,
-    private readonly mark: LocationMark,
+    private readonly mark: PlaceMark,
     private readonly signal: AbortSignal,
   ) {}
 

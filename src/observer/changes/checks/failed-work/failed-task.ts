@@ -8,7 +8,7 @@ import {
   type StatusRecord,
 } from "../../../../features/changes/rules/failed-work/failed-task";
 import type { Check, Recheck } from "../../checks";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 
 export const failedTask: Check = {
   start:
@@ -22,7 +22,7 @@ export const failedTask: Check = {
 export const recheckTasks: Recheck = async (finding, { mark, items, signal }) =>
   isStillFailed(finding, await readStatuses(mark, items, signal));
 
-async function readStatuses(mark: LocationMark, changes: readonly Change[], signal: AbortSignal) {
+async function readStatuses(mark: PlaceMark, changes: readonly Change[], signal: AbortSignal) {
   const statuses: StatusRecord[] = [];
   const foreignTopics = new Set<string>();
   const slice = new TimeSlice();

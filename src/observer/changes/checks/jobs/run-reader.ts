@@ -27,9 +27,9 @@ import {
   wasServed,
 } from "../../../../features/changes/rules/jobs/queue-run";
 import type { Observer } from "../../../observer";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 
-/** Limits of the keys that may reveal a queue, of the jobs in one state of a queue, and of all jobs of a location. */
+/** Limits of the keys that may reveal a queue, of the jobs in one state of a queue, and of all jobs of a place. */
 const MAX_CLUES = 5_000;
 const MAX_JOBS = 1_000;
 const MAX_ALL_JOBS = 20_000;
@@ -60,7 +60,7 @@ export interface MarkedQueues {
   readonly isComplete: boolean;
 }
 
-/** Reads the job queues of one location, for one mark or comparison. */
+/** Reads the job queues of one place, for one mark or comparison. */
 export class RunReader {
   readonly gaps = new Set<Gap>();
   /** The libraries of which a result was read. */
@@ -78,7 +78,7 @@ export class RunReader {
 
   constructor(
     private readonly observer: Observer,
-    private readonly mark: LocationMark,
+    private readonly mark: PlaceMark,
     private readonly signal: AbortSignal,
   ) {}
 

@@ -8,7 +8,7 @@ import type { Observer } from "../../../observer";
 
 export const ALL_GROUPS: LagRequest = { describe: new Set() };
 
-/** What the checks of Kafka groups need of a location, and of the clock. */
+/** What the checks of Kafka groups need of a place, and of the clock. */
 export interface GroupReader {
   sample(request: LagRequest): Promise<LagSample>;
   nextRecord(position: Position): Promise<Pick<NextRecord, "offset"> | undefined>;

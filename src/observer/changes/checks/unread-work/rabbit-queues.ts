@@ -14,12 +14,12 @@ import {
 } from "../../../../features/changes/rules/unread-work/queues";
 import { findUnrouted, isStillUnrouted } from "../../../../features/changes/rules/unread-work/unrouted";
 import type { Check, CheckedComparison, CheckResult, Recheck } from "../../checks";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 
 const NOT_APPLIED: CheckResult = { findings: [], applied: [] };
 
 /** The last comparison of each mark, for the rechecks that follow it. */
-const lastRuns = new WeakMap<LocationMark, readonly HostRun[]>();
+const lastRuns = new WeakMap<PlaceMark, readonly HostRun[]>();
 
 /** What the consumers of RabbitMQ have done. Each sample follows a scan, which has waited for the statistics. */
 export const rabbitQueues: Check = {
@@ -38,7 +38,7 @@ export const rabbitQueues: Check = {
 };
 
 function* judgeTraffic(
-  mark: LocationMark,
+  mark: PlaceMark,
   marked: TrafficSample,
   now: TrafficSample,
   { changes, isPaused }: CheckedComparison,

@@ -6,7 +6,7 @@ import { type Change, cacheByTopic, type MarkedItem } from "../../../../features
 import { toPattern } from "../../../../features/changes/names";
 import { toSiblingKey } from "../../../../features/changes/rules/evidence";
 import { toNamedPattern } from "../../../../features/changes/rules/named-siblings";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 import { hasWrittenValue, MAX_OLDER } from "./value-reader";
 
 /** The written items of one topic, table or name pattern. */
@@ -27,7 +27,7 @@ function toSubject(name: ItemName): { readonly subject: string; readonly isNamed
 }
 
 /** Leaves out what libraries keep for themselves, and dead letters, which are known to be wrong. Yields often. */
-export function* groupSiblings(changes: readonly Change[], mark: LocationMark): Generator<void, SiblingGroup[]> {
+export function* groupSiblings(changes: readonly Change[], mark: PlaceMark): Generator<void, SiblingGroup[]> {
   const groups = new Map<string, SiblingGroup>();
   let steps = 0;
   const findGroup = cacheByTopic(({ name, after }) => {

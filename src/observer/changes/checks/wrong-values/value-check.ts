@@ -16,9 +16,9 @@ import { findMissingNames } from "../../../../features/changes/rules/wrong-value
 import { type Fault, mayRepeat, type RunTime } from "../../../../features/changes/rules/wrong-values/siblings";
 import { findWrongTtls } from "../../../../features/changes/rules/wrong-values/wrong-ttl";
 import type { Check, CheckResult } from "../../checks";
-import type { LocationMark } from "../../location-mark";
 import { LogMark } from "../../log-mark";
 import { getOpenFindings } from "../../open-findings";
+import type { PlaceMark } from "../../place-mark";
 import { checkFormats } from "../undecodable";
 import { groupSiblings, type SiblingGroup } from "./sibling-groups";
 import { createValueReader, MAX_BATCH_CELLS, MAX_BATCH_VALUES, MAX_OLDER, type ValueReader } from "./value-reader";
@@ -74,7 +74,7 @@ class ValueCheck {
   private sampledTopics = 0;
 
   constructor(
-    private readonly mark: LocationMark,
+    private readonly mark: PlaceMark,
     private readonly reader: ValueReader,
     private readonly run: RunTime,
     private readonly reported: Reported & { readonly malformed: ReadonlySet<FindingItem> },

@@ -28,12 +28,12 @@ import {
 import { spread } from "../../../../features/changes/rules/wrong-values/kinds";
 import { findSystem } from "../../../../systems/index";
 import type { Observer } from "../../../observer";
-import type { LocationMark } from "../../location-mark";
+import type { PlaceMark } from "../../place-mark";
 
 /** Limits for a batch: the new values of one topic, table or pattern that are in memory together. */
 export const MAX_BATCH_VALUES = 10_000;
 export const MAX_BATCH_CELLS = 300_000;
-/** Limit for one comparison of a location. Only the members of collections can exceed it. */
+/** Limit for one comparison of a place. Only the members of collections can exceed it. */
 const MAX_VALUES = MAX_CHANGES;
 const MAX_HEADERS = 20;
 /** Largest value whose text may stay in memory with its cells. */
@@ -78,7 +78,7 @@ export interface ItemReading {
 
 export async function createValueReader(
   observer: Observer,
-  mark: LocationMark,
+  mark: PlaceMark,
   signal: AbortSignal,
 ): Promise<ValueReader> {
   const decoder = (await observer.decoder(mark.address, signal)) ?? observer.createDecoder(mark.address.profile);
@@ -96,7 +96,7 @@ export class ValueReader {
   private registryProblem?: Text;
 
   constructor(
-    private readonly mark: LocationMark,
+    private readonly mark: PlaceMark,
     private readonly decoder: ValueDecoder,
     private readonly collections: KeptMembers | undefined,
     private readonly signal: AbortSignal,

@@ -19,7 +19,7 @@ import type { FileChange } from "../../../../../src/features/changes/file-change
 import type { JudgedReport } from "../../../../../src/features/changes/judge";
 import { findUnfinishedOutput } from "../../../../../src/features/changes/rules/failed-work/unfinished-output";
 import { fileOutput } from "../../../../../src/observer/changes/checks/failed-work/file-output";
-import type { LocationMark } from "../../../../../src/observer/changes/location-mark";
+import type { PlaceMark } from "../../../../../src/observer/changes/place-mark";
 import { takeMark } from "../../../../../src/observer/changes/take-mark";
 import { createObserver, type Observer } from "../../../../../src/observer/observer";
 import { finish, toSentences } from "../../../../features/changes/rules/sample-changes";
@@ -118,11 +118,11 @@ describe("the files of a run in HDFS", () => {
     const taken = await mark("live");
     await Promise.all([write(draft), write("live/out/report.parquet", "")]);
     const { changes } = await taken.compare({ isPaused: true }, NEVER);
-    const location = { address: child(root("p", "hdfs"), TOP, "live"), listMarked: () => [] };
+    const place = { address: child(root("p", "hdfs"), TOP, "live"), listMarked: () => [] };
     assert.equal(finish(findUnfinishedOutput(changes, [], 2)).length, 2);
     await dfsOf(hdfs, ["-mv", `/${TOP}/${draft}`, `/${TOP}/live/commits/4`]);
     await append("live/out/report.parquet", "PAR1");
-    const check = await fileOutput.start(observer, location as unknown as LocationMark, NEVER);
+    const check = await fileOutput.start(observer, place as unknown as PlaceMark, NEVER);
     assert.deepEqual((await check({ changes, isPaused: false, signal: NEVER })).findings, []);
   });
 

@@ -259,7 +259,7 @@ describe("the rows of a topic in the Search panel", () => {
         await tools.produce(topic, [
           { key: `${writer.confirmed}`, value: "red", timestamp: `${timeOf(writer.confirmed)}` },
         ]);
-        if (panel.screen.snapshot.locations[0]?.failure) panel.more();
+        if (panel.screen.snapshot.places[0]?.failure) panel.more();
         assert.ok(panel.screen.snapshot.hits.some((hit) => serialOf(hit) === writer.confirmed));
       });
       await judge(topic);

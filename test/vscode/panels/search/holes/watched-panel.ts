@@ -7,7 +7,7 @@ import type { Session } from "../../../../../src/core/contract/system";
 import { type Clock, systemClock } from "../../../../../src/core/deadline";
 import { english } from "../../../../../src/core/text";
 import { Sessions } from "../../../../../src/observer/sessions";
-import { type LocationsSnapshot, PanelSearch } from "../../../../../src/vscode/panels/search/panel-search";
+import { PanelSearch, type PlacesSnapshot } from "../../../../../src/vscode/panels/search/panel-search";
 import { searchView, summarizeHits } from "../../../../../src/vscode/panels/search/search-view";
 import { TableWriter } from "../../../../../src/vscode/panels/table-writer";
 import type { SearchChoices } from "../../../../../src/webview/panel/protocol";
@@ -23,7 +23,7 @@ const FAST_CLOCK: Clock = { now: systemClock.now, after: (ms, callback) => syste
 
 /** What the panel has shown at one moment. */
 export interface Screen {
-  readonly snapshot: LocationsSnapshot;
+  readonly snapshot: PlacesSnapshot;
   /** true: it shows a progress bar and the button Stop */
   readonly isReading: boolean;
   /** the number of steps that were done by then */
@@ -116,8 +116,8 @@ export class WatchedPanel {
   /** Waits for a row, and clicks Continue if the search has failed. */
   waitFor(isWanted: (hit: SearchHit) => boolean): Promise<void> {
     return eventually(`a row, after ${this.steps.join(", ")}`, () => {
-      const { hits = [], locations = [] } = this.screens.at(-1)?.snapshot ?? {};
-      if (locations[0]?.failure) this.more();
+      const { hits = [], places = [] } = this.screens.at(-1)?.snapshot ?? {};
+      if (places[0]?.failure) this.more();
       return hits.some(isWanted);
     });
   }
@@ -162,4 +162,4 @@ export interface Hole {
   readonly to: number;
 }
 
-export const readWarning = ({ locations }: LocationsSnapshot): string => say(locations[0]?.why);
+export const readWarning = ({ places }: PlacesSnapshot): string => say(places[0]?.why);

@@ -1,12 +1,12 @@
 import { type QuickPickItem, window } from "vscode";
 import type { Address } from "../../core/address";
-import type { LocationPrompt } from "../../core/contract/system";
+import type { PlacePrompt } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import { formatPromptTitle } from "../commands/go-to";
 import { localize } from "../localize";
 
 /** Asks for a text, and lists what it may mean while it is typed. Resolves with undefined if it is canceled. */
-export function promptLocation(title: Text, prompt: LocationPrompt, connection: Address): Promise<Address | undefined> {
+export function promptPlace(title: Text, prompt: PlacePrompt, connection: Address): Promise<Address | undefined> {
   const box = window.createQuickPick<QuickPickItem & { readonly address: Address }>();
   box.title = formatPromptTitle(title, connection);
   box.placeholder = localize(prompt.help);

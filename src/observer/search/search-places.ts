@@ -21,12 +21,12 @@ const cursorSchema = v.object({
   gaps: v.optional(v.array(v.object({ why: buildTextSchema(), amount: v.optional(amount) })), []),
 });
 
-interface OpenLocation {
+interface OpenPlace {
   readonly place: number;
   readonly cursor?: string;
 }
 
-export interface LocationsResult {
+export interface PlacesResult {
   readonly hits: readonly SearchHit[];
   readonly searched: readonly SearchedRange[];
   readonly coverage: Coverage;
@@ -44,31 +44,31 @@ interface StepWithValues extends SearchStep {
   readonly valueBytes?: number;
 }
 
-export type LocationStep = (limit: number, cursor: string | undefined) => Promise<StepWithValues>;
+export type PlaceStep = (limit: number, cursor: string | undefined) => Promise<StepWithValues>;
 
 /**
  * Searches one place after the other. A place that pauses does not hold up the others, and the cursor returns to it.
  * @param maxMs no further step begins after this time
  */
-export async function searchLocations(
-  locations: readonly LocationStep[],
+export async function searchPlaces(
+  places: readonly PlaceStep[],
   limit: number,
   cursor?: string,
   maxMs = Number.POSITIVE_INFINITY,
-): Promise<LocationsResult> {
+): Promise<PlacesResult> {
   const end = performance.now() + maxMs;
   let isSpent = false;
   let valueBytes = 0;
-  const start = readCursor(cursor, locations.length);
+  const start = readCursor(cursor, places.length);
   const hits: SearchHit[] = [];
   let searched: readonly SearchedRange[] = [];
   let origin: ReadSource | undefined;
   let { finished } = start;
   let unfinished = coverageOf(0);
-  const next: OpenLocation[] = [];
-  const paused: OpenLocation[] = [];
+  const next: OpenPlace[] = [];
+  const paused: OpenPlace[] = [];
   for (const open of start.open) {
-    const search = locations[open.place];
+    const search = places[open.place];
     if (!search) throw invalidCursor();
     if (hits.length >= limit || isSpent) {
       next.push(open);
@@ -100,19 +100,19 @@ export async function searchLocations(
   };
 }
 
-function writeCursor([first, ...rest]: readonly OpenLocation[], { read, gaps }: Coverage): string | undefined {
+function writeCursor([first, ...rest]: readonly OpenPlace[], { read, gaps }: Coverage): string | undefined {
   const written = gaps.map((one) => ({ why: toCursorText(one.why), amount: one.amount }));
   return first && JSON.stringify({ ...first, rest, read, gaps: written });
 }
 
 function readCursor(
   written: string | undefined,
-  locationCount: number,
-): { open: readonly OpenLocation[]; finished: Coverage } {
+  placeCount: number,
+): { open: readonly OpenPlace[]; finished: Coverage } {
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), cursorSchema), written ?? '{"place":0}');
   if (!parsed.success) throw invalidCursor();
   const { place, cursor, rest, read, gaps } = parsed.output;
-  const following = Array.from({ length: locationCount }, (_, at) => ({ place: at })).slice(place + 1);
+  const following = Array.from({ length: placeCount }, (_, at) => ({ place: at })).slice(place + 1);
   return {
     open: [{ place, cursor }, ...(rest ?? following)],
     finished: coverageOf(read, ...gaps.map((one) => gap(one.why, one.amount))),

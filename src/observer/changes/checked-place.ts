@@ -8,16 +8,16 @@ import type { RuleId } from "../../features/changes/finding";
 import { dropBookkeeping } from "../../features/changes/queue-activity";
 import type { NameRecorder } from "../names/known-names";
 import { CHECKS } from "./check-list";
-import type { CheckResult, ListedCheck, LocationContent, RunCheck } from "./checks";
+import type { CheckResult, ListedCheck, PlaceContent, RunCheck } from "./checks";
 import { JOBS } from "./checks/jobs";
-import type { Comparison, LocationMark } from "./location-mark";
+import type { Comparison, PlaceMark } from "./place-mark";
 import { failedCoverage } from "./reading";
 
 export interface Marked {
-  readonly mark: LocationMark;
+  readonly mark: PlaceMark;
   readonly checks: readonly (RunCheck | Failure)[];
   readonly names?: NameRecorder;
-  readonly has: Readonly<Record<LocationContent, boolean>>;
+  readonly has: Readonly<Record<PlaceContent, boolean>>;
 }
 
 export interface ProgramState {
@@ -35,9 +35,9 @@ const RESTARTED = gap(text("A program ran twice since the mark, so duplicates ar
 
 const unchecked = (failure: Failure): Gap => gap(text("Not all rules were checked: {0}", formatReason(failure)));
 
-/** The comparison of one location, and the results of its checks as they arrive. */
-export class CheckedLocation implements Comparison {
-  readonly mark: LocationMark;
+/** The comparison of one place, and the results of its checks as they arrive. */
+export class CheckedPlace implements Comparison {
+  readonly mark: PlaceMark;
   readonly changes: readonly Change[];
   readonly coverage: Coverage;
   /** true: nothing could be read, so having no changes means nothing. */

@@ -23,7 +23,7 @@ export interface CountRequest extends Pick<SearchRequest, "allowTrace" | "screen
   readonly onProgress?: (progress: Text) => void;
 }
 
-export interface CountedLocation {
+export interface CountedPlace {
   readonly coverage: Coverage;
   readonly origin?: ReadSource;
   /** of a table: the fields of the query that no row has */
@@ -31,20 +31,20 @@ export interface CountedLocation {
 }
 
 /** Counts everything at an address: the rows of a data file or directory, and otherwise the items that a search reads. */
-export async function countLocation(
+export async function countPlace(
   observer: Observer,
   address: Address,
   counter: Counter,
   request: CountRequest,
   signal: AbortSignal,
   mask?: Mask,
-): Promise<CountedLocation> {
+): Promise<CountedPlace> {
   const { query, endsAt } = request;
   checkCountedRange(observer.connection(address), query.source);
   const { by, measure } = counter.query;
   const counted = measure === undefined ? by : [...by, measure];
   const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), address, counter.conditions, counted);
-  // The locations of a profile have not been looked up yet.
+  // The places of a profile have not been looked up yet.
   const isTable = query.item
     ? query.isTable
     : allowsRows(query) && address.path.length > 0 && (await observer.isTabular(address, signal));
@@ -73,7 +73,7 @@ async function countItems(
   request: CountRequest,
   signal: AbortSignal,
   masked: MaskedSearch | undefined,
-): Promise<CountedLocation> {
+): Promise<CountedPlace> {
   const { readsContents, paths } = counter;
   const filter = masked?.wrap(counter.filter) ?? counter.filter;
   // A source keeps its progress by the sink, and two connections may have topics of the same name.

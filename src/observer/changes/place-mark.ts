@@ -6,7 +6,7 @@ import type { Change, MarkedItem, Side } from "../../features/changes/change";
 import type { MarkBudget } from "../../features/changes/copy";
 
 /** What a mark keeps of one connection or place. */
-export interface LocationMark {
+export interface PlaceMark {
   readonly address: Address;
   /** milliseconds since 1970 */
   readonly takenAt: number;
@@ -28,7 +28,7 @@ export interface LocationMark {
   readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined>;
 }
 
-/** What the locations of one mark, or of one comparison, share. */
+/** What the places of one mark, or of one comparison, share. */
 export interface Reading {
   readonly budget: MarkBudget;
   readonly signal: AbortSignal;

@@ -6,14 +6,14 @@ import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../..
 import { count, inEnglish, joinSentences, type Text, text, verbatim } from "../../../src/core/text";
 import { createRenderer } from "../../../src/observer/operations/advice";
 import { toCursorText } from "../../../src/observer/search/cursor-text";
-import { type LocationStep, searchLocations } from "../../../src/observer/search/search-locations";
+import { type PlaceStep, searchPlaces } from "../../../src/observer/search/search-places";
 import { itemOf } from "../../features/search/items";
 
 const PAUSED: Gap = { why: verbatim("Paused."), state: "resume" };
 
 /** A place with one event per step. */
 const placeOf =
-  (events: readonly string[], place: number): LocationStep =>
+  (events: readonly string[], place: number): PlaceStep =>
   async (_, cursor = "0") => {
     const at = Number(cursor);
     const skips = events.slice(0, at + 1).filter((event) => event === "skip");
@@ -31,9 +31,9 @@ const placeOf =
 describe("a search of several places", () => {
   it("takes one step in each call when its time is over, and loses no hit", async () => {
     const steps = [["skip", "hit"], ["hit"]].map(placeOf);
-    const pages = [await searchLocations(steps, 100, undefined, 0)];
+    const pages = [await searchPlaces(steps, 100, undefined, 0)];
     for (let cursor = pages[0]?.cursor; cursor; cursor = pages.at(-1)?.cursor)
-      pages.push(await searchLocations(steps, 100, cursor, 0));
+      pages.push(await searchPlaces(steps, 100, cursor, 0));
     assert.deepEqual(
       pages.map(({ hits }) => hits.map(({ found }) => found)),
       [[], ["0/1"], [], ["1/0"], []],
@@ -44,11 +44,11 @@ describe("a search of several places", () => {
     const places = fc.array(fc.array(fc.constantFrom("hit", "pause", "skip")), { minLength: 1, maxLength: 4 });
     const property = fc.asyncProperty(places, fc.integer({ min: 1, max: 5 }), async (events, limit) => {
       const steps = events.map(placeOf);
-      let page = await searchLocations(steps, limit);
+      let page = await searchPlaces(steps, limit);
       const hits = [...page.hits];
       while (page.cursor) {
         assert.ok(page.hits.length <= limit && !isComplete(page.coverage));
-        page = await searchLocations(steps, limit, page.cursor);
+        page = await searchPlaces(steps, limit, page.cursor);
         hits.push(...page.hits);
       }
       const expected = events.flatMap((own, place) =>
@@ -67,23 +67,19 @@ describe("a search of several places", () => {
 
   /** The gaps on the second page, after a first place that has ended with this one. */
   async function carry(why: Text): Promise<readonly Text[]> {
-    const skipping: LocationStep = async (...step) => ({
+    const skipping: PlaceStep = async (...step) => ({
       ...(await placeOf([], 0)(...step)),
       coverage: coverageOf(0, gap(why)),
     });
     const steps = [skipping, placeOf(["hit"], 1), skipping];
-    const { cursor } = await searchLocations(steps, 1);
-    return (await searchLocations(steps, 1, cursor)).coverage.gaps.map((one) => one.why);
+    const { cursor } = await searchPlaces(steps, 1);
+    return (await searchPlaces(steps, 1, cursor)).coverage.gaps.map((one) => one.why);
   }
 
   it("keeps the advice of a gap apart from its names in a cursor", async () => {
     const why = text("{0} ({1}, {2}): {3}", "Refresh the view.\n", count(1000n), 7n, text("Refresh the view."));
     const steps = [placeOf([], 0)];
-    const { coverage } = await searchLocations(
-      steps,
-      1,
-      JSON.stringify({ place: 0, gaps: [{ why: toCursorText(why) }] }),
-    );
+    const { coverage } = await searchPlaces(steps, 1, JSON.stringify({ place: 0, gaps: [{ why: toCursorText(why) }] }));
     assert.deepEqual(
       coverage.gaps.map((one) => createRenderer("agent")(one.why)),
       ["Refresh the view.\\n (1,000, 7): Check the address."],
@@ -96,20 +92,19 @@ describe("a search of several places", () => {
   });
 
   it("takes the gaps of a released cursor, and no pattern that multiplies its arguments", async () => {
-    const resume = (why: unknown) =>
-      searchLocations([placeOf([], 0)], 1, JSON.stringify({ place: 0, gaps: [{ why }] }));
+    const resume = (why: unknown) => searchPlaces([placeOf([], 0)], 1, JSON.stringify({ place: 0, gaps: [{ why }] }));
     assert.deepEqual((await resume("Denied.")).coverage.gaps, [gap(verbatim("Denied."))]);
     await assert.rejects(resume({ message: "{0}{00}", args: ["a"] }), { code: "invalid" });
   });
 
   it("continues a released cursor, and rejects an invalid one", async () => {
     const steps = [["hit"], ["hit", "hit"], ["hit"]].map(placeOf);
-    const { hits } = await searchLocations(steps, 9, '{"place":1,"cursor":"1"}');
+    const { hits } = await searchPlaces(steps, 9, '{"place":1,"cursor":"1"}');
     assert.deepEqual(
       hits.map(({ found }) => found),
       ["1/1", "2/0"],
     );
     for (const cursor of ["", "{}", '{"place":3}'])
-      await assert.rejects(searchLocations(steps, 9, cursor), { code: "invalid" });
+      await assert.rejects(searchPlaces(steps, 9, cursor), { code: "invalid" });
   });
 });

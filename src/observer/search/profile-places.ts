@@ -5,21 +5,21 @@ import { offering } from "../../systems/index";
 import type { Observer } from "../observer";
 
 /** What can be searched in a profile: its connections, and the places that its `search` names. */
-export function profileLocations(observer: Observer, profile: string) {
+export function profilePlaces(observer: Observer, profile: string) {
   const searchable = offering("search", observer.connections()).filter(
     (connection) => connection.profile.id === profile,
   );
   const named = (observer.profiles.byId(profile)?.search ?? []).flatMap(
-    (location) => addressFromUriParts({ scheme: SCHEME, authority: profile, path: `/${location}`, query: "" }) ?? [],
+    (place) => addressFromUriParts({ scheme: SCHEME, authority: profile, path: `/${place}`, query: "" }) ?? [],
   );
   const connections: readonly Address[] = searchable.map(connectionAddress);
   return { searchable, connections, named, usual: named.length ? named : connections };
 }
 
-/** An address itself, or the default locations of a profile. */
-export function listLocations(observer: Observer, address: Address): readonly Address[] {
-  const locations = address.connection ? [address] : profileLocations(observer, address.profile).usual;
-  if (locations.length) return locations;
+/** An address itself, or the default places of a profile. */
+export function listPlaces(observer: Observer, address: Address): readonly Address[] {
+  const places = address.connection ? [address] : profilePlaces(observer, address.profile).usual;
+  if (places.length) return places;
   const what = text("The profile {0} has nothing that can be searched.", address.profile);
   throw new Failure({ code: "notFound", what });
 }
