@@ -1,3 +1,14 @@
+// The search of Redis keys. `kit/search/walk.ts` drives it, first over all names and then over the values. For each value,
+// the steps below run in order, and the first that decides it ends the work. Each costs more than the one before.
+//
+// 1. key-source.ts reads the types and the short strings of a page of names, from the node that listed them.
+// 2. A short string is ruled out if its bytes lack the wanted text (`kit/search/prefilter.ts`), or is ruled out or counted by
+//    a few fields of its JSON (`field-prefilter.ts`). Both apply only to what `decoders/classify.ts` calls plain.
+// 3. key-source.ts fetches the longer strings and small collections that remain, many in one pipeline. small-collection.ts
+//    applies the tests of step 2 to a collection whose elements are all plain, without building its document.
+// 4. A large collection is read in pages: by read-entries.ts if its entries are the items, and otherwise as a document,
+//    of which skip-pieces.ts leaves out the beginning that lacks the text.
+// 5. Whatever is still open is decoded and tested by the filter itself, as `test/shortcuts/` does with every value.
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchSource } from "../../../core/contract/search";
