@@ -10,11 +10,13 @@ import {
   type Baseline,
   combineMaps,
   EMPTY_SHAPE,
+  type FieldShape,
   mapFields,
   type Range,
   type Shape,
   type ShapeGap,
   spanRanges,
+  unite,
   type ValueType,
   withoutStrayZero,
   ZERO,
@@ -139,8 +141,9 @@ export function addBackground(run: RunShapes, background: RunShapes): RunShapes 
     min: Math.max(0, own.min - extra.max),
     max: own.max + extra.max,
   });
-  const shapes = combineMaps(run.shapes, background.shapes, (own, extra): SeenShape | undefined => {
-    if (!extra) return own;
+  const shapes = combineMaps(run.shapes, background.shapes, (own, seen): SeenShape | undefined => {
+    if (!seen) return own;
+    const extra = { ...seen, fields: seen.fields && mapFields(seen.fields, allowZeroAndMore) };
     const { counts, consumed } = own ?? EMPTY_SHAPE;
     return {
       ...(own ? addSeenShapes(own, extra) : extra),
@@ -150,6 +153,12 @@ export function addBackground(run: RunShapes, background: RunShapes): RunShapes 
   });
   return { ...run, shapes, gaps: [...run.gaps, ...background.gaps] };
 }
+
+/** Background work is caught at any moment, so a flag or counter that it keeps may be zero or not. */
+const allowZeroAndMore = (field: FieldShape): FieldShape =>
+  field.types.some((type) => type === "zero" || type === "positive number")
+    ? { ...field, types: unite(field.types, ["zero", "positive number"]) }
+    : field;
 
 function addSeenShapes(one: SeenShape, other: SeenShape): SeenShape {
   const span = (member: keyof SeenTtls) =>

@@ -81,7 +81,7 @@ describe("the file of a baseline", () => {
       { key: "stats", value: 1 },
       { key: "result:99", value: null },
     ];
-    const options = { background: buildRun([{ ...stats, value: 0 }, beat]), isMerge: true };
+    const options = { background: buildRun([stats, beat]), isMerge: true };
     const content = new BaselineFile().update(buildRun([...results(4), stats]), { ...options, isMerge: false });
     assert.deepEqual(
       [check(content, results(4)), check(content, [...results(4), beat, { ...stats, value: 0 }])],
