@@ -14,7 +14,8 @@ const COMPILER = { name: "ecj-3.40.0", artifacts: ["org.eclipse.jdt:ecj:3.40.0"]
 
 /** The command that runs Java. Call it once for each JVM, because the test runner counts the calls. */
 export function countedJava(): string {
-  tally("jvm");
+  // The file of the caller tells which kind of JVM it is.
+  tally("jvm", /([^\\/]+)\.[jt]s:\d/.exec(new Error().stack?.split("\n")[2] ?? "")?.[1]);
   return java();
 }
 

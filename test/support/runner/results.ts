@@ -1,4 +1,5 @@
 import type { TallyEntry } from "../../../dev/servers/tally";
+import { countBy } from "../../../src/core/group-by";
 
 const SLOWEST_FILES = 10;
 
@@ -33,8 +34,12 @@ export function summarizeCosts(results: Results, entries: readonly TallyEntry[])
     .map(({ path, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${path}`);
   const count = (kind: TallyEntry["kind"]) => entries.filter((entry) => entry.kind === kind).length;
   const repeats = entries.filter(({ kind }) => kind === "repeat").map(({ detail }) => `  ${detail}`);
+  const jvms = [...countBy(entries, ({ kind, detail }) => (kind === "jvm" && detail ? [detail] : []))]
+    .sort((a, b) => b[1] - a[1])
+    .map(([starter, times]) => `${`${times}`.padStart(8)}  ${starter}`);
   return [
     ...section("Slowest files:", slowest),
+    ...section("JVMs, by the file that started them:", jvms),
     ...section("Repeated actions:", repeats),
     `Windows: ${count("window")}, reloads: ${count("reload")}, JVMs: ${count("jvm")}, repeated actions: ${repeats.length}`,
   ].join("\n");

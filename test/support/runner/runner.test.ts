@@ -143,14 +143,14 @@ describe("the test runner", () => {
   it("lists the slowest files first, counts starts, and names repeated actions", () => {
     const results = { fast: { ...PASSED, seconds: 9 }, lint: PASSED, slow: { ...PASSED, seconds: 10 } };
     const costs = summarizeCosts(results, [
-      { kind: "jvm" },
+      { kind: "jvm", detail: "kafka" },
       { kind: "window" },
-      { kind: "jvm" },
+      { kind: "jvm", detail: "kafka" },
       { kind: "repeat", detail: "open the menu" },
     ]);
     assert.equal(
       costs,
-      "Slowest files:\n    10.0 s  slow\n     9.0 s  fast\n\nRepeated actions:\n  open the menu\n\nWindows: 1, reloads: 0, JVMs: 2, repeated actions: 1",
+      "Slowest files:\n    10.0 s  slow\n     9.0 s  fast\n\nJVMs, by the file that started them:\n       2  kafka\n\nRepeated actions:\n  open the menu\n\nWindows: 1, reloads: 0, JVMs: 2, repeated actions: 1",
     );
   });
 });
