@@ -265,11 +265,17 @@ describe("F5 with the example service", () => {
     await heading(/no mark/);
     await workbench.runCommand("Cluster Observer: Run Task and Show Changes…", "Run checkout");
     await heading(/findings/);
+    // A task is not compared with a launch.
+    await panel.frame.getByText("The next run will be compared with this one.").waitFor();
     const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
     await panel.button("Restore and Run Again").click();
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await heading(/findings/);
+    await panel.frame
+      .locator(".differences")
+      .getByText(/previous/)
+      .waitFor();
   });
 
   it("restores and launches after a reload", async () => {
