@@ -1,10 +1,11 @@
 // Compares the shape of a run with a baseline. A gap opens the upper end of a count, so a count differs only if it is
 // certainly outside its range, and matches only if it is certainly inside. Anything between is unknown.
 
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import { groupBy } from "../../../core/group-by";
-import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
+import { allowsValueType, compareFields, type FieldDifference } from "./compare-fields";
 import { alignDatabases } from "./database";
 import { findBestMatch, overlapsPlace } from "./patterns";
 import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape, toExampleId } from "./run-shapes";
@@ -16,16 +17,13 @@ import {
   COUNT_NAMES,
   type CountName,
   EMPTY_SHAPE,
-  type FieldShape,
   includesRange,
   orMore,
   type Range,
   type Shape,
   type ShapeGap,
-  SIGNS,
   type TtlShape,
   unite,
-  type ValueType,
   ZERO,
 } from "./shape";
 import { allowsTtls } from "./ttl";
@@ -42,7 +40,7 @@ export type Difference =
   | (Sides<"consumed", Range> & { readonly name: string })
   | Sides<"type", readonly string[]>
   | Sides<"ttl", TtlShape>
-  | (Sides<"field", FieldShape | undefined> & { readonly name: string });
+  | FieldDifference;
 
 export interface PatternDifferences {
   readonly pattern: string;
@@ -79,10 +77,12 @@ export function compareRun(baseline: Baseline, own: RunShapes): RunComparison {
     ];
     const { differences, isUncertain } = compareShapes(expected ?? EMPTY_SHAPE, earlier, seen, now);
     if (differences.length) patterns.push({ pattern, differences, expected, seen });
-    if (isUncertain && !findAffected(gaps, pattern).size) unread.push(pattern);
+    // A file without `fields` does not ask for them, but an earlier run lacks them only because they were unknown.
+    const lacksFields = baseline.gaps !== undefined && expected !== undefined && seen?.hasUnreadValues;
+    if ((isUncertain || lacksFields) && !findAffected(gaps, pattern).size) unread.push(pattern);
   }
   const describe = (all: readonly string[], sentence: (names: string) => Text) =>
-    all.length ? [sentence(`${all.slice(0, MAX_NAMED).join(", ")}${all.length > MAX_NAMED ? ", …" : ""}`)] : [];
+    all.length ? [sentence(abbreviateNames(all))] : [];
   const listPlaces = (all: readonly ShapeGap[]) => unite(all.map(formatPlace), []);
   const earlierGaps = listGaps(baseline, run, baseline.gaps ?? []);
   return {
@@ -104,14 +104,12 @@ export function findExample(difference: Difference, { expected, seen }: PatternD
   return type && seen?.examples.get(toExampleId(name, type));
 }
 
-const MAX_NAMED = 5;
-
 const formatPlace = ({ place }: ShapeGap): string => place.replace(/\/$/, "");
 
 export const isMarked = ({ marked }: RunShapes, pattern: string): boolean =>
   marked.some((place) => overlapsPlace(pattern, place));
 
-/** The gaps outside of what is ignored. Unknown groups matter only if the baseline says what a group consumes. */
+/** The gaps outside of what is ignored. Those of groups are left out: they matter only for a pattern with `consumed`. */
 export function listGaps(baseline: Baseline, run: RunShapes, gaps: readonly ShapeGap[]): readonly ShapeGap[] {
   const isIgnored = compileIgnored(baseline, { ...run, excluded: [], within: undefined });
   const isInside = (place: string, outer: string) => place.startsWith(outer);
@@ -174,36 +172,3 @@ export function regroupConsumed(expected: Shape, { consumed }: Shape): ReadonlyM
 
 /** The amount for groups that could not be read. */
 export const UNKNOWN_GROUPS: Shape["consumed"] = new Map([["**", ANY]]);
-
-export const allowsValueType = ({ types }: FieldShape, type: ValueType): boolean =>
-  types.includes(type) || types.includes("any") || (types.includes("number") && SIGNS.includes(type));
-
-/** If the run wrote no value, only its counts differ. */
-export function compareFields(shape: Shape, seen: Shape, isWhole: boolean) {
-  const { fields: expected } = shape;
-  if (!expected || !seen.fields) return [];
-  // With another total, each field that only some values have would repeat that difference.
-  const comparesCounts = isWhole && VALUE_COUNTS.every((name) => same(shape.counts.get(name), seen.counts.get(name)));
-  const found = groupBy(seen.fields, ([path]) => findBestMatch(expected.keys(), path) ?? path);
-  const isAllowed = (wanted: FieldShape | undefined, field: FieldShape | undefined): boolean => {
-    if (!field) return wanted?.presence === "optional" || !isWhole;
-    if (!wanted || !field.types.every((type) => allowsValueType(wanted, type))) return false;
-    if (wanted.presence === "all") return field.presence === "all";
-    return wanted.presence === "optional" || !comparesCounts || (wanted.count ?? field.count) === field.count;
-  };
-  return unite(expected.keys(), found.keys())
-    .sort()
-    .flatMap((name): readonly (Difference & { kind: "field" })[] => {
-      const parts = found.get(name)?.map(([, field]) => field);
-      const [wanted, actual] = [expected.get(name), parts?.reduce(uniteFields)];
-      return isAllowed(wanted, actual) ? [] : [{ kind: "field", name, expected: wanted, actual }];
-    });
-}
-
-const VALUE_COUNTS = ["written", "membersWritten"] as const;
-
-/** Two fields of the same values, which one wildcard matches. */
-const uniteFields = (one: FieldShape, other: FieldShape): FieldShape => ({
-  types: unite(one.types, other.types),
-  presence: one.presence === "all" || other.presence === "all" ? "all" : "some",
-});

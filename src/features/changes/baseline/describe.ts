@@ -1,9 +1,11 @@
 // The differences of a pattern in words, and as the lines of the baseline that would change.
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import { clip } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { TYPE_TITLES } from "../field-types";
-import { allowsValueType, type Difference, type PatternDifferences } from "./compare-run";
+import { allowsValueType } from "./compare-fields";
+import type { Difference, PatternDifferences } from "./compare-run";
 import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
 import { type CountName, type FieldShape, type Range, type TtlShape, VALUE_TYPES, type ValueType } from "./shape";
 
@@ -35,9 +37,6 @@ export function toLine(difference: Difference): DifferenceLine {
   }
 }
 
-/** Max fields that one phrase names. */
-const MAX_NAMED_FIELDS = 5;
-
 /** Short phrases, such as "3 deleted before, none now". Fields that came or went share one. */
 export function describeDifferences(of: PatternDifferences): readonly Text[] {
   const fields = of.differences.flatMap((one) => (one.kind === "field" && !(one.expected && one.actual) ? one : []));
@@ -52,8 +51,7 @@ export function describeDifferences(of: PatternDifferences): readonly Text[] {
 }
 
 function describeFields(names: readonly string[], isNew: boolean): Text {
-  const named = names.slice(0, MAX_NAMED_FIELDS).map((name) => clip(name, 100));
-  const list = `${named.join(", ")}${names.length > named.length ? ", …" : ""}`;
+  const list = abbreviateNames(names.map((name) => clip(name, 100)));
   if (names.length === 1) return isNew ? text("{0} is new", list) : text("{0} is missing", list);
   return isNew ? text("{0} are new", list) : text("{0} are missing", list);
 }

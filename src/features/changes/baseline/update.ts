@@ -1,4 +1,5 @@
-import { allowsValueType, compareFields, findAffected, isMarked, regroupConsumed, UNKNOWN_GROUPS } from "./compare-run";
+import { allowsValueType, compareFields } from "./compare-fields";
+import { findAffected, isMarked, regroupConsumed, UNKNOWN_GROUPS } from "./compare-run";
 import { listWiderPatterns, matchesPattern } from "./patterns";
 import {
   compileIgnored,

@@ -1,3 +1,4 @@
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { RestoreInput } from "../../../core/contract/restore";
@@ -22,7 +23,6 @@ import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
 import { idleGroup } from "../edits/offsets/commit-offsets";
 import { applyMoves } from "../edits/offsets/reset-offsets";
-import { abbreviateNames } from "../edits/topic-groups";
 import { describeStreamsState } from "../edits/topic-owner";
 import { formatPartition, readPartitions, type SavedPartition } from "./offset-lines";
 import { type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";

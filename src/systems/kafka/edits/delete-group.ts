@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
@@ -29,7 +30,7 @@ import {
 import { isIdle } from "./offsets/commit-offsets";
 import { indexCommits } from "./offsets/reset-plan";
 import { outdatedPlan } from "./planned-topic";
-import { abbreviateNames, isRestricted, readCommits } from "./topic-groups";
+import { isRestricted, readCommits } from "./topic-groups";
 import { describeStreamsState } from "./topic-owner";
 
 /** Deletes groups without members, with their committed offsets. */

@@ -1,3 +1,4 @@
+import { abbreviateNames, MAX_NAMES } from "../../../core/abbreviate-names";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
@@ -19,7 +20,7 @@ import {
   type Verdict,
   waitUntilVisible,
 } from "./context";
-import { abbreviateNames, MAX_NAMES, type TopicGroups, topicGroups } from "./topic-groups";
+import { type TopicGroups, topicGroups } from "./topic-groups";
 import { describeOwners } from "./topic-owner";
 
 export const topicDeletion: KafkaEditKind = {

@@ -66,12 +66,3 @@ export async function isRestricted(cluster: Cluster): Promise<boolean> {
   const operations = await clusterOperations(cluster).catch(orFailure(cluster.signal));
   return typeof operations === "number" && (operations & DESCRIBE) === 0;
 }
-
-/** number of groups that are named */
-export const MAX_NAMES = 5;
-
-/** The first names, and the number of the others. */
-export function abbreviateNames(names: readonly string[]): string {
-  const more = names.length - MAX_NAMES;
-  return [...names.slice(0, MAX_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(", ");
-}

@@ -1,3 +1,4 @@
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
 import { findOwningService } from "../../../core/frameworks/kafka-services";
 import { isStreamsTopic, listApplicationIds } from "../../../core/frameworks/kafka-streams";
@@ -6,7 +7,6 @@ import { listGroups } from "../client/groups";
 import { fetchUnsortedMetadata } from "../client/metadata";
 import type { KafkaEditContext } from "./context";
 import { optionalRead } from "./produce/topic-sample";
-import { abbreviateNames } from "./topic-groups";
 
 /** Warnings for the topics that belong to a service or an application. They are no refusal: repairs need these edits. */
 export async function describeOwners(context: KafkaEditContext, names: readonly string[]): Promise<readonly Text[]> {

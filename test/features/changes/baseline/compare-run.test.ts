@@ -114,6 +114,14 @@ describe("the comparison of two runs", () => {
       assert.deepEqual(listDifferences({ ...three, ignore: ["*/cart:*", "*lock"] }, run), []);
     });
 
+    it("in the values of both runs is no match", () => {
+      const run = buildRun(carts(1));
+      const shapes = new Map([...run.shapes].map(([name, shape]) => [name, { ...shape, hasUnreadValues: true }]));
+      assert.deepEqual(listDifferences(toBaseline({ ...run, shapes }), { ...run, shapes }), [
+        "Not all values or counts of redis/0/cart:* could be read.",
+      ]);
+    });
+
     it("in the earlier run takes nothing for new", () => {
       const earlier = toBaseline(buildRun(carts(2), gap("all")));
       const unknown = "The previous run is only partly known in redis/0.";

@@ -1,10 +1,11 @@
+import { abbreviateNames } from "../../../../core/abbreviate-names";
 import { plural, type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
 import { requireLeader, type Topic } from "../../client/metadata";
 import { fetchExtents, greater, listOffsets, needExtent, partitionText } from "../../client/offsets";
 import { responseFailure } from "../../client/protocol/errors";
-import { abbreviateNames, type TopicGroup, type TopicGroups } from "../topic-groups";
+import type { TopicGroup, TopicGroups } from "../topic-groups";
 
 export type Boundary =
   | { readonly before: "end" }

@@ -1,10 +1,10 @@
 // The columns of the table of topics, and how each of their figures is written.
+import { abbreviateNames } from "../../../../core/abbreviate-names";
 import type { ListColumn, ListFigure } from "../../../../core/contract/list-table";
 import { count, duration, size, type Text, text, verbatim } from "../../../../core/text";
 import type { ConfigEntry } from "../../client/configs";
 import { POLICY } from "../../client/offset-gaps";
 import { parsePolicy } from "../../edits/config/cleanup-policy";
-import { abbreviateNames } from "../../edits/topic-groups";
 import { WHY_BOUND } from "../topic-nodes";
 
 export const COLUMNS: readonly ListColumn[] = [

@@ -1,0 +1,48 @@
+import { groupBy } from "../../../core/group-by";
+import { same } from "../../../core/same";
+import { findBestMatch } from "./patterns";
+import { type FieldShape, type Shape, SIGNS, unite, type ValueType } from "./shape";
+
+/** A side is undefined if it lacks the field. */
+export interface FieldDifference {
+  readonly kind: "field";
+  readonly name: string;
+  readonly expected: FieldShape | undefined;
+  readonly actual: FieldShape | undefined;
+}
+
+export const allowsValueType = ({ types }: FieldShape, type: ValueType): boolean =>
+  types.includes(type) || types.includes("any") || (types.includes("number") && SIGNS.includes(type));
+
+/**
+ * If the run wrote no value, only its counts differ.
+ * @param isWhole false: some values were not read, so a field that was not seen may still be there
+ */
+export function compareFields(shape: Shape, seen: Shape, isWhole: boolean): readonly FieldDifference[] {
+  const { fields: expected } = shape;
+  if (!expected || !seen.fields) return [];
+  // With another total, each field that only some values have would repeat that difference.
+  const comparesCounts = isWhole && VALUE_COUNTS.every((name) => same(shape.counts.get(name), seen.counts.get(name)));
+  const found = groupBy(seen.fields, ([path]) => findBestMatch(expected.keys(), path) ?? path);
+  const isAllowed = (wanted: FieldShape | undefined, field: FieldShape | undefined): boolean => {
+    if (!field) return wanted?.presence === "optional" || !isWhole;
+    if (!wanted || !field.types.every((type) => allowsValueType(wanted, type))) return false;
+    if (wanted.presence === "all") return field.presence === "all";
+    return wanted.presence === "optional" || !comparesCounts || (wanted.count ?? field.count) === field.count;
+  };
+  return unite(expected.keys(), found.keys())
+    .sort()
+    .flatMap((name): readonly FieldDifference[] => {
+      const parts = found.get(name)?.map(([, field]) => field);
+      const [wanted, actual] = [expected.get(name), parts?.reduce(uniteFields)];
+      return isAllowed(wanted, actual) ? [] : [{ kind: "field", name, expected: wanted, actual }];
+    });
+}
+
+const VALUE_COUNTS = ["written", "membersWritten"] as const;
+
+/** Two fields of the same values, which one wildcard matches. */
+const uniteFields = (one: FieldShape, other: FieldShape): FieldShape => ({
+  types: unite(one.types, other.types),
+  presence: one.presence === "all" || other.presence === "all" ? "all" : "some",
+});
