@@ -6,9 +6,9 @@ import { connectionAddress, formatAddress, parseAddress, SCHEME, splitUri } from
 import type { FoundConnection } from "../core/contract/found-connection";
 import { isRecord } from "../core/is-record";
 import { remembered } from "../core/known-secrets";
+import { createRenderer } from "../core/text";
 import { withLocalFiles } from "../observer/local-files/addresses";
 import type { Observer } from "../observer/observer";
-import { createRenderer } from "../observer/operations/advice";
 import type { FrontEnd } from "../observer/operations/call";
 import { createPlainObserver, type PlainHostOptions, TEXT_ADDRESSES } from "../observer/plain-host";
 import { findSystem, systems } from "../systems/index";

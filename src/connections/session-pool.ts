@@ -7,7 +7,7 @@ import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from 
 import { getOrCreate } from "../core/group-by";
 import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
-import { type Text, text, type Verbatim, verbatim } from "../core/text";
+import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
 import { blamePasswordCommand } from "./credentials/blame-command";
 import type { RouteHost } from "./dialer/route";
@@ -352,6 +352,9 @@ function unknownConnection(address: Address): Failure {
   return new Failure({
     code: "notFound",
     what: text("No profile has the ID “{0}” with a connection “{1}”.", address.profile, address.connection),
-    fix: text("Add it with “Add Profile”, or check the address."),
+    fix: advise(text("Add it with “Add Profile”, or check the address."), {
+      outside: "Check the address, and the file that --profiles names.",
+      agent: "Call “list” without an address to get the connections.",
+    }),
   });
 }

@@ -1,5 +1,5 @@
 import type { Field, System, Value, Values } from "../core/contract/system";
-import { type Text, text } from "../core/text";
+import { advise, type Text, text } from "../core/text";
 import { checkRoute } from "../systems/kit/connection/route-fields";
 import { type Environment, flattened, listFieldGroups, typeProblem } from "./profile";
 import { mixedSecurity } from "./secret-keys";
@@ -91,7 +91,10 @@ export class ValuesCheck {
       const value = this.env[name];
       // An empty route means a direct connection, which only the settings themselves may ask for.
       if (value === undefined || (value.trim() === "" && (field === "ssh" || field === "proxy")))
-        this.reject(field, text("uses the environment variable {0}, which is not set where the extension runs", name));
+        this.reject(
+          field,
+          text("uses the environment variable {0}, which is not set where Cluster Observer runs", name),
+        );
       return value ?? "";
     });
   }
@@ -111,7 +114,9 @@ export class ValuesCheck {
       if (isExposed)
         this.report(
           name,
-          text("contains a password that others can read: remove it, and enter it with “Set Password…”"),
+          advise(text("contains a password that others can read: remove it, and enter it with “Set Password…”"), {
+            outside: `contains a password that others can read: remove it, and write \${env:NAME} in the field of the secret, to read it from a variable`,
+          }),
         );
     } else if (!isExposed) {
       values[name] = scheme + rest;
@@ -144,8 +149,13 @@ function mapStrings(value: Value, change: (part: string) => string): Value {
 }
 
 const exposedSecret = (): Text =>
-  text(
-    "does not belong in the settings, where others can read it: remove it, and enter it when asked or with “Edit Profile”",
+  advise(
+    text(
+      "does not belong in the settings, where others can read it: remove it, and enter it when asked or with “Edit Profile”",
+    ),
+    {
+      outside: `does not belong in the settings, where others can read it: remove it, and write \${env:NAME} in the field of the secret, to read it from a variable`,
+    },
   );
 
 export const unknownField = (known: readonly string[]): Text =>

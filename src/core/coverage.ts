@@ -2,7 +2,7 @@ import { type Address, findCommonPlace } from "./address";
 import type { Amount, Coverage, Gap } from "./contract/coverage";
 import type { Missing } from "./contract/lag";
 import type { SearchStep } from "./contract/search";
-import { count, english, joinSentences, render, size, type Text, text } from "./text";
+import { english, joinSentences, plural, render, size, type Text, text } from "./text";
 
 /** Max distinct reasons that are kept. Each of a million records can fail for a reason of its own. */
 const MAX_REASONS = 20;
@@ -84,19 +84,19 @@ export const gapText = ({ why, amount }: Gap): Text => (amount ? text("{0} {1}",
 function amountText({ count: value, unit }: Amount): Text {
   switch (unit) {
     case "records":
-      return text("Records skipped: {0}.", count(value));
+      return plural(value, "1 record was skipped.", "{0} records were skipped.");
     case "offsets":
-      return text("Offsets skipped: {0}.", count(value));
+      return plural(value, "1 offset was skipped.", "{0} offsets were skipped.");
     case "rows":
-      return text("Rows skipped: {0}.", count(value));
+      return plural(value, "1 row was skipped.", "{0} rows were skipped.");
     case "keys":
-      return text("Keys skipped: {0}.", count(value));
+      return plural(value, "1 key was skipped.", "{0} keys were skipped.");
     case "files":
-      return text("Files skipped: {0}.", count(value));
+      return plural(value, "1 file was skipped.", "{0} files were skipped.");
     case "folders":
-      return text("Folders skipped: {0}.", count(value));
+      return plural(value, "1 folder was skipped.", "{0} folders were skipped.");
     case "items":
-      return text("Items skipped: {0}.", count(value));
+      return plural(value, "1 item was skipped.", "{0} items were skipped.");
     case "bytes":
       return text("Data skipped: {0}.", size(value));
   }

@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { INCREASE_TIMEOUT } from "./advice";
 import { Failure, isFailure } from "./failure";
 import { duration, type Text, text } from "./text";
 
@@ -61,7 +62,7 @@ export function timedOut(what: Text, ms: number): Failure {
     code: "timeout",
     // Durations are rendered in whole seconds, rounded down: 1.9 s would become 1 s.
     what: text("{0} did not respond within {1}.", what, duration(ms < 1_000 ? ms : Math.ceil(ms / 1_000) * 1_000)),
-    fix: text("Check that it is running and reachable, or increase the clusterObserver.timeout setting."),
+    fix: text("Check that it is running and reachable, or {0}.", INCREASE_TIMEOUT),
   });
 }
 

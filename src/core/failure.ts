@@ -1,6 +1,17 @@
 import { type Address, formatAddress } from "./address";
 import { textWithoutSecrets } from "./known-secrets";
-import { type Argument, english, joinSentences, render, type Text, text, type Verbatim, verbatim } from "./text";
+import {
+  type Argument,
+  advise,
+  english,
+  joinSentences,
+  type RenderText,
+  render,
+  type Text,
+  text,
+  type Verbatim,
+  verbatim,
+} from "./text";
 
 /** The kind of a failure, as far as it matters for what the user can do. */
 export type FailureCode =
@@ -119,7 +130,13 @@ export function unexpected(error: unknown, what: Text = text("An unexpected erro
 
 export function nothingAt(address: Address): Failure {
   const what = text("Nothing was found at {0}.", formatAddress(address));
-  return new Failure({ code: "notFound", what, fix: text("It may have been deleted. Refresh the view.") });
+  return new Failure({
+    code: "notFound",
+    what,
+    fix: advise(text("It may have been deleted. Refresh the view."), {
+      outside: "Check the address: list and search give the exact ones.",
+    }),
+  });
 }
 
 export function notAnAddress(given: string): Failure {
@@ -137,6 +154,14 @@ export function paragraph(
 ): string {
   const sentences = [what, why, fix].map((part) => (part ? words(part).trim() : "")).filter(Boolean);
   return sentences.map((sentence, index) => (index < sentences.length - 1 ? ended(sentence) : sentence)).join(" ");
+}
+
+/** The same failure, with its `message` in the words of a renderer. */
+export function renderFailure(failure: Failure, renderText: RenderText): Failure {
+  const finish = (part: Text) => verbatim(renderText(part));
+  const { code, what, why, fix, unconfirmed, outage, field, cause } = failure;
+  const parts = { what: finish(what), why: why && finish(why), fix: fix && finish(fix) };
+  return new Failure({ code, unconfirmed, outage, field, cause, ...parts });
 }
 
 /** What happened and why, without the fix. */

@@ -30,7 +30,14 @@ export type Argument = string | number | bigint | Figure | Message | Verbatim;
 export interface Message {
   readonly message: string;
   readonly args: readonly Argument[];
+  readonly advice?: Advice;
 }
+
+/** A reader without a window. "connectionString" is the command line without a profile. */
+export type Audience = "commandLine" | "connectionString" | "agent";
+
+/** Patterns that replace that of a message. `outside` is for every audience that has none of its own. */
+export type Advice = Readonly<Partial<Record<"outside" | Exclude<Audience, "commandLine">, string>>>;
 
 /** Something that is never translated: a name, a value, an address. */
 export interface Verbatim {
@@ -51,6 +58,9 @@ export function text(message: string, ...args: Argument[]): Message {
 export function plural(amount: number | bigint, one: string, other: string, ...args: Argument[]): Message {
   return text(amount === 1 || amount === 1n ? one : other, count(amount), ...args);
 }
+
+/** Adds the patterns for readers without a window to a message. They take the same arguments, and are not translated. */
+export const advise = (message: Message, advice: Advice): Message => ({ ...message, advice });
 
 export const joinSentences = (first: Text, second: Text): Message => text("{0} {1}", first, second);
 
@@ -88,8 +98,8 @@ type Translate = (message: string, ...args: string[]) => string;
 
 export interface LocaleContext {
   readonly translate: Translate;
-  /** Replaces a message before it is translated. */
-  readonly reword?: (source: Message) => Message;
+  /** whose advice is given; absent: the editor's */
+  readonly audience?: Audience;
   /** BCP 47, for numbers and dates */
   readonly locale: string;
   /** milliseconds since 1970, for ages */
@@ -113,14 +123,24 @@ export const english = (): LocaleContext => ({ translate: fill, locale: "en", no
 export function render(text: Text, reader: LocaleContext): string {
   if ("verbatim" in text) return shown(text.verbatim);
   if ("as" in text) return renderFigure(text, reader);
-  const { message, args } = reader.reword?.(text) ?? text;
-  return reader.translate(message, ...args.map((argument) => renderArgument(argument, reader)));
+  const pattern = choosePattern(text, reader.audience);
+  return reader.translate(pattern, ...text.args.map((argument) => renderArgument(argument, reader)));
+}
+
+function choosePattern({ message, advice }: Message, audience: Audience | undefined): string {
+  if (!advice || !audience) return message;
+  return (audience === "commandLine" ? undefined : advice[audience]) ?? advice.outside ?? message;
 }
 
 /** `render` for one reader. */
 export type RenderText = (text: Text) => string;
 
 export const inEnglish: RenderText = (text) => render(text, english());
+
+export const createRenderer =
+  (audience: Audience | undefined): RenderText =>
+  (text) =>
+    render(text, { ...english(), audience });
 
 /** The parts of a row's description, in the order given. */
 export function renderAll(parts: readonly Text[] | undefined, reader: LocaleContext): string | undefined {

@@ -11,7 +11,7 @@ import type { Profile } from "../connections/profile";
 import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
 import { Listeners } from "../core/listeners";
-import { text, verbatim } from "../core/text";
+import { advise, text, verbatim } from "../core/text";
 import { findSystem } from "../systems/index";
 import type { ConsentHost } from "./host";
 
@@ -56,7 +56,10 @@ export class Consent {
         verbatim(`${connection.profile.name} › ${connection.name}`),
       ),
       fix: this.host
-        ? text("Answer the prompt, or refresh to be asked again.")
+        ? advise(text("Answer the prompt, or refresh to be asked again."), {
+            outside: "Copy the profile to the file that --profiles names.",
+            agent: "Ask the user to answer the prompt in the editor, then try again.",
+          })
         : text("Copy the profile to your user settings."),
     });
   }

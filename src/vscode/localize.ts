@@ -1,12 +1,10 @@
 import { env, l10n } from "vscode";
 import { type LocaleContext, render, renderAll, type Text } from "../core/text";
-import { rewordForEditor } from "./editor-wording";
 
 /** Renders texts in VS Code's display language. */
 export function reader(): LocaleContext {
   return {
     translate: (message, ...args) => l10n.t(message, ...args),
-    reword: rewordForEditor,
     locale: env.language,
     now: Date.now(),
     hourCycle: "h23",

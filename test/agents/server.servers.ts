@@ -113,7 +113,7 @@ describe("the MCP server", () => {
     assert.match(await mcp.call("search", query), /^Status: complete.*"hits":2/s);
     assert.match(await mcp.call("count", { ...input, by: ["value.status"] }), /\["paid"\],"count":/);
     await redis.multi().select(4).hset("user", "picture", binary).rpush("blobs", binary).select(0).exec();
-    assert.match(await mcp.call("search", query), /^Status: partial.*"hits":2.*Keys skipped: 1/s);
+    assert.match(await mcp.call("search", query), /^Status: partial.*"hits":2.*1 key was skipped/s);
     assert.match(await mcp.call("changes", { address: input.address }), /^Status: partial.*^gap .*withheld/ms);
   });
 

@@ -8,7 +8,7 @@ const skipped = (why: string) => gap(verbatim(why), { count: 2, unit: "rows" });
 describe("coverage", () => {
   it("names each reason once, with its total", () => {
     const page = coverageOf(5, skipped("Corrupt."), gap(verbatim("Encrypted.")), IN_PROGRESS);
-    assert.equal(say(coverageWarning(addCoverage(page, page))), "Rows skipped: 4. Corrupt. Encrypted.");
+    assert.equal(say(coverageWarning(addCoverage(page, page))), "4 rows were skipped. Corrupt. Encrypted.");
   });
 
   it("stays bounded without losing an amount", () => {

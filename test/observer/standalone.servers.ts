@@ -213,7 +213,7 @@ describe("the observer without the editor", () => {
           const { total, why } = await api.count(DATABASE, { by: ["value"] });
           assert.match(
             `${total} ${why}`,
-            /^0 Keys skipped: 1\. Reading values resets .* Set “allowTrace” to count them/,
+            /^0 1 key was skipped\. Reading values resets .* Set “allowTrace” to count them/,
           );
           assert.ok(await isUntouched());
           assert.deepEqual(listGroups(await api.count(DATABASE, { by: ["value"], allowTrace: true })), [["needle", 1]]);

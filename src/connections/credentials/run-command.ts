@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { homedir } from "node:os";
+import { INCREASE_TIMEOUT } from "../../core/advice";
 import { Failure } from "../../core/failure";
 import { size, type Text, text } from "../../core/text";
 import { errorCode, serverWords } from "../../systems/kit/network-failure";
@@ -45,7 +46,7 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
     const timedOut = () =>
       failure(
         text("It did not finish in time."),
-        text("It must not wait for input. If it is slow, increase the clusterObserver.timeout setting."),
+        text("It must not wait for input. If it is slow, {0}.", INCREASE_TIMEOUT),
       );
     if (signal.aborted) return reject(timedOut());
     let child: ChildProcess;

@@ -1,7 +1,7 @@
 import type { Destination } from "../../core/contract/server";
 import { endable } from "../../core/deadline";
 import { Failure, type FailureCode } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { advise, type Text, text } from "../../core/text";
 import { formatHostPort } from "../../systems/kit/fields";
 import { serverWords } from "../../systems/kit/network-failure";
 import type { Route } from "./route";
@@ -33,7 +33,8 @@ export function farSideFailure(
   });
 }
 
-export const retryAdvice = (): Text => text("To try again, run “Test Connection” or refresh the view.");
+export const retryAdvice = (): Text =>
+  advise(text("To try again, run “Test Connection” or refresh the view."), { outside: "Try again." });
 
 /** A route times out before the call that waits for it, so that the error names the route. */
 const SHARE_OF_TIMEOUT = 0.9;

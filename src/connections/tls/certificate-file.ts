@@ -3,7 +3,7 @@ import { buffer } from "node:stream/consumers";
 import type { TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
 import { errorMessage, Failure, isFailure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { advise, type Text, text } from "../../core/text";
 import { serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
 import { detectFormat, type FileContents } from "./file-contents";
@@ -101,7 +101,7 @@ const cannotRead = ({ field }: CertificateFile, why: Text): Failure =>
   invalid(
     field,
     text("The file in the field “{0}” cannot be read.", field),
-    text("Correct the path in the profile; it is resolved on the machine where the extension runs."),
+    text("Correct the path in the profile; it is resolved on the machine where Cluster Observer runs."),
     why,
   );
 
@@ -127,5 +127,8 @@ const wrongPassword = ({ field }: CertificateFile, passwordField: string, passwo
     password
       ? text("“{0}” is wrong for the file in the field “{1}”.", passwordField, field)
       : text("“{0}” is missing for the file in the field “{1}”.", passwordField, field),
-    text("Enter it with “Set Password…” on the connection."),
+    advise(text("Enter it with “Set Password…” on the connection."), {
+      outside: `Set its field to \${env:NAME} in the profile.`,
+      agent: "Ask the user to give this connection its secret.",
+    }),
   );

@@ -72,7 +72,7 @@ function requireZstd(): void {
   if (typeof zlib.zstdDecompressSync === "function") return;
   throw new MissingCodecError(
     text(
-      "This runtime (Node.js {0}) has no zstd support. Update your editor to read zstd data.",
+      "This runtime (Node.js {0}) has no zstd support. Update the editor or Node.js to read zstd data.",
       process.versions.node,
     ),
   );

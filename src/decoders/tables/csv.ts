@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { readAs } from "../../core/advice";
 import { utf8 } from "../../core/bytes";
 import { gap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
@@ -44,8 +45,8 @@ export async function openCsv(
   const skip = layout.detected.hasHeader ? 1 : 0;
   const headerGaps = skip ? (await records.rows(0, 1, signal)).coverage.gaps : [];
   const titles = text(
-    "The lines above the detected header are not shown. To confirm the header row, read it as “{0}”.",
-    suggestCsv(options, { header: `${layout.detected.headerLine}` }),
+    "The lines above the detected header are not shown. To confirm the header row, {0}.",
+    readAs(suggestCsv(options, { header: `${layout.detected.headerLine}` })),
   );
   const gaps = layout.skipsTitles ? [gap(titles), ...headerGaps] : headerGaps;
   const csv = { file, layout, records, remarks, gaps, width: () => columns.length };

@@ -275,7 +275,11 @@ export class Groups {
     const notNumber = this.skipped.notNumber + (this.hasNumbers ? this.measuredTimes : 0);
     const leftOut =
       this.hasNumbers || this.measuredTimes === 0
-        ? text("Values that are not numbers are left out of sum, min and max: {0}.", count(notNumber))
+        ? plural(
+            notNumber,
+            "1 value that is not a number is left out of sum, min and max.",
+            "{0} values that are not numbers are left out of sum, min and max.",
+          )
         : plural(
             notNumber,
             "1 value that is not a time is left out of min and max.",

@@ -1,4 +1,5 @@
 import { type Address, child, shownPath } from "../../core/address";
+import { INCREASE_TIMEOUT } from "../../core/advice";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DiskEntry, DiskPage, DiskTotals, DiskUsageSource } from "../../core/contract/disk-usage";
 import { gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
@@ -171,7 +172,7 @@ export class Measurement {
     const what = text("Measuring {0} timed out.", formatPath(address));
     // The server keeps counting after a timeout, so more requests would pile up there.
     if (this.timeoutsInARow > MAX_REQUESTS) {
-      const fix = text("Choose a smaller directory, or increase the clusterObserver.timeout setting.");
+      const fix = text("Choose a smaller directory, or {0}.", INCREASE_TIMEOUT);
       throw new Failure({ code: "timeout", what, fix });
     }
     this.skip(job, row, what);

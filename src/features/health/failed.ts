@@ -1,11 +1,15 @@
 import { type Failure, formatReason, isUnanswered } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { advise, type Text, text } from "../../core/text";
 import type { UnreadHealthRule } from "../rules/health-rules";
 import type { Health } from "./snapshot";
 
 /** The verdict if no sample could be read. It is "unavailable" only if a server has said so. */
 export function healthAfter(failure: Failure, takenAt: number): Health {
-  const { fix = text("Use “Test Connection” to find the cause.") } = failure;
+  const {
+    fix = advise(text("Use “Test Connection” to find the cause."), {
+      outside: "Check the address and the login of the connection.",
+    }),
+  } = failure;
   const reason = formatReason(failure);
   const isUnavailable = failure.outage;
   const state = isUnavailable ? "unavailable" : "unknown";

@@ -1,3 +1,4 @@
+import { readAs } from "../../core/advice";
 import { utf8 } from "../../core/bytes";
 import {
   ENTRY_FACTS,
@@ -9,7 +10,7 @@ import {
 import { type Decoded, Tagged } from "../../core/decoded";
 import { isNotJsonRow } from "../../core/not-json";
 import { isTextRow } from "../../core/number-format";
-import { count, type Text, text } from "../../core/text";
+import { advise, count, type Text, text } from "../../core/text";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
 import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
@@ -43,12 +44,16 @@ function mayHoldField(value: string, name: string): boolean {
 }
 
 const BINARY: Undecided = {
-  why: text("The value is binary and has no known fields. Choose its format with “Decode As…”."),
+  why: advise(text("The value is binary and has no known fields. Choose its format with “Decode As…”."), {
+    outside: "The value is binary and has no known fields. Choose its format with --as.",
+    agent:
+      "The value is binary and has no known fields. A rule in the setting clusterObserver.decode can name its format.",
+  }),
 };
 const NO_HEADER: Undecided = {
   why: text(
-    "The file is read without a header, so its columns are named 1, 2, and so on. If its first line names them, read it as “{0}”.",
-    "csv(header=1)",
+    "The file is read without a header, so its columns are named 1, 2, and so on. If its first line names them, {0}.",
+    readAs("csv(header=1)"),
   ),
 };
 const IN_TEXT: Undecided = { why: text("The value is text that seems to contain the field. Search for text instead.") };

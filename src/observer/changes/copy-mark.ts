@@ -18,7 +18,7 @@ import {
 } from "../../features/changes/packed/item-change";
 import { ABSENT } from "../../features/changes/packed/packed-table";
 import { isKey } from "../../features/changes/rules/evidence";
-import { withTraceField } from "../../systems/kit/search/trace";
+import { allowTraceTo } from "../../systems/kit/search/trace";
 import { FileTexts } from "./file-texts";
 import type { Comparison, PlaceMark, Reading } from "./place-mark";
 
@@ -35,7 +35,7 @@ const NARROW = text("Mark a smaller place, or list the places in the profile's �
 const TOO_MANY_ITEMS = gap(joinSentences(text("A mark holds at most {0} items.", count(MAX_MARKED_ITEMS)), NARROW));
 export const TOO_MANY_CHANGES = gap(joinSentences(text("At most {0} changes are listed.", count(MAX_CHANGES)), NARROW));
 const NAMES_ONLY = text("Only names, expiry and sizes are compared.");
-const SET_ALLOW_TRACE = withTraceField(text("Set “{0}” to compare values.", "allowTrace"));
+const SET_ALLOW_TRACE = allowTraceTo(text("compare values"));
 
 /** The outcome of one scan, apart from its items. */
 interface Scan {

@@ -3,7 +3,7 @@ import type { Coverage } from "../../core/contract/coverage";
 import type { ReadSource } from "../../core/contract/read-source";
 import type { SearchRequest, SearchSink, SearchStep } from "../../core/contract/search";
 import { Failure } from "../../core/failure";
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text, text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import type { Counter } from "../../features/count/counter";
 import type { Mask } from "../../features/masking/mask";
@@ -57,7 +57,7 @@ export async function countPlace(
     };
     const filter = query.cellPattern === undefined ? undefined : textFilter(query.cellPattern);
     const onProgress =
-      request.onProgress && (({ read }: Coverage) => request.onProgress?.(text("Rows read: {0}", count(read))));
+      request.onProgress && (({ read }: Coverage) => request.onProgress?.(plural(read, "Read 1 row", "Read {0} rows")));
     return { coverage: await countRows(table, counter, signal, { filter, endsAt, onProgress, onHint }), hint };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;

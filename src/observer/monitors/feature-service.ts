@@ -3,7 +3,7 @@ import { type Address, root } from "../../core/address";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { Listeners } from "../../core/listeners";
-import { type Text, text, verbatim } from "../../core/text";
+import { advise, type Text, text, verbatim } from "../../core/text";
 import type { Monitor, MonitorParts } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import { findSystem, offering } from "../../systems/index";
@@ -179,5 +179,5 @@ const disconnected = ({ profile, name }: Connection): Failure =>
   new Failure({
     code: "closed",
     what: text("{0} was disconnected.", verbatim(`${profile.name} › ${name}`)),
-    fix: text("Use “Refresh Now” to reconnect."),
+    fix: advise(text("Use “Refresh Now” to reconnect."), { outside: "Try again." }),
   });

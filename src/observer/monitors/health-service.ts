@@ -1,7 +1,7 @@
 import type { SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
 import { Failure, hasCode, isFailure } from "../../core/failure";
-import { text } from "../../core/text";
+import { advise, text } from "../../core/text";
 import { healthAfter } from "../../features/health/failed";
 import { HealthMonitor } from "../../features/health/monitor";
 import type { Health, HealthSnapshot } from "../../features/health/snapshot";
@@ -46,5 +46,7 @@ const withoutConsent = (): Failure =>
   new Failure({
     code: "forbidden",
     what: text("You have not allowed this connection."),
-    fix: text("Use “Test Connection” to be asked again."),
+    fix: advise(text("Use “Test Connection” to be asked again."), {
+      outside: "Check the login of the connection, then try again.",
+    }),
   });

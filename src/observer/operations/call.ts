@@ -3,7 +3,7 @@ import type { Address, UriParts } from "../../core/address";
 import type { TakeBytes } from "../../core/contract/system";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
-import type { RenderText, Text } from "../../core/text";
+import type { Audience, RenderText, Text } from "../../core/text";
 import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Mask } from "../../features/masking/mask";
@@ -11,7 +11,6 @@ import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
 import type { Scope } from "../search/scope";
 import type { TakeBatch } from "../tables/stream-rows";
-import type { Audience } from "./advice-phrases";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */
 export interface Call<Link = unknown> extends Scope {

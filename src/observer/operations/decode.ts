@@ -1,8 +1,9 @@
 import type { ApiDecoded } from "../../api";
 import { formatAddress } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
-import { text, verbatim } from "../../core/text";
+import { advise, text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Chain } from "../../decoders/rule";
@@ -40,10 +41,22 @@ interface DecodedPart extends ApiDecoded {
   readonly next?: string;
 }
 
-const ALL_ENTRIES = text("For all entries, use search with the option “entries” and the option “values”.");
+const ALL_ENTRIES = text(
+  "For all entries, use search with {0} and {1}.",
+  nameOption("entries", true),
+  nameOption("values", true),
+);
 
-const NO_ROWS = text(
-  "This is one value, and the options “columns”, “limit” and “cursor” are for the rows of data files. To select items, use search.",
+const NO_ROWS = advise(
+  text(
+    "This is one value, and the options “columns”, “limit” and “cursor” are for the rows of data files. To select items, use search.",
+  ),
+  {
+    outside:
+      "This is one value, and --columns, --limit and --cursor are for the rows of data files. To select items, use search.",
+    agent:
+      "This is one value, and columns, limit and cursor are for the rows of data files. To select items, use search.",
+  },
 );
 
 /** The table of each observer's last page, since the next page usually continues it. */

@@ -1,4 +1,5 @@
 import type { ApiLock, ApiLocks } from "../../api";
+import { nameOption } from "../../core/advice";
 import { encodeUtf8, shown } from "../../core/bytes";
 import { globber } from "../../core/matcher";
 import { text } from "../../core/text";
@@ -24,6 +25,7 @@ export async function readLocks(call: Call, { patterns }: { readonly patterns: r
     render,
     result,
     unmatched.length > 0 && text("No lock that was found matches: {0}.", unmatched.map((one) => shown(one)).join(", ")),
-    isWider && text("Locks outside of this address are listed too. To select them by name, use the option “patterns”."),
+    isWider &&
+      text("Locks outside of this address are listed too. To select them by name, use {0}.", nameOption("patterns")),
   );
 }

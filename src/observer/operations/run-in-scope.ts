@@ -1,8 +1,9 @@
 import type { Address } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import { Failure, isFailure } from "../../core/failure";
 import { hasWildcard } from "../../core/matcher";
 import type { PathSelection } from "../../core/path-pattern";
-import { joinSentences, type Text, text } from "../../core/text";
+import { advise, joinSentences, type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
 import { findKey, findLevels, resolveScope, type Scope } from "../search/scope";
 import type { Call } from "./call";
@@ -19,8 +20,14 @@ const TAKES: Readonly<Record<string, "pattern" | "paths" | "prefix" | "name">> =
   describe: "name",
 };
 
-const ROWS_OF_MATCHES = text("For the rows of all matches, use decode.");
-export const VALUES_OF_MATCHES = text("For the values of all matches, use search with the option “values”.");
+const ROWS_OF_MATCHES = advise(text("For the rows of all matches, use decode."), {
+  outside: "For the rows of all matches, leave out --raw.",
+  agent: "For the rows of all matches, call read.",
+});
+export const VALUES_OF_MATCHES = text(
+  "For the values of all matches, use search with {0}.",
+  nameOption("values", true),
+);
 
 /**
  * Runs an operation on what its address stands for. If a pattern is taken literally, the result or failure says so.

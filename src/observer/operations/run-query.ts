@@ -1,6 +1,8 @@
 // What `search` and `count` share: which items a query is about, whether a condition is a pattern, and the hints on both.
+
 import type { ApiCompleteness } from "../../api";
 import type { Address } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import { encodeUtf8 } from "../../core/bytes";
 import type { SearchQuery } from "../../core/contract/search";
 import type { Node } from "../../core/contract/system";
@@ -103,9 +105,12 @@ async function findItem({ observer, address, paths, signal }: Call): Promise<Nod
 }
 
 function pointToEntries({ offers, tabular, readable, label }: Node, hasRows: boolean): Text | undefined {
-  if (offers?.includes("entries")) return text("This key is one item. For its entries, add the option “entries”.");
+  if (offers?.includes("entries"))
+    return text("This key is one item. For its entries, add {0}.", nameOption("entries", true));
   const isDataFile = tabular && readable && isDataName(label);
-  return isDataFile && !hasRows ? text("This file is one item. For its rows, add the option “entries”.") : undefined;
+  return isDataFile && !hasRows
+    ? text("This file is one item. For its rows, add {0}.", nameOption("entries", true))
+    : undefined;
 }
 
 function withKeyPattern(query: Query, keyPattern: string, others: SearchQuery): Query {

@@ -1,14 +1,13 @@
 import { type Address, addressFromUriParts, root, SCHEME } from "../../core/address";
 import { cancelled } from "../../core/deadline";
-import { Failure, isFailure, notAnAddress, unexpected } from "../../core/failure";
+import { Failure, isFailure, notAnAddress, renderFailure, unexpected } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
-import { inEnglish, text, verbatim } from "../../core/text";
+import { createRenderer, inEnglish, text, verbatim } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import { isLocalAddress } from "../local-files/addresses";
 import { suggestNearest } from "../names/suggest-name";
 import type { Observer } from "../observer";
 import { runAtExistingPlace } from "./absent-place";
-import { createRenderer, renderFailure } from "./advice";
 import { admitAgent } from "./agent-gate";
 import type { Call, FrontEnd } from "./call";
 import { addHints } from "./completeness";

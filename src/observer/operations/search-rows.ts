@@ -7,7 +7,7 @@ import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import type { Decoded } from "../../core/decoded";
 import { Failure } from "../../core/failure";
-import { count, text } from "../../core/text";
+import { plural } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import type { Table } from "../../decoders/table";
 import { MaskedSearch } from "../../features/masking/mask-search";
@@ -106,7 +106,7 @@ export async function searchRows<Link>(
     const undecided = step.undecided ? [gap(step.undecided.why, { count: step.undecided.rows, unit: "rows" })] : [];
     // The next page reports the gaps of an unfinished batch again.
     gaps = mergeGaps([...gaps, ...(step.isConsumed ? step.gaps : []), ...undecided]);
-    frontEnd.onProgress?.(render(text("Rows read: {0}", count(searched))));
+    frontEnd.onProgress?.(render(plural(searched, "Read 1 row", "Read {0} rows")));
     if (step.state === "done" || (step.state === "searching" && performance.now() < end)) continue;
     unfinished = [IN_PROGRESS, ...(step.isConsumed ? [] : step.gaps)];
     break;

@@ -1,4 +1,5 @@
 import type { ApiSearch, ApiSearched } from "../../api";
+import { nameOption } from "../../core/advice";
 import type { Gap } from "../../core/contract/coverage";
 import { hasConditions, type SearchedRange, type SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
@@ -63,7 +64,7 @@ function explainHits<Link>(
     order &&
       hits.length > 1 &&
       !isOrdered &&
-      text("Only records and the entries of streams follow the option “order”."),
+      text("Only records and the entries of streams follow {0}.", nameOption("order")),
     // Which types the keys of a prefix have shows only in the hits.
     entries &&
       hits.length > 0 &&

@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import type { SearchRequest } from "../../core/contract/search";
 import type { Connection } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
@@ -54,7 +55,7 @@ export function checkCountedRange(connection: Connection | undefined, range: Ran
     what: text("These items cannot be counted in this range."),
     why,
     fix: mayBeStream
-      ? joinSentences(USE_CONDITION, text("For the entries of a stream, add the option “entries”."))
+      ? joinSentences(USE_CONDITION, text("For the entries of a stream, add {0}.", nameOption("entries", true)))
       : USE_CONDITION,
   });
 }
@@ -69,7 +70,9 @@ export function checkExportedRange(
   const why = explainIgnoredRange(sessions.connection(address), { from, to });
   if (!why) return;
   const ofStream = text(
-    "A stream is exported as a whole. For its entries in a range, use search with the option “entries” and the option “values”.",
+    "A stream is exported as a whole. For its entries in a range, use search with {0} and {1}.",
+    nameOption("entries", true),
+    nameOption("values", true),
   );
   throw new Failure({
     code: "invalid",

@@ -1,5 +1,7 @@
 // The hints for options of a query that cannot change its result. They are no errors, since that result is still right.
+
 import type { Address } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import type { SearchQuery } from "../../core/contract/search";
 import { type Text, text } from "../../core/text";
 import { findSystem } from "../../systems/index";
@@ -23,16 +25,17 @@ export function explainUnusedConditions(
     !!matchCase &&
       !wanted &&
       !where.some((condition) => "contains" in condition) &&
-      text("Nothing depends on the option “matchCase”, which is for a text or a part of a field."),
+      text("Nothing depends on {0}, which is for a text or a part of a field.", nameOption("matchCase")),
     timeZone !== undefined &&
       !expression?.trim() &&
       !hasRange &&
-      text("Nothing depends on the option “timeZone”, which is for the times in an expression or a range."),
+      text("Nothing depends on {0}, which is for the times in an expression or a range.", nameOption("timeZone")),
   ];
 }
 
 export const NO_ENTRIES = text(
-  "These items are whole ones: the option “entries” is for Redis collections and data files.",
+  "These items are whole ones: {0} is for Redis collections and data files.",
+  nameOption("entries", true),
 );
 
 export const NO_FORMAT = text("No messages are read, so the chosen format applies to nothing.");

@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import type { EditPlan } from "../../core/contract/edit";
 import type { ImportFormat, ImportInput, ImportOptions } from "../../core/contract/transfer";
 import { Failure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { advise, type Text, text } from "../../core/text";
 import { invalid } from "../../systems/kit/edits";
 import { BadLine } from "../../systems/kit/transfer/lines";
 import { planEdit } from "../edits/plan-edit";
@@ -55,10 +55,13 @@ function checkFormat({ name, summary }: ImportInput, system: string, format: Imp
 }
 
 const describeFormat = (system: string, format: ImportFormat): Text =>
-  text(
-    "The file is read as {0}. If that is wrong, “Import As…” then offers: {1}.",
-    FORMAT_TITLES[format],
-    listImportFormats(system)
-      .filter((other) => other !== format)
-      .join(", "),
+  advise(
+    text(
+      "The file is read as {0}. If that is wrong, “Import As…” then offers: {1}.",
+      FORMAT_TITLES[format],
+      listImportFormats(system)
+        .filter((other) => other !== format)
+        .join(", "),
+    ),
+    { outside: "The file is read as {0}. If that is wrong, --as takes: {1}." },
   );

@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import { nameOption } from "../../core/advice";
 import { type Text, text } from "../../core/text";
 import { compileFilter } from "../../features/search/filter";
 import { explainWildcards } from "../../features/search/wildcards";
@@ -49,7 +50,8 @@ export async function selectItems(
       items === 0 && explainWildcards(conditions),
       items === 0 && explainEmptyRange(input),
       items === 0 && !isFiltered && isKeyPrefix(place) && (await explainNoKeys(place, true)),
-      hasEntries && text("A key is exported as a whole. To select entries, use search with the option “entries”."),
+      hasEntries &&
+        text("A key is exported as a whole. To select entries, use search with {0}.", nameOption("entries", true)),
       ...explainUnusedConditions(literal.conditions, Boolean(from ?? to)),
     ].flatMap((hint) => hint || []);
   return { places: [address], allowTrace, search, explain };

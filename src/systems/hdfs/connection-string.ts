@@ -1,4 +1,4 @@
-import { text } from "../../core/text";
+import { advise, text } from "../../core/text";
 import { parseCommandLine } from "../kit/connection-string/command-line";
 import { ConnectionBuilder } from "../kit/connection-string/connection-builder";
 import { type Host, type LooseUrl, parseLooseUrl, webOrigin, withPort } from "../kit/connection-string/loose-url";
@@ -35,7 +35,11 @@ function fromUrl(url: LooseUrl, options = new Options(url.options)): ConnectionB
   options.take("op");
   if (isRpc) found.note(text("This is an RPC address. WebHDFS is assumed at its default port, {0}.", PORTS.http));
   if (SCHEMES.test(url.scheme) && !url.hosts[0].port) {
-    found.note(text("If this is a nameservice, import hdfs-site.xml with “Import Connections…”."));
+    found.note(
+      advise(text("If this is a nameservice, import hdfs-site.xml with “Import Connections…”."), {
+        outside: "If this is a nameservice, list its NameNodes in a profile.",
+      }),
+    );
   }
   return found.ignoreRemaining(options);
 }

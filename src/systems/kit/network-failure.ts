@@ -1,8 +1,9 @@
+import { nameField } from "../../core/advice";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
 import { withoutSecrets } from "../../core/known-secrets";
-import { type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
+import { advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
 import { isLoopback, parseHostPort } from "./fields";
 
 /**
@@ -132,7 +133,7 @@ export function explainFault(
   });
   switch (fault) {
     case "refused": {
-      const fix = fields.host && text("Start it, or correct the port in the field “{0}”.", host);
+      const fix = fields.host && text("Start it, or correct the port in {0}.", nameField(host));
       return say(
         "refused",
         text("{0} refused the connection: nothing is listening there.", server),
@@ -159,7 +160,9 @@ export function explainFault(
       return say(
         "closed",
         text("{0} closed the connection.", server),
-        text("Refresh to connect again; if it happens again, check the server's log."),
+        advise(text("Refresh to connect again; if it happens again, check the server's log."), {
+          outside: "Try again; if it happens again, check the server's log.",
+        }),
       );
     case "unanswered": {
       const fix = text(
@@ -268,8 +271,8 @@ export function explainFault(
         "tls",
         text("{0} does not use TLS.", server),
         text(
-          "Correct the port. Turning off TLS in the field “{0}” would let anyone on the network read the credentials and the data.",
-          tls,
+          "Correct the port. Turning off TLS in {0} would let anyone on the network read the credentials and the data.",
+          nameField(tls),
         ),
       );
     case "tls":
@@ -282,14 +285,14 @@ export function explainFault(
         ),
       );
     case "speaksTls":
-      return say("tls", text("{0} uses TLS.", server), text("Turn on TLS in the field “{0}”.", tls));
+      return say("tls", text("{0} uses TLS.", server), text("Turn on TLS in {0}.", nameField(tls)));
     case "notHttp":
       return say("protocol", text("{0} is not an HTTP server.", server), checkScheme(fields));
     case "web":
       return say(
         "protocol",
         text("This is a web server: {0}.", server),
-        text("Correct the port in the field “{0}”.", host),
+        text("Correct the port in {0}.", nameField(host)),
       );
   }
 }
@@ -305,14 +308,14 @@ export const withLocalNetworkAdvice = (fix: Text, platform = process.platform): 
 
 /** The advice to check the port and the scheme, for a server that is named by a URL. */
 export const checkScheme = ({ host = "url" }: DialledServer["fields"]): Text =>
-  text("Check the port in the field “{0}”, and whether it begins with http:// or https://.", host);
+  text("Check the port in {0}, and whether it begins with http:// or https://.", nameField(host));
 
 /**
  * The advice for an address that cannot be reached: correct it, or map it. A cluster in a container or behind NAT
  * announces names that can only be resolved inside it. But it also goes on announcing a node that has just stopped.
  */
 function elsewhere({ fields, announced, hostPort, hasResponded }: DialledServer): Text {
-  if (fields.host) return text("Correct the host in the field “{0}”, or check the network and its DNS.", fields.host);
+  if (fields.host) return text("Correct the host in {0}, or check the network and its DNS.", nameField(fields.host));
   if (hasResponded) return text("It has responded at this address before. Check that it is running, and the network.");
   if (announced === undefined) return text("Check that it is running.");
   const map = fields.map ?? "hostMap";

@@ -2,7 +2,7 @@ import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { coverageOf } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { nameMatcher } from "../../core/stored-forms";
-import { text } from "../../core/text";
+import { advise, text } from "../../core/text";
 import { selectPage } from "./tree-order";
 
 export interface Piece<T> {
@@ -85,7 +85,7 @@ export async function sliceServerList<T, P extends Piece<T>>(
       throw new Failure({
         code: "changed",
         what: text("The list has grown too long to be sorted."),
-        fix: text("Refresh the list."),
+        fix: advise(text("Refresh the list."), { outside: "Try again." }),
       });
     piece = await read({ cursor: piece.next, limit: maxItems });
     all.push(...piece.items);

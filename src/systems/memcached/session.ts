@@ -1,4 +1,5 @@
 import { type Address, root } from "../../core/address";
+import { ONLY_KEYS } from "../../core/advice";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
@@ -187,7 +188,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
 function requireKey(address: Address): Uint8Array {
   const target = requireTarget(address);
-  if (target.kind !== "name") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
+  if (target.kind !== "name") throw new Failure({ code: "invalid", what: ONLY_KEYS });
   return target.name;
 }
 

@@ -106,12 +106,12 @@ describe("a directory of data", () => {
   for (const [other, path, rows, expected] of [
     ["delta_0000002_0000002_0000/bucket_00000", "/data", 2, /transactional \(ACID\)/],
     ["base_0000002_v0000009/bucket_00000", "/data/base_0000002_v0000009", 1, /transactional \(ACID\)/],
-    ["p=1/delete_delta_0000002_0000002_0000/bucket_00000", "/data", 1, /ACID.*\nFolders skipped: 1.*delete_delta/],
+    ["p=1/delete_delta_0000002_0000002_0000/bucket_00000", "/data", 1, /ACID.*\n1 folder was skipped.*delete_delta/],
     [".hoodie/hoodie.properties", "/data", 1, /^The Hudi metadata is not applied/],
     [".hoodie/hoodie.properties", "/data/p=1", 1, /^The Hudi metadata is not applied/],
     ["_spark_metadata/0", "/data", 1, /_spark_metadata is not applied/],
-    ["inner/_delta_log/0.json", "/data", 1, /^Folders skipped: 1. .data.inner: It is a separate Delta Lake table/],
-    [".part-0.inprogress", "/data", 1, /^Files skipped: 1. .data..part-0.inprogress/],
+    ["inner/_delta_log/0.json", "/data", 1, /^1 folder was skipped. .data.inner: It is a separate Delta Lake table/],
+    [".part-0.inprogress", "/data", 1, /^1 file was skipped. .data..part-0.inprogress/],
   ] as const)
     it(`warns in ${path} about ${other}`, async () => {
       const found = await read({ "p=1/a": ROW, [other]: ROW }, path);
@@ -151,8 +151,8 @@ describe("a directory of data", () => {
     ]);
     assert.equal(
       problem && render(problem, english()),
-      "Files skipped: 1. /data/a: It has no Parquet footer: it is truncated, still being written, or not a Parquet file. " +
-        "Files skipped: 1. /data/c: This is not a supported table format.",
+      "1 file was skipped. /data/a: It has no Parquet footer: it is truncated, still being written, or not a Parquet file. " +
+        "1 file was skipped. /data/c: This is not a supported table format.",
     );
     const long = gzipSync(Array.from({ length: 5000 }, (_, n) => `${n},${Math.sin(n)}`).join("\n"));
     const cut = await openDirectory(
@@ -180,7 +180,7 @@ describe("a directory of data", () => {
     const parquet = await openDirectory(filesOf({ a: broken ?? "", b: whole ?? "" }), "/data", signal);
     const left = await parquet.rows(0, 100, signal);
     assert.deepEqual([left.rows.length, left.end, parquet.total], [30, true, 30]);
-    assert.match(say(coverageWarning(left.coverage)), /^Files skipped: 1\. \/data\/a: /);
+    assert.match(say(coverageWarning(left.coverage)), /^1 file was skipped\. \/data\/a: /);
     await assert.rejects(openDirectory(filesOf({ _SUCCESS: "" }), "/data", signal), DecodeError);
   });
 });

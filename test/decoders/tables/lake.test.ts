@@ -117,7 +117,7 @@ describe("a Delta Lake table", () => {
       "s3://b/other",
     ]) {
       const found = await read({ ...files, [log(4)]: commit({ add: { ...add, path } }) });
-      assert.match(found.warning, /^Files skipped: 1\. .*outside the table's directory/, path);
+      assert.match(found.warning, /^1 file was skipped\. .*outside the table's directory/, path);
       assert.deepEqual([found.rows, found.seen.filter((one) => one.includes("other"))], [rows, []]);
     }
   });

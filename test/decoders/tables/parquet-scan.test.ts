@@ -110,7 +110,7 @@ describe("a scan of Parquet", () => {
     for (const column of [0, 2]) bytes.write("x", bytes.indexOf(label(column, 70)) + 100);
     const { warnings, wrong } = await scan(bytes, 50);
     const expected = ["c0", "c2"].map(
-      (name) => `Items skipped: 50. ${name}: The data is corrupt: its checksum does not match.`,
+      (name) => `50 items were skipped. ${name}: The data is corrupt: its checksum does not match.`,
     );
     assert.deepEqual([warnings, wrong], [expected, 100]);
   });

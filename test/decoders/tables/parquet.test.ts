@@ -154,7 +154,7 @@ describe("Parquet", () => {
     assert.deepEqual(rows, [[undefined, "名前 1", [null]]]);
     assert.equal(
       problem && render(problem, english()),
-      "Items skipped: 1. i64: The compressed data is corrupt starting at byte 0.",
+      "1 item was skipped. i64: The compressed data is corrupt starting at byte 0.",
     );
   });
 

@@ -51,7 +51,7 @@ describe("a count of records", () => {
   it("has null for a missing field, and a gap for what cannot be decoded", async () => {
     const { groups, why } = await count([...ORDERS, '{"status":"paid", broken', Uint8Array.of(0xc1, 0xff)], ["status"]);
     assert.deepEqual(groups.flat(), [null, 4, "paid", 2]);
-    assert.match(why, /Records skipped: 1\. The value is not valid JSON.*Records skipped: 1\. The value is binary/);
+    assert.match(why, /1 record was skipped\. The value is not valid JSON.*1 record was skipped\. The value is binary/);
   });
 
   it("groups by several fields, and only what meets the conditions", async () => {

@@ -165,7 +165,7 @@ describe("the measure of a group", () => {
   it("takes numbers in text and lists, passes over missing values, and reports the others", async () => {
     const { figures, why } = await measureAll([" 1.50", [2, 3], null, "", "n/a", ".", Number.NaN, true]);
     assert.deepEqual(figures, ["6.50", "1.50", "3"]);
-    assert.equal(why, 'Values that are not numbers are left out of sum, min and max: 4. One of them is "n/a".');
+    assert.equal(why, '4 values that are not numbers are left out of sum, min and max. One of them is "n/a".');
     assert.deepEqual((await measureAll([null])).figures, [undefined, undefined, undefined]);
   });
 });

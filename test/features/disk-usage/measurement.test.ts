@@ -80,7 +80,7 @@ describe("a measurement of disk usage", () => {
     await measurement.run(NEVER);
     const partial = Object.fromEntries([...measurement.rows].map(([name, { isPartial }]) => [name, isPartial]));
     assert.deepEqual(partial, { 0: false, 1: true, 3: false });
-    assert.equal(say(coverageWarning(measurement.coverage)), "Folders skipped: 1. Measuring /1 timed out.");
+    assert.equal(say(coverageWarning(measurement.coverage)), "1 folder was skipped. Measuring /1 timed out.");
   });
 
   it("sends no more requests to a server that keeps timing out, or is gone", async () => {

@@ -72,8 +72,8 @@ describe("the findings of a run", () => {
     assert.deepEqual(await runService(true), [
       "lock-left 1: The lock lock:customer:4 was taken since the mark and is still held, with no renewal seen",
       "no-expiry 1: No time to live is set on checkout:order:3, although 6 others that match checkout:order:* have one.",
-      "similar-name 1: The new name chekout: may be a misspelling of checkout: (new items: 1).",
-      `similar-name 1: The new name ${misspelled} may be a misspelling of ${results} (new items: 1).`,
+      "similar-name 1: The new name chekout: may be a misspelling of checkout: (1 new item).",
+      `similar-name 1: The new name ${misspelled} may be a misspelling of ${results} (1 new item).`,
       "undecodable 1: A malformed value was written to checkout:order:2 (Not valid JSON at character 10).",
       `undecodable 1: The format of ${results} 0@5 differs from that of the neighbors: plain text instead of JSON.`,
     ]);

@@ -188,7 +188,7 @@ describe("the changes since a mark", () => {
     const store = new Store().set({ a: "1" });
     store.alter = (page) => ({ ...page, gaps: [gap(verbatim("Too large."), { count: 1, unit: "keys" })] });
     const { api, list } = observe({ a: store });
-    assert.equal((await list((await api.mark("cluster://p/a")).id)).why, "Keys skipped: 1. Too large.");
+    assert.equal((await list((await api.mark("cluster://p/a")).id)).why, "1 key was skipped. Too large.");
   });
 
   it("keep what was read before a server failed, and delete nothing", async () => {

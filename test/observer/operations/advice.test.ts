@@ -1,48 +1,65 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { messages } from "../../../scripts/messages";
-import { inEnglish, text, verbatim } from "../../../src/core/text";
+import { parse } from "valibot";
+import { nameField, nameOption, SET_LOGIN } from "../../../src/core/advice";
+import { createRenderer, inEnglish, text, verbatim } from "../../../src/core/text";
 import { createApi } from "../../../src/observer/create-api";
-import { createRenderer, findPhrases } from "../../../src/observer/operations/advice";
-import { ADVICE } from "../../../src/observer/operations/advice-phrases";
 import { addDroppedGaps } from "../../../src/observer/operations/dropped";
 import { createPlainObserver, TEXT_ADDRESSES } from "../../../src/observer/plain-host";
+import { buildTextSchema, toCursorText } from "../../../src/observer/search/cursor-text";
 import { openObserver } from "../../../src/standalone";
-import { withTraceField } from "../../../src/systems/kit/search/trace";
+import { allowTraceTo } from "../../../src/systems/kit/search/trace";
 
 const SOURCE = join(__dirname, "../../../src");
 /** Code that no operation reaches. */
 const EDITOR_ONLY =
   /^(vscode|webview|agents)\/|\/(edits|console|connection-test|import|usage|disk-usage|entries|runs)\/|edits\.ts|^systems.*(fields|system)\.ts$|agent-gate/;
 const NEEDS_WINDOW =
-  /“(Edit|Add|Test|Set|Go to|Refresh|Import|Peek|Decode|Consumer) [A-Z]|\b[Rr]efresh\b|clusterObserver\.timeout|extension runs/;
+  /“(Edit|Add|Test|Set|Go to|Refresh|Import|Peek|Decode|Consumer) [A-Z]|\b[Rr]efresh\b|clusterObserver\.timeout|extension runs|[Tt]he options? “/;
 /** The message of a conflict in an edit. */
 const OF_EDITS = "Refresh, review the change, and try again.";
 
 describe("advice outside the editor", () => {
-  it("rewords every message that needs a window", () => {
-    const patterns = readdirSync(SOURCE, { recursive: true, encoding: "utf8" })
+  it("is part of every message that needs a window, and needs none itself", () => {
+    const code = readdirSync(SOURCE, { recursive: true, encoding: "utf8" })
       .filter((file) => file.endsWith(".ts") && !EDITOR_ONLY.test(file.replaceAll("\\", "/")))
-      .flatMap((file) => [...readFileSync(join(SOURCE, file), "utf8").matchAll(/\btext\(\s*(["'])(.*?)\1[,)]/g)])
-      .map((match) => match[2] ?? "")
-      .filter((message) => NEEDS_WINDOW.test(message) && message !== OF_EDITS);
-    assert.ok(patterns.length > 40);
-    for (const audience of ["commandLine", "connectionString"] as const) {
-      const rendered = patterns.map((message) => text(message)).map(createRenderer(audience));
-      assert.deepEqual(
-        rendered.filter((one) => NEEDS_WINDOW.test(one)),
-        [],
-      );
-    }
-  });
-
-  it("has no phrase that no message uses", () => {
-    const used = new Set(messages(SOURCE).flatMap(findPhrases));
+      .map((file) => readFileSync(join(SOURCE, file), "utf8"))
+      .join("\n");
+    // From a pattern to the next one: that includes its advice.
+    const calls = [...code.matchAll(/(advise\(\s*)?\btext\(\s*(["'])(.*?)\2[,)](?=((?:(?!\btext\()[\s\S])*))/g)];
+    const forWindow = calls.filter(([, , , pattern = ""]) => NEEDS_WINDOW.test(pattern) && pattern !== OF_EDITS);
+    assert.ok(forWindow.length > 30);
+    const bare = forWindow.filter(([, isAdvised, , , rest = ""]) => !isAdvised || !/\{\s*outside:/.test(rest));
     assert.deepEqual(
-      Object.keys(ADVICE).filter((phrase) => !used.has(phrase)),
+      bare.map(([, , , pattern]) => pattern),
       [],
     );
+
+    const advice = [...code.matchAll(/\b(outside|connectionString|agent):\s*(["'`])(.*)\2/g)];
+    assert.ok(advice.length > forWindow.length);
+    // An agent can pass a setting on to its user.
+    const patterns = advice.map(([, reader, , pattern = ""]) =>
+      reader === "agent" ? pattern.replace(/^ask the user to .* setting$/, "") : pattern,
+    );
+    assert.deepEqual(
+      patterns.filter((pattern) => NEEDS_WINDOW.test(pattern)),
+      [],
+    );
+  });
+
+  it("names an option as its reader writes it, also on the next page", () => {
+    const advice = text("Use {0} and {1}.", nameOption("matchCase"), nameOption("entries", true));
+    const resumed = parse(buildTextSchema(), JSON.parse(JSON.stringify(toCursorText(advice))));
+    for (const one of [advice, resumed])
+      assert.deepEqual(
+        ([undefined, "commandLine", "agent"] as const).map((audience) => createRenderer(audience)(one)),
+        [
+          "Use the option “matchCase” and the option “entries”.",
+          "Use --match-case and --entries.",
+          "Use matchCase and entries: true.",
+        ],
+      );
   });
 
   it("words a failure for each front end, and keeps the API's", async () => {
@@ -58,18 +75,15 @@ describe("advice outside the editor", () => {
   });
 
   it("names no field of a profile for a connection string", () => {
-    const advice = [
-      text("Start it, or correct the port in the field “{0}”.", "brokers"),
-      text("Enter it with “Edit Profile”. If the server has ACL users, also set the field “user”."),
-    ];
+    const advice = [text("Start it, or correct the port in {0}.", nameField("brokers")), SET_LOGIN];
     assert.deepEqual(advice.map(createRenderer("connectionString")), [
       "Start it, or correct the port in the connection string.",
-      "Set the variable CLUSTER_OBSERVER_PASSWORD. If the server has ACL users, also put the user in the connection string.",
+      "Put your username in the connection string, and set the variable CLUSTER_OBSERVER_PASSWORD.",
     ]);
   });
 
   it("words nested advice for each audience", () => {
-    const why = withTraceField(text("Set “{0}” to search them.", "allowTrace"));
+    const why = allowTraceTo(text("search them"));
     assert.equal(createRenderer("connectionString")(why), "Use --allow-trace to search them.");
     assert.match(createRenderer("commandLine")(why), /^Use --allow-trace .* field “allowTrace”/);
     assert.equal(createRenderer("agent")(why), inEnglish(why));

@@ -3,8 +3,16 @@ import fc from "fast-check";
 import { root } from "../../../src/core/address";
 import type { Gap } from "../../../src/core/contract/coverage";
 import { coverageOf, gap, IN_PROGRESS, isComplete, searchStatus } from "../../../src/core/coverage";
-import { count, inEnglish, joinSentences, type Text, text, verbatim } from "../../../src/core/text";
-import { createRenderer } from "../../../src/observer/operations/advice";
+import {
+  advise,
+  count,
+  createRenderer,
+  inEnglish,
+  joinSentences,
+  type Text,
+  text,
+  verbatim,
+} from "../../../src/core/text";
 import { toCursorText } from "../../../src/observer/search/cursor-text";
 import { type PlaceStep, searchPlaces } from "../../../src/observer/search/search-places";
 import { itemOf } from "../../features/search/items";
@@ -77,7 +85,13 @@ describe("a search of several places", () => {
   }
 
   it("keeps the advice of a gap apart from its names in a cursor", async () => {
-    const why = text("{0} ({1}, {2}): {3}", "Refresh the view.\n", count(1000n), 7n, text("Refresh the view."));
+    const why = text(
+      "{0} ({1}, {2}): {3}",
+      "Refresh the view.\n",
+      count(1000n),
+      7n,
+      advise(text("Refresh the view."), { outside: "Check the address." }),
+    );
     const steps = [placeOf([], 0)];
     const { coverage } = await searchPlaces(steps, 1, JSON.stringify({ place: 0, gaps: [{ why: toCursorText(why) }] }));
     assert.deepEqual(

@@ -124,7 +124,7 @@ describe("the number format of delimited text", () => {
   });
 
   it("makes a gap of an amount in parentheses, but not of a note", async () => {
-    assert.match(await summarize("id,n\n1,5\n2,(3 left)\n3,(7)\n", { expression: "n > 1" }), /^1 Rows skipped: 1\./);
+    assert.match(await summarize("id,n\n1,5\n2,(3 left)\n3,(7)\n", { expression: "n > 1" }), /^1 1 row was skipped\./);
   });
 
   it("holds behind a mask, which also hides the example of a value that is no number", async () => {
@@ -235,7 +235,7 @@ describe("the odd rows of a count", () => {
   it("are named with their file, also after it was closed", async () => {
     const plain = "city,n\nOslo,1\n";
     const files = { a: plain, b: plain + plain, c: plain, d: plain, e: plain, "f._COPYING_": plain };
-    assert.match(await summarize(files), /^7 \/data\/b: .*header.*row 2\. Files skipped: 1\..*unfinished upload/);
+    assert.match(await summarize(files), /^7 \/data\/b: .*header.*row 2\. 1 file was skipped\..*unfinished upload/);
   });
 
   it("include a total without a known label", async () => {
@@ -246,7 +246,7 @@ describe("the odd rows of a count", () => {
   it("have no fields if they are not JSON", async () => {
     const log = '{"level":"info"}\nTraceback (most recent call last):\n{"n":1}\n';
     for (const query of [{ by: ["level"] }, { by: ["level.x"] }, { by: ["late"] }, { expression: "not level = x" }])
-      assert.match(await summarize(log, query), /^2 .*not JSON: row 2\. Rows skipped: 1\. .*not valid JSON/);
+      assert.match(await summarize(log, query), /^2 .*not JSON: row 2\. 1 row was skipped\. .*not valid JSON/);
     assert.equal(await summarize(log, { text: "info" }), "1 Rows that are not JSON: row 2.");
   });
 
@@ -288,6 +288,6 @@ describe("a measure of times", () => {
       await summarize(`${file}1,soon`, { measure: "at" }),
       /1 value that is not a time .* One of them is "soon"/,
     );
-    assert.match(await summarize(`${file}1,7`, { measure: "at" }), /^5 7 .*not numbers.*: 4\./);
+    assert.match(await summarize(`${file}1,7`, { measure: "at" }), /^5 7 .*\b4 values that are not numbers/);
   });
 });

@@ -81,7 +81,7 @@ describe("tables in HDFS", () => {
     for (const name of ["b", "c"]) await files.set("SETPERMISSION", [TOP, "denied", name], { permission: "700" });
     const { rows, warning } = await read("denied");
     assert.deepEqual(rows, [[1]]);
-    assert.match(warning, /^Files skipped: 1\. .*\/b: .*\nFolders skipped: 1\. .*\/c: /);
+    assert.match(warning, /^1 file was skipped\. .*\/b: .*\n1 folder was skipped\. .*\/c: /);
   });
 
   describe("that are being written", () => {

@@ -33,7 +33,7 @@ describe("a table on the local disk", () => {
     await rename(join(top, "delta/city=Oslo"), join(top, "outside"));
     await symlink(join(top, "outside"), join(top, "delta/city=Oslo"), "junction");
     const found = await read("delta");
-    assert.match(found.warning, /^Files skipped: 1\. .*city=Oslo.*Symbolic links/);
+    assert.match(found.warning, /^1 file was skipped\. .*city=Oslo.*Symbolic links/);
     assert.equal(found.rows.length, rows.length - 1);
   });
 });

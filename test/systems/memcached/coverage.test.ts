@@ -39,7 +39,7 @@ describe("the coverage of Memcached's key list", () => {
   it("is complete if it has as many keys as the server", () => assertWarning(/^$/, "1.6.18", () => listOf("abc")));
 
   it("counts a missing key, also if another is listed twice", () =>
-    assertWarning(/^Keys skipped: 1\. .*recently used/, "1.6.27", (mode) => listOf(mode === "all" ? "aab" : "")));
+    assertWarning(/^1 key was skipped\. .*recently used/, "1.6.27", (mode) => listOf(mode === "all" ? "aab" : "")));
 
   it("does not trust the count if keys were stored meanwhile", () => {
     let stored = 3;

@@ -70,7 +70,10 @@ describe("the health of a real Memcached", () => {
     await write("new", 100, 10_000);
     const health = await healthOf(session);
     assert.equal(health.state, "available");
-    assert.match(health.findings.find(({ rule }) => rule === "evictions")?.text ?? "", /^Keys evicted in .*: \d+\.$/);
+    assert.match(
+      health.findings.find(({ rule }) => rule === "evictions")?.text ?? "",
+      /^[\d,]+ keys? (was|were) evicted in /,
+    );
     assert.deepEqual(await rules(), []);
   });
 

@@ -49,7 +49,7 @@ describe("the health of Memcached", () => {
       const readings = { takenAt: 5_000, stats: statsOf({ evictions: now }), settings: new Map(), previous };
       return (await verdictOn(buildHealthSample(readings, "a:1", TOP))).findings.map(({ text }) => text);
     };
-    assert.deepEqual(await textsFor("9007199254740992", "9007199254740993"), ["Keys evicted in the last 5 s: 1."]);
+    assert.deepEqual(await textsFor("9007199254740992", "9007199254740993"), ["1 key was evicted in the last 5 s."]);
     assert.deepEqual(await textsFor("100", "3"), []);
   });
 

@@ -355,7 +355,7 @@ describe("a real Memcached", () => {
       const before = await hits();
       assert.deepEqual(listGroups(await count("memcached/counted:/")), [[3]]);
       assert.deepEqual(listGroups(await count("memcached/c*ted:*", { by: ["key.expires"] })), [[false, 3]]);
-      assert.match((await count("memcached/counted:/", { by: ["n"] })).why ?? "", /^Keys skipped: 3\. Each value/);
+      assert.match((await count("memcached/counted:/", { by: ["n"] })).why ?? "", /^3 keys were skipped\. Each value/);
       assert.equal(await hits(), before);
       assert.deepEqual(listGroups(await count("memcached/counted:/", { by: ["n"], allowTrace: true })), [
         [2, 2],

@@ -150,7 +150,7 @@ describe("changes in Redis since a mark", () => {
       for (const key of names(12, "medium:")) await client.setrange(key, MIB - 1, "x");
       await client.setrange("huge", 64 * MIB, "x");
       const { id, why } = await api.mark(`${ROOT}/0`, VALUES);
-      assert.match(why ?? "", /^Keys skipped: 1\. Values of more than 64/);
+      assert.match(why ?? "", /^1 key was skipped\. Values of more than 64/);
       await client
         .multi()
         .setrange("other:string", 2 * MIB, "y")
@@ -209,7 +209,7 @@ describe("changes in Redis since a mark", () => {
         const { id } = await api.mark(ROOT, VALUES);
         await client.set("a:1", "2");
         for (const [rules, why, lines] of [
-          [["~a:*"], /Keys skipped: 1\. Your user is not authorized to access them/, ["changed a:1"]],
+          [["~a:*"], /1 key was skipped\. Your user is not authorized to access them/, ["changed a:1"]],
           [["~*", "-hscan"], /not authorized to run HSCAN/, ["changed a:1"]],
           [["~*", "-pttl"], /not authorized to run PTTL/, ["changed a:1"]],
           [["~*", "-info"], /Other databases may hold keys/, ["changed a:1"]],
@@ -290,7 +290,7 @@ describe("changes in Redis since a mark", () => {
       await withApi({ system: "redis", url: recent.url }, async (api) => {
         const uses = await own.object("FREQ", "s");
         const { id, why } = await api.mark(ROOT);
-        assert.equal(why, "Keys skipped: 1. Values of the module type vectorset cannot be read.");
+        assert.equal(why, "1 key was skipped. Values of the module type vectorset cannot be read.");
         await own.call("HEXPIRE", "small", 3_600, "FIELDS", 1, "g");
         assert.deepEqual([(await api.changes(id)).changes, await own.object("FREQ", "s")], [[], uses]);
         await own.call("HPERSIST", "small", "FIELDS", 1, "g");

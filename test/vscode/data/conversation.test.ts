@@ -262,7 +262,7 @@ describe("the conversation with a Data view", () => {
     const search: FromData = { type: "search", text: "x", from: 0 };
     for (const message of [{ type: "rows", first: 600, from: 0 } as const, search, search]) {
       const answer = await ask(message);
-      assert.equal("problem" in answer && answer.problem, "Rows skipped: 6. The data is corrupt.");
+      assert.equal("problem" in answer && answer.problem, "6 rows were skipped. The data is corrupt.");
     }
   });
 

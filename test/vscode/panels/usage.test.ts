@@ -35,9 +35,12 @@ describe("an incomplete key analysis", () => {
     const snapshot = snapshotOf([10, 20], gap(verbatim("Denied."), { count: 3, unit: "keys" }), IN_PROGRESS);
     const { summary, missing } = await panelOf(snapshot);
     assert.equal(summary, "2 of about 5 keys, 30 B");
-    assert.deepEqual(missing, [{ text: "Keys skipped: 3. Denied.", tone: "warning" }]);
+    assert.deepEqual(missing, [{ text: "3 keys were skipped. Denied.", tone: "warning" }]);
     const { coverage } = exportedUsage(snapshot, []);
-    assert.equal(say(coverage && coverageWarning(coverage)), "Keys skipped: 3. Denied. The analysis has not finished.");
+    assert.equal(
+      say(coverage && coverageWarning(coverage)),
+      "3 keys were skipped. Denied. The analysis has not finished.",
+    );
   });
 });
 

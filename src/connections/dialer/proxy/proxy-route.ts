@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import type { Destination, Dial } from "../../../core/contract/server";
 import { errorMessage, Failure, isFailure } from "../../../core/failure";
 import { remembered } from "../../../core/known-secrets";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { withForwardProxy } from "../../../systems/kit/connection/forward-proxy";
 import type { ProxyAddress } from "../../../systems/kit/connection/route-fields";
 import { formatHostPort } from "../../../systems/kit/fields";
@@ -148,6 +148,11 @@ export class ProxyRoute implements Route {
 function loginAdvice(user: string | undefined, password: string | undefined): Text {
   if (!user) return text("Add your user to the field “proxy” (user@host:port).");
   return password
-    ? text("Check the user in the field “proxy”, and enter the proxy password again with “Set Password…”.")
-    : text("Enter the proxy password with “Set Password…”.");
+    ? advise(text("Check the user in the field “proxy”, and enter the proxy password again with “Set Password…”."), {
+        outside: "Check the user in the field “proxy”, and the proxy password.",
+      })
+    : advise(text("Enter the proxy password with “Set Password…”."), {
+        outside: `Set “proxyPassword” to \${env:NAME} in the profile.`,
+        agent: "Ask the user to give this connection its proxy password.",
+      });
 }

@@ -1,6 +1,6 @@
 import { errorMessage, Failure, type FailureCode, isFailure } from "../../../core/failure";
 import { joinWords } from "../../../core/input/shell-words";
-import { joinSentences, type Text, text } from "../../../core/text";
+import { advise, joinSentences, type Text, text } from "../../../core/text";
 import { errorCode, serverWords, withLocalNetworkAdvice } from "../../../systems/kit/network-failure";
 import { expandHome } from "../../expand-home";
 import { classifyNetworkError, retryAdvice } from "../route-failures";
@@ -43,7 +43,10 @@ export function notStarted(target: SshTarget, error: unknown): Failure {
       "unsupported",
       what,
       undefined,
-      text("The program ssh was not found. Install the OpenSSH client, add it to the PATH and restart VS Code."),
+      advise(
+        text("The program ssh was not found. Install the OpenSSH client, add it to the PATH and restart VS Code."),
+        { outside: "The program ssh was not found. Install the OpenSSH client, add it to the PATH." },
+      ),
     );
   const output = error instanceof Error && "stderr" in error ? String(error.stderr) : errorMessage(error);
   return failure("invalid", what, output, tryInTerminal(target), target.config ? "sshConfig" : "ssh");

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { INCREASE_TIMEOUT } from "../../../core/advice";
 import type { Destination } from "../../../core/contract/server";
 import { endable, throwIfAborted } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
@@ -70,7 +71,7 @@ export class SshRoute implements Route {
       new Failure({
         code: "timeout",
         what: text("{0} did not respond in time through {1}.", formatHostPort(destination), this.name),
-        fix: text("Check that it is running and reachable, or increase the clusterObserver.timeout setting."),
+        fix: text("Check that it is running and reachable, or {0}.", INCREASE_TIMEOUT),
       });
     return withRouteDeadline(this, this.host.timeout(), signal, timedOut, (inner) => this.forward(destination, inner));
   }

@@ -1,3 +1,4 @@
+import { readAs } from "../../../core/advice";
 import type { TableRemark } from "../../../core/contract/search";
 import { type Text, text } from "../../../core/text";
 import type { Column, TextOptions } from "../../table";
@@ -111,8 +112,8 @@ export class CsvRemarks {
     if (this.options.quote !== undefined || !isMergedRow(row, marks, width)) return;
     this.merged.add(row);
     const why = text(
-      "A quoted cell seems to contain whole rows. If the file does not quote its cells, read it as “{0}”.",
-      suggestCsv(this.options, { quote: "none" }),
+      "A quoted cell seems to contain whole rows. If the file does not quote its cells, {0}.",
+      readAs(suggestCsv(this.options, { quote: "none" })),
     );
     if (isLongMerge(row, marks)) warn(why);
     else this.shortMerge = why;
@@ -133,17 +134,17 @@ export class CsvRemarks {
   list(columns: readonly Column[]): readonly TableRemark[] {
     const { layout, options } = this;
     const header = text(
-      "No header was detected, so the first line is a row. If it names the columns, read it as “{0}”.",
-      suggestCsv(options, { header: "1" }),
+      "No header was detected, so the first line is a row. If it names the columns, {0}.",
+      readAs(suggestCsv(options, { header: "1" })),
     );
     const quotes = text(
-      "Quotes are taken as text, because every line has the same number of tabs. If the file quotes its cells, read it as “{0}”.",
-      suggestCsv(options, { quote: "double" }),
+      "Quotes are taken as text, because every line has the same number of tabs. If the file quotes its cells, {0}.",
+      readAs(suggestCsv(options, { quote: "double" })),
     );
     const unclosed = text(
-      "A quote in line {0} is not closed at the end of its cell, so all quotes are taken as text. To confirm that, read it as “{1}”.",
+      "A quote in line {0} is not closed at the end of its cell, so all quotes are taken as text. To confirm that, {1}.",
       `${layout.unclosedLine}`,
-      suggestCsv(options, { quote: "none" }),
+      readAs(suggestCsv(options, { quote: "none" })),
     );
     const doubted = [...this.doubts.columns].flatMap((at) => columns[at]?.name ?? []);
     return [
@@ -169,14 +170,14 @@ export class CsvRemarks {
       );
     return this.layout.numbers.decimal === "point"
       ? text(
-          "A decimal point was assumed for “{0}”: 1.200 is 1.2, and 1,200 is 1200. If the file has a decimal comma, read it as “{1}”.",
+          "A decimal point was assumed for “{0}”: 1.200 is 1.2, and 1,200 is 1200. If the file has a decimal comma, {1}.",
           name,
-          suggestCsv(this.options, { decimal: "comma" }),
+          readAs(suggestCsv(this.options, { decimal: "comma" })),
         )
       : text(
-          "A decimal comma was assumed for “{0}”: 1,200 is 1.2, and 1.200 is 1200. If the file has a decimal point, read it as “{1}”.",
+          "A decimal comma was assumed for “{0}”: 1,200 is 1.2, and 1.200 is 1200. If the file has a decimal point, {1}.",
           name,
-          suggestCsv(this.options, { decimal: "point" }),
+          readAs(suggestCsv(this.options, { decimal: "point" })),
         );
   }
 }

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { cachedSource } from "../../cached-source";
 import type { ByteSource, TextOptions } from "../../table";
 import { Window } from "../blocks";
@@ -57,8 +57,16 @@ const hasLines = (sample: Buffer, lines: number): boolean =>
 /** The warning for a record with bytes that are not valid in the file's encoding. */
 export function encodingProblem(record: Buffer, encoding: string): Text | undefined {
   if (encoding === "utf-8" ? isUtf8(record) : !record.includes(REPLACEMENT)) return undefined;
-  return text(
-    "Some cells are not valid {0} text, so a search may miss them. Choose the file's encoding.",
-    encoding.toUpperCase(),
+  return advise(
+    text(
+      "Some cells are not valid {0} text, so a search may miss them. Choose the file's encoding.",
+      encoding.toUpperCase(),
+    ),
+    {
+      outside:
+        "Some cells are not valid {0} text, so a search may miss them. Choose the file's encoding, as in --as 'gb18030 > csv'.",
+      agent:
+        "Some cells are not valid {0} text, so a search may miss them. A rule in the setting clusterObserver.decode can name the file's encoding.",
+    },
   );
 }

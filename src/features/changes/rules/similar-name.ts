@@ -2,7 +2,7 @@ import type { ItemName } from "../../../core/contract/changes";
 import { getOrCreate } from "../../../core/group-by";
 import { generalizePart } from "../../../core/name-patterns";
 import { MAX_NAME_LENGTH } from "../../../core/nearest-name";
-import { count, text } from "../../../core/text";
+import { plural } from "../../../core/text";
 import { type Change, cacheByTopic, type MarkedItem } from "../change";
 import type { Finding } from "../finding";
 import { splitName } from "../names";
@@ -153,11 +153,12 @@ const hasSameStructure = ({ structures: own }: Level, { structures }: Level): bo
 function describeTypo(level: Level, meant: Level): readonly Finding[] {
   const { added, example, depth } = level;
   if (!hasAny(added)) return [];
-  const sentence = text(
-    "The new name {0} may be a misspelling of {1} (new items: {2}).",
+  const sentence = plural(
+    added.length,
+    "The new name {1} may be a misspelling of {2} (1 new item).",
+    "The new name {1} may be a misspelling of {2} ({0} new items).",
     formatName(formatLevel(level)),
     formatName(formatLevel(meant)),
-    count(added.length),
   );
   const parts = splitName(example);
   const literal = findLiteral(level.name);

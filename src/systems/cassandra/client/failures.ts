@@ -1,3 +1,4 @@
+import { CORRECT_LOGIN, SET_LOGIN } from "../../../core/advice";
 import { Failure, type FailureParts } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";
 import type { Reader } from "../../../decoders/reader";
@@ -76,7 +77,7 @@ function explain(
       return {
         code: "authentication",
         what: text("{0} rejected the username or password.", server),
-        fix: text("Correct the user in the profile, or re-enter the password with “Edit Profile”."),
+        fix: CORRECT_LOGIN,
       };
     case UNAVAILABLE:
       return {
@@ -120,7 +121,7 @@ export const loginMissing = ({ server }: DialledServer, authenticator: string): 
     code: "authentication",
     what: text("{0} requires authentication.", server),
     why: verbatim(authenticator),
-    fix: text("Set your username in the field “{0}”, and enter the password with “Edit Profile”.", "user"),
+    fix: SET_LOGIN,
   });
 
 export const tooLarge = (

@@ -155,12 +155,12 @@ export const noKeyspace = (name: string): Failure =>
   new Failure({
     code: "notFound",
     what: text("There is no keyspace {0}.", name),
-    fix: text("Refresh the view. Keyspace names are case-sensitive."),
+    fix: text("Keyspace names are case-sensitive."),
   });
 
 export const noTable = (keyspace: string, table: string): Failure =>
   new Failure({
     code: "notFound",
     what: text("There is no table {0}.", `${keyspace}.${table}`),
-    fix: text("Refresh the view. Table names are case-sensitive."),
+    fix: text("Table names are case-sensitive."),
   });

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { Failure, type FailureParts, isFailure } from "../../../core/failure";
-import { type Text, text, verbatim } from "../../../core/text";
+import { advise, type Text, text, verbatim } from "../../../core/text";
 import { serverWords } from "../../kit/network-failure";
 import { formatServerName, protocolFailure, type ServerName } from "./failures";
 import { own, parseJson, string } from "./path";
@@ -164,7 +164,17 @@ function adviceFor(challenges: string): Partial<FailureParts> {
 }
 
 const tokenFix = (): Text =>
-  text("Enter a fresh delegation token for the connection (“hadoop dtutil print”, or GETDELEGATIONTOKEN after kinit).");
+  advise(
+    text(
+      "Enter a fresh delegation token for the connection (“hadoop dtutil print”, or GETDELEGATIONTOKEN after kinit).",
+    ),
+    {
+      outside:
+        "Set a fresh delegation token for the connection (“hadoop dtutil print”, or GETDELEGATIONTOKEN after kinit).",
+      agent:
+        "Ask the user to set a fresh delegation token for the connection (“hadoop dtutil print”, or GETDELEGATIONTOKEN after kinit).",
+    },
+  );
 
 /** A gateway redirects to its sign-in page. */
 function portalFailure(headers: IncomingHttpHeaders, server: ServerName): Failure {

@@ -119,7 +119,7 @@ async function readPiece(client: Client, opened: OpenedFiles, piece: Piece, call
         count(bytes.length),
         count(expected),
       ),
-      fix: text("Open it again; it may have been replaced in the meantime."),
+      fix: text("Try again; it may have been replaced in the meantime."),
     });
   return { bytes, late };
 }

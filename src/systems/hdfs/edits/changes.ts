@@ -1,4 +1,5 @@
 import { type Address, toParentAddress } from "../../../core/address";
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { EditStep } from "../../../core/contract/edit";
 import { Failure, orNothing, orUnknown } from "../../../core/failure";
@@ -113,7 +114,7 @@ export const refused = (path: Path): Failure =>
   new Failure({
     code: "unknown",
     what: text("HDFS did not change {0} and gave no reason.", showPath(path)),
-    fix: text("Refresh to see the current state."),
+    fix: SEE_CURRENT_STATE,
   });
 
 /** A file or directory to be edited, with its status when the edit was planned. */
@@ -209,7 +210,7 @@ export function parentAddress({ address }: Target): Address {
 
 function missing(address: Address): Failure {
   const name = verbatim(shown(`/${address.path.join("/")}`));
-  const fix = text("Refresh to see the current state.");
+  const fix = SEE_CURRENT_STATE;
   return new Failure({ code: "notFound", what: text("{0} does not exist.", name), fix });
 }
 

@@ -1,3 +1,4 @@
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { cancelled } from "../../../core/deadline";
 import { errorMessage, Failure, type FailureParts, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
@@ -76,7 +77,7 @@ function explainException({ exception, message }: RemoteException, path: string)
       return {
         code: "invalid",
         what: text("A part of the path {0} is not a directory.", path),
-        fix: text("Refresh to see the current state."),
+        fix: SEE_CURRENT_STATE,
       };
     case "InvalidPathException":
       return {

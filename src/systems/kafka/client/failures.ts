@@ -1,5 +1,5 @@
 import { Failure } from "../../../core/failure";
-import { type Message, size, type Text, text } from "../../../core/text";
+import { advise, type Message, size, type Text, text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, requestFailure, serverWords } from "../../kit/network-failure";
 import { MECHANISMS } from "../login/fields";
 import type { Mechanism } from "../login/mechanism";
@@ -51,7 +51,10 @@ export function connectionFailure(
   const login = {
     code: "authentication",
     what: sasl ? text("{0} rejected the login.", server) : text("{0} requires authentication.", server),
-    fix: text("Correct “sasl” and “user” in the profile, or re-enter the secret with “Edit Profile”."),
+    fix: advise(text("Correct “sasl” and “user” in the profile, or re-enter the secret with “Edit Profile”."), {
+      outside: "Check “sasl”, “user” and the secret of the connection.",
+      agent: "Ask the user to check “sasl”, “user” and the secret of this connection.",
+    }),
     ...advice,
   } as const;
   return requestFailure(cause, broker, { unknown: isLogin(cause) ? login : {} });

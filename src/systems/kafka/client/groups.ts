@@ -252,5 +252,5 @@ export const noGroup = (id: string): Failure =>
   new Failure({
     code: "notFound",
     what: text("There is no consumer group {0}.", shown(id)),
-    fix: text("Refresh the list: a group without members or committed offsets eventually expires."),
+    fix: text("A group without members or committed offsets eventually expires."),
   });

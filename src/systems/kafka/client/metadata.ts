@@ -190,7 +190,7 @@ export async function needTopic(cluster: Cluster, name: string): Promise<Topic> 
   throw new Failure({
     code: "notFound",
     what: text("There is no topic {0}.", name),
-    fix: text("Refresh the list, or check the name. Browsing never creates a topic."),
+    fix: text("Check the name. Browsing never creates a topic."),
   });
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure, isFailure } from "../../../core/failure";
@@ -58,7 +59,7 @@ export async function confirmChange(
     fix:
       known.length && change.mustLast
         ? text("A task may have failed again at once. Open the connector to see the cause.")
-        : text("Refresh to see the current state."),
+        : SEE_CURRENT_STATE,
     unconfirmed: true,
   });
   return { done: [], failed: [failure] };

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { type Address, segmentText, shownPath } from "../../../core/address";
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { clip, shown } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { ConsumerFailures, GroupConnector } from "../../../core/contract/lag";
@@ -201,6 +202,6 @@ function requirePlace(all: readonly Connector[], address: Address): ConnectorPla
   throw new Failure({
     code: "notFound",
     what: text("There is no connector or task {0}.", shownPath(address.path.slice(1))),
-    fix: text("Refresh to see the current state."),
+    fix: SEE_CURRENT_STATE,
   });
 }

@@ -1,6 +1,8 @@
 // Restarts, pauses and resumes a connector. Connect accepts such a request before anything has happened, so the report
 // has only the states that it shows afterwards.
+
 import { type Address, child, root, segmentText } from "../../../core/address";
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { Answers, EditOutcome } from "../../../core/contract/edit";
 import type { ConnectorEditId } from "../../../core/contract/lag";
@@ -117,4 +119,4 @@ async function apply(
 const TIMEOUTS_TO_CONFIRM = 3;
 
 const changedSincePlan = (what: Text, connector: Connector): Failure =>
-  new Failure({ code: "changed", what, why: formatState(connector), fix: text("Refresh to see the current state.") });
+  new Failure({ code: "changed", what, why: formatState(connector), fix: SEE_CURRENT_STATE });

@@ -1,5 +1,5 @@
 import type { Values } from "../../../core/contract/system";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { assignments, parseCommandLine } from "../../kit/connection-string/command-line";
 import { ConnectionBuilder } from "../../kit/connection-string/connection-builder";
 import { type LooseUrl, type Option, parseLooseUrl, withPort } from "../../kit/connection-string/loose-url";
@@ -57,7 +57,13 @@ function fromCommandLine(input: string): ConnectionBuilder | undefined {
     }),
   );
   const hasFile = flags.some(([name]) => FILE_FLAG.test(name));
-  return hasFile ? found?.note(text("The properties file is not read. Use “Import Connections…” for it.")) : found;
+  return hasFile
+    ? found?.note(
+        advise(text("The properties file is not read. Use “Import Connections…” for it."), {
+          outside: "The properties file is not read. Put its values in a profile.",
+        }),
+      )
+    : found;
 }
 
 /** The Kafka endpoint of Azure Event Hubs takes the whole string as the password. */

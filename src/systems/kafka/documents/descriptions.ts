@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import { Failure, orFailure } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { fetchBrokers, fetchLogDirectories, fetchRelease } from "../client/brokers";
 import type { Cluster } from "../client/cluster";
 import { type ConfigEntry, fetchBrokerConfig, fetchTopicConfig } from "../client/configs";
@@ -140,7 +140,7 @@ export async function memberDocument(cluster: Cluster, id: string, memberId: str
   throw new Failure({
     code: "notFound",
     what: text("{0} is no longer a member of the consumer group {1}.", shown(memberId), shown(id)),
-    fix: text("Refresh the group."),
+    fix: advise(text("Refresh the group."), { outside: "Try again." }),
   });
 }
 

@@ -3,7 +3,7 @@ import { chunks } from "../../../core/chunks";
 import type { Decoding, SchemaText } from "../../../core/contract/decoding";
 import { isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { count, type Text, text } from "../../../core/text";
+import { advise, count, type Text, text } from "../../../core/text";
 import { formatText, isAsWritten, problemLines } from "../../kit/decoded-value";
 import type { CallContext } from "../call-context";
 import { needPartition, needTopic, type PartitionName } from "../client/metadata";
@@ -87,11 +87,21 @@ export async function newestRecords(
 
 const missingText = (records: number, only: number | undefined): Text =>
   only === undefined
-    ? text(
-        "The newest records of each partition, {0} in total: expand a partition to see older records",
-        count(records),
+    ? advise(
+        text(
+          "The newest records of each partition, {0} in total: expand a partition to see older records",
+          count(records),
+        ),
+        {
+          outside: "The newest records of each partition, {0} in total: use search --values to get older records.",
+          agent:
+            "The newest records of each partition, {0} in total: use search with values: true to get older records.",
+        },
       )
-    : text("The newest {0} records: expand the partition to see older records", count(records));
+    : advise(text("The newest {0} records: expand the partition to see older records", count(records)), {
+        outside: "The newest {0} records: use search --values to get older records.",
+        agent: "The newest {0} records: use search with values: true to get older records.",
+      });
 
 interface Records {
   readonly records: readonly Json[];

@@ -7,7 +7,7 @@ import { knownLogDirs } from "./brokers";
 import type { PartitionSurvey, UnknownMinIsr } from "./partitions";
 import type { Readings } from "./readings";
 
-const NOT_YET = text("Not read yet. Large clusters are read over several refreshes.");
+const NOT_YET = text("Not read yet. Large clusters are read over several samples.");
 
 /** All requests that are explained with this need the same permission. */
 const explainFailure = (failure: Failure): Text =>

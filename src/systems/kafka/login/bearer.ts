@@ -1,5 +1,5 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
 import { LoginError } from "../client/protocol/errors";
 import { readExtensions } from "./fields";
@@ -35,8 +35,16 @@ export const givenToken = (values: Values, context: SessionContext): TokenSource
   advice: fieldList(values.tokenCommand).length
     ? { fix: text("Check that “tokenCommand” prints an unexpired token for this cluster."), field: "tokenCommand" }
     : {
-        fix: text(
-          "The token may have expired. Enter a new one with “Edit Profile”, or set “oauth” or “tokenCommand” to renew it automatically.",
+        fix: advise(
+          text(
+            "The token may have expired. Enter a new one with “Edit Profile”, or set “oauth” or “tokenCommand” to renew it automatically.",
+          ),
+          {
+            outside:
+              "The token may have expired. Put a new one in the variable of “token”, or set “oauth” or “tokenCommand” to renew it automatically.",
+            agent:
+              "The token may have expired. Ask the user for a new one, or set “oauth” or “tokenCommand” to renew it automatically.",
+          },
         ),
         field: "token",
       },

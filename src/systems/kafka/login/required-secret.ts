@@ -1,7 +1,7 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { fetchSecret } from "../../../core/known-secrets";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
 import { findSecretField } from "./fields";
 
@@ -14,7 +14,10 @@ const MISSING = {
 export async function requiredSecret(context: SessionContext, field: keyof typeof MISSING): Promise<string> {
   const secret = await fetchSecret(context, field);
   if (secret) return secret;
-  const fix = text("Enter it with “Edit Profile”.");
+  const fix = advise(text("Enter it with “Edit Profile”."), {
+    outside: `Set its field to \${env:NAME} in the profile.`,
+    agent: "Ask the user to give this connection its secret.",
+  });
   throw new Failure({ code: "authentication", what: MISSING[field], fix, field });
 }
 

@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
@@ -64,7 +65,7 @@ async function versionPage(call: CallContext, target: SubjectTarget, request: Pa
     throw new Failure({
       code: "notFound",
       what: text("There is no subject {0}.", target.subject),
-      fix: text("Refresh to see the current state."),
+      fix: SEE_CURRENT_STATE,
     });
   const piece = slicePage(versions, request, String, (one, other) => compareNumbers(other, one));
   return buildPage(

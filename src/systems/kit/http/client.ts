@@ -1,9 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { nameField } from "../../../core/advice";
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, type FailureParts } from "../../../core/failure";
-import { type Message, text } from "../../../core/text";
+import { advise, type Message, text } from "../../../core/text";
 import { notAllowed } from "../allowed";
 import { fieldList, fieldText } from "../fields";
 import { checkScheme, explainFault, requestFailure, serverWords } from "../network-failure";
@@ -211,7 +212,10 @@ export class HttpClient<Request extends string> {
       return {
         code: "authentication",
         what: text("{0} rejected the login.", name),
-        fix: text("Correct “{0}” and “{1}” in the profile.", fields.user, field),
+        fix: advise(text("Correct “{0}” and “{1}” in the profile.", fields.user, field), {
+          connectionString:
+            "Correct the login in the connection string, or set the variable CLUSTER_OBSERVER_PASSWORD.",
+        }),
         field,
       };
     if (status === 403)
@@ -240,7 +244,7 @@ export class HttpClient<Request extends string> {
       code: "protocol",
       what: text("{0} sent an unexpected response.", name),
       why: serverWords(response),
-      fix: text("Check the address in the field “{0}”.", fields.url),
+      fix: text("Check the address in {0}.", nameField(fields.url)),
       field: fields.url,
     });
   }

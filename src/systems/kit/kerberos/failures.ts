@@ -1,5 +1,5 @@
 import { errorMessage, Failure, type FailureParts } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { serverWords } from "../network-failure";
 
 // The module reports no error codes, so these patterns match the messages of MIT Kerberos, Heimdal and Windows.
@@ -15,7 +15,7 @@ const BOILERPLATE = /^Unspecified GSS failure\.\s+Minor code may provide more in
 
 /** The advice for each case with MIT Kerberos or Heimdal. */
 const UNIX_ADVICE = {
-  noTicket: text("Run kinit on the machine where this extension runs, then try again."),
+  noTicket: text("Run kinit on the machine where Cluster Observer runs, then try again."),
   unknownService: text(
     "Use the server's full host name, not an IP address or alias. Check the service name, and domain_realm in krb5.conf.",
   ),
@@ -98,7 +98,12 @@ export const kdcUnreachable = (principal: string): FailureParts => ({
 export const moduleMissing = (error: unknown, alternative: Text): Failure =>
   new Failure({
     code: "unsupported",
-    what: text("This editor's Kerberos module is missing or cannot be loaded."),
+    what: advise(text("This editor's Kerberos module is missing or cannot be loaded."), {
+      outside: "Kerberos needs a module of the editor.",
+    }),
     why: serverWords(errorMessage(error).split("\n", 1)[0] ?? ""),
-    fix: text("Use an official build of VS Code, and on Linux install the krb5 libraries. {0}", alternative),
+    fix: advise(text("Use an official build of VS Code, and on Linux install the krb5 libraries. {0}", alternative), {
+      outside: "Use another kind of login here. {0}",
+      agent: "Ask the user to open this profile in an official build of VS Code, with the krb5 libraries on Linux. {0}",
+    }),
   });

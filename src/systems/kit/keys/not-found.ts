@@ -1,3 +1,4 @@
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -7,5 +8,5 @@ export const keyNotFound = (key: Uint8Array): Failure =>
   new Failure({
     code: "notFound",
     what: text("The key {0} does not exist.", shown(key)),
-    fix: text("Refresh to see the current keys."),
+    fix: SEE_CURRENT_STATE,
   });

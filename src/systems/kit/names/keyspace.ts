@@ -2,7 +2,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
-import { count, size, text } from "../../../core/text";
+import { advise, count, size, text } from "../../../core/text";
 import { SharedTask } from "../recent-cache";
 import { MAX_INDEX_BYTES, NameIndex } from "./name-index";
 import { missingNodes } from "./name-tree";
@@ -262,7 +262,11 @@ export class Keyspace {
   }
 }
 
-const SLOTS_MOVED = gap(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again."));
+export const SLOTS_MOVED = gap(
+  advise(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again."), {
+    outside: "Slots moved between nodes during the scan: keys may be missing. Try again.",
+  }),
+);
 
 function unfinishedGap(keyspace: Keyspace): Gap | undefined {
   const { progress, expected } = keyspace;

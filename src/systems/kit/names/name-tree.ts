@@ -6,7 +6,7 @@ import { coverageOf } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
 import { listNamePrefixes } from "../../../core/stored-forms";
-import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { advise, count, size, type Text, text, verbatim } from "../../../core/text";
 import type { ByteList } from "./byte-list";
 import { countBelow, findOnlyChild, type Names, type Namespace, namesAfter, namesBelow } from "./level";
 import {
@@ -304,8 +304,8 @@ export function labelBelow(whole: Uint8Array, above: number): Pick<Node, "label"
  */
 export const missingNodes = (failures: readonly Failure[]): Gap => ({
   state: "final",
-  why: text(
-    "Keys are missing from nodes that did not respond: {0}. Refresh to try again.",
-    count(new Set(failures).size),
+  why: advise(
+    text("Keys are missing from nodes that did not respond: {0}. Refresh to try again.", count(new Set(failures).size)),
+    { outside: "Keys are missing from nodes that did not respond: {0}. Try again." },
   ),
 });

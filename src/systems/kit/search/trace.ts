@@ -1,8 +1,14 @@
-import { count, type Text, text } from "../../../core/text";
+import { advise, count, type Text, text } from "../../../core/text";
 
-/** Completes the advice for one call of a program with the field that answers for all calls. */
-export const withTraceField = (advice: Text): Text =>
-  text("{0} To allow it for good, set the connection's field “{1}” to true.", advice, "allowTrace");
+/** The advice to allow a trace for one call of a program, and then the field that allows it for all calls. */
+export const allowTraceTo = (purpose: Text): Text =>
+  advise(text("Set “allowTrace” to {0}. {1}", purpose, FOR_GOOD), {
+    outside: "Use --allow-trace to {0}. {1}",
+    connectionString: "Use --allow-trace to {0}.",
+    agent: "Set “allowTrace” to {0}. {1}",
+  });
+
+const FOR_GOOD = text("To allow it for good, set the connection's field “{0}” to true.", "allowTrace");
 
 /** The trace of reading values on a server that tracks when each key was last used. */
 export function describeIdleReset(values: number, isCount: boolean): Text {

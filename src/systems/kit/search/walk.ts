@@ -9,7 +9,7 @@ import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../..
 import { TimeSlice } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
 import { usesShortcuts } from "../../../core/shortcuts";
-import { count, joinSentences, size, type Text, text } from "../../../core/text";
+import { count, joinSentences, plural, size, type Text, text } from "../../../core/text";
 import { DecodeError } from "../../../decoders/budget";
 import { UNDECODED } from "../decoded-value";
 import { ByteList } from "../names/byte-list";
@@ -25,7 +25,7 @@ import { findPlainJson, namesWithout, valuesWithout } from "./prefilter";
 import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
-import { withTraceField } from "./trace";
+import { allowTraceTo } from "./trace";
 import { type ItemPage, type KeySource, type ListedValues, toItemFacts, type WalkOptions } from "./walk-options";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
@@ -387,11 +387,11 @@ export class Walk {
     const trace = this.isNamesOnly ? undefined : this.options.trace?.(files, this.sink !== undefined);
     if (trace && allowTrace === false) {
       this.refusedTrace = this.sink
-        ? gap(joinSentences(trace, withTraceField(text("Set “{0}” to count them.", "allowTrace"))), {
+        ? gap(joinSentences(trace, allowTraceTo(text("count them"))), {
             count: files,
             unit: "keys",
           })
-        : gap(joinSentences(trace, withTraceField(text("Set “{0}” to search them.", "allowTrace"))));
+        : gap(joinSentences(trace, allowTraceTo(text("search them"))));
       this.isOver = true;
       return undefined;
     }
@@ -400,8 +400,13 @@ export class Walk {
       (allowTrace ? undefined : (trace ?? this.options.cost?.(files))) ??
       (isMuch &&
         (bytes
-          ? text("Contents to read: {0} ({1})", count(files), size(bytes))
-          : text("Contents to read: {0}", count(files))));
+          ? plural(
+              files,
+              "The content of 1 item ({1}) would be read.",
+              "The contents of {0} items ({1}) would be read.",
+              size(bytes),
+            )
+          : plural(files, "The content of 1 item would be read.", "The contents of {0} items would be read.")));
     if (why && !this.hasAsked) {
       this.hasAsked = true;
       this.asksAboutTrace = why === trace;
@@ -520,7 +525,7 @@ export class Walk {
     const names = this.names - this.keyFolders;
     if (scanning) return scanning;
     if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
-    if (this.entries.holders) return text("Entries searched: {0}", count(this.entries.count));
+    if (this.entries.holders) return plural(this.entries.count, "Searched 1 entry", "Searched {0} entries");
     const searched = formatSearched(
       this.hasFiles ? "files" : this.options.keys ? "keys" : "items",
       readable.read - this.readWithGaps + this.matchedByName,

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { type DialledServer, serverWords } from "../../kit/network-failure";
 import type { Client } from "./client";
 import type { Dump } from "./dump";
@@ -46,7 +46,9 @@ async function peekLine(dump: Dump, signal: AbortSignal): Promise<string> {
 
 function explainRefusal(line: string, { server }: DialledServer): Failure {
   const why = serverWords(line);
-  const byName = text("“Go to Key…” opens a key by its name.");
+  const byName = advise(text("“Go to Key…” opens a key by its name."), {
+    outside: "A key can still be read by its full address.",
+  });
   const refuse = (what: Text, fix: Text = byName) => new Failure({ code: "unsupported", what, why, fix });
   if (BUSY.test(line))
     return new Failure({
@@ -59,7 +61,10 @@ function explainRefusal(line: string, { server }: DialledServer): Failure {
   if (line.includes("disabled"))
     return refuse(
       text("{0} cannot list keys because its LRU crawler is off.", server),
-      text("Start it with “-o modern”, the default since version 1.5. “Go to Key…” opens a key by its name."),
+      advise(text("Start it with “-o modern”, the default since version 1.5. “Go to Key…” opens a key by its name."), {
+        outside:
+          "Start it with “-o modern”, the default since version 1.5. A key can still be read by its full address.",
+      }),
     );
   if (line === "ERROR") return refuse(text("{0} cannot list keys (requires Memcached 1.4.31 or later).", server));
   return new Failure({ code: "protocol", what: text("{0} sent an unexpected response.", server), why });

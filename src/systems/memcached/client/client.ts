@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { CORRECT_LOGIN } from "../../../core/advice";
 import type { EndOfCall, SentLog } from "../../../core/contract/sent";
 import type { Dial, Server } from "../../../core/contract/server";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
@@ -213,7 +214,7 @@ export class Client {
     throw new Failure({
       code: "authentication",
       what: text("{0} rejected the username or password.", this.dialled.server),
-      fix: text("Correct the user in the profile, or re-enter the password with “Edit Profile”."),
+      fix: CORRECT_LOGIN,
     });
   }
 

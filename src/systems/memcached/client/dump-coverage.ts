@@ -1,6 +1,6 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import type { Client } from "./client";
 import type { DumpMode } from "./dump";
 import { numberIn, readStats, type Stats, versionIn } from "./stats";
@@ -14,8 +14,14 @@ const SAFE_HASH_WALK = 10_628;
 export const dumpMode = (stats: Stats): DumpMode =>
   /^\d\.\d/.test(stats.get("version") ?? "") && versionIn(stats) >= SAFE_HASH_WALK ? "hash" : "all";
 
-const MAY_BE_MISSING = text(
-  "Before version 1.6.28, Memcached's key list can omit recently used keys, which cannot be told apart from expired ones. Try again, or use “Go to Key…”.",
+const MAY_BE_MISSING = advise(
+  text(
+    "Before version 1.6.28, Memcached's key list can omit recently used keys, which cannot be told apart from expired ones. Try again, or use “Go to Key…”.",
+  ),
+  {
+    outside:
+      "Before version 1.6.28, Memcached's key list can omit recently used keys, which cannot be told apart from expired ones. Try again, or read a key by its full address.",
+  },
 );
 
 /**

@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { SET_LOGIN } from "../../../core/advice";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
@@ -87,7 +88,7 @@ export class ResponseReader {
     const why = serverWords(line);
     if (/^CLIENT_ERROR unauthenticated/.test(line)) {
       const what = text("{0} requires authentication.", server);
-      const fix = text("Set your username in the field “{0}”, and enter the password with “Edit Profile”.", "user");
+      const fix = SET_LOGIN;
       return new Failure({ code: "authentication", what, fix });
     }
     if (line.startsWith("SERVER_ERROR object too large"))

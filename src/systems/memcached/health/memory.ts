@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
 import { isFailure } from "../../../core/failure";
-import { count, duration, size, text } from "../../../core/text";
+import { count, duration, plural, size, text } from "../../../core/text";
 import { numberIn, type Stats } from "../client/stats";
 import { slabsAt } from "../tree/target";
 import { computeGrowth, type Readings, sampleInterval } from "./readings";
@@ -86,7 +86,12 @@ function evictions(readings: Readings, address: Address): Finding | undefined {
   return {
     rule: "evictions",
     severity: "info",
-    text: text("Keys evicted in the last {0}: {1}.", duration(sampleInterval(readings)), count(evicted)),
+    text: plural(
+      evicted,
+      "1 key was evicted in the last {1}.",
+      "{0} keys were evicted in the last {1}.",
+      duration(sampleInterval(readings)),
+    ),
     fix: text("If the hit rate is too low, restart Memcached with more memory (-m) or shorten the TTLs."),
     address,
   };

@@ -1,6 +1,7 @@
+import { INCREASE_TIMEOUT, nameField } from "../../../core/advice";
 import type { Destination, Server } from "../../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
 import { isTrue, numberIn, textIn, valueAt } from "../bson/elements";
@@ -54,7 +55,7 @@ const MEANINGS: ReadonlyMap<number, Meaning> = new Map<number, Meaning>([
     {
       code: "tooLarge",
       what: text("MongoDB stopped this query because it took too long."),
-      fix: text("An index is probably missing: query indexed fields, or increase the clusterObserver.timeout setting."),
+      fix: text("An index is probably missing: query indexed fields, or {0}.", INCREASE_TIMEOUT),
     },
   ],
   ...[59, 115, 238].map((code): [number, Meaning] => [
@@ -110,7 +111,9 @@ export function toFailure(error: Buffer, hasLogin: boolean): Failure {
       code: "authentication",
       what: text("This server requires a login."),
       why,
-      fix: text("Set the username in the field “{0}” of the connection.", "user"),
+      fix: advise(text("Set the username in the field “{0}” of the connection.", "user"), {
+        connectionString: "Set the username in the connection string.",
+      }),
     });
   }
   return new ServerFailure(
@@ -126,7 +129,7 @@ export function wrongProtocol(dialled: DialledServer, head?: Buffer): Failure {
   return new Failure({
     code: "protocol",
     what: text("{0} does not use the MongoDB wire protocol.", dialled.server),
-    fix: text("Correct the port in the field “{0}”.", FIELDS.host),
+    fix: text("Correct the port in {0}.", nameField(FIELDS.host)),
   });
 }
 

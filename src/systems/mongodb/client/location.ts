@@ -1,3 +1,4 @@
+import { LOGIN_IN_URL } from "../../../core/advice";
 import type { Field, Values } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
 import { type FieldProblem, formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
@@ -32,9 +33,7 @@ export function withTls(values: Values): Values {
 export function parseUrl(url: string): Location | Text {
   const trimmed = url.trim();
   if (/^[a-z+]+:\/\/.*@/is.test(trimmed)) {
-    return text(
-      "must not contain a username or password, because others can read it: use the field “user”; you will be prompted for the password, which is kept in secret storage",
-    );
+    return LOGIN_IN_URL;
   }
   const [, scheme, list = "", db, query] =
     /^mongodb(\+srv)?:\/\/([^/?#\s]+)(?:\/([^?#\s]*))?(?:\?(\S*))?$/i.exec(trimmed) ?? [];

@@ -1,5 +1,6 @@
 import dns from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { nameField } from "../../../core/advice";
 import { errorMessage, Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
@@ -34,8 +35,8 @@ async function resolveHosts(srv: string, hasRoute: boolean): Promise<readonly Ho
       field: FIELDS.host,
       why: verbatim(errorMessage(error)),
       fix: text(
-        "Correct the name in the field “{0}”, or list the servers directly: {1}",
-        FIELDS.host,
+        "Correct the name in {0}, or list the servers directly: {1}",
+        nameField(FIELDS.host),
         "mongodb://host1,host2",
       ),
     });

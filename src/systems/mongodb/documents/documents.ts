@@ -1,3 +1,4 @@
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
@@ -147,7 +148,7 @@ export function noDocument(target: CollectionName, id: BsonValue): Failure {
   return new Failure({
     code: "notFound",
     what: text("{0} has no document with the _id {1}.", fullName(target), shown(idText(id))),
-    fix: text("Refresh to see the current documents."),
+    fix: SEE_CURRENT_STATE,
   });
 }
 
@@ -174,5 +175,5 @@ export const noCollection = (target: CollectionName): Failure =>
   new Failure({
     code: "notFound",
     what: text("There is no collection {0}.", fullName(target)),
-    fix: text("Refresh to see the current collections."),
+    fix: SEE_CURRENT_STATE,
   });

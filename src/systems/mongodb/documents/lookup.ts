@@ -1,3 +1,4 @@
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { BoundedMap } from "../../../core/bounded-map";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -101,5 +102,5 @@ export const notLocated = (target: CollectionName): Failure =>
     code: "notFound",
     what: text("This document of {0} has changed or was deleted.", fullName(target)),
     why: text("It has no unique, indexed _id, so its address depends on its content."),
-    fix: text("Refresh to see the current documents."),
+    fix: SEE_CURRENT_STATE,
   });

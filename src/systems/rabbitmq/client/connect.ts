@@ -1,6 +1,6 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { fetchSecret } from "../../../core/known-secrets";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { fieldText, formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
 import type { RabbitRequest } from "../allowed";
@@ -85,7 +85,7 @@ function explained(status: number, message: string) {
     return {
       code: "notFound",
       what: text("This no longer exists in RabbitMQ."),
-      fix: text("Refresh the view."),
+      fix: advise(text("Refresh the view."), { outside: "Check the address." }),
     } as const;
   if (status === 401 && /not authori[sz]ed|access refused|no access|not management user/i.test(message))
     return {

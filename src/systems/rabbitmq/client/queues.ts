@@ -3,7 +3,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import type { PageRequest } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { type Api, countIn, type Fields, isDots, numberIn, textIn } from "./api";
 
 /** What is known of a queue without its messages; figures are absent where the server does not tell. */
@@ -86,7 +86,7 @@ export async function needQueue(api: Api, vhost: string, name: string, signal: A
   throw new Failure({
     code: "notFound",
     what: text("There is no queue {0}.", shown(name)),
-    fix: text("Refresh the list: it may have been deleted."),
+    fix: advise(text("Refresh the list: it may have been deleted."), { outside: "It may have been deleted." }),
   });
 }
 
@@ -147,7 +147,9 @@ export interface QueuePage {
   readonly skipped?: Gap;
 }
 
-const MOVED = text("Many queues were deleted during the listing, so others may be missing. Refresh the list.");
+const MOVED = advise(text("Many queues were deleted during the listing, so others may be missing. Refresh the list."), {
+  outside: "Many queues were deleted during the listing, so others may be missing. Try again.",
+});
 
 /**
  * A page of queues in the order of their names. The API only knows numbers of pages, which mean other rows after queues

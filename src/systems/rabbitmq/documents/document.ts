@@ -4,7 +4,7 @@ import type { Range } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { Failure, orUnknown } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
 import { type Api, countIn } from "../client/api";
 import { findQueue } from "../client/queues";
@@ -19,8 +19,11 @@ const FIRST = ["name", "vhost", "type", "state", "messages", "messages_ready", "
 const NOISE = /^(backing_queue_status|garbage_collection|reductions.*|.*_ctag)$/;
 
 /** Why a queue shows no messages, wherever somebody may look for them. */
-export const NO_MESSAGES = text(
-  "Messages are not shown: RabbitMQ can only deliver and requeue them, which marks them as redelivered. Use “Peek Messages…” in a profile that allows editing.",
+export const NO_MESSAGES = advise(
+  text(
+    "Messages are not shown: RabbitMQ can only deliver and requeue them, which marks them as redelivered. Use “Peek Messages…” in a profile that allows editing.",
+  ),
+  { outside: "Messages are not shown: RabbitMQ can only deliver and requeue them, which marks them as redelivered." },
 );
 
 /** The same for a stream, whose messages stay where they are. */

@@ -1,4 +1,4 @@
-import { count, size, text } from "../../../core/text";
+import { count, plural, size, text } from "../../../core/text";
 import { type LogKind, type Received, ReceivedLog } from "./received-log";
 
 /** Its time is when it was received: Redis sends none. */
@@ -23,7 +23,8 @@ const MESSAGES: LogKind<Message> = {
     to
       ? text("Messages between {0} and {1} may be missing.", from, to)
       : text("Not subscribed since {0}: messages are being missed.", from),
-  describeProgress: (received, since) => text("Messages received: {0}, since {1}", received, since),
+  describeProgress: (received, since) =>
+    plural(received, "Received 1 message since {1}", "Received {0} messages since {1}", since),
 };
 
 /** The newest messages of a subscription. */

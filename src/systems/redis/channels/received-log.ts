@@ -19,7 +19,7 @@ export interface LogKind<Entry> {
   readonly dropped: Text;
   /** @param to absent while the interruption lasts */
   describeMissed(from: Text, to: Text | undefined): Text;
-  describeProgress(received: Text, since: Text): Text;
+  describeProgress(received: number, since: Text): Text;
 }
 
 /** Older interruptions are only counted. */

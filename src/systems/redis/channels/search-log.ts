@@ -9,7 +9,7 @@ import type {
 } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS, searchStatus } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import { count, type Text, text, time } from "../../../core/text";
+import { type Text, text, time } from "../../../core/text";
 import type { Received, ReceivedLog } from "./received-log";
 
 /** How a search sees the entries of a log. */
@@ -94,7 +94,7 @@ export async function searchLog<Entry extends Received, Item extends SearchedIte
     follow || next < end
       ? JSON.stringify({ next, dropped, droppedTime, lastTime, undecided, why } satisfies Cursor, withoutBigints)
       : undefined;
-  const progress = log.kind.describeProgress(count(end), time(log.since ?? Date.now()));
+  const progress = log.kind.describeProgress(end, time(log.since ?? Date.now()));
   const unread = droppedTime ? [droppedTime, ...log.missedTimes] : log.missedTimes;
   return { hits, searched: [], unread, progress, read, ...searchStatus(coverage, cursor, follow) };
 }

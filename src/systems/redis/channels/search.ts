@@ -5,7 +5,7 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
-import { text } from "../../../core/text";
+import { advise, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { joined } from "../../kit/recent-cache";
@@ -23,7 +23,9 @@ const logs = new WeakMap<object, MessageLog>();
 /** A message is decoded when its row is written, which is after its step has ended. */
 const NEVER = new AbortController().signal;
 
-const NOT_LIVE = text("Redis does not store messages. Turn on Live in this channel's own panel to subscribe.");
+const NOT_LIVE = advise(text("Redis does not store messages. Turn on Live in this channel's own panel to subscribe."), {
+  outside: "Redis does not store messages. Only the editor can subscribe to a channel.",
+});
 const SUBSCRIBER = text("Publishers count this panel as a subscriber until it is paused or closed.");
 
 /** Searches the messages that a subscription receives. Subscribes only for a request that has a `subscriber.signal`. */

@@ -1,5 +1,5 @@
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { advise, type Text, text } from "../../../core/text";
 import { isCommandDenied, type Reply, redirection, serverMessage } from "./replies";
 
 /** "unknown" is included because every proxy has its own wording. */
@@ -49,7 +49,7 @@ export function refusalText(command: string, failure: Failure): Text {
 
 /** Explains a refused SCAN, and what works without it. */
 export function cannotList(server: Text, { code, what, why, fix }: Failure): Failure {
-  const byName = text("Open keys by name with “Go to Key…”.");
+  const byName = advise(text("Open keys by name with “Go to Key…”."), { outside: "Open a key by its full address." });
   return new Failure({
     code,
     what: text("{0} cannot list keys, because it refuses SCAN.", server),

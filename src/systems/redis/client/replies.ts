@@ -1,6 +1,7 @@
+import { CORRECT_LOGIN } from "../../../core/advice";
 import { clip, shown } from "../../../core/bytes";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
-import { type Message, type Text, text, verbatim } from "../../../core/text";
+import { advise, type Message, type Text, text, verbatim } from "../../../core/text";
 
 /** Largest number of lines in an answer: many small values need ten times their size, and block the event loop. */
 export const MAX_LINES = 2_000_000;
@@ -108,12 +109,18 @@ const meaningsAt = (server: Message): Partial<Record<FailureCode, readonly Meani
     [
       /^WRONGPASS|invalid password|no password is set|wrong number of arguments for 'auth'/i,
       text("{0} rejected the username or password.", server),
-      text("Correct the user in the profile, or re-enter the password with “Edit Profile”."),
+      CORRECT_LOGIN,
     ],
     [
       /^(NOAUTH|NEEDAUTH)/,
       text("{0} requires a password.", server),
-      text("Enter it with “Edit Profile”. If the server has ACL users, also set the field “user”."),
+      advise(text("Enter it with “Edit Profile”. If the server has ACL users, also set the field “user”."), {
+        outside: `Set “password” to \${env:NAME} in the profile, or use “passwordCommand”. If the server has ACL users, also set the field “user”.`,
+        connectionString:
+          "Set the variable CLUSTER_OBSERVER_PASSWORD. If the server has ACL users, also put the user in the connection string.",
+        agent:
+          "Ask the user to give this connection its password. If the server has ACL users, also set the field “user”.",
+      }),
     ],
   ],
   denied: [
@@ -164,7 +171,11 @@ const meaningsAt = (server: Message): Partial<Record<FailureCode, readonly Meani
     [COMMAND_ABSENT, text("{0} does not support a required command.", server)],
   ],
   notFound: [
-    [/^WRONGTYPE/, text("The key now holds a value of another type."), text("Refresh, and open it again.")],
+    [
+      /^WRONGTYPE/,
+      text("The key now holds a value of another type."),
+      advise(text("Refresh, and open it again."), { outside: "Try again." }),
+    ],
     // A cluster has one database, except with Valkey 9 and `cluster-databases`.
     [/DB index|SELECT is not allowed in cluster mode/i, text("{0} has no database with this number.", server)],
   ],

@@ -1,7 +1,7 @@
 import type { Fact } from "../../../core/contract/system";
 import { hasCode, isFailure } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
-import { type Text, text, verbatim } from "../../../core/text";
+import { advise, type Text, text, verbatim } from "../../../core/text";
 import { type Command, fullName } from "../allowed";
 import type { Outcome } from "./client";
 import type { ServerNode } from "./deployment";
@@ -49,7 +49,13 @@ export async function tryCommands(node: ServerNode, db: number, signal: AbortSig
   const scan = outcomes[TRIED.indexOf(SCAN)];
   if (hasCode(scan, "denied")) throw scan;
   const facts: Fact[] = [];
-  if (isFailure(scan)) facts.push({ label: text("Key listing"), value: text("not available; use “Go to Key…”") });
+  if (isFailure(scan))
+    facts.push({
+      label: text("Key listing"),
+      value: advise(text("not available; use “Go to Key…”"), {
+        outside: "not available; read a key by its full address",
+      }),
+    });
   if (outcomes.some(isKeyDenied))
     facts.push({ label: text("Key access"), value: text("limited to your user's key patterns") });
   const groups = groupBy(TRIED, (command) => judgePermission(outcomes[TRIED.indexOf(command)]));

@@ -1,3 +1,4 @@
+import { LOGIN_IN_URL } from "../../../core/advice";
 import type { Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
 import { LOCK_MASTERS, readLockSettings } from "../../../core/lock-settings";
@@ -125,9 +126,7 @@ export function parseUrl(url: string): Location | Text {
   const trimmed = url.trim();
   if (/^unix:/i.test(trimmed)) return parseSocket(trimmed);
   if (/^[a-z]+:\/\/.*@/is.test(trimmed)) {
-    return text(
-      "must not contain a username or password, because others can read it: use the field “user”; you will be prompted for the password, which is kept in secret storage",
-    );
+    return LOGIN_IN_URL;
   }
   const match = /^(rediss?):\/\/(\[[^\]]+\]|[^:/?#[\]\s]+)(?::(\d{1,5}))?(?:\/(\d{0,9}))?$/i.exec(trimmed);
   if (!match) return text("must look like {0} or {1}", "redis://localhost:6379/0", "unix:///run/redis.sock");

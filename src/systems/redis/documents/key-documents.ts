@@ -1,9 +1,9 @@
 import { type Address, formatAddress } from "../../../core/address";
+import { ONLY_KEYS } from "../../../core/advice";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Access, Range } from "../../../core/contract/system";
 import { Failure, isFailure } from "../../../core/failure";
-import { text } from "../../../core/text";
 import { keyValue } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
@@ -77,7 +77,7 @@ export class KeyDocuments {
     const { decoder } = this;
     const entry = parseEntry(address);
     const target = entry ?? requireTarget(address);
-    if (target.kind !== "key") throw new Failure({ code: "invalid", what: text("Only keys can be opened.") });
+    if (target.kind !== "key") throw new Failure({ code: "invalid", what: ONLY_KEYS });
     const reader = new KeyReader(route, target.db, target.key, signal);
     const members = new MemberWriter(target.key, signal, range.decoded ? decoder : undefined);
     if (entry) return readEntry(reader, members, address, entry, range);

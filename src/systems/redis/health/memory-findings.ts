@@ -1,5 +1,5 @@
 import type { Finding } from "../../../core/contract/health";
-import { count, duration, joinSentences, size, type Text, text } from "../../../core/text";
+import { count, duration, joinSentences, plural, size, type Text, text } from "../../../core/text";
 import type { Growth } from "./counters";
 import type { Memory, ServerInfo } from "./info";
 import { infoAddress, outage, type Subject } from "./subject";
@@ -52,11 +52,12 @@ export function memoryFindings(subject: Subject, info: ServerInfo, growth: Growt
     findings.push({
       rule: "evictions",
       severity: "warning",
-      text: text(
-        "Keys evicted by Redis at {0} in the last {1}: {2}.",
+      text: plural(
+        growth.evictedKeys,
+        "Redis at {1} evicted 1 key in the last {2}.",
+        "Redis at {1} evicted {0} keys in the last {2}.",
         id,
         duration(growth.ms),
-        count(growth.evictedKeys),
       ),
       fix: text("This is normal for a cache. If the keys must stay, raise “maxmemory” or store less."),
       address,

@@ -1,5 +1,5 @@
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
-import { count, plural, type Text, text } from "../../../core/text";
+import { advise, count, plural, type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
@@ -116,5 +116,8 @@ function progressText({ scanned, keys }: Round): Text {
     keys === undefined
       ? plural(scanned, "Scanned 1 key.", "Scanned {0} keys.")
       : text("Scanned {0} of about {1} keys.", count(Math.min(scanned, keys)), count(keys));
-  return text("{0} The scan continues with each refresh.", progress);
+  return advise(text("{0} The scan continues with each refresh.", progress), {
+    outside: "{0} To scan longer, use lag with --for.",
+    agent: "{0} The next call continues the scan.",
+  });
 }

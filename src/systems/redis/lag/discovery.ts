@@ -1,6 +1,6 @@
 import type { Missing } from "../../../core/contract/lag";
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
-import { count, size, type Text, text } from "../../../core/text";
+import { advise, count, size, type Text, text } from "../../../core/text";
 import { LONG_NAME } from "../../kit/names/name-tree";
 import type { Command } from "../allowed";
 import type { Opened } from "../client/connect";
@@ -61,7 +61,9 @@ export class StreamDiscovery {
     else if (!this.streams.has(stream.id))
       gaps.set(
         "many",
-        text("Only {0} streams are read. To add one, use “Consumer Lag” on its row.", count(MAX_STREAMS)),
+        advise(text("Only {0} streams are read. To add one, use “Consumer Lag” on its row.", count(MAX_STREAMS)), {
+          outside: "Only {0} streams are read. To add one, give the address of the stream.",
+        }),
       );
   }
 }
@@ -76,4 +78,8 @@ async function streamsAmong(node: ServerNode, db: number, keys: readonly Buffer[
 }
 
 const failureText = (failure: Failure): Text =>
-  isRefusal(failure) ? text("{0} To add a stream, use “Consumer Lag” on its row.", failure.what) : failure.what;
+  isRefusal(failure)
+    ? advise(text("{0} To add a stream, use “Consumer Lag” on its row.", failure.what), {
+        outside: "{0} To add a stream, give the address of the stream.",
+      })
+    : failure.what;

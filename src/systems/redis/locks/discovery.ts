@@ -65,7 +65,7 @@ export async function discoverNames(
   const { gaps } = coverageOf(
     0,
     over ? undefined : IN_PROGRESS,
-    away ? gap(text("Servers that did not respond: {0}.", count(away))) : undefined,
+    away ? gap(plural(away, "1 server did not respond.", "{0} servers did not respond.")) : undefined,
     problem && gap(problem.what),
   );
   const seen = state.scanned + parts.reduce((all, { scanned }) => all + scanned, 0);

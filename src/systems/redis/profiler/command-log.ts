@@ -22,7 +22,7 @@ const COMMANDS: LogKind<LoggedCommand> = {
   ),
   describeMissed: (from, to) =>
     to ? text("Commands between {0} and {1} were missed.", from, to) : text("The profiler is off since {0}.", from),
-  describeProgress: (received, since) => text("Commands received: {0}, since {1}", received, since),
+  describeProgress: (received, since) => text("Commands received: {0}, since {1}", count(received), since),
 };
 
 /** The newest commands that a profiler has received. */

@@ -1,5 +1,5 @@
 import { Failure } from "../../../core/failure";
-import { joinSentences, type Text, text } from "../../../core/text";
+import { advise, joinSentences, type Text, text } from "../../../core/text";
 
 /** A scan of all keys has no replica to run on. */
 export class NoReplica extends Failure {
@@ -8,7 +8,9 @@ export class NoReplica extends Failure {
       code: "unavailable",
       what: text("No replica of {0} is available, and keys are not scanned on the primary.", primary),
       why: reasons.length ? reasons.reduce(joinSentences) : undefined,
-      fix: text("Try again later, open keys by name with “Go to Key…”, or set “readFrom” to “primary”."),
+      fix: advise(text("Try again later, open keys by name with “Go to Key…”, or set “readFrom” to “primary”."), {
+        outside: "Try again later, open a key by its full address, or set “readFrom” to “primary”.",
+      }),
     });
   }
 }

@@ -5,6 +5,7 @@ import type { UsageEntry, UsageSource, UsageStep } from "../../../core/contract/
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { SLOTS_MOVED } from "../../kit/names/keyspace";
 import type { Opened, Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
 import { countKeys, readDatabases } from "../keys/databases";
@@ -73,8 +74,7 @@ export class RedisUsage implements UsageSource {
         route = this.reads.route("analysis");
       }
     } while (!walk.isDone && performance.now() < end);
-    if (walk.isDone && (await walk.hasMoved(signal)))
-      gaps.push(gap(text("Slots moved between nodes during the scan: keys may be missing. Refresh to scan again.")));
+    if (walk.isDone && (await walk.hasMoved(signal))) gaps.push(SLOTS_MOVED);
     const of = prefix ? undefined : await countKeys(counts, db, signal);
     return {
       top: database,

@@ -1,5 +1,6 @@
+import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { Failure, type FailureCode } from "../../../core/failure";
-import { type Argument, type Text, text, verbatim } from "../../../core/text";
+import { type Argument, advise, type Text, text, verbatim } from "../../../core/text";
 
 type Explain = (path: string, server: Argument) => readonly [code: FailureCode, what: Text, fix?: Text];
 
@@ -7,10 +8,7 @@ type Explain = (path: string, server: Argument) => readonly [code: FailureCode, 
 const REFUSALS: Readonly<Record<number, readonly [name: string, explain: Explain]>> = {
   [-6]: ["UNIMPLEMENTED", (_, server) => ["unsupported", text("{0} does not support this request.", server)]],
   [-8]: ["BADARGUMENTS", (path) => ["invalid", text("ZooKeeper does not accept the path {0}.", path)]],
-  [-101]: [
-    "NONODE",
-    (path) => ["notFound", text("The znode {0} does not exist.", path), text("Refresh to see the current state.")],
-  ],
+  [-101]: ["NONODE", (path) => ["notFound", text("The znode {0} does not exist.", path), SEE_CURRENT_STATE]],
   [-102]: [
     "NOAUTH",
     (path) => [
@@ -42,7 +40,9 @@ const REFUSALS: Readonly<Record<number, readonly [name: string, explain: Explain
     (_, server) => [
       "authentication",
       text("{0} rejected the login.", server),
-      text("Check the user, “Set Password…” on the connection, and the field “{0}”.", "sasl"),
+      advise(text("Check the user, “Set Password…” on the connection, and the field “{0}”.", "sasl"), {
+        outside: "Check the user, the password, and the field “{0}”.",
+      }),
     ],
   ],
   [-119]: [

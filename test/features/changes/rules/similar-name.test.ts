@@ -14,7 +14,7 @@ describe("the rule similar-name", () => {
   it("names the prefix, its rows and the text to search for", () => {
     const findings = find(keys("shop:checkout:order"), [...keys("shop:chekout:order", 2), key("shop:chekout:stats")]);
     assert.deepEqual(toSentences(findings), [
-      "The new name shop:chekout: may be a misspelling of shop:checkout: (new items: 3).",
+      "The new name shop:chekout: may be a misspelling of shop:checkout: (3 new items).",
     ]);
     assert.deepEqual([findings[0]?.items.length, findings[0]?.searchText], [3, "chekout:"]);
   });

@@ -49,7 +49,7 @@ describe("a search of table folders", () => {
     assert.deepEqual((await search("delta-name", { expression: "at.x = 7 and day = 9" })).names, ["a.parquet"]);
     await files.remove(TOP, "delta-name", "t", "a.parquet");
     const { why } = await search("delta-name", { text: "7" });
-    assert.match(why, /^Files skipped: 1\. .*a\.parquet: It belongs to the table's current snapshot/);
+    assert.match(why, /^1 file was skipped\. .*a\.parquet: It belongs to the table's current snapshot/);
   });
 
   for (const [folder, marker, warning] of [

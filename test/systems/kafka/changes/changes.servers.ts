@@ -97,7 +97,7 @@ describe("changes in Kafka", () => {
     await tools.deleteRecords(topic, 0, 3);
     const found = await api.changes(id);
     assert.deepEqual([summarize(found), found.complete], [["changed 0", "added 0@3"], false]);
-    assert.match(found.why ?? "", /^Offsets skipped: 2\. New records of .* were deleted/);
+    assert.match(found.why ?? "", /^2 offsets were skipped\. New records of .* were deleted/);
   });
 
   it("finds repeated records, and the record at which a consumer has stopped", async () => {

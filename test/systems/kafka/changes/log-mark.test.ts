@@ -92,7 +92,7 @@ describe("a mark of Kafka's logs", () => {
     const { rows, gaps } = await compare();
     assert.deepEqual(rows, ["orders/0@1", "orders/0@3"]);
     assert.deepEqual(gaps, [
-      "Offsets skipped: 2. New records of orders were removed by compaction.",
+      "2 offsets were skipped. New records of orders were removed by compaction.",
       "Partition 1 of the topic orders is shorter than at the mark, so its new records are unknown.",
     ]);
   });

@@ -92,7 +92,7 @@ describe("a Kafka broker that withholds records", () => {
       writeFileSync(join(dir, "slow"), "");
       const oldest = { ...request, order: "oldest" } as const;
       let { last } = await searchAll(session.search, ["topics", topic], oldest);
-      assert.match(say(last.why), /^Offsets skipped: 3,000. .*tiered storage/);
+      assert.match(say(last.why), /^3,000 offsets were skipped. .*tiered storage/);
       assert.match(say(last.progress), /Scanned 0 of 3,000/);
       rmSync(join(dir, "slow"));
       let hits = 0;
@@ -151,7 +151,7 @@ describe("a Kafka broker that withholds records", () => {
         );
         await assert.rejects(document(other, "topics", topic, "0", "7"), throttled);
         const { last } = await searchAll(other.search, ["topics", topic], request);
-        assert.match(say(last.why), /^Offsets skipped: 3,000. .*throttled/);
+        assert.match(say(last.why), /^3,000 offsets were skipped. .*throttled/);
       });
     });
   });

@@ -71,7 +71,7 @@ describe("malformed JSON in a topic", () => {
   it("is a gap of a condition on a field, also if it lacks the wanted text", async () => {
     for (const query of [{ expression: "unitPrice = 1" }, { expression: "status = paid" }]) {
       const { why } = await search(query, '{"unitPrice":1, broken', '[{"status":"pa', "plain text");
-      assert.equal(why, "Records skipped: 2. The value is not valid JSON, so its fields are unknown.");
+      assert.equal(why, "2 records were skipped. The value is not valid JSON, so its fields are unknown.");
     }
   });
 });

@@ -172,7 +172,7 @@ describe("the coverage of a Kafka search", () => {
     assert.equal(during.state, "atEnd");
     assert.match(say(during.why), /not available/);
     cluster.down.clear();
-    assert.deepEqual([say((await run()).why), hits], ["Records skipped: 1. no schema", ["0@0"]]);
+    assert.deepEqual([say((await run()).why), hits], ["1 record was skipped. no schema", ["0@0"]]);
   });
 
   it("warns if a followed log becomes shorter, and reads the offsets that are written again", async () => {

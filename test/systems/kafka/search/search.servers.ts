@@ -112,7 +112,7 @@ describe("one record in a real cluster", () => {
     const request = { filter: compileFilter({ text: "paid" }), limit: 100 };
     const { hits, last } = await searchAll(session.search, ["topics", topic], request);
     assert.deepEqual(hits, [`${topic}/0/2`, `${topic}/0/0`]);
-    assert.match(say(last.why), /^Offsets skipped: 1\. .*offset 1: the records are corrupt/);
+    assert.match(say(last.why), /^1 offset was skipped\. .*offset 1: the records are corrupt/);
     const record = session.read(at("topics", topic, "0", "1"), { offset: 0, length: 1_000 }, NEVER);
     await assert.rejects(record, /checksum does not match/);
   });
@@ -283,7 +283,7 @@ describe("one record in a real cluster", () => {
           const byStatus = () => count(`kafka/topics/${topic}`, { by: ["status"], measure: "total" });
           await eventually(async () => {
             const { total, why } = await byStatus();
-            assert.match(`${total} ${why}`, /^5 Offsets skipped: 2\. .*until the open transaction/);
+            assert.match(`${total} ${why}`, /^5 2 offsets were skipped\. .*until the open transaction/);
           });
           await open.abort();
           await eventually(async () => assert.ok((await byStatus()).complete));
@@ -350,7 +350,7 @@ describe("one record in a real cluster", () => {
         { values: [2n ** 53n + 1n], count: 2 },
         { values: [2n ** 53n], count: 1 },
       ]);
-      assert.match(why ?? "", /^Records skipped: 1\./);
+      assert.match(why ?? "", /^1 record was skipped\./);
     });
   });
 });

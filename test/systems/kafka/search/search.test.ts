@@ -242,7 +242,10 @@ describe("a search through the records of Kafka", () => {
       const search = searchOf(cluster);
       const wanted = request({ text: "needle" }, { order });
       const first = await search.search(at("topics", "orders"), wanted, NEVER);
-      assert.deepEqual([first.state, say(first.why)], ["paused", "Offsets skipped: 1,500. Too much to give in time."]);
+      assert.deepEqual(
+        [first.state, say(first.why)],
+        ["paused", "1,500 offsets were skipped. Too much to give in time."],
+      );
       let step = first;
       for (let steps = 0; steps < 200 && step.cursor !== undefined; steps++)
         step = await search.search(at("topics", "orders"), { ...wanted, cursor: step.cursor }, NEVER);
@@ -280,7 +283,7 @@ describe("a search through the records of Kafka", () => {
     const { hits, last } = await searchAll(search, ["topics", "orders"], wanted);
     assert.deepEqual(
       [hits, last.state, say(last.why)],
-      [["orders/0/2"], "paused", "Offsets skipped: 2. The registry is silent."],
+      [["orders/0/2"], "paused", "2 offsets were skipped. The registry is silent."],
     );
     isDown = false;
     const rest = await search.search(at("topics", "orders"), { ...wanted, cursor: last.cursor }, NEVER);
@@ -338,7 +341,7 @@ describe("a search through the records of Kafka", () => {
         request({ text: "needle" }, { order }),
       );
       assert.deepEqual([last.state, last.cursor], ["paused", undefined]);
-      assert.match(say(last.why), /^Offsets skipped: 60. Records were deleted/);
+      assert.match(say(last.why), /^60 offsets were skipped. Records were deleted/);
       assert.match(say(last.progress), /20 of 80 offsets/);
       assert.equal(hits.length, 10, order);
     }

@@ -103,7 +103,7 @@ describe("export and import of records", () => {
     const records = ["0/2", "0/0", "0/2", "0/9", "1/0"].map((place) => at("topics", topic, ...place.split("/")));
     const content = await editor.export({ places: [at("topics", topic, "1"), ...records] });
     assert.deepEqual(content.match(/(?<="value":")\d/g), ["1", "2", "4", "5"]);
-    assert.match(content, /"complete":false.*skipped: 1\. They are not in/);
+    assert.match(content, /"complete":false.*\b1 \w+ was skipped\. They are not in/);
   });
 
   it("imports the first version of the format, and kcat's raw bytes", async () => {

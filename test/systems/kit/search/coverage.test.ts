@@ -171,7 +171,7 @@ describe("the coverage of a search through names and contents", () => {
       (_, at): Entry => ({ name: `k${at}`, content: Buffer.of(), fault: "notFound" }),
     );
     const { why, searched } = await searchAll(searchIn(entries), ROOT, { text: "x" });
-    assert.equal(why, "Items skipped: 250. Data was deleted, moved or replaced during the search.");
+    assert.equal(why, "250 items were skipped. Data was deleted, moved or replaced during the search.");
     assert.equal(searched.filter(({ problem }) => problem).length, 100);
   });
 
@@ -182,7 +182,7 @@ describe("the coverage of a search through names and contents", () => {
 
   it("names the limit for a value that is too large to decode", async () => {
     const { why } = await search({ large: Buffer.alloc(MAX_VALUE_BYTES + 1) }, { text: "x" });
-    assert.match(why, /^Items skipped: 1\. Values larger than 16 Mi?B/);
+    assert.match(why, /^1 item was skipped\. Values larger than 16 Mi?B/);
   });
 
   describe("in files", () => {
@@ -213,7 +213,7 @@ describe("the coverage of a search through names and contents", () => {
 
     it("says so if it does not recognize the encoding", async () => {
       const { why } = await search({ log: Buffer.from("cceef1eae2e0f30a", "hex") }, { text: "Москв" }, { tabular });
-      assert.match(why, /^Files skipped: 1\. .*encoding/);
+      assert.match(why, /^1 file was skipped\. .*encoding/);
     });
 
     it("finds a compressed line as it is written", async () => {
@@ -226,7 +226,7 @@ describe("the coverage of a search through names and contents", () => {
       const files = { "a.jsonl.gz": whole.subarray(0, whole.length >> 1) };
       assert.deepEqual((await search(files, { text: '"n":17}' }, { tabular })).names, ["a.jsonl.gz"]);
       for (const query of [{ text: "4999" }, { expression: "value.n == 4999" }])
-        assert.match((await search(files, query, { tabular })).why, /skipped: /);
+        assert.match((await search(files, query, { tabular })).why, / (was|were) skipped\./);
     });
 
     it("applies decode rules", async () => {

@@ -81,7 +81,7 @@ describe("a search of table files", () => {
       }
       await write("counted/notes.bin", "\0\x01");
       const { total, why } = await count(`hdfs/${TOP}/counted`, { from: 1 });
-      assert.equal(`${total} ${why}`, "3 Files skipped: 1. Only the rows of data files are counted.");
+      assert.equal(`${total} ${why}`, "3 1 file was skipped. Only the rows of data files are counted.");
       await assert.rejects(count(`hdfs/${TOP}/counted/notes.bin`), { code: "invalid" });
     });
   });

@@ -110,7 +110,7 @@ describe("a search through names and contents", () => {
       await writes.eval("for i=1,60000 do redis.call('set', 'many:'..i, 'straw '..i) end", 0);
       for (const [session, asked] of [
         [redis, /^Searched key names only. Searching 3,00\d values resets their idle time/],
-        [quiet, /^Contents to read: 60,000$/],
+        [quiet, /^The contents of 60,000 items would be read\.$/],
       ] as const) {
         const request = { filter: compileFilter({ text: "straw 7" }), limit: 5, asksFirst: true };
         let step: SearchStep | undefined;

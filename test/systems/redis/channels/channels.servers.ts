@@ -155,7 +155,7 @@ describe("the channels of a Redis server", () => {
     const before = await pings();
     await eventually("two pings", pings, (calls) => calls >= before + 2);
     listener.panel.set({ paused: false });
-    await listener.says(/skipped: 500\. They were dropped/);
+    await listener.says(/500 \w+ were skipped\. They were dropped/);
     const messages = await eventually(
       "all others",
       () => listener.messages(),

@@ -138,7 +138,7 @@ describe("the Redis profiler", () => {
     await client.set("huge", `${"x".repeat(200_000)}needle`);
     await client.del("huge", "needle");
     await panel.shows("DEL huge needle");
-    await panel.says(/Items skipped: 1\. Only the first 64 KB/);
+    await panel.says(/1 item was skipped\. Only the first 64 KB/);
     assert.equal(panel.questions, 1);
   });
 

@@ -54,12 +54,12 @@ describe("a Redis user with an ACL", () => {
     asUser("~mine:* +@all -@dangerous", async (session) => {
       const { entries, warning } = await analyze(session, database(0));
       assert.deepEqual([entries.length, entries.every(({ bytes }) => bytes)], [1_200, true]);
-      assert.equal(warning, "Keys skipped: 1,201. Your user is not authorized to access them.");
+      assert.equal(warning, "1,201 keys were skipped. Your user is not authorized to access them.");
     }));
 
   it("is told which databases the analysis of a connection leaves out", () =>
     asUser("~* +@all", async (session) => {
-      assert.match((await analyze(session, ROOT)).warning, /^Keys skipped: 3\. Only db0 was analyzed.* on db3\.$/);
+      assert.match((await analyze(session, ROOT)).warning, /^3 keys were skipped\. Only db0 was analyzed.* on db3\.$/);
       assert.equal((await analyze(session, database(3))).warning, "");
     }));
 

@@ -169,7 +169,10 @@ describe("a search in Redis", () => {
     await client.sadd("set", ...texts);
     assert.equal((await search({ expression: "value.n = 1" })).why, "");
     await client.mset({ a: "{'n': 1}", b: "{n: 1}", c: '{oops, "n": 1}', d: "{", e: "{n=1, m={k=2}}" });
-    assert.match((await search({ expression: "value.n = 1" })).why, /^Keys skipped: 5\. The value is not valid JSON/);
+    assert.match(
+      (await search({ expression: "value.n = 1" })).why,
+      /^5 keys were skipped\. The value is not valid JSON/,
+    );
   });
 
   it("reports malformed JSON, and a field that no key has", async () => {
@@ -177,7 +180,10 @@ describe("a search in Redis", () => {
     await client.set("good", '{"n":2,"status":"new"}');
     for (const query of [{ expression: "value.n = 1" }, { where: [{ field: "status", equals: "paid" }] }]) {
       const { names, why } = await search(query);
-      assert.deepEqual([names, why], [[], "Keys skipped: 3. The value is not valid JSON, so its fields are unknown."]);
+      assert.deepEqual(
+        [names, why],
+        [[], "3 keys were skipped. The value is not valid JSON, so its fields are unknown."],
+      );
     }
     const { filter } = await search({ expression: "stauts = paid" });
     assert.match(say(filter.explainAbsentFields?.(false)), /“stauts”\. Did you mean “value\.status”\?/);
@@ -194,7 +200,7 @@ describe("a search in Redis", () => {
   it("reports a member that is decoded only in part", async () => {
     await client.rpush("list", gzipSync(`${"text ".repeat(40)}needle`, { level: 0 }).subarray(0, 100));
     const { names, why } = await search({ text: "needle" });
-    assert.deepEqual([names, why], [[], "Keys skipped: 1. Some binary members or fields were not decoded."]);
+    assert.deepEqual([names, why], [[], "1 key was skipped. Some binary members or fields were not decoded."]);
   });
 
   it("searches the keys that the user may read, and counts the others", async () => {
@@ -268,8 +274,8 @@ describe("a search in Redis", () => {
         assert.deepEqual([listGroups(names), names.distinct], [[], 6]);
         const { groups, total, why } = await count("redis/0", { by: ["value"], minCount: 2 });
         assert.deepEqual([groups, total], [[], 2]);
-        assert.match(why ?? "", /Keys skipped: 2\. Long members or fields are truncated/);
-        assert.match(why ?? "", /Keys skipped: 2\. Values larger than/);
+        assert.match(why ?? "", /2 keys were skipped\. Long members or fields are truncated/);
+        assert.match(why ?? "", /2 keys were skipped\. Values larger than/);
       });
     });
 

@@ -263,7 +263,7 @@ describe("moving Redis keys", () => {
       const [, line, last] = parse(await transfers.export(OWN));
       assert.deepEqual(
         [line.key, last.gaps],
-        ["app:a", ["Keys skipped: 1. Your user is not authorized to access them."]],
+        ["app:a", ["1 key was skipped. Your user is not authorized to access them."]],
       );
     });
 

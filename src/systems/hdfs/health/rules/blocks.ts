@@ -1,6 +1,6 @@
 import { type Address, child } from "../../../../core/address";
 import type { Finding } from "../../../../core/contract/health";
-import { count, text } from "../../../../core/text";
+import { count, plural, text } from "../../../../core/text";
 import { splitPath } from "../../client/path";
 import { parseTarget } from "../../tree/target";
 import type { Blocks } from "../readings";
@@ -15,7 +15,7 @@ export function blockFindings(blocks: Blocks, nodes: DataNodeGroups, root: Addre
     findings.push({
       rule: "corrupt-replicas",
       severity: "warning",
-      text: text("Blocks with a corrupt replica: {0}.", count(blocks.corrupt)),
+      text: plural(blocks.corrupt, "1 block has a corrupt replica.", "{0} blocks have a corrupt replica."),
       fix: text("HDFS replaces such a replica if an intact one is left. If the number grows, check the disks."),
     });
   }
@@ -38,7 +38,7 @@ function missingBlocks({ missing, damagedFiles }: Blocks, root: Address): Findin
     {
       rule: "missing-blocks",
       severity: "error",
-      text: text("Blocks that cannot be read: {0}.", count(missing)),
+      text: plural(missing, "1 block cannot be read.", "{0} blocks cannot be read."),
       fix: text("If DataNodes are down, start them. “hdfs fsck / -list-corruptfileblocks” lists all affected files."),
       impact: { state: "unavailable", clause },
     },
@@ -52,7 +52,7 @@ function lowRedundancy(blocks: Blocks, nodes: DataNodeGroups): Finding[] {
   const low = replicated.low + striped.low - missing;
   const lastCopy = (replicated.lastCopy ?? 0) + (striped.lastCopy ?? 0);
   if (low <= 0) return [];
-  const found = text("Under-replicated blocks: {0}.", count(low));
+  const found = plural(low, "1 block is under-replicated.", "{0} blocks are under-replicated.");
   const info = { rule: "under-replicated", severity: "info", text: found } as const;
   if (isSmallByDesign(blocks, nodes))
     return [
@@ -66,7 +66,7 @@ function lowRedundancy(blocks: Blocks, nodes: DataNodeGroups): Finding[] {
   const impact = { state: "degraded", clause: text("some blocks are under-replicated") } as const;
   const findings: Finding[] = [{ ...info, severity: "warning", fix, impact }];
   if (lastCopy > 0) {
-    const atRisk = text("Blocks without a spare replica: {0}.", count(lastCopy));
+    const atRisk = plural(lastCopy, "1 block has no spare replica.", "{0} blocks have no spare replica.");
     findings.push({ rule: "last-replica", severity: "warning", text: atRisk, fix });
   }
   return findings;

@@ -1,3 +1,4 @@
+import { SEE_CURRENT_STATE } from "../../../../core/advice";
 import { Failure, type FailureCode } from "../../../../core/failure";
 import { type Text, text, verbatim } from "../../../../core/text";
 import names from "./error-names.json";
@@ -63,7 +64,7 @@ export function responseFailure(errorCode: number, what: Text, message?: string)
         code,
         what: text("{0} does not exist.", what),
         why,
-        fix: text("Refresh to see the current state."),
+        fix: SEE_CURRENT_STATE,
       });
     case "unavailable":
     case "timeout": {

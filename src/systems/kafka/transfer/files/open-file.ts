@@ -1,7 +1,7 @@
 import type { ImportFormat, ImportInput, ImportOptions } from "../../../../core/contract/transfer";
 import { Failure } from "../../../../core/failure";
 import { isRecord } from "../../../../core/is-record";
-import { joinSentences, type Text, text } from "../../../../core/text";
+import { advise, joinSentences, type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { tryParse } from "../../../kit/transfer/lines";
 import type { PartSource } from "../../edits/compose/source";
@@ -54,7 +54,9 @@ export async function openRecordFile(
       what: text("{0} has lines of an export, but not its first and last line.", input.name),
       fix: joinSentences(
         text("Remove only records from an export: its other lines have the partition counts and schemas."),
-        text("If the lines are meant as values, “Import As…” then offers: {0}.", "lines, json"),
+        advise(text("If the lines are meant as values, “Import As…” then offers: {0}.", "lines, json"), {
+          outside: "If the lines are meant as values, --as takes: {0}.",
+        }),
       ),
     });
   const first = tryParse(line);

@@ -1,7 +1,7 @@
 import type { ValuePreview } from "../../../../core/contract/edit";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { SPRING_ATTEMPT_HEADER } from "../../../../core/frameworks/spring-kafka";
-import { duration, plural, size, type Text, text } from "../../../../core/text";
+import { advise, duration, joinSentences, plural, size, type Text, text } from "../../../../core/text";
 import { headerValue } from "../../../../decoders/schemas/wire-format";
 import { UNDECODED } from "../../../kit/decoded-value";
 import { readBack, type WrittenBytes } from "../../../kit/read-back";
@@ -33,6 +33,8 @@ interface Example extends RecordContent {
   readonly isOwn: boolean;
   readonly keptPartition: number | undefined;
 }
+
+const USE_NEW_TIMESTAMPS = advise(text("New timestamps prevent that."), { outside: "--new-timestamps prevents that." });
 
 /** Refuses the records that a topic would refuse, and collects what the plan says about the others. */
 export class TopicCheck {
@@ -206,17 +208,23 @@ export class TopicCheck {
   private *describeRetention(): Generator<Text> {
     const { isCompacted, usesAppendTime, retentionMs, retentionBytes } = this.destination.limits;
     if (this.expired)
-      yield plural(
-        this.expired,
-        "1 record is older than the retention of {1}, so Kafka may delete it within minutes. New timestamps prevent that.",
-        "{0} records are older than the retention of {1}, so Kafka may delete them within minutes. New timestamps prevent that.",
-        duration(retentionMs),
+      yield joinSentences(
+        plural(
+          this.expired,
+          "1 record is older than the retention of {1}, so Kafka may delete it within minutes.",
+          "{0} records are older than the retention of {1}, so Kafka may delete them within minutes.",
+          duration(retentionMs),
+        ),
+        USE_NEW_TIMESTAMPS,
       );
     if (this.future && (Number.isFinite(retentionMs) || isCompacted === undefined))
-      yield plural(
-        this.future,
-        "1 record has a timestamp in the future. Until that time, retention.ms deletes neither it nor any later record of its partition. New timestamps prevent that.",
-        "{0} records have timestamps in the future. Until then, retention.ms deletes neither them nor any later record of their partitions. New timestamps prevent that.",
+      yield joinSentences(
+        plural(
+          this.future,
+          "1 record has a timestamp in the future. Until that time, retention.ms deletes neither it nor any later record of its partition.",
+          "{0} records have timestamps in the future. Until then, retention.ms deletes neither them nor any later record of their partitions.",
+        ),
+        USE_NEW_TIMESTAMPS,
       );
     if (Number.isFinite(retentionBytes))
       yield text(
