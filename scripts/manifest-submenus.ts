@@ -1,4 +1,5 @@
 // The submenus of rows, which keep each menu at ten entries or fewer. test/row-menus.test.ts counts them.
+import { systems } from "../src/systems/index";
 import { type Entry, ID } from "./manifest-entry";
 
 const ROWS = "view/item/context";
@@ -47,18 +48,11 @@ const CROWDED: Readonly<Record<string, readonly string[]>> = {
     "deletePattern",
     "publish",
   ],
-  "node hdfs\\.(directory|file) ": ["move", "setPermission", "setReplication"],
-  "node kafka\\.topic ": ["open", "changeConfig", "addPartitions"],
-  "node kafka\\.(partition|group) ": ["skipRecord"],
-  "node redis\\.(database|namespace) ": [],
-  "node redis\\.key\\b(?!.* locks:edit)": ["showLocksOfRow", "watchLock", "unwatchLock"],
-  // The commands of a lock take the places of the ordinary edits.
-  "node redis\\.key .*locks:edit": ["editKey", "rename", "setTtl", "watchLock", "unwatchLock"],
-  "node memcached\\.key ": [],
-  "node zookeeper\\.znode ": [],
-  "node rabbitmq\\.queue ": [],
-  "node mongodb\\.(database|collection) ": [],
-  "node cassandra\\.table ": [],
+  ...Object.fromEntries(
+    systems.flatMap(({ id, menus }) =>
+      Object.entries(menus?.crowded ?? {}).map(([row, own]) => [`node ${id}\\.${row}`, own]),
+    ),
+  ),
 };
 
 /** Moves entries of rows into the submenus. VS Code hides a submenu that is empty for a row. */

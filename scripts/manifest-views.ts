@@ -17,8 +17,7 @@ export function views(): Entry {
           id: viewId(system),
           name: system.title,
           icon,
-          // The root of HDFS has only a few directories.
-          initialSize: system.id === "hdfs" ? 2 : 4,
+          initialSize: system.menus?.hasSmallView ? 2 : 4,
           when: `${viewId(system)}.shown && !${SINGLE_TREE.isOn}`,
           ...(index >= EXPANDED_VIEWS && { visibility: "collapsed" }),
         })),

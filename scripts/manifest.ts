@@ -9,8 +9,7 @@ import { fill, inEnglish, type LocaleContext, render } from "../src/core/text";
 import { BASELINE_FILES, buildSchema } from "../src/features/changes/baseline/schema";
 import { features } from "../src/features/features";
 import { systems } from "../src/systems/index";
-import { FIXED_ROWS } from "../src/vscode/commands/fixed-rows";
-import { SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
+import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
 import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES, SELECT_TARGET } from "../src/vscode/console/console-ids";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
@@ -91,7 +90,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   restoreAndRunAgain: undefined,
   deleteCheckpoints: undefined,
   compare: undefined,
-  ...Object.fromEntries(Object.keys(SEARCH_JOBS).map((id) => [id, undefined])),
+  ...Object.fromEntries(SEARCH_JOB_IDS.map((id) => [id, undefined])),
   ...CONSOLE_COMMANDS,
   ...FEATURE_COMMANDS,
   ...FEATURE_VIEW_COMMANDS,
@@ -174,7 +173,7 @@ function commands(): Entry[] {
     ),
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
     ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
-    ...Object.keys(FIXED_ROWS[system.id] ?? {}).map((id) => command(`${system.id}.${id}`, undefined)),
+    ...Object.keys(system.menus?.fixedRows ?? {}).map((id) => command(`${system.id}.${id}`, undefined)),
     ...(system.edits ?? []).map((edit) => {
       const category = edit.subject ? `%${categoryKey(system, edit)}%` : system.title;
       return command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`, category);
@@ -241,12 +240,10 @@ function menus(): Record<string, Entry[]> {
         when: `${anyDocument} || ${asTable}`,
       })),
       { command: `${ID}.compare`, when: `${ID}.hasConnections` },
-      ...Object.entries(SEARCH_JOBS)
-        .filter(([id]) => findCategory(id) === CATEGORY)
-        .map(([id, own]) => ({
-          command: `${ID}.${id}`,
-          when: own.map((system) => `${ID}.${system}.shown`).join(" || "),
-        })),
+      ...Object.entries(SEARCH_JOBS).map(([id, own]) => ({
+        command: `${ID}.${id}`,
+        when: own.map((system) => `${ID}.${system}.shown`).join(" || "),
+      })),
       ...featurePaletteItems(),
       ...systems.flatMap(systemPaletteItems),
     ],
@@ -290,11 +287,10 @@ function menus(): Record<string, Entry[]> {
       item("setPassword", profileConnection, "2_secret@1"),
       item("showSent", profileConnection, "1_connection@4"),
       item("editProfile", profileConnection, "3_edit@1"),
-      // A click on a topic opens its messages, so it needs no button for its document.
-      item("open", row("^node (?!kafka\\.topic ).*readable"), "inline@1"),
+      item("open", row(`^node (?!${listKinds("withoutOpenButton", " ")}).*readable`), "inline@1"),
       item("open", row("^node .*readable"), "1_open@1"),
       item("openToSide", row("^node .*readable"), "1_open@2"),
-      item("decodeAs", row("^node (kafka\\.record|.*\\bbytes)\\b"), "1_open@3"),
+      item("decodeAs", row(`^node (${listKinds("decodable")}|.*\\bbytes)\\b`), "1_open@3"),
       item("openSchema", row("^node .*\\bschema\\b"), "1_open@4"),
       item("openAsHex", row("^node .*\\bbytes\\b"), "1_open@5"),
       item("openAsTable", row("^node .*\\btabular\\b"), "1_open@6"),
@@ -331,11 +327,11 @@ function menus(): Record<string, Entry[]> {
         ];
       }),
       ...systems
-        .filter(({ id }) => id === "redis")
+        .filter(({ loadConsole }) => loadConsole)
         .map((system) =>
           item(
             OPEN_CONSOLE,
-            `${rowOfSystem(system)} && viewItem =~ /^(connection|node redis\\.database )/`,
+            `${rowOfSystem(system)} && viewItem =~ /^(${["connection", ...(system.menus?.console ?? []).map((kind) => `node ${escapeKind(kind)} `)].join("|")})/`,
             "1_panel@8",
           ),
         ),
@@ -384,13 +380,17 @@ function menus(): Record<string, Entry[]> {
   };
 }
 
-/** The kinds of rows that can be marked: the places that can be searched, except those that hold no items of a mark. */
-const listMarkedKinds = (): string[] => [
-  "kafka.topic",
-  ...systems.flatMap(({ offers }) => offers?.search?.menu ?? []).filter((kind) => !UNMARKED_KINDS.includes(kind)),
-];
+const listMarkedKinds = (): string[] =>
+  systems.flatMap(({ offers }) => offers?.search?.marked ?? offers?.search?.menu ?? []);
 
-const UNMARKED_KINDS = ["kafka.group", "mongodb.view", "rabbitmq.exchanges", "rabbitmq.connections"];
+/** The kinds of rows that the systems have in one list of their menus, as the alternatives of a pattern. */
+const listKinds = (list: "withoutOpenButton" | "decodable", end = ""): string =>
+  systems
+    .flatMap(({ menus }) => menus?.[list] ?? [])
+    .map((kind) => escapeKind(kind) + end)
+    .join("|");
+
+const escapeKind = (kind: string): string => kind.replace(".", "\\.");
 
 /** The commands of a system are in the palette only while it is in use. */
 function systemPaletteItems(system: System): Entry[] {
@@ -415,9 +415,7 @@ const GROUPS = ["create", "change", "transfer", "remove"] as const;
 function editItems(system: System): Entry[] {
   const { edits = [] } = system;
   const on = (kinds: readonly string[], mark: string) => {
-    const rows = kinds.map((kind) =>
-      kind === "connection" ? "connection\\.\\w+" : `node ${kind.replace(".", "\\.")}`,
-    );
+    const rows = kinds.map((kind) => (kind === "connection" ? "connection\\.\\w+" : `node ${escapeKind(kind)}`));
     return `${rowOfSystem(system)} && viewItem =~ /^(${rows.join("|")})${mark}/`;
   };
   const editable = " (.* )?editable\\b";

@@ -105,6 +105,26 @@ for (const { id, fields } of systems) {
   });
 }
 
+describe("the editor and its manifest", () => {
+  const ids = systems.map(({ id }) => id).join("|");
+  /** An ID in a string or a pattern, alone or before a kind or a command; as a key; or in an import from its folder. */
+  const NAMED = new RegExp(String.raw`["'\x60](${ids})["'\x60]|\b(${ids})(\\*\.[\w(]|: )|systems/(${ids})/`);
+  const EXCEPTIONS = {
+    "src/vscode/console/console-ids.ts": "The console has Redis' language, and released commands.",
+    "src/vscode/console/consoles.ts": "The same.",
+    "src/vscode/profiles/import/import-connections.ts": "Only Kafka has a file format of its own for connections.",
+  };
+
+  it("name no system, since each declares its rows and commands", () => {
+    const top = join(SRC, "..");
+    const scripts = filesEnding(join(top, "scripts"), ".ts").filter((file) => /manifest[\w-]*\.ts$/.test(file));
+    const naming = [...filesEnding(join(SRC, "vscode"), ".ts"), ...scripts]
+      .filter((file) => NAMED.test(readFileSync(file, "utf8").replace(/^\s*(\/\/|\/?\*).*/gm, "")))
+      .map((file) => relative(top, file).replaceAll(sep, "/"));
+    assert.deepEqual(naming.sort(), Object.keys(EXCEPTIONS).sort());
+  });
+});
+
 describe("a feature", () => {
   it("has an icon for its panel in both themes", () => {
     const icons = features.flatMap(({ id }) => [`${id}-light.svg`, `${id}-dark.svg`]);

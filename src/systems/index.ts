@@ -8,7 +8,7 @@ import { rabbitmq } from "./rabbitmq/system";
 import { redis } from "./redis/system";
 import { zookeeper } from "./zookeeper/system";
 
-/** Every system that Cluster Observer knows, in the order of the sidebar. A new one is a folder and a line here. */
+/** Every system that Cluster Observer knows, in the order of the sidebar. */
 export const systems: readonly System[] = [hdfs, redis, kafka, rabbitmq, memcached, mongodb, cassandra, zookeeper];
 
 export function findSystem(id: string): System | undefined {

@@ -17,6 +17,7 @@ import type { LagKind, LagSource, LagTarget } from "./lag";
 import type { ReadListTable } from "./list-table";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
+import type { SystemMenus, TransferOffer } from "./menus";
 import type { CodeNames } from "./names";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
@@ -25,8 +26,8 @@ import type { ExportSource } from "./transfer";
 import type { UsageSource } from "./usage";
 
 /**
- * The contract of a system, such as Redis, Kafka or HDFS. A new system is one folder that implements `System`, and one
- * line in systems/index.ts.
+ * The contract of a system, such as Redis, Kafka or HDFS. docs/contributing/extending.md has the steps to add one.
+ * A `System` is loaded at activation, so it only declares; its client is behind `open`.
  */
 export interface System {
   /** as in a profile's `"system"`, in lower case */
@@ -61,6 +62,10 @@ export interface System {
   labelFirstSegment?(segment: string): string;
   /** the edits of its nodes */
   readonly edits?: readonly Edit[];
+  /** Present if its items can be copied. */
+  readonly transfer?: TransferOffer;
+  /** its commands and menus that no feature or edit implies */
+  readonly menus?: SystemMenus;
   /** the title of the command that filters its view, which says what it filters */
   readonly filter: Text;
   /** the help text of that command's input box, if it accepts more than a part of a name or a pattern */
@@ -485,6 +490,12 @@ interface SearchOffer extends Offer {
   hasEntries?(address: Address): boolean;
   /** true: its items describe the server's objects, and are no stored values that could have a format */
   readonly isDescriptive?: boolean;
+  /** true: its hits are files, which are downloaded instead of exported, and whose rows have no key or value */
+  readonly findsFiles?: boolean;
+  /** true: the palette has `<system>.replay`, which sends a range of its records again */
+  readonly canReplay?: boolean;
+  /** the kinds of rows that can be marked; absent: those of `menu` */
+  readonly marked?: readonly string[];
   /** Whether an address is one record of a log, whose search reads its partition. Never asks the server. */
   isRecord?(address: Address): boolean;
   /** Whether a search at this address can follow new data. Never asks the server. */
@@ -516,6 +527,8 @@ interface UsageOffer extends Offer {
 interface LagOffer extends Offer, Pick<FeatureRows<LagTarget>, "target"> {
   /** The kinds of rows that a connection can have. The first is that of the groups and topics in `target`. */
   readonly kinds: readonly [LagKind, ...LagKind[]];
+  /** What a picker calls its connections, if few users expect lag in this system. Those are listed last. */
+  readonly subject?: Text;
 }
 
 /** The offer of a feature whose items are also rows of the tree. `row` and `list` need not be repeated in `menu`. */

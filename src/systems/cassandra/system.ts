@@ -31,6 +31,7 @@ export const cassandra: System = {
       parse: parsePartition,
     },
   ],
+  menus: { crowded: { "table ": [] } },
   disclosure: {
     plainKinds: ["cassandra.keyspace", "cassandra.table", "cassandra.nodes", "cassandra.node"],
     keyDepth: 2,

@@ -1,3 +1,4 @@
+import { shownPath } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
@@ -23,11 +24,25 @@ export const hdfs: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
-    search: { menu: ["hdfs.directory"], hasTimes: true, shortcuts: [{ id: "search", title: text("Search Files…") }] },
+    search: {
+      menu: ["hdfs.directory"],
+      hasTimes: true,
+      findsFiles: true,
+      shortcuts: [{ id: "search", title: text("Search Files…") }],
+    },
     diskUsage: { menu: ["hdfs.directory"] },
   },
   allowed,
   edits: EDITS_OF_HDFS,
+  transfer: {
+    sources: ["hdfs.directory", "hdfs.file"],
+    target: {
+      help: text("The target directory, which must exist"),
+      placeholder: "/user/hadoop",
+      format: (path) => `/${shownPath(path.slice(0, -1))}`,
+    },
+  },
+  menus: { crowded: { "(directory|file) ": ["move", "setPermission", "setReplication"] }, hasSmallView: true },
   disclosure: {
     plainKinds: ["hdfs.directory", "hdfs.file", "hdfs.symlink"],
   },

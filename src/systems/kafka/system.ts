@@ -1,3 +1,4 @@
+import { shownPath } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
@@ -61,6 +62,8 @@ export const kafka: System = {
         return isLive ? text("Tail") : text("Messages");
       },
       menu: ["kafka.topics", "kafka.partition", "kafka.group"],
+      marked: ["kafka.topic", "kafka.topics", "kafka.partition"],
+      canReplay: true,
       shortcuts: [
         { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true, rows: ON_TOPICS },
         {
@@ -73,6 +76,29 @@ export const kafka: System = {
         { id: "search", title: text("Search All Topics…") },
       ],
     },
+  },
+  transfer: {
+    sources: ["kafka.topic", "kafka.partition", "kafka.record"],
+    importers: ["kafka.topics", "kafka.topic"],
+    areRecords: true,
+    target: {
+      help: text("The target topic, which must exist"),
+      placeholder: "orders",
+      depth: 2,
+      choices: { one: text("One Topic…"), own: text("Keep the Topic Names") },
+      format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
+    },
+  },
+  menus: {
+    fixedRows: {
+      showBrokers: { segment: "brokers" },
+      showSchemas: { segment: "schemas", needs: "registry.url" },
+      showConnectors: { segment: "connectors", needs: "connect.url" },
+      showAcls: { segment: "acls" },
+    },
+    crowded: { "topic ": ["open", "changeConfig", "addPartitions"], "(partition|group) ": ["skipRecord"] },
+    withoutOpenButton: ["kafka.topic"],
+    decodable: ["kafka.record"],
   },
   disclosure: {
     plainKinds: [

@@ -28,6 +28,7 @@ export const memcached: System = {
     { name: "scanLimit", fallback: 1_000_000, range: [1_000, 100_000_000] },
   ],
   ...declareKeys(text("The name of a key. End it with * for all keys with this prefix.")),
+  menus: { crowded: { "key ": [] } },
   disclosure: {
     plainKinds: ["memcached.namespace", "memcached.key", "memcached.slabs", "memcached.slab"],
   },

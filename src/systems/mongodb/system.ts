@@ -1,4 +1,4 @@
-import { segmentText } from "../../core/address";
+import { segmentText, shownPath } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
@@ -25,6 +25,7 @@ export const mongodb: System = {
     health: HEALTH_OFFER,
     search: {
       menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],
+      marked: ["mongodb.database", "mongodb.collection"],
       shortcuts: [{ id: "search", title: text("Search Documents…") }],
     },
   },
@@ -42,6 +43,23 @@ export const mongodb: System = {
       parse: parseTyped,
     },
   ],
+  transfer: {
+    sources: ["mongodb.database", "mongodb.collection", "mongodb.view", "mongodb.document"],
+    importers: ["connection", "mongodb.database", "mongodb.collection"],
+    target: {
+      help: text("The target collection or database, which may be new"),
+      placeholder: "shop.orders",
+      depth: 2,
+      choices: { one: text("One Collection or Database…"), own: text("Keep the Collection Names") },
+      mayBeNew: true,
+      format: (path) =>
+        path
+          .slice(0, 2)
+          .map((name) => shownPath([name]))
+          .join("."),
+    },
+  },
+  menus: { crowded: { "(database|collection) ": [] } },
   disclosure: {
     plainKinds: ["mongodb.database", "mongodb.collection", "mongodb.view"],
     keyDepth: 2,

@@ -42,9 +42,11 @@ export const rabbitmq: System = {
     search: {
       isDescriptive: true,
       menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"],
+      marked: ["rabbitmq.vhost", "rabbitmq.queues"],
       shortcuts: [{ id: "search", title: text("Search Queues and Exchanges…") }],
     },
   },
+  menus: { crowded: { "queue ": [] } },
   disclosure: {
     plainKinds: [
       "rabbitmq.vhost",

@@ -1,4 +1,4 @@
-import { segmentText } from "../../core/address";
+import { segmentText, shownPath } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
@@ -59,6 +59,36 @@ export const redis: System = {
   ),
   loadMembers: () => import("./members"),
   loadConsole: async () => (await import("./console/language")).language,
+  transfer: {
+    sources: ["redis.database", "redis.namespace", "redis.key"],
+    importers: ["connection", "redis.database"],
+    target: {
+      help: text("The number of the target database"),
+      placeholder: "0",
+      depth: 1,
+      isNumbered: true,
+      choices: {
+        one: text("One Database…"),
+        own: text("Keep the Database Numbers"),
+        detail: text("An export of a single database goes to that of the connection's URL."),
+      },
+      format: (path) => shownPath(path.slice(0, 1)),
+    },
+  },
+  menus: {
+    fixedRows: {
+      showInfo: { segment: "info" },
+      showClients: { segment: "clients" },
+      showSlowLog: { segment: "slowlog" },
+    },
+    crowded: {
+      "(database|namespace) ": [],
+      "key\\b(?!.* locks:edit)": ["showLocksOfRow", "watchLock", "unwatchLock"],
+      // The commands of a lock take the places of the ordinary edits.
+      "key .*locks:edit": ["editKey", "rename", "setTtl", "watchLock", "unwatchLock"],
+    },
+    console: ["redis.database"],
+  },
   disclosure: {
     plainKinds: [
       "redis.database",

@@ -29,6 +29,7 @@ export const zookeeper: System = {
       parse: parseTyped,
     },
   ],
+  menus: { crowded: { "znode ": [] } },
   disclosure: {
     plainKinds: ["zookeeper.znode"],
   },

@@ -79,7 +79,7 @@ export interface ConnectionQuestion {
   /** the message if there is no connection */
   readonly none: string;
   /** what the command shows of a system, by its id, if that is only a side of it; such systems come last */
-  readonly subjects?: Readonly<Record<string, Text>>;
+  readonly subjects?: Readonly<Record<string, Text | undefined>>;
 }
 
 export async function pickConnection(

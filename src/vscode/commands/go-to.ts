@@ -13,7 +13,6 @@ import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { type Row, rowId } from "../tree/rows";
 import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
-import { FIXED_ROWS } from "./fixed-rows";
 
 /** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), its fixed rows, and `clusterObserver.goToAddress`. */
 export function goToCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
@@ -22,7 +21,7 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
     const { id, title } = view.system;
     const list = () => services.observer.connections().filter(({ system }) => system === id);
     const pick = () => pickConnection(list, { title, none: l10n.t("No profile has a connection to {0} yet.", title) });
-    for (const [name, { segment, needs }] of Object.entries(FIXED_ROWS[id] ?? {})) {
+    for (const [name, { segment, needs }] of Object.entries(view.system.menus?.fixedRows ?? {})) {
       commands[`${id}.${name}`] = async () => {
         const top = await pick();
         if (!top) return;

@@ -1,15 +1,17 @@
 import { systems } from "../../systems/index";
 
-const listSystemsExcept = (...excluded: string[]): string[] =>
-  systems.map(({ id }) => id).filter((id) => !excluded.includes(id));
+const WITH_VALUES = systems.filter(({ offers }) => offers?.search && !offers.search.isDescriptive);
 
-/**
- * The palette's commands for what a search can do, each with the ids of its systems. A search of RabbitMQ reads no
- * messages, and one of HDFS lists files, which “Download…” exports.
- */
+/** The palette's commands for what a search can do, each with the IDs of its systems. */
 export const SEARCH_JOBS = {
-  count: listSystemsExcept("rabbitmq"),
-  findDuplicates: listSystemsExcept("rabbitmq"),
-  export: listSystemsExcept("rabbitmq", "hdfs"),
-  "kafka.replay": ["kafka"],
+  count: WITH_VALUES.map(({ id }) => id),
+  findDuplicates: WITH_VALUES.map(({ id }) => id),
+  export: WITH_VALUES.filter(({ offers }) => !offers?.search?.findsFiles).map(({ id }) => id),
 };
+
+/** The commands that replay records, each with its system. */
+export const REPLAYS = systems.flatMap((system) =>
+  system.offers?.search?.canReplay ? { id: `${system.id}.replay`, system } : [],
+);
+
+export const SEARCH_JOB_IDS = [...Object.keys(SEARCH_JOBS), ...REPLAYS.map(({ id }) => id)];

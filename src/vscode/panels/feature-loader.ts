@@ -5,7 +5,7 @@ import { getOrCreate } from "../../core/group-by";
 import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
 import { type Command, register } from "../commands/command";
-import { SEARCH_JOBS } from "../commands/search-jobs";
+import { SEARCH_JOB_IDS } from "../commands/search-jobs";
 import { report } from "../notifications";
 import { SECTION } from "../settings";
 import { Overlays } from "../tree/overlays";
@@ -45,7 +45,7 @@ export class FeatureLoader {
         ...listShortcuts(feature, systems),
       ])
       .map(({ id }) => id)
-      .concat(Object.keys(SEARCH_JOBS))
+      .concat(SEARCH_JOB_IDS)
       .map((id) => [id, (...args: never[]) => this.run(id, args)] as const);
     const serializers = features.map(({ id }) =>
       window.registerWebviewPanelSerializer(`${SECTION}.${id}`, {

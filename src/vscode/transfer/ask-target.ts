@@ -1,65 +1,13 @@
 import { l10n, window } from "vscode";
-import { type Address, child, root, shownPath } from "../../core/address";
+import { type Address, child, root } from "../../core/address";
 import { halfWidth } from "../../core/input/punctuation";
-import { type Text, text } from "../../core/text";
+import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
 import { pickOne } from "../commands/command";
 import { askAddress, formatPromptTitle } from "../commands/go-to";
 import { localize } from "../localize";
 import { checkTarget } from "./check-target";
-
-/** What items are written to. */
-interface TargetKind {
-  readonly help: Text;
-  readonly placeholder: string;
-  /** the number of segments in its path; absent: any number */
-  readonly depth?: number;
-  /** The choices for items that may come from several such places: each keeps its own, or all go to one. */
-  readonly choices?: { readonly one: Text; readonly own: Text; readonly detail?: Text };
-  /** true: the first write creates it */
-  readonly mayBeNew?: boolean;
-  /** The text for the target that contains a path. */
-  format(path: readonly string[]): string;
-}
-
-const TARGETS: Readonly<Record<string, TargetKind>> = {
-  redis: {
-    help: text("The number of the target database"),
-    placeholder: "0",
-    depth: 1,
-    choices: {
-      one: text("One Database…"),
-      own: text("Keep the Database Numbers"),
-      detail: text("An export of a single database goes to that of the connection's URL."),
-    },
-    format: (path) => shownPath(path.slice(0, 1)),
-  },
-  kafka: {
-    help: text("The target topic, which must exist"),
-    placeholder: "orders",
-    depth: 2,
-    choices: { one: text("One Topic…"), own: text("Keep the Topic Names") },
-    format: (path) => (path[0] === "topics" ? shownPath(path.slice(1, 2)) : ""),
-  },
-  mongodb: {
-    help: text("The target collection or database, which may be new"),
-    placeholder: "shop.orders",
-    depth: 2,
-    choices: { one: text("One Collection or Database…"), own: text("Keep the Collection Names") },
-    mayBeNew: true,
-    format: (path) =>
-      path
-        .slice(0, 2)
-        .map((name) => shownPath([name]))
-        .join("."),
-  },
-  hdfs: {
-    help: text("The target directory, which must exist"),
-    placeholder: "/user/hadoop",
-    format: (path) => `/${shownPath(path.slice(0, -1))}`,
-  },
-};
 
 /**
  * Asks for a database, topic, collection or directory, unless `at` is one.
@@ -73,7 +21,7 @@ export async function askTarget(
 ): Promise<Address | undefined> {
   const { system = "", values } = observer.connection(at) ?? {};
   const [goTo] = findSystem(system)?.goTo ?? [];
-  const kind = TARGETS[system];
+  const kind = findSystem(system)?.transfer?.target;
   if (!goTo || !kind) return undefined;
   const { help, placeholder, depth = 0, choices, mayBeNew, format } = kind;
   if (depth && at.path.length === depth) return at;
@@ -84,7 +32,7 @@ export async function askTarget(
     const chosen = await pickOne([{ label: localize(choices.one) }, own], { title });
     if (!chosen || chosen === own) return chosen && at;
   }
-  if (system === "redis") {
+  if (kind.isNumbered) {
     // Any key shows the database of the URL. If that is not 0, it is the one that the target's programs use.
     const key = goTo.parse("key", top, values);
     const own = "path" in key ? format(key.path) : placeholder;

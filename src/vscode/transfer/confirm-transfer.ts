@@ -2,6 +2,7 @@ import { l10n } from "vscode";
 import type { EditPlan } from "../../core/contract/edit";
 import type { ImportOptions } from "../../core/contract/transfer";
 import type { Planner } from "../../observer/edits/plan-edit";
+import { findSystem } from "../../systems/index";
 import { type Action, confirm, explain } from "../notifications";
 
 /** Plans, confirms and applies a copy or an import. `offer` gives the second button of its confirmation. */
@@ -12,7 +13,7 @@ export type TransferAttempt<T> = (options: ImportOptions, offer: (plan: EditPlan
  * timestamps. Where the other choice makes a difference, it is a button that starts a second attempt.
  */
 export async function offerOptions<T>(system: string, attempt: TransferAttempt<T>): Promise<T | undefined> {
-  const areRecords = system === "kafka";
+  const areRecords = findSystem(system)?.transfer?.areRecords;
   const title = areRecords ? l10n.t("Use New Timestamps…") : l10n.t("Replace Existing…");
   let isChosen = false;
   let isRejected = false;

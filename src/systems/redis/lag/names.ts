@@ -1,5 +1,6 @@
 import { segment, segmentBytes } from "../../../core/address";
 import type { Offers } from "../../../core/contract/system";
+import { text } from "../../../core/text";
 import type { StreamKey } from "../keys/target";
 import { streamKey } from "../keys/target";
 
@@ -13,6 +14,7 @@ export function parseStream(id: string): StreamKey | undefined {
 }
 
 export const lagOffer: Offers["lag"] = {
+  subject: text("Redis streams and job queues"),
   menu: [],
   onMarkedRows: true,
   kinds: ["stream", "jobs"],

@@ -17,6 +17,7 @@ import {
 } from "../../../features/lag/snapshot";
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
+import { systems } from "../../../systems/index";
 import { openDocument, toUri } from "../../documents/uris";
 import { reader as getReader } from "../../localize";
 import type { FeatureContext } from "../context";
@@ -83,7 +84,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
   const kind = lagPanel(service, watches, context, search);
   const panels = addPanel(context, feature, {
     kind,
-    subjects: { redis: text("Redis streams and job queues") },
+    subjects: Object.fromEntries(systems.map(({ id, offers }) => [id, offers?.lag?.subject])),
     noConnection: text("No profile has a connection that reports lag yet."),
     /** A group or job queue is opened; a topic filters the table by the groups that read it. */
     async wanted(address) {

@@ -2,6 +2,7 @@
 
 import { l10n, window } from "vscode";
 import type { Address } from "../../../core/address";
+import type { System } from "../../../core/contract/system";
 import { gapText } from "../../../core/coverage";
 import { plural, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
@@ -13,7 +14,7 @@ import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { askPlace } from "../../commands/ask-place";
 import { type Command, pickOne } from "../../commands/command";
 import { askInConnection } from "../../commands/go-to";
-import { SEARCH_JOBS } from "../../commands/search-jobs";
+import { REPLAYS, SEARCH_JOBS } from "../../commands/search-jobs";
 import { deliverRows } from "../../deliver-rows";
 import { pickEditableConnection } from "../../edits/allow-editing";
 import { escapeMarkup } from "../../escape-markup";
@@ -33,15 +34,15 @@ export function jobCommands(
   panels: Panels<PlacesSnapshot>,
 ): Record<keyof typeof SEARCH_JOBS, Command> {
   const { observer, profiles } = context.services;
-  const isLog = (address: Address) =>
-    findSystem(observer.connection(address)?.system ?? "")?.offers?.search?.follows?.(address) ?? false;
+  const findOffer = (address: Address) => findSystem(observer.connection(address)?.system ?? "")?.offers?.search;
+  const isLog = (address: Address) => findOffer(address)?.follows?.(address) ?? false;
 
   async function count(title: Text, systems: readonly string[], onlyDuplicates: boolean): Promise<void> {
     const address = await askPlace(observer, title, systems);
     if (!address) return;
     // Only in a log can a key occur twice. The rows of a file have only their columns.
     const usual = onlyDuplicates && !isLog(address) ? "value" : "key";
-    const by = await askFields(title, observer.connection(address)?.system === "hdfs" ? "" : usual);
+    const by = await askFields(title, findOffer(address)?.findsFiles ? "" : usual);
     if (by) panels.show(address, { search: { ...EVERYTHING, count: { by, onlyDuplicates } } });
   }
 
@@ -85,10 +86,10 @@ export function jobCommands(
     await deliverRows(rows, "export", chosen.format, panels.subject(address));
   }
 
-  async function replay(): Promise<void> {
+  async function replay(own: System): Promise<void> {
     const title = text("Replay Records");
-    const list = () => observer.connections().filter(({ system }) => SEARCH_JOBS["kafka.replay"].includes(system));
-    const none = l10n.t("No profile has a connection to {0} yet.", "Kafka");
+    const list = () => observer.connections().filter(({ system }) => system === own.id);
+    const none = l10n.t("No profile has a connection to {0} yet.", own.title);
     const connection = await pickEditableConnection(profiles, list, { title: localize(title), none });
     const address = connection && (await askInConnection(observer, connection, title));
     const help = l10n.t("Narrow the list there, then choose “Send All Again…” from its “…” menu.");
@@ -103,7 +104,7 @@ export function jobCommands(
     count: () => count(text("Count"), SEARCH_JOBS.count, false),
     findDuplicates: () => count(text("Find Duplicates"), SEARCH_JOBS.findDuplicates, true),
     export: exportItems,
-    "kafka.replay": replay,
+    ...Object.fromEntries(REPLAYS.map(({ id, system }) => [id, () => replay(system)])),
   };
 }
 
