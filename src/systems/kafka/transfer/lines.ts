@@ -64,14 +64,14 @@ export function toDefinition(root: RegisteredSchema): SchemaDefinition {
 }
 
 /** What precedes each field of a record after its partition. */
-export const MEMBERS = {
+const MEMBERS = {
   offset: Buffer.from(',"offset":'),
   timestamp: Buffer.from(',"timestamp":'),
   key: Buffer.from(',"key":'),
   value: Buffer.from(',"value":'),
   headers: Buffer.from(',"headers":['),
 };
-export const [OPEN, CLOSE, COMMA] = [Buffer.from("["), Buffer.from("]"), Buffer.from(",")];
+const [OPEN, CLOSE, COMMA] = [Buffer.from("["), Buffer.from("]"), Buffer.from(",")];
 const LINE_END = Buffer.from("}\n");
 
 /** The start of all record lines of a partition. */

@@ -64,7 +64,7 @@ class TypedPipeline extends MixedPipeline {
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands, []);
+    return encodeCommands(this.commands);
   }
 
   protected override readInteger(bytes: Buffer, start: number, end: number): bigint {

@@ -9,7 +9,6 @@ import { isCollection } from "../values/types";
 import type { ExportScope } from "./export-scope";
 import { formatSmallStreams } from "./export-stream";
 import { formatElement, formatKeyLine, toLineType } from "./key-line";
-import { PlainLineWriter } from "./plain-writer";
 
 export const BATCH_KEYS = 1_000;
 /** Strings are read up to this length without asking for their lengths first. */
@@ -39,9 +38,6 @@ export async function exportBatch(scope: ExportScope, keys: ByteList): Promise<E
   const values = await readSmallValues(scope, keys, types);
   // PTTL comes last, since it also tells which keys have vanished meanwhile.
   const ttls = await scope.bulk.send(["PTTL"], keys);
-  // A small export is likely to be committed, where the order of SCAN would make a needless diff.
-  const isSorted = keys.length < BATCH_KEYS;
-  const plain = new PlainLineWriter(scope.db);
   const lines: string[] = [];
   const deferred: number[] = [];
   const alone: Buffer[] = [];
@@ -52,14 +48,14 @@ export async function exportBatch(scope: ExportScope, keys: ByteList): Promise<E
     else if (typeof value === "string" || Buffer.isBuffer(value)) {
       const type = types[at] ?? "";
       const ttlMs = scope.toTtl(left, ttls.sentAt);
-      if (typeof value !== "string" && !isSorted && plain.write(keys, at, type, ttlMs, value)) continue;
       const head = { db: scope.db, key: textAt(keys, at), type: toLineType(type), ttlMs };
       lines.push(formatKeyLine(head, typeof value === "string" ? value : formatValue(type, value)));
     } else if (value === null) deferred.push(at);
     else if (value && value.code !== "notFound") scope.skip(value);
     else alone.push(keys.at(at));
   }
-  const page = scope.toPage(isSorted ? lines.sort() : [plain.written, ...lines], lines.length + plain.lines);
+  // A small export is likely to be committed, where the order of SCAN would make a needless diff.
+  const page = scope.toPage(keys.length < BATCH_KEYS ? lines.sort() : lines, lines.length);
   return { page, deferred: keys.select(deferred), alone };
 }
 

@@ -27,13 +27,6 @@ const FIRST_STREAM_FIELDS = [...FIRST_FIELDS, ...STREAM_FIELDS];
 const LATER_FIELDS = ["db", "key", "type", "value", "more", "discard"];
 const NONE: readonly never[] = [];
 
-/** A checked JSON string, or nested arrays of them, from `start` to the last brace of a line. */
-export interface PlainValue {
-  readonly bytes: Buffer;
-  readonly start: number;
-  readonly strings: number;
-}
-
 export interface KeyHead {
   /** Only in an export that may have several databases. */
   readonly db: number | undefined;
@@ -53,8 +46,6 @@ export interface KeyLine extends KeyHead {
   readonly discard: boolean;
   /** The bytes of the value, or its elements as arguments of HSET, RPUSH, SADD or ZADD. */
   readonly items: readonly string[];
-  /** Set instead of `items` by the fast path. */
-  readonly plain: PlainValue | undefined;
   /** By the index of the field in `items`. */
   readonly fieldTtls: ReadonlyMap<number, number> | undefined;
   readonly entries: readonly StreamEntry[];
@@ -115,7 +106,6 @@ export function parseKeyLine(json: unknown, number: number, bytes: Buffer, isFir
     more: requireFlag(fields.more, "more"),
     discard: requireFlag(fields.discard, "discard"),
     items: NONE,
-    plain: undefined,
     fieldTtls: undefined,
     entries: NONE,
     stream: isStream && isFirst ? parseStreamState(fields) : undefined,

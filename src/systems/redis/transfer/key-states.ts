@@ -4,7 +4,6 @@ import { createHash, type Hash, hash } from "node:crypto";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { mix } from "../../../core/hash-bytes";
 import type { KeyLine, LineType } from "./key-line";
-import { listStrings } from "./plain-reader";
 import { readKeyLines } from "./read-key-lines";
 import { formatStreamEntry, formatStreamState } from "./stream-line";
 
@@ -69,7 +68,7 @@ class ValueDigest {
   }
 
   add(line: KeyLine): void {
-    const items = line.plain ? listStrings(line.plain) : line.items;
+    const { items } = line;
     const width = UNORDERED[this.type];
     if (width) this.addUnordered(items, width, line.fieldTtls);
     else if (this.type === "string") this.addPiece(items[0] ?? "", line);

@@ -7,7 +7,6 @@ import type { Deployment } from "../client/deployment";
 import type { TextCommand } from "../client/mixed-pipeline";
 import { isCommandRefused, isKeyDenied, isLost } from "../client/refusals";
 import { serverMessage } from "../client/replies";
-import type { PlainValue } from "./key-line";
 import { sendPipeline } from "./pipeline";
 import type { Replacement } from "./replacement";
 import { createTemporaryNames } from "./temporary-names";
@@ -41,7 +40,6 @@ type Take = (response: unknown) => void;
 
 interface Queue {
   readonly commands: TextCommand[];
-  readonly values: (PlainValue | undefined)[];
   readonly takers: Take[];
 }
 
@@ -69,17 +67,11 @@ export class KeyWriter {
     this.toTemporary = createTemporaryNames(deployment.mode === "cluster");
   }
 
-  set(write: KeyWrite, value: string | PlainValue): void {
-    const isText = typeof value === "string";
-    const command: [string, ...string[]] = write.replaces ? ["SET", write.key] : ["SET", write.key, "NX"];
-    if (isText) command.splice(2, 0, value);
+  set(write: KeyWrite, value: string): void {
+    const command: [string, ...string[]] = ["SET", write.key, value];
+    if (!write.replaces) command.push("NX");
     if (write.expiresAt !== undefined) command.push("PX", formatTimeLeft(write.expiresAt));
-    this.queue(
-      write.db,
-      command,
-      (response) => this.settle(write, response, response === null),
-      isText ? undefined : value,
-    );
+    this.queue(write.db, command, (response) => this.settle(write, response, response === null));
   }
 
   remove(db: number, key: string): void {
@@ -124,8 +116,8 @@ export class KeyWriter {
   }
 
   /** Adds a command for `draft.name`. The first one must create the key. */
-  build(draft: KeyDraft, command: TextCommand, value?: PlainValue): void {
-    this.queueStep(draft, command, undefined, value);
+  build(draft: KeyDraft, command: TextCommand): void {
+    this.queueStep(draft, command);
     if (draft.commands++ === 0) this.queueStep(draft, ["PEXPIRE", draft.name, TEMPORARY_TTL_MS]);
   }
 
@@ -164,25 +156,24 @@ export class KeyWriter {
   private async send(): Promise<void> {
     const { queues, deployment, signal } = this;
     this.queues = new Map();
-    for (const [db, { commands, values, takers }] of queues) {
-      const responses = await sendPipeline(deployment, db, commands, signal, values).catch(orFailure(signal));
+    for (const [db, { commands, takers }] of queues) {
+      const responses = await sendPipeline(deployment, db, commands, signal).catch(orFailure(signal));
       for (let at = 0; at < takers.length; at++) takers[at]?.(isFailure(responses) ? responses : responses[at]);
       // Otherwise they outlive the collections of young objects, which costs 100 MB.
-      for (const list of [commands, values, takers]) list.length = 0;
+      for (const list of [commands, takers]) list.length = 0;
     }
     if (this.drafts.length < this.compactAt) return;
     this.drafts = this.drafts.filter(({ isGone }) => !isGone);
     this.compactAt = 1.1 * this.drafts.length;
   }
 
-  private queue(db: number, command: TextCommand, take: Take, value?: PlainValue): void {
-    const { commands, values, takers } = getOrCreate(this.queues, db, createQueue);
+  private queue(db: number, command: TextCommand, take: Take): void {
+    const { commands, takers } = getOrCreate(this.queues, db, createQueue);
     commands.push(command);
-    values.push(value);
     takers.push(take);
   }
 
-  private queueStep(draft: KeyDraft, command: TextCommand, take?: Take, value?: PlainValue): void {
+  private queueStep(draft: KeyDraft, command: TextCommand, take?: Take): void {
     if (draft.state === "ended") return;
     draft.unanswered++;
     const confirm: Take = (response) => {
@@ -190,7 +181,7 @@ export class KeyWriter {
       else take?.(response);
       if (--draft.unanswered === 0 && draft.state === "built") this.rename(draft);
     };
-    this.queue(draft.write.db, command, confirm, value);
+    this.queue(draft.write.db, command, confirm);
   }
 
   private rename(draft: KeyDraft): void {
@@ -262,7 +253,7 @@ export class KeyWriter {
   }
 }
 
-const createQueue = () => ({ commands: [], values: [], takers: [] });
+const createQueue = () => ({ commands: [], takers: [] });
 
 /** At least 1: with less, the server refuses the command or deletes the key. */
 export const formatTimeLeft = (expiresAt: number): string => `${Math.max(1, expiresAt - Date.now())}`;

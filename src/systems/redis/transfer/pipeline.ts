@@ -7,8 +7,7 @@ import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-
 import { redirection, replyFailure } from "../client/replies";
 import { findKeyArgument } from "../permits/imports";
 import { fromLatin1 } from "../values/entries";
-import { encodeCommands, type PlainValues } from "./encode-commands";
-import { listStrings } from "./plain-reader";
+import { encodeCommands } from "./encode-commands";
 
 /** For the commands without a key: where the neighbor with that of their transaction is. */
 const KEYLESS: Readonly<Record<string, number>> = { MULTI: 1, EXEC: -1 };
@@ -22,26 +21,19 @@ export async function sendPipeline(
   db: number,
   commands: readonly TextCommand[],
   signal: AbortSignal,
-  values: PlainValues = [],
 ): Promise<readonly unknown[]> {
   if (commands.length === 0) return [];
   const locate = await deployment.locate(signal);
   // MULTI and EXEC go to the node of the commands between them.
   const findNode = (at: number) => locate(toKey(commands[at + (KEYLESS[commands[at]?.[0] ?? ""] ?? 0)] as TextCommand));
-  if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, values, signal);
+  if (deployment.mode !== "cluster") return sendToNode(findNode(0), db, commands, signal);
   const responses = new Array<unknown>(commands.length).fill(null);
-  const send = async (
-    indexes: readonly number[],
-    ask: (own: TextCommand[], values: PlainValues) => Promise<readonly unknown[]>,
-  ) => {
-    const own = await ask(
-      indexes.map((at) => commands[at] as TextCommand),
-      indexes.map((at) => values[at]),
-    );
+  const send = async (indexes: readonly number[], ask: (own: TextCommand[]) => Promise<readonly unknown[]>) => {
+    const own = await ask(indexes.map((at) => commands[at] as TextCommand));
     for (const [at, index] of indexes.entries()) responses[index] = own[at];
   };
   const shards = [...groupBy(commands.keys(), findNode)];
-  await Promise.all(shards.map(([node, indexes]) => send(indexes, (...own) => sendToNode(node, db, ...own, signal))));
+  await Promise.all(shards.map(([node, indexes]) => send(indexes, (own) => sendToNode(node, db, own, signal))));
   // A redirection aborts a transaction, whose commands must not be repeated one by one.
   let isInTransaction = false;
   const moved = [...commands.keys()].filter((at) => {
@@ -51,37 +43,28 @@ export async function sendPipeline(
     return !isPart && redirection(responses[at]);
   });
   if (moved.length)
-    await send(moved, (...own) => deployment.batch(db, toKeyCommands(...own), signal).catch(failAll(own[0], signal)));
+    await send(moved, (own) => deployment.batch(db, toKeyCommands(own), signal).catch(failAll(own, signal)));
   return responses;
 }
 
 class BytePipeline extends MixedPipeline {
-  constructor(
-    commands: readonly TextCommand[],
-    private readonly values: PlainValues,
-  ) {
+  constructor(commands: readonly TextCommand[]) {
     super(commands, { maxResponse: MAX_REPLY_BYTES, room: MAX_REPLY_BYTES });
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands, this.values);
+    return encodeCommands(this.commands);
   }
 }
 
-async function sendToNode(
-  node: ServerNode,
-  db: number,
-  commands: readonly TextCommand[],
-  values: PlainValues,
-  signal: AbortSignal,
-) {
-  const pipeline = new BytePipeline(commands, values);
+async function sendToNode(node: ServerNode, db: number, commands: readonly TextCommand[], signal: AbortSignal) {
+  const pipeline = new BytePipeline(commands);
   const lost = await node.sendOnce(db, pipeline, signal).catch(orFailure(signal));
   const { responses, error } = pipeline;
   if (isFailure(lost)) while (responses.length < commands.length) responses.push(lost);
   // The connection was busy, so nothing was sent.
   if (responses.length === 0) {
-    const plain = toKeyCommands(commands, values).map(({ command }) => command);
+    const plain = toKeyCommands(commands).map(({ command }) => command);
     return node.batch(db, plain, signal).catch(failAll(commands, signal));
   }
   if (!error) return responses;
@@ -102,8 +85,5 @@ const failAll = (commands: readonly TextCommand[], signal: AbortSignal) => (erro
 
 const toKey = (command: TextCommand): Buffer => fromLatin1(findKeyArgument(command) ?? "");
 
-const toKeyCommands = (commands: readonly TextCommand[], values: PlainValues): KeyCommand[] =>
-  commands.map((command, at) => {
-    const parts = values[at] ? command.toSpliced(2, 0, ...listStrings(values[at])) : command;
-    return { key: toKey(command), command: [command[0], ...parts.slice(1).map(fromLatin1)] };
-  });
+const toKeyCommands = (commands: readonly TextCommand[]): KeyCommand[] =>
+  commands.map((command) => ({ key: toKey(command), command: [command[0], ...command.slice(1).map(fromLatin1)] }));

@@ -6,7 +6,6 @@ import { MAX_REPLY_BYTES } from "../client/client";
 import { parseByteJson, parseBytes } from "../values/byte-text";
 import { assertJsonValue, type KeyLine, parseKeyLine } from "./key-line";
 import { LineError } from "./line-fields";
-import { PlainLineReader } from "./plain-reader";
 import { createEntryCheck, type StreamEntry } from "./stream-line";
 
 /** The valid lines of an input, in pages. Rejects at the first bad one. */
@@ -18,7 +17,6 @@ export async function* readKeyLines(input: ImportInput, signal: AbortSignal): As
 
 /** Checks what spans the lines of a key. */
 class KeyLineReader {
-  private readonly plain = new PlainLineReader();
   /** The previous line, if it announced more. */
   private open: KeyLine | undefined;
   private checkEntry: (entry: StreamEntry) => void = () => {};
@@ -29,7 +27,7 @@ class KeyLineReader {
 
   read(source: InputLine): KeyLine {
     try {
-      return (!this.open && this.plain.read(source)) || this.parse(source);
+      return this.parse(source);
     } catch (error) {
       throw error instanceof LineError ? badLine(this.input, source.number, error.why) : error;
     }

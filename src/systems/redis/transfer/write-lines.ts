@@ -32,7 +32,7 @@ export async function writeLines(
         const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;
         const write = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
         if (expiresAt !== undefined && expiresAt <= now) writer.report.expired++;
-        else if (line.type === "string" && !line.more) writer.set(write, line.plain ?? line.items[0] ?? "");
+        else if (line.type === "string" && !line.more) writer.set(write, line.items[0] ?? "");
         else builder = new ValueBuilder(writer, writer.begin(write), features, ttlsFrom ?? now);
       }
       builder?.add(line);
@@ -57,8 +57,6 @@ class ValueBuilder {
     const { type, items, more } = line;
     if (type === "stream") this.addEntries(line);
     else if (type === "string") writer.build(draft, [line.isFirst ? "SET" : "APPEND", draft.name, ...items]);
-    else if (line.plain && type !== "json" && type !== "dump")
-      writer.build(draft, [ADDITIONS[type], draft.name], line.plain);
     else if (line.fieldTtls) this.addExpiringFields(items, line.fieldTtls);
     else if (type !== "json" && type !== "dump") this.addElements(ADDITIONS[type], items);
     else if (!more)

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
 import { JsonWriter } from "../../../../src/core/json-writer";
-import { CompactLineReader } from "../../../../src/systems/kafka/transfer/files/compact-line";
 import { parseKcatLine } from "../../../../src/systems/kafka/transfer/files/kcat-file";
 import {
   type FileRecord,
@@ -69,25 +68,23 @@ function writeKcat(record: Sample): Buffer {
   return Buffer.from(JSON.stringify(fields), "latin1");
 }
 
-for (const [name, write, parse, method] of [
-  ["an export", writeExported, parseExportLine, "readExported"],
-  ["kcat", writeKcat, parseKcatLine, "readKcat"],
+for (const [name, write, parse] of [
+  ["an export", writeExported, parseExportLine],
+  ["kcat", writeKcat, parseKcatLine],
 ] as const)
   describe(`a record line of ${name}`, () => {
-    const compact = new CompactLineReader();
-
-    it("gives its record on both paths", () => {
+    it("gives its record", () => {
       fc.assert(
         fc.property(records, (record) => {
           const line = { number: 1, bytes: write(record) };
           const expected = toPlain({ ...record, line: 1 });
-          assert.deepEqual([parse(INPUT, line), compact[method](line)].map(toPlain), [expected, expected]);
+          assert.deepEqual(toPlain(parse(INPUT, line)), expected);
         }),
         { numRuns: 500 },
       );
     });
 
-    it("is read alike or refused after an edit", () => {
+    it("is read, or refused with a failure, after an edit", () => {
       const insertions = fc.constantFrom("", "\\u00e9", ...'"\\,[]{}0-.e \t\xff');
       fc.assert(
         fc.property(
@@ -102,12 +99,10 @@ for (const [name, write, parse, method] of [
               number: 1,
               bytes: Buffer.from(whole.slice(0, at) + inserted + whole.slice(at + removed), "latin1"),
             };
-            const fast = compact[method](line);
             try {
-              const parsed = parse(INPUT, line);
-              if (fast) assert.deepEqual(toPlain(fast), toPlain(parsed));
+              parse(INPUT, line);
             } catch (error) {
-              if (fast || !isFailure(error)) throw error;
+              if (!isFailure(error)) throw error;
             }
           },
         ),

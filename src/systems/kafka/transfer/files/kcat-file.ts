@@ -5,7 +5,6 @@ import { text } from "../../../../core/text";
 import { parseLine } from "../../../kit/transfer/lines";
 import { PARTITIONERS } from "../../client/partitioner";
 import { FieldReader, type FileRecord } from "../lines";
-import { CompactLineReader } from "./compact-line";
 import type { FileLayout } from "./layout";
 import type { RecordFile } from "./record-file";
 
@@ -26,16 +25,14 @@ export async function openKcatFile(
   targetCount: number | undefined,
   signal: AbortSignal,
 ): Promise<RecordFile> {
-  const compact = new CompactLineReader();
   const counts = new Map<string, number>();
   let fitting = PARTITIONERS;
   let examples = 0;
   for await (const page of layout.read(signal))
     for (const line of page) {
-      const { topic = "", partition = 0 } = compact.readPlace(line) ?? parseKcatLine(input, line);
+      const { topic = "", partition = 0, key } = parseKcatLine(input, line);
       if (partition >= (counts.get(topic) ?? 0)) counts.set(topic, partition + 1);
       if (!targetCount || examples++ >= MAX_EXAMPLES) continue;
-      const { key } = parseKcatLine(input, line);
       if (key?.length) fitting = fitting.filter((one) => one.choosePartition(key, targetCount) === partition);
     }
   if (targetCount && fitting.length)
@@ -45,10 +42,7 @@ export async function openKcatFile(
     describe: () => [],
     async *read(inner) {
       yield [...counts].map(([topic, partitionCount]) => ({ topic, partitionCount }));
-      for await (const page of layout.read(inner)) {
-        yield page.map((line) => compact.readKcat(line) ?? parseKcatLine(input, line));
-        compact.reuseMemory();
-      }
+      for await (const page of layout.read(inner)) yield page.map((line) => parseKcatLine(input, line));
     },
   };
 }

@@ -6,7 +6,6 @@ import { invalid } from "../../../kit/edits";
 import { tryParse } from "../../../kit/transfer/lines";
 import type { PartSource } from "../../edits/compose/source";
 import { parseExportLine } from "../lines";
-import { CompactLineReader } from "./compact-line";
 import { isKcatRecord, openKcatFile } from "./kcat-file";
 import { detectLayout } from "./layout";
 import type { RecordFile } from "./record-file";
@@ -33,11 +32,7 @@ export async function openRecordFile(
       isEncoded: false,
       describe: () => [],
       async *read(inner) {
-        const compact = new CompactLineReader();
-        for await (const page of input.readLines(inner)) {
-          yield page.map((line) => compact.readExported(line) ?? parseExportLine(input, line));
-          compact.reuseMemory();
-        }
+        for await (const page of input.readLines(inner)) yield page.map((line) => parseExportLine(input, line));
       },
     };
   let format: ImportFormat | undefined;
