@@ -1,5 +1,7 @@
 // The text of an answer: our own lines first, then a block with everything that comes from servers or settings.
+
 import { randomBytes } from "node:crypto";
+import { escapeUnits } from "../core/json-escapes";
 import { exactJson } from "../observer/operations/exact-json";
 
 /** Limit of an answer as a JSON string, which is never shorter than its UTF-8. Codex cuts results at 10 KB or 256 lines. */
@@ -8,9 +10,6 @@ export const MAX_DATA_LINES = 200;
 
 /** Characters that some readers take for a line break, that hide or reorder text, or that begin a tag like ours. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]|<(?=\/?untrusted)/giu;
-
-const escapeUnits = (character: string): string =>
-  character.replace(/[\s\S]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
 /** One line of data: a label, and a value as exact JSON. The JSON has the same meaning after the escaping. */
 export const dataLine = (label: string, value: unknown): string =>

@@ -1,8 +1,10 @@
 // How clients that keep their own configuration start the MCP server.
+
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { replaceFile } from "../../connections/replace-file";
 import { LAUNCHER_FILES } from "../../connections/stored";
+import { quoteForShell } from "../../core/input/shell-words";
 
 export const SERVER_NAME = "cluster-observer";
 
@@ -31,7 +33,7 @@ export async function writeLauncher(
   const path = join(folder, isWindows ? LAUNCHER_FILES.windows : LAUNCHER_FILES.posix);
   const content = isWindows
     ? `require(${JSON.stringify(script)});\n`
-    : `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quotePosix(node)} ${quotePosix(script)} "$@"\n`;
+    : `#!/bin/sh\nELECTRON_RUN_AS_NODE=1 exec ${quoteForShell(node)} ${quoteForShell(script)} "$@"\n`;
   const isCurrent = async () => (await readFile(path, "utf8").catch(() => "")) === content;
   if (!(await isCurrent())) {
     await mkdir(folder, { recursive: true });
@@ -48,7 +50,7 @@ export function formatClaudeCommand(
   { command, args, env }: ServerEntry,
   platform: NodeJS.Platform = process.platform,
 ): string {
-  const quote = platform === "win32" ? (word: string) => `"${word}"` : quotePosix;
+  const quote = platform === "win32" ? (word: string) => `"${word}"` : quoteForShell;
   const variables = Object.entries(env).flatMap(([name, value]) => ["--env", `${name}=${value}`]);
   const words = ["claude", "mcp", "add", SERVER_NAME, ...variables, "--", command, ...args];
   return words.map((word) => (/^[\w./=-]+$/.test(word) ? word : quote(word))).join(" ");
@@ -68,5 +70,3 @@ export function formatCodexTable({ command, args, env }: ServerEntry): string {
 
 export const formatJsonEntry = (entry: ServerEntry): string =>
   `${JSON.stringify({ mcpServers: { [SERVER_NAME]: entry } }, undefined, 2)}\n`;
-
-const quotePosix = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;

@@ -1,4 +1,5 @@
 import { shown } from "../../core/bytes";
+import { escapeUnits } from "../../core/json-escapes";
 import { formatLabeled, formatParagraph } from "./table";
 import type { Terminal } from "./terminal";
 
@@ -19,5 +20,5 @@ export function printNote(message: string, { err }: Terminal): void {
 /** JSON escapes only C0 controls. This also escapes DEL, C1 and direction marks, which leaves the value the same. */
 export const escapeJson = (json: string): string =>
   json.replace(/[\u007f-\u009f\u061c\u200b-\u206f\ufeff]/g, (character) =>
-    shown(character) === character ? character : `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    shown(character) === character ? character : escapeUnits(character),
   );

@@ -16,6 +16,9 @@ export function splitWords(line: string): string[] | undefined {
   return word === undefined ? words : [...words, word];
 }
 
+/** Quotes a word for a POSIX shell, which then expands nothing in it. */
+export const quoteForShell = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
 /** The inverse of `splitWords`. */
 export const joinWords = (words: readonly string[]): string =>
-  words.map((word) => (/^[^\s"'\\]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
+  words.map((word) => (/^[^\s"'\\]+$/.test(word) ? word : quoteForShell(word))).join(" ");

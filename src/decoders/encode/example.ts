@@ -1,4 +1,5 @@
 import { shown } from "../../core/bytes";
+import { quoteForEditor } from "../../core/json-escapes";
 import { Budget } from "../budget";
 
 /** A value to start from, with hints about its type. */
@@ -47,17 +48,13 @@ function nestedLines(value: Exclude<Example["value"], string>, head: string, com
   const [open, close] = "get" in value ? "{}" : "[]";
   const children: (readonly [string, Example])[] =
     "get" in value
-      ? [...value].map(([name, field]) => [`${jsonName(name)}: `, field])
+      ? [...value].map(([name, field]) => [`${quoteForEditor(name)}: `, field])
       : value.map((item) => ["", item]);
   if (!children.length) return [`${head}${open}${close}${comma}${note}`];
   const last = children.findLastIndex(([, child]) => !child.isDisabled);
   const inner = children.flatMap(([name, child], index) => exampleLines(child, name, index === last ? "" : ","));
   return [`${head}${open}${note}`, ...inner.map((line) => `  ${line}`), `${close}${comma}`];
 }
-
-/** Editors treat U+2028 and U+2029 as line breaks, but JSON.stringify does not escape them. */
-const jsonName = (name: string): string =>
-  JSON.stringify(name).replace(/[\u2028\u2029]/g, (mark) => `\\u${mark.charCodeAt(0).toString(16)}`);
 
 export const BYTES_EXAMPLE = '{ "base64": "" }';
 export const UUID_EXAMPLE = '"00000000-0000-0000-0000-000000000000"';

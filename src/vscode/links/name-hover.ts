@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type CancellationToken, Hover, l10n, MarkdownString, type Position, Range, type TextDocument } from "vscode";
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
+import { escapeUnits } from "../../core/json-escapes";
 import { age, plural, text } from "../../core/text";
 import { type RecalledName, recallNames } from "../../observer/names/recall-names";
 import type { Observer } from "../../observer/observer";
@@ -36,10 +37,7 @@ function formatName(observer: Observer, name: RecalledName): string {
   const facts = localizeAll(name.detail);
   const seen = name.isCurrent ? undefined : localize(text("Last seen {0}; it may be gone since.", age(name.seenAt)));
   // VS Code decodes the arguments twice, and a parenthesis would end the link.
-  const json = JSON.stringify([formatAddress(name.address)]).replace(
-    /[%()]/g,
-    (character) => `\\u00${character.charCodeAt(0).toString(16)}`,
-  );
+  const json = JSON.stringify([formatAddress(name.address)]).replace(/[%()]/g, escapeUnits);
   const title = escapeMarkdown(l10n.t("Open in Cluster Observer"));
   return [
     `**${escapeMarkdown(name.text)}** · ${escapeMarkdown(describePlace(observer, name))}`,

@@ -1,5 +1,6 @@
 import { encodeUtf8, isReadable } from "../../../core/bytes";
 import type { SearchLiteral } from "../../../core/contract/search";
+import { escapeUnits } from "../../../core/json-escapes";
 import {
   decodeName,
   decodePercent,
@@ -114,10 +115,9 @@ export function compileTextForms(
 
 /** A text as JSON writers that keep to ASCII write it, such as Python's and .NET's. Empty if it needs no escapes. */
 function listAsciiJson(cases: readonly string[]): readonly Uint8Array[] {
-  const toEscape = (unit: string) => unit.charCodeAt(0).toString(16).padStart(4, "0");
   const variants = cases.flatMap((text) => [
-    text.replace(/[\x80-\uffff]/g, (unit) => `\\u${toEscape(unit)}`),
-    text.replace(/[\x80-\uffff]/g, (unit) => `\\u${toEscape(unit).toUpperCase()}`),
+    text.replace(/[\x80-\uffff]/g, escapeUnits),
+    text.replace(/[\x80-\uffff]/g, (unit) => escapeUnits(unit).replace(/[a-f]/g, (digit) => digit.toUpperCase())),
   ]);
   return variants[0] === cases[0] ? [] : variants.map(encodeUtf8);
 }

@@ -5,6 +5,7 @@ import type { SentEnd, SentLog } from "../../../core/contract/sent";
 import { errorMessage, isFailure } from "../../../core/failure";
 import { type Command, fullName, HANDSHAKE, refusal } from "../allowed";
 import { isReplyError } from "./replies";
+import { encodeReply } from "./resp";
 
 /**
  * ioredis with a guard where it writes to the socket. Only the handshake and `sendTogether` pass. Anything else that
@@ -64,10 +65,7 @@ export class GuardedRedis extends Redis {
       this.isReadingAlone = true;
       stream.on("data", take).once("close", lost);
       if (library) stream.off("data", library);
-      if (Buffer.isBuffer(request)) return void stream.write(request);
-      const [name, ...args] = request;
-      const parts = [name, ...args].flatMap((part) => [`\r\n$${Buffer.byteLength(part)}\r\n`, part]);
-      stream.write(Buffer.concat([`*${args.length + 1}`, ...parts, "\r\n"].map((part) => Buffer.from(part))));
+      stream.write(Buffer.isBuffer(request) ? request : encodeReply(request));
     });
   }
 

@@ -1,14 +1,12 @@
 import { ByteList, copyBytes } from "../../kit/names/byte-list";
 import { aboutKey, type Command } from "../allowed";
 import { unexpected } from "./replies";
+import { encodeAsLatin1 } from "./resp";
 
 const [LINE_END, RETURN, DOLLAR, STAR, PLUS, MINUS, ZERO, COLON] = [0x0a, 0x0d, 0x24, 0x2a, 0x2b, 0x2d, 0x30, 0x3a];
 const KEY = Buffer.alloc(0);
 /** digits of a length; longer ones are not of this protocol */
 const MAX_DIGITS = 10;
-
-const bulk = (part: string | Buffer): string =>
-  `$${Buffer.byteLength(part)}\r\n${Buffer.from(part).toString("latin1")}\r\n`;
 
 /**
  * One command for each of many keys, without an object for each. The client library takes several times as long to send
@@ -40,8 +38,11 @@ export class KeyPipeline {
     const { keys, fields } = this;
     const parts = aboutKey(KEY, this.command);
     const [before, after] = [parts.slice(0, parts.indexOf(KEY)), parts.slice(parts.indexOf(KEY) + 1)];
-    const head = Buffer.from(`*${parts.length + (fields ? 1 : 0)}\r\n${before.map(bulk).join("")}$`, "latin1");
-    const tail = Buffer.from(`\r\n${after.map(bulk).join("")}`, "latin1");
+    const head = Buffer.from(
+      `*${parts.length + (fields ? 1 : 0)}\r\n${before.map(encodeAsLatin1).join("")}$`,
+      "latin1",
+    );
+    const tail = Buffer.from(`\r\n${after.map(encodeAsLatin1).join("")}`, "latin1");
     // One copy between two keys instead of two. The last head is cut off.
     const between = Buffer.concat([tail, head]);
     let size = head.length + keys.length * (MAX_DIGITS + 2 + between.length);

@@ -1,4 +1,5 @@
 import { unexpected } from "./replies";
+import { encodeCommands } from "./resp";
 
 const [RETURN, DOLLAR, STAR, PLUS, MINUS, ZERO, COLON] = [0x0d, 0x24, 0x2a, 0x2b, 0x2d, 0x30, 0x3a];
 /** Approximate memory of one value beside its bytes. */
@@ -50,7 +51,7 @@ export class MixedPipeline {
   ) {}
 
   request(): Buffer {
-    return encodeCommands(this.commands);
+    return encodeCommands(this.commands, "utf8");
   }
 
   /** Takes the next bytes, and returns the responses once all have arrived. */
@@ -160,15 +161,4 @@ function parseInteger(bytes: Buffer, start: number, end: number): number {
     value = value * 10 + digit;
   }
   return first > start ? -value : value;
-}
-
-/** Nearly all requests are ASCII, where a length needs no counting. */
-function encodeCommands(commands: readonly TextCommand[], isAscii = true): Buffer {
-  let request = "";
-  for (const command of commands) {
-    request += `*${command.length}\r\n`;
-    for (const part of command) request += `$${isAscii ? part.length : Buffer.byteLength(part)}\r\n${part}\r\n`;
-  }
-  const bytes = Buffer.from(request);
-  return isAscii && bytes.length !== request.length ? encodeCommands(commands, false) : bytes;
 }

@@ -11,8 +11,8 @@ import { type Permit, refusal } from "../allowed";
 import type { ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, Oversized, type TextCommand } from "../client/mixed-pipeline";
 import { bigIn, type Reply, serverMessage } from "../client/replies";
+import { encodeCommands } from "../client/resp";
 import type { RedisEditContext } from "../keys/edit-context";
-import { encodeCommands } from "../transfer/encode-commands";
 import { fromLatin1 } from "../values/entries";
 import { MemberWriter } from "../values/member-writer";
 import { findName } from "./command-name";
@@ -64,7 +64,7 @@ class TypedPipeline extends MixedPipeline {
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands);
+    return encodeCommands(this.commands, "latin1");
   }
 
   protected override readInteger(bytes: Buffer, start: number, end: number): bigint {

@@ -5,9 +5,9 @@ import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, type TextCommand } from "../client/mixed-pipeline";
 import { redirection, replyFailure } from "../client/replies";
+import { encodeCommands } from "../client/resp";
 import { findKeyArgument } from "../permits/imports";
 import { fromLatin1 } from "../values/entries";
-import { encodeCommands } from "./encode-commands";
 
 /** For the commands without a key: where the neighbor with that of their transaction is. */
 const KEYLESS: Readonly<Record<string, number>> = { MULTI: 1, EXEC: -1 };
@@ -53,7 +53,7 @@ class BytePipeline extends MixedPipeline {
   }
 
   override request(): Buffer {
-    return encodeCommands(this.commands);
+    return encodeCommands(this.commands, "latin1");
   }
 }
 

@@ -9,7 +9,7 @@ import type { KeyAccess, ReadNode } from "../client/deployment";
 import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused } from "../client/refusals";
 import { bytesIn, redirection, replyFailure } from "../client/replies";
-import { encodeReply } from "./encoding";
+import { encodeReply } from "../client/resp";
 import { KeyReader, PAGE_BYTES } from "./key-reader";
 import { findReplyRoom } from "./reply-room";
 

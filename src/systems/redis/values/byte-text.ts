@@ -1,15 +1,15 @@
 // Names and values pass through an export and an import as Latin-1: one character for each byte. That keeps all bytes,
 // and costs far less than a Buffer for each.
+
 import { isUtf8 } from "node:buffer";
 import { showBeginning } from "../../../core/bytes";
+import { quoteForEditor } from "../../../core/json-escapes";
 import { parseLineBytes, toLineBytes, tryParse } from "../../kit/transfer/lines";
 import { fromLatin1 } from "./entries";
 
 const UNESCAPED = /^[ !#-[\]-~]*$/;
 const NOT_ASCII = /[^ -~\t\r\n]/;
 const CONTROL = /[^ -~\t\r\n\x80-\xff]/;
-/** Editors offer to remove these. */
-const LINE_SEPARATORS = /[\u2028\u2029]/g;
 const ESCAPES = /\\\\|(?:\\u[\da-fA-F]{4}){1,2}(?<!\\u[dD][89abAB]..)|\\u[\da-fA-F]{4}/g;
 /** Escapes could make a longer text exceed the limit of a line. */
 const MAX_TEXT_BYTES = 32 * 1024 * 1024;
@@ -24,7 +24,7 @@ export function formatBytes(bytes: string): string {
   const buffer = fromLatin1(bytes);
   const decoded = isShort && !CONTROL.test(bytes) && toLineBytes(buffer);
   if (typeof decoded !== "string") return `{"base64":"${buffer.toString("base64")}"}`;
-  return JSON.stringify(decoded).replace(LINE_SEPARATORS, (found) => `\\u${found.charCodeAt(0).toString(16)}`);
+  return quoteForEditor(decoded);
 }
 
 /** Reverses `formatBytes` for a value from `parseByteJson`. */

@@ -5,15 +5,6 @@ import { type Reply, unexpected } from "../client/replies";
 
 const [RETURN, DOLLAR, STAR, MINUS, ZERO] = [0x0d, 0x24, 0x2a, 0x2d, 0x30];
 
-export const encodeReply = (reply: Reply): Buffer => Buffer.from(encodeAsLatin1(reply), "latin1");
-
-function encodeAsLatin1(reply: Reply): string {
-  if (reply === null) return "$-1\r\n";
-  if (typeof reply === "string") return encodeAsLatin1(Buffer.from(reply));
-  if (Buffer.isBuffer(reply)) return `$${reply.length}\r\n${reply.toString("latin1")}\r\n`;
-  return `*${reply.length}\r\n${reply.map(encodeAsLatin1).join("")}`;
-}
-
 /** Reads encoded replies, one after another. */
 export class ReplyReader {
   private readonly bytes: Buffer;

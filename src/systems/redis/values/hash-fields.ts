@@ -1,6 +1,6 @@
 import { ByteList } from "../../kit/names/byte-list";
 import { arrayIn, bytesIn } from "../client/replies";
-import { encodeReply } from "./encoding";
+import { encodeReply } from "../client/resp";
 import { type KeyReader, PAGE_BYTES } from "./key-reader";
 
 /** Longer values are not read, since HSCAN and HMGET cannot return only the beginning. */

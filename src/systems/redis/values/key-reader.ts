@@ -3,7 +3,7 @@ import { aboutKey, type Command } from "../allowed";
 import { ask, type KeyAccess, requireReply } from "../client/deployment";
 import { ifRefused } from "../client/refusals";
 import { bigIn, numberIn, type Reply } from "../client/replies";
-import { encodeReply } from "./encoding";
+import { encodeReply } from "../client/resp";
 import { MAX_ELEMENTS } from "./types";
 
 /** Target size of one response in bytes. */

@@ -1,10 +1,11 @@
 // Reads a large value from its beginning to its end, for exports, searches and marks. The guarantee: what nobody
 // touches meanwhile appears exactly once, or `isIntact` is false.
+
 import { createHash } from "node:crypto";
 import { hasCode } from "../../../core/failure";
 import { isRefusal } from "../client/refusals";
 import { bytesIn } from "../client/replies";
-import { encodeReply } from "./encoding";
+import { encodeReply } from "../client/resp";
 import { joinEntries, readEntryAt, sliceEntry } from "./entries";
 import { countFitting, elementsAtOnce, type KeyReader, PAGE_BYTES } from "./key-reader";
 import { digestAnchor, type Page, type PageRequest, parsePosition, readPage } from "./pages";

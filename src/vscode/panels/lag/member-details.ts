@@ -2,6 +2,7 @@
 
 import { shown } from "../../../core/bytes";
 import type { GroupSample, MemberSample } from "../../../core/contract/lag";
+import { quoteForShell } from "../../../core/input/shell-words";
 import { count, text } from "../../../core/text";
 import { isMemberless } from "../../../features/lag/facts";
 import type { Row, Section } from "../../../webview/panel/protocol";
@@ -14,7 +15,7 @@ const DELETE_COMMANDS: ReadonlyMap<string | undefined, readonly [tool: string, o
 ]);
 
 /** Quotes a name for a POSIX shell, if it needs that. */
-const quote = (name: string): string => (/^[\w.:@/=-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`);
+const quote = (name: string): string => (/^[\w.:@/=-]+$/.test(name) ? name : quoteForShell(name));
 
 /** The command that deletes the offsets in the topics that the group has left. */
 export function leftTopics({ id, type, leftTopics: topics }: GroupSample, write: TableWriter): Section[] {

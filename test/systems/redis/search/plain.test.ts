@@ -17,8 +17,8 @@ import { keyValue } from "../../../../src/systems/kit/names/name-address";
 import { ContentSearch } from "../../../../src/systems/kit/search/content-search";
 import { readJsonValue } from "../../../../src/systems/kit/search/json-content";
 import type { Reply } from "../../../../src/systems/redis/client/replies";
+import { encodeReply } from "../../../../src/systems/redis/client/resp";
 import { SmallCollection } from "../../../../src/systems/redis/search/small-collection";
-import { encodeReply } from "../../../../src/systems/redis/values/encoding";
 import { NEVER } from "../../../support/session";
 
 const ODD = [

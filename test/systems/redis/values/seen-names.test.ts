@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { encodeReply } from "../../../../src/systems/redis/values/encoding";
+import { encodeReply } from "../../../../src/systems/redis/client/resp";
 import { listEntryStarts } from "../../../../src/systems/redis/values/entries";
 import { SeenNames } from "../../../../src/systems/redis/values/seen-names";
 

@@ -1,0 +1,35 @@
+// Writes RESP, the protocol of Redis. A command is an array of strings, so it has the form of a reply.
+import type { Reply } from "./replies";
+
+/** Encodes a reply or one command. Its strings are written as UTF-8. */
+export const encodeReply = (reply: Reply): Buffer => Buffer.from(encodeAsLatin1(reply), "latin1");
+
+/** Like `encodeReply`, but as text with one character for each byte. */
+export function encodeAsLatin1(reply: Reply): string {
+  if (reply === null) return "$-1\r\n";
+  if (typeof reply === "string") return encodeAsLatin1(Buffer.from(reply));
+  if (Buffer.isBuffer(reply)) return encodeString(reply.toString("latin1"), reply.length);
+  return `*${reply.length}\r\n${reply.map(encodeAsLatin1).join("")}`;
+}
+
+/**
+ * Encodes a pipeline, without a Buffer for each argument.
+ * @param encoding "latin1" if the arguments have one character for each byte
+ */
+export function encodeCommands(commands: readonly (readonly string[])[], encoding: "utf8" | "latin1"): Buffer {
+  const request = joinCommands(commands, (part) => part.length);
+  const bytes = Buffer.from(request, encoding);
+  // Only UTF-8 beyond ASCII, which is rare, needs its bytes counted.
+  return bytes.length === request.length ? bytes : Buffer.from(joinCommands(commands, Buffer.byteLength));
+}
+
+function joinCommands(commands: readonly (readonly string[])[], countBytes: (part: string) => number): string {
+  let request = "";
+  for (const command of commands) {
+    request += `*${command.length}\r\n`;
+    for (const part of command) request += encodeString(part, countBytes(part));
+  }
+  return request;
+}
+
+const encodeString = (text: string, bytes: number): string => `$${bytes}\r\n${text}\r\n`;
