@@ -1,20 +1,9 @@
 // The entry point of the program `cluster-observer`, built as dist/cli.js. It connects `main` to the process.
 
 import { constants } from "node:os";
-import type { CommandName } from "./cli/commands";
 import { EXIT } from "./cli/exit-codes";
-import type { HeapGrowth } from "./cli/heap-growth";
 import { flush } from "./cli/io";
 import { main } from "./cli/main";
-
-/** The other commands keep V8's defaults. */
-const HEAP_GROWTH: Partial<Record<CommandName, HeapGrowth>> = {
-  search: "relaxed",
-  count: "limited",
-  changes: "limited",
-  export: "relaxedThenLimited",
-  import: "relaxedThenLimited",
-};
 
 const { stdout, stderr } = process;
 const stop = new AbortController();
@@ -42,14 +31,9 @@ stdout.on("error", ({ code }: NodeJS.ErrnoException) => {
 });
 stderr.on("error", () => {});
 
-async function prepare(command: CommandName): Promise<void> {
-  const growth = HEAP_GROWTH[command];
-  if (growth) (await import("./cli/heap-growth")).controlHeapGrowth(growth);
-}
-
 async function run(): Promise<void> {
   const { signal } = stop;
-  const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal, prepare });
+  const code = await main(process.argv.slice(2), { stdout, stderr, environment: process.env, signal });
   await Promise.all([flush(stdout, signal), flush(stderr, signal)]);
   // A library may have left a timer or a socket, so the process does not wait for its event loop.
   if (hasWriteFailed) process.exit(EXIT.failure);

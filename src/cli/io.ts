@@ -1,6 +1,5 @@
 import type { Writable } from "node:stream";
 import type { Environment } from "../connections/profile";
-import type { CommandName } from "./commands";
 
 type Stream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
@@ -11,8 +10,6 @@ export interface Io {
   readonly environment: Environment;
   /** Aborted by a signal, whose name is then the reason, or by a closed pipe. The program ends without a message. */
   readonly signal: AbortSignal;
-  /** Adjusts the process to a command, before that runs. */
-  prepare?(command: CommandName): Promise<void>;
 }
 
 /** Waits until the reader has taken all that was written, or the signal is aborted. */

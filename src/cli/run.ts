@@ -3,10 +3,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
 import { withoutSecrets } from "../core/known-secrets";
+import { withYoungLimit } from "../core/young-generation";
 import type { Observer } from "../observer/observer";
 import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";
 import { parseArguments } from "./arguments";
+import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE } from "./connection-address";
 import { Execution } from "./execution";
 import { EXIT } from "./exit-codes";
@@ -23,6 +25,8 @@ import { UsageError } from "./usage-error";
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;
 const MIN_NODE = "22.15";
+/** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
+const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["count", "changes", "export", "import"]);
 
 /** Runs a command, prints its failure if it has one, and returns the exit code. */
 export async function run(args: readonly string[], io: Io): Promise<number> {
@@ -31,7 +35,6 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
   let target: Target | undefined;
   try {
     const invocation = parseArguments(args);
-    await io.prepare?.(invocation.command);
     if (invocation.command === "mcp") return await serve(invocation.profiles, io, terminal);
     target = await openTarget(invocation, io.environment);
     const warnings = [...target.warnings, ...checkUnusedFlags(invocation, target.profile !== undefined)];
@@ -41,9 +44,12 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
       ...target.frontEnd,
       lineOutput: printsAll ? createLineOutput(io, terminal, progress) : undefined,
     };
-    if (invocation.command === "export" || invocation.import)
-      return await new (await import("./transfer")).Transfer(target, io, terminal, progress).run(invocation);
-    return await new Execution(invocation, { ...target, frontEnd }, io, terminal, progress).run();
+    const opened = target;
+    const execute = async () =>
+      invocation.command === "export" || invocation.import
+        ? new (await import("./transfer")).Transfer(opened, io, terminal, progress).run(invocation)
+        : new Execution(invocation, { ...opened, frontEnd }, io, terminal, progress).run();
+    return await (MEMORY_LIMITED.has(invocation.command) ? withYoungLimit(execute) : execute());
   } catch (error) {
     progress.clear();
     if (io.signal.aborted) return EXIT.interrupted;

@@ -1,12 +1,12 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 
 /** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
-export const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
+const MAX_YOUNG_BYTES = 24 * 1024 * 1024;
 /** The V8 of Node 22 to 24. Another one may lack the flags, and would print an error. */
-export const HAS_GROWTH_FLAGS = /^1[23]\./.test(process.versions.v8);
+const HAS_GROWTH_FLAGS = /^1[23]\./.test(process.versions.v8);
 
 /** The growth of the old generation, with its buffers, between two collections of a limited heap. */
-export const OLD_GROWTH_PERCENT = 30;
+const OLD_GROWTH_PERCENT = 30;
 
 const CHECK_INTERVAL_MS = 50;
 /** Shorter work leaves V8 as it is. */
@@ -19,7 +19,7 @@ const measureYoung = (): number =>
  * @param youngFactor 1 stops the growth; V8's default is 2
  * @param oldPercent 0 lets V8 choose
  */
-export function setHeapGrowth(youngFactor: number, oldPercent: number): void {
+function setHeapGrowth(youngFactor: number, oldPercent: number): void {
   setFlagsFromString(`--semi-space-growth-factor=${youngFactor}`);
   setFlagsFromString(`--heap-growing-percent=${oldPercent}`);
 }

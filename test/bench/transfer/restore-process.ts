@@ -1,4 +1,4 @@
-// Saves or restores a checkpoint as the editor does, without the command line's tuning of V8. Prints its figures as JSON.
+// Saves or restores a checkpoint as the editor does. Prints its figures as JSON.
 // Arguments: save or restore, the folder of checkpoints, the system, its URL, and the database.
 import { child, root } from "../../../src/core/address";
 import { applyRestore } from "../../../src/observer/checkpoints/apply-restore";
