@@ -1,6 +1,7 @@
 // The tools that a client lists. Some clients send the whole list in every conversation, so each word here has a price.
 import type * as v from "valibot";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
+import { SYSTEM_TITLES } from "../systems/index";
 
 export type ToolName = Exclude<OperationName, "profiles" | "decode" | "describe">;
 
@@ -15,14 +16,14 @@ export interface ToolDefinition {
 
 /** What the server is for. Other clients show a model only this and the names of the tools, until it asks for more. */
 export const INSTRUCTIONS =
-  "Read-only access to the user's Kafka, Redis, HDFS, MongoDB, RabbitMQ, Cassandra, ZooKeeper and Memcached: " +
+  `Read-only access to the user's ${SYSTEM_TITLES}: ` +
   "topics, keys, files, documents, consumer lag, job queues, locks and cluster health. Start with list. " +
   "To see what a program writes, and its likely bugs: call mark, run the program, then call changes.";
 
 const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   list:
-    "Start here. Without address: the connections to Kafka, Redis, HDFS, MongoDB, RabbitMQ, Cassandra, ZooKeeper " +
-    "and Memcached. With one (cluster://profile/connection/…): its topics, keys, files or records. filter: text or glob.",
+    `Start here. Without address: the connections to ${SYSTEM_TITLES}. ` +
+    "With one (cluster://profile/connection/…): its topics, keys, files or records. filter: text or glob.",
   read: "The decoded value of a key, record or document, or the rows of a data file, with facts such as size and TTL.",
   search:
     "Finds records, keys, files and documents by content, below an address or in a whole cluster://profile. " +

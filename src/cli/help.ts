@@ -1,3 +1,4 @@
+import { SYSTEM_TITLES } from "../systems/index";
 import { COMMANDS, type CommandName } from "./commands";
 
 const ADDRESSES = {
@@ -18,7 +19,7 @@ function describeProgram(): readonly string[] {
   const commands = Object.entries(COMMANDS);
   return [
     "Usage: cluster-observer COMMAND ADDRESS [FLAGS]",
-    "Reads HDFS, Redis, Kafka, ZooKeeper, RabbitMQ, Memcached, MongoDB and Cassandra. Only import writes.",
+    `Reads ${SYSTEM_TITLES}. Only import writes.`,
     formatColumns(
       "Commands",
       commands.map(([name, { summary }]) => [name, summary]),

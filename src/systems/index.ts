@@ -11,6 +11,12 @@ import { zookeeper } from "./zookeeper/system";
 /** Every system that Cluster Observer knows, in the order of the sidebar. */
 export const systems: readonly System[] = [hdfs, redis, kafka, rabbitmq, memcached, mongodb, cassandra, zookeeper];
 
+/** The titles of all systems, for an English sentence: "HDFS, Redis and Kafka". */
+export const SYSTEM_TITLES = `${systems
+  .slice(0, -1)
+  .map(({ title }) => title)
+  .join(", ")} and ${systems.at(-1)?.title}`;
+
 export function findSystem(id: string): System | undefined {
   return systems.find((system) => system.id === id);
 }

@@ -3,20 +3,8 @@ import type { FoundConnection } from "../../core/contract/found-connection";
 import type { Value, Values } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import { type Parsers, skipped } from "./context";
+import { KNOWN, type SystemId } from "./known-systems";
 import { isReference } from "./references";
-
-/** The ports that applications use by default. */
-export const PORTS = {
-  redis: "6379",
-  kafka: "9092",
-  mongodb: "27017",
-  rabbitmq: "5672",
-  cassandra: "9042",
-  zookeeper: "2181",
-  memcached: "11211",
-  hdfs: "9870",
-} as const;
-export type SystemId = keyof typeof PORTS;
 
 export interface Details {
   readonly values?: Readonly<Record<string, Value | undefined>>;
@@ -91,9 +79,8 @@ export function fromSentinels(
 }
 
 function addressField(system: SystemId, address: string): Values {
-  if (system === "kafka") return { brokers: [address] };
-  if (system === "cassandra" || system === "zookeeper") return { servers: [address] };
-  return system === "memcached" ? { server: address } : { url: address };
+  const { field } = KNOWN[system];
+  return { [field]: field === "servers" || field === "brokers" ? [address] : address };
 }
 
 /** Makes a path absolute, unless it starts at the home folder, a drive or a variable. */

@@ -1,21 +1,11 @@
 import { dirname } from "node:path";
-import { PORTS, type SystemId } from "./build-connection";
 import type { ImportContext, Properties } from "./context";
 import { fromGroup, type Group } from "./env-group";
 import { loadVariables } from "./env-variables";
+import { findKnown, hasWebInterface, KNOWN, type SystemId } from "./known-systems";
 import { SPRING_CLIENTS } from "./spring/clients";
 import { SpringConfig } from "./spring/config";
 
-const HINTS: readonly (readonly [SystemId, name: RegExp, scheme: RegExp])[] = [
-  ["zookeeper", /(^|_)(ZOOKEEPER|ZK)_/, /^(zk|zookeeper):/],
-  ["redis", /(^|_)(REDIS|VALKEY)_/, /^(redis|valkey)s?([+-]sentinel)?:/],
-  ["kafka", /(^|_)(KAFKA_|BOOTSTRAP_SERVER)/, /^kafka(\+ssl)?:/],
-  ["mongodb", /(^|_)MONGO(DB)?_/, /^mongodb(\+srv)?:/],
-  ["rabbitmq", /(^|_)(RABBIT(_?MQ)?|AMQP)_/, /^amqps?:/],
-  ["cassandra", /(^|_)(CASSANDRA|SCYLLA)_/, /^cassandra:/],
-  ["memcached", /(^|_)MEMCACHED?_/, /^memcached?:/],
-  ["hdfs", /(^|_)((WEB_?)?HDFS|HTTPFS|NAME_?NODE)_/, /^(s?webhdfs:|hdfs:\/\/[^/]|https?:.*\/webhdfs\/v1\b)/],
-];
 const ADDRESS =
   /(?<=^|_)(UR[LI]|DSN|CONNECTION_STRING|CONNECT|ADDR(ESS)?|HOST(S|NAME)?|(BOOTSTRAP_)?SERVERS?|BROKER(S|_LIST|_URL)?|NODES|CONTACT_POINTS|ENDPOINTS?|BOOTSTRAP|QUORUM)$/;
 const OTHER_SERVICE =
@@ -23,11 +13,6 @@ const OTHER_SERVICE =
 
 /** A list of `host:port`, which a mapping of ports or an image with its tag is not. */
 const HOSTS = /^(?:(?!\d+:|0\.0\.0\.0:)[\w.-]+:\d{4,5},? *)+$/;
-/** The default ports of web interfaces, by the system that they belong to. */
-const WEB_PORTS: readonly (readonly [SystemId, RegExp])[] = [
-  ["hdfs", /^https?:\/\/[^/]+:(9870|9871|50070|50470)(\/|$)/],
-  ["rabbitmq", /^https?:\/\/[^/]+:1567[12](\/|$)/],
-];
 
 /**
  * Recognizes URLs by their scheme, groups such as `CACHE_REDIS_HOST` and `CACHE_REDIS_PORT` by their names, and other
@@ -56,22 +41,22 @@ const detectSystem = (name: string, value: string): SystemId | undefined =>
     : (detectByScheme(value) ?? detectByName(name, value) ?? detectByPort(name, value));
 
 const detectByScheme = (value: string): SystemId | undefined =>
-  value.includes("://") ? HINTS.find(([, , scheme]) => scheme.test(value))?.[0] : undefined;
+  value.includes("://") ? findKnown(({ scheme }) => scheme.test(value)) : undefined;
 
 function detectByName(name: string, value: string): SystemId | undefined {
   const isAddress = ADDRESS.test(name);
   // A name that ends with its system, such as `WEBHDFS` or `USE_REDIS`, says nothing about the kind of its value.
   if (!isAddress && !HOSTS.test(value) && !/^https?:\/\//.test(value)) return undefined;
   const words = isAddress ? name : `${name.split("_").at(-1)}_`;
-  const system = HINTS.find(([, pattern]) => pattern.test(words))?.[0];
-  const isOtherService = /^https?:/.test(value) && system !== "hdfs" && system !== "rabbitmq";
+  const system = findKnown(({ variable }) => variable.test(words));
+  const isOtherService = /^https?:/.test(value) && !(system && hasWebInterface(system));
   return isOtherService || /^(\d+|true|false)$/i.test(value) ? undefined : system;
 }
 
 function detectByPort(name: string, value: string): SystemId | undefined {
   if (/LISTEN|BIND|PROXY/.test(name)) return undefined;
-  if (!HOSTS.test(value)) return WEB_PORTS.find(([, pattern]) => pattern.test(value))?.[0];
-  return HINTS.find(([id]) => value.endsWith(`:${PORTS[id]}`))?.[0];
+  if (!HOSTS.test(value)) return findKnown(({ webUrl }) => webUrl?.test(value));
+  return findKnown(({ port }) => value.endsWith(`:${port}`));
 }
 
 function groupVariables(system: SystemId, name: string, variables: Properties): Group {
@@ -79,7 +64,7 @@ function groupVariables(system: SystemId, name: string, variables: Properties): 
   // A port is too little evidence to give `SERVERS` the file's `PASSWORD`.
   const isCertain = detectByScheme(value) ?? detectByName(name, value);
   const prefix = isCertain && ADDRESS.test(name) ? name.replace(ADDRESS, "") : `${name}_`;
-  const namesSystem = HINTS.some(([id, pattern]) => id === system && pattern.test(prefix));
+  const namesSystem = KNOWN[system].variable.test(prefix);
   const isOption = (other: string) =>
     other.startsWith(prefix) &&
     !ADDRESS.test(other) &&

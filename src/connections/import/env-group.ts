@@ -1,7 +1,8 @@
 import type { FoundConnection } from "../../core/contract/found-connection";
-import { fromAddress, fromSentinels, isTrue, PORTS, type SystemId, withDetails, withPort } from "./build-connection";
+import { fromAddress, fromSentinels, isTrue, withDetails, withPort } from "./build-connection";
 import type { Parsers, Properties } from "./context";
 import { BOOTSTRAP, kafkaConnection } from "./kafka-properties";
+import { KNOWN, type SystemId } from "./known-systems";
 
 /** The variable with a server's address, and those that begin like it. */
 export interface Group {
@@ -73,7 +74,7 @@ export function fromGroup(parsers: Parsers, system: SystemId, group: Group): Fou
 
 function readServer(parsers: Parsers, reader: GroupReader, system: SystemId): FoundConnection {
   const options = { tls: reader.tls, database: reader.get(["DB", "DATABASE"]) };
-  const found = fromAddress(parsers, system, reader.address(PORTS[system]), options);
+  const found = fromAddress(parsers, system, reader.address(KNOWN[system].port), options);
   const authSource = system === "mongodb" ? reader.get(["AUTH_SOURCE"]) : undefined;
   const login = { values: { user: reader.get(USER), authSource }, secrets: { password: reader.get(PASSWORD) } };
   const managementPort = system === "rabbitmq" ? reader.get(["MANAGEMENT_PORT"]) : undefined;
@@ -103,7 +104,7 @@ function readKafka(parsers: Parsers, reader: GroupReader): FoundConnection {
   const { prefix, variables } = reader.group;
   const user = reader.get(USER);
   const given = {
-    [BOOTSTRAP]: reader.address(PORTS.kafka),
+    [BOOTSTRAP]: reader.address(KNOWN.kafka.port),
     // Left open without TLS, so that a hosted service can imply its own.
     "security.protocol": reader.tls ? (user ? "SASL_SSL" : "SSL") : undefined,
     "sasl.mechanism": reader.get(["MECHANISM"]),

@@ -1,7 +1,8 @@
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import { text } from "../../../core/text";
-import { buildConnection, PORTS, splitList } from "../build-connection";
+import { buildConnection, splitList } from "../build-connection";
 import { skipped } from "../context";
+import { KNOWN } from "../known-systems";
 import type { Service } from "./service";
 
 interface Listener {
@@ -60,14 +61,14 @@ function findListeners(service: Service): readonly Listener[] {
   const bound = setting(service, "LISTENERS") ?? service.flag("--kafka-addr");
   const host = setting(service, "ADVERTISED_HOST_NAME") ?? "localhost";
   const explicit = setting(service, "ADVERTISED_LISTENERS") ?? service.flag("--advertise-kafka-addr");
-  const advertised = explicit ?? bound ?? `${host}:${setting(service, "ADVERTISED_PORT") ?? PORTS.kafka}`;
+  const advertised = explicit ?? bound ?? `${host}:${setting(service, "ADVERTISED_PORT") ?? KNOWN.kafka.port}`;
   const ports = new Map(parseListeners(bound ?? explicit).map(({ name, port }) => [name, port]));
   const controllers = splitList(setting(service, "CONTROLLER_LISTENER_NAMES")?.toUpperCase() ?? "CONTROLLER");
   const rank = (listener: Listener) =>
     Number(needsMapping(listener)) + Number(!/^(localhost|127\.)/.test(listener.advertised));
   return parseListeners(advertised)
     .flatMap(({ name, host, port }) => {
-      const published = service.published(ports.get(name) ?? PORTS.kafka);
+      const published = service.published(ports.get(name) ?? KNOWN.kafka.port);
       if (!published || controllers.includes(name)) return [];
       return { name, published, advertised: `${host || service.hostname}:${port}` };
     })

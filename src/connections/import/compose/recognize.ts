@@ -1,7 +1,7 @@
 // Which system a Compose service runs.
 import { type Text, text } from "../../../core/text";
-import { PORTS } from "../build-connection";
 import { skipped } from "../context";
+import { KNOWN } from "../known-systems";
 
 interface Signs {
   /** whole names of images, so that kafka-ui, mongo-express and redis_exporter do not match */
@@ -16,13 +16,13 @@ interface Signs {
 const SIGNS = {
   redis: {
     image: /^((redis|valkey)(-stack|-stack-server|-cluster|-bundle)?|keydb|dragonfly)$/,
-    ports: [PORTS.redis],
+    ports: [KNOWN.redis.port],
     variable: /^(REDIS_ARGS|(REDIS|VALKEY)_EXTRA_FLAGS)$/,
     program: /^(redis|valkey|keydb)-server$/,
   },
   kafka: {
     image: /^(kafka(-native)?|cp-(enterprise-)?kafka|cp-server|confluent-local|redpanda)$/,
-    ports: [PORTS.kafka],
+    ports: [KNOWN.kafka.port],
     variable: /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|ADVERTISED_HOST_NAME|PROCESS_ROLES)$/,
   },
   registry: { image: /^(cp-)?schema-registry$/, variable: /^SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS$/ },
@@ -32,23 +32,23 @@ const SIGNS = {
   },
   mongodb: {
     image: /^(mongo|mongodb(-(community|enterprise)-server|-atlas-local)?|percona-server-mongodb)$/,
-    ports: [PORTS.mongodb],
+    ports: [KNOWN.mongodb.port],
     variable: /^MONGODB_REPLICA_SET_MODE$/,
     program: /^mongo[ds]$/,
   },
   rabbitmq: { image: /^rabbitmq$/, ports: ["15672"], variable: /^RABBITMQ_(ERLANG_COOKIE|NODENAME)$/ },
   cassandra: {
     image: /^(cassandra|scylla(db)?|dse-server)$/,
-    ports: [PORTS.cassandra],
+    ports: [KNOWN.cassandra.port],
     variable: /^CASSANDRA_(ENDPOINT_SNITCH|NUM_TOKENS)$/,
   },
   zookeeper: {
     image: /^(cp-)?zookeeper$/,
-    ports: [PORTS.zookeeper],
+    ports: [KNOWN.zookeeper.port],
     variable: /^(ZOOKEEPER_TICK_TIME|ZOO_(MY|SERVER)_ID)$/,
   },
-  memcached: { image: /^memcached$/, ports: [PORTS.memcached], program: /^memcached$/ },
-  hadoop: { image: /^(hadoop|hdfs)(-namenode|-datanode)?$/, ports: [PORTS.hdfs, "50070", "9864", "50075"] },
+  memcached: { image: /^memcached$/, ports: [KNOWN.memcached.port], program: /^memcached$/ },
+  hadoop: { image: /^(hadoop|hdfs)(-namenode|-datanode)?$/, ports: [KNOWN.hdfs.port, "50070", "9864", "50075"] },
 } satisfies Record<string, Signs>;
 
 export type Kind = keyof typeof SIGNS;

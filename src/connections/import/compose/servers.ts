@@ -1,7 +1,8 @@
 // How the usual images of each system are configured.
 import type { FoundConnection } from "../../../core/contract/found-connection";
 import { text } from "../../../core/text";
-import { buildConnection, type Details, PORTS } from "../build-connection";
+import { buildConnection, type Details } from "../build-connection";
+import { KNOWN } from "../known-systems";
 import { kafkaCluster } from "./kafka";
 import type { Kind } from "./recognize";
 import { requirePublished, type Service } from "./service";
@@ -21,7 +22,7 @@ const redis: Reader = (service) => {
   const { flag, variable, command } = service;
   const tlsPort = flag("--tls-port");
   const secure = tlsPort && service.published(tlsPort);
-  const port = flag("--port") ?? variable("REDIS_PORT_NUMBER", "VALKEY_PORT_NUMBER") ?? PORTS.redis;
+  const port = flag("--port") ?? variable("REDIS_PORT_NUMBER", "VALKEY_PORT_NUMBER") ?? KNOWN.redis.port;
   const url = secure ? `rediss://${secure}` : `redis://${requirePublished(service, port)}`;
   const password = flag("--requirepass");
   const login = password ? { secrets: { password } } : passwordIn(service, "REDIS_PASSWORD", "VALKEY_PASSWORD");
@@ -33,7 +34,7 @@ const redis: Reader = (service) => {
 
 const mongodb: Reader = (service) => {
   const { flag, variable } = service;
-  const address = requirePublished(service, flag("--port") ?? variable("MONGODB_PORT_NUMBER") ?? PORTS.mongodb);
+  const address = requirePublished(service, flag("--port") ?? variable("MONGODB_PORT_NUMBER") ?? KNOWN.mongodb.port);
   // The members of a replica set announce names that only containers resolve.
   const isMember = flag("--replSet") || variable("MONGODB_REPLICA_SET_MODE") || service.image.endsWith("atlas-local");
   const url = `mongodb://${address}${isMember ? "/?directConnection=true" : ""}`;
@@ -50,10 +51,10 @@ const mongodb: Reader = (service) => {
 };
 
 const rabbitmq: Reader = (service) => {
-  const amqp = service.published(PORTS.rabbitmq);
+  const amqp = service.published(KNOWN.rabbitmq.port);
   const values = {
     url: `http://${requirePublished(service, "15672")}`,
-    amqp: amqp?.endsWith(`:${PORTS.rabbitmq}`) ? undefined : amqp,
+    amqp: amqp?.endsWith(`:${KNOWN.rabbitmq.port}`) ? undefined : amqp,
     user: service.variable("RABBITMQ_DEFAULT_USER", "RABBITMQ_USERNAME"),
   };
   return [
@@ -63,18 +64,18 @@ const rabbitmq: Reader = (service) => {
 
 const cassandra: Reader = (service) => {
   const { variable } = service;
-  const servers = [requirePublished(service, variable("CASSANDRA_CQL_PORT_NUMBER") ?? PORTS.cassandra)];
+  const servers = [requirePublished(service, variable("CASSANDRA_CQL_PORT_NUMBER") ?? KNOWN.cassandra.port)];
   const user = variable("CASSANDRA_USER") ?? (variable("CASSANDRA_PASSWORD") && "cassandra");
   return [buildConnection("cassandra", { values: { servers, user }, ...passwordIn(service, "CASSANDRA_PASSWORD") })];
 };
 
 const zookeeper: Reader = (service) => {
-  const port = service.variable("ZOOKEEPER_CLIENT_PORT", "ZOO_PORT_NUMBER", "ZOO_PORT") ?? PORTS.zookeeper;
+  const port = service.variable("ZOOKEEPER_CLIENT_PORT", "ZOO_PORT_NUMBER", "ZOO_PORT") ?? KNOWN.zookeeper.port;
   return [buildConnection("zookeeper", { values: { servers: [requirePublished(service, port)] } })];
 };
 
 const memcached: Reader = (service) => {
-  const server = requirePublished(service, service.flag("-p") ?? service.flag("--port") ?? PORTS.memcached);
+  const server = requirePublished(service, service.flag("-p") ?? service.flag("--port") ?? KNOWN.memcached.port);
   const user = service.variable("MEMCACHED_USERNAME");
   return [buildConnection("memcached", { values: { server, user }, ...passwordIn(service, "MEMCACHED_PASSWORD") })];
 };
@@ -83,7 +84,8 @@ const memcached: Reader = (service) => {
 const hadoop: Reader = (service, all) => {
   const isNameNode = service.image.endsWith("namenode") || service.command.includes("namenode");
   const address =
-    service.published("50070") ?? (isNameNode ? requirePublished(service, PORTS.hdfs) : service.published(PORTS.hdfs));
+    service.published("50070") ??
+    (isNameNode ? requirePublished(service, KNOWN.hdfs.port) : service.published(KNOWN.hdfs.port));
   if (!address) return [];
   const dataNodes = all
     .filter(({ kind }) => kind === "hadoop")

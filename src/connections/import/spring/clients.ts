@@ -1,6 +1,7 @@
 import type { FoundConnection } from "../../../core/contract/found-connection";
-import { fromAddress, fromSentinels, isTrue, PORTS, splitList, withDetails, withPort } from "../build-connection";
+import { fromAddress, fromSentinels, isTrue, splitList, withDetails, withPort } from "../build-connection";
 import type { Parsers } from "../context";
+import { KNOWN } from "../known-systems";
 import type { SpringConfig } from "./config";
 import { springKafka } from "./kafka";
 import { sslBundle } from "./ssl-bundle";
@@ -42,7 +43,7 @@ const client =
 
 const redis = client(["spring.data.redis", "spring.redis"], ({ get, server, tls }, parsers) => {
   const sentinels = get("sentinel.nodes");
-  const address = sentinels ?? get("cluster.nodes") ?? get("url") ?? server(PORTS.redis);
+  const address = sentinels ?? get("cluster.nodes") ?? get("url") ?? server(KNOWN.redis.port);
   if (!address) return undefined;
   const options = { tls, database: get("database") };
   if (!sentinels) return fromAddress(parsers, "redis", address, options);
@@ -55,7 +56,7 @@ const redis = client(["spring.data.redis", "spring.redis"], ({ get, server, tls 
 const mongodb = client(["spring.mongodb", "spring.data.mongodb"], ({ get, server, tls }, parsers) => {
   const uri = get("uri");
   if (uri) return fromAddress(parsers, "mongodb", uri, { tls });
-  const first = server(PORTS.mongodb);
+  const first = server(KNOWN.mongodb.port);
   if (!first) return undefined;
   const protocol = get("protocol") ?? "mongodb";
   const hosts = protocol === "mongodb" ? [first, ...splitList(get("additional-hosts"))].join() : get("host");
@@ -66,7 +67,7 @@ const mongodb = client(["spring.mongodb", "spring.data.mongodb"], ({ get, server
 });
 
 const rabbitmq = client(["spring.rabbitmq"], ({ config, get, server, tls }, parsers) => {
-  const address = splitList(get("addresses"))[0] ?? server(tls ? "5671" : PORTS.rabbitmq);
+  const address = splitList(get("addresses"))[0] ?? server(tls ? "5671" : KNOWN.rabbitmq.port);
   if (!address) return undefined;
   const found = fromAddress(parsers, "rabbitmq", address, { tls });
   if (!tls) return found;
@@ -78,7 +79,7 @@ const rabbitmq = client(["spring.rabbitmq"], ({ config, get, server, tls }, pars
 });
 
 const cassandra = client(["spring.cassandra", "spring.data.cassandra"], ({ server, tls }, parsers) => {
-  const address = server(PORTS.cassandra, "contact-points");
+  const address = server(KNOWN.cassandra.port, "contact-points");
   return address ? fromAddress(parsers, "cassandra", address, { tls }) : undefined;
 });
 
