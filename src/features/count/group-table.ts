@@ -22,6 +22,10 @@ const GROWTH = 16;
 const HANDLE_BITS = 29;
 const HANDLE_MASK = 2 ** HANDLE_BITS - 1;
 const MAX_LOAD = 0.75;
+/** The entries between two yields of `visit`. A visitor may format each of them. */
+const VISITED_BYTES = 16 * 1024;
+
+type Visitor = (handle: GroupHandle, count: number) => void;
 
 export interface Chunk {
   readonly bytes: Buffer;
@@ -148,13 +152,22 @@ export class GroupTable {
     return at + (this.chunk(handle).bytes[at - 1] as number);
   }
 
-  /** Visits the entries in the order in which they were added, and yields after each chunk. */
-  *visit(visitor: (handle: GroupHandle, count: number) => void): Generator<void> {
-    for (const [index, { bytes, view, end }] of this.chunks.entries()) {
-      for (let at = 1; at < end; at += KEY + (bytes[at + KEY - 1] as number) + this.extraBytes)
-        visitor(index * CHUNK_BYTES + at, view.getUint32(at, true));
-      yield;
-    }
+  /** Visits the entries in the order in which they were added, and yields after every few. */
+  *visit(visitor: Visitor): Generator<void> {
+    for (const [index, { end }] of this.chunks.entries())
+      for (let at = 1; at < end; ) {
+        at = this.visitRange(index, at, Math.min(end, at + VISITED_BYTES), visitor);
+        yield;
+      }
+  }
+
+  /** Visits the entries of a chunk that begin in a range. Returns the offset of the next one. */
+  private visitRange(index: number, from: number, to: number, visitor: Visitor): number {
+    const { bytes, view } = this.chunks[index] as Chunk;
+    let at = from;
+    for (; at < to; at += KEY + (bytes[at + KEY - 1] as number) + this.extraBytes)
+      visitor(index * CHUNK_BYTES + at, view.getUint32(at, true));
+    return at;
   }
 
   private hasKey(handle: GroupHandle, head: number, source: DataView, start: number, length: number): boolean {

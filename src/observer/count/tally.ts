@@ -1,4 +1,4 @@
-import { inSlices } from "../../core/deadline";
+import { inSlices, TimeSlice } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
 import { NULL_SLOT, readCell, type TextRanges, type Vector } from "../../decoders/column-scan";
 import { MAX_RANGES } from "../../features/count/group-table";
@@ -9,6 +9,8 @@ import { type MeasuredColumn, Sums } from "./sums";
 
 /** Rows that are counted between two checks of the limits. */
 const STEP_ROWS = 8_192;
+/** Rows that go straight to the groups between two yields. */
+const TEXT_ROWS = 1_024;
 /** What is held back at most, apart from one step. Within `MAX_ROWS`, the sums stay exact. */
 const MAX_CODES = 65_536;
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -53,9 +55,12 @@ export class Tally {
     const rows = batch.gaps.length > 0 || batch.isIntact ? this.keepReadable(batch, all) : all;
     const only = this.by.length === 1 ? getVector(batch, this.by[0] as number) : undefined;
     const text = only?.values.text;
+    const slice = new TimeSlice();
     for (let from = 0; from < rows.length; from += STEP_ROWS) {
+      if (slice.isOver) await slice.next(signal);
       const step = rows.subarray(from, from + STEP_ROWS);
-      if (this.isNearlyUnique && this.rows === 0 && text && !this.sums) this.addTexts(only, text, step);
+      if (this.isNearlyUnique && this.rows === 0 && text && !this.sums)
+        await inSlices(this.addTexts(only, text, step), signal);
       else this.addStep(batch, step);
       // Hardly a repeat within one step means more values than are held back.
       const isEvidentlyUnique = text && this.rows >= STEP_ROWS / 2 && this.found.length > 0.98 * this.rows;
@@ -109,8 +114,15 @@ export class Tally {
     return kept;
   }
 
-  /** Passes the bytes of each row straight to the groups. */
-  private addTexts(vector: Vector, { bytes, starts, ends, irregular }: TextRanges, rows: Int32Array): void {
+  /** Passes the bytes of each row straight to the groups. It yields often, since their tables all grow at about one time. */
+  private *addTexts(vector: Vector, text: TextRanges, rows: Int32Array): Generator<void> {
+    for (let from = 0; from < rows.length; from += TEXT_ROWS) {
+      this.addRanges(vector, text, rows.subarray(from, from + TEXT_ROWS));
+      yield;
+    }
+  }
+
+  private addRanges(vector: Vector, { bytes, starts, ends, irregular }: TextRanges, rows: Int32Array): void {
     const { slots } = vector;
     const { groups, rangeStarts, rangeLengths } = this;
     let held = 0;

@@ -7,7 +7,9 @@
 //    do, and by-column.test.ts compares both ways on random tables.
 // 3. The other columns are read for the result only, in one pass in file order.
 import type { Gap } from "../../core/contract/coverage";
+import { inSlices, TimeSlice } from "../../core/deadline";
 import type { Decoded } from "../../core/decoded";
+import { sortInSteps } from "../../core/sort-in-steps";
 import type { Text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
@@ -127,16 +129,21 @@ async function* findSorted<Cell>(
   for await (const batch of readBatches(table, buildRequest({ ...filter, paths }), signal)) {
     const selection = await selectRows(filter, batch, signal);
     matched += selection.rows.length;
-    sorter.add(batch, selection.rows);
+    await inSlices(sorter.add(batch, selection.rows), signal);
     const step = describeStep(table, batch, selection);
     if (!batch.last) {
       yield step;
       continue;
     }
-    sorter.settle();
+    await inSlices(sorter.settle(), signal);
     const gaps = [...batch.gaps];
     const found = await completeRows(table, top, formatRow, (more) => gaps.push(...more), signal);
-    const rows = found.map(({ index, cells = "[]" }) => ({ index, cells: JSON.parse(cells) as Cell[] }));
+    const rows: FoundRow<Cell>[] = [];
+    const slice = new TimeSlice();
+    for (const { index, cells = "[]" } of found) {
+      rows.push({ index, cells: JSON.parse(cells) as Cell[] });
+      if (slice.isOver) await slice.next(signal);
+    }
     yield { ...step, rows, gaps, matched, last: found.at(-1) };
   }
 }
@@ -149,18 +156,25 @@ async function completeRows(
   report: (gaps: readonly Gap[]) => void,
   signal: AbortSignal,
 ): Promise<readonly TopRow[]> {
+  const rows = await inSlices(top.trim(), signal);
+  const unread = rows.filter(({ cells }) => cells === undefined);
+  if (unread.length === 0) return rows;
   const complete = new TopRows(top.descending, top.limits);
-  const lacking: TopRow[] = [];
-  for (const row of top.rows()) {
+  for (const row of rows) {
     const { cells } = row;
-    if (cells === undefined) lacking.push(row);
-    else complete.add(row, () => cells);
+    if (cells !== undefined) complete.add(row, () => cells);
   }
-  const indexes = lacking.sort((one, other) => one.index - other.index).map(({ index }) => index);
+  const lacking = await inSlices(
+    sortInSteps(unread, (one, other) => one.index - other.index),
+    signal,
+  );
+  const indexes = lacking.map(({ index }) => index);
   let at = 0;
-  for await (const row of pickRows(table, indexes, report, signal))
+  for await (const row of pickRows(table, indexes, report, signal)) {
     complete.add(lacking[at++] as TopRow, () => formatRow(row));
-  return complete.rows();
+    if (complete.isFull) await inSlices(complete.trim(), signal);
+  }
+  return inSlices(complete.trim(), signal);
 }
 
 function describeStep(table: Table, batch: TableBatch, { looked, undecided }: Selection): RowsStep<never> {

@@ -53,6 +53,8 @@ export async function* readBatches(
       []) {
       const { count, vectors, searched, gaps } = batch;
       const isIntact = batch.isIntact ?? (gaps.length > 0 && isJson(table) ? () => true : undefined);
+      // Decoding a page may have taken the whole slice.
+      if (slice.isOver) await slice.next(signal);
       yield { first, columns, count, vectors, searched, gaps, row: batch.row?.bind(batch), isIntact };
       first += count;
       pages = 1;

@@ -1,3 +1,4 @@
+import { mergeInSteps, sortInSteps } from "../../core/sort-in-steps";
 import { compareKeys, type SortKey } from "./sort-key";
 
 export interface RowOrder {
@@ -26,7 +27,9 @@ const entrySize = ({ key, cells = "" }: TopRow): number => key.exact.length + ce
 
 /** The first rows of a sort order, from one pass over a table. */
 export class TopRows {
-  private readonly entries: TopRow[] = [];
+  /** what the last `trim` has kept, in order, and the rows that were added since */
+  private kept: TopRow[] = [];
+  private added: TopRow[] = [];
   private characters = 0;
   /** No later row is kept, even if there is room again, so the result never has holes. */
   firstDropped: Ranked | undefined;
@@ -38,6 +41,12 @@ export class TopRows {
     readonly after?: Ranked,
   ) {}
 
+  /** Whether `trim` must be called before more rows are added. */
+  get isFull(): boolean {
+    const { kept, added, limits } = this;
+    return kept.length + added.length >= 2 * limits.rows || this.characters >= 2 * limits.characters;
+  }
+
   isTooLate(row: Ranked): boolean {
     return this.firstDropped !== undefined && this.compare(row, this.firstDropped) > 0;
   }
@@ -48,23 +57,25 @@ export class TopRows {
     // A copy, for the same reason as the cells. V8 shares only strings of 13 characters or more.
     const exact: string = key.exact.length < 13 ? key.exact : JSON.parse(JSON.stringify(key.exact));
     const entry = { key: { rank: key.rank, rough: key.rough, exact }, index, cells: readCells?.() };
-    this.entries.push(entry);
+    this.added.push(entry);
     this.characters += entrySize(entry);
-    if (this.entries.length >= 2 * this.limits.rows || this.characters >= 2 * this.limits.characters) this.trim();
   }
 
-  rows(): readonly TopRow[] {
-    this.trim();
-    return this.entries;
+  /** Drops the rows beyond the limits, and returns the others in order. */
+  *trim(): Generator<void, readonly TopRow[]> {
+    const compare = (one: Ranked, other: Ranked) => this.compare(one, other);
+    this.kept = yield* mergeInSteps(this.kept, yield* sortInSteps(this.added, compare), compare);
+    this.added = [];
+    this.dropExcess();
+    return this.kept;
   }
 
-  private trim(): void {
-    this.entries.sort((one, other) => this.compare(one, other));
+  private dropExcess(): void {
     this.characters = 0;
-    for (const [at, entry] of this.entries.entries()) {
+    for (const [at, entry] of this.kept.entries()) {
       if (at >= this.limits.rows || (at > 0 && this.characters + entrySize(entry) > this.limits.characters)) {
         this.firstDropped = { key: entry.key, index: entry.index };
-        this.entries.length = at;
+        this.kept.length = at;
         return;
       }
       this.characters += entrySize(entry);

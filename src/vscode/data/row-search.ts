@@ -1,3 +1,4 @@
+import { TimeSlice } from "../../core/deadline";
 import { plural, type Text, text } from "../../core/text";
 import type { Table } from "../../decoders/table";
 import { joinHints } from "../../features/search/remarks";
@@ -17,6 +18,8 @@ export type SearchProgress = Pick<
 /** Rows after which a search pauses until the user continues it. */
 const FOUND_AT_ONCE = 200;
 const SORTED_AT_ONCE = 10_000;
+/** Max rows of one report. VS Code serializes a message at once, in the thread that all extensions share. */
+const REPORTED_AT_ONCE = 1_000;
 /** Min time between two reports that have no rows. */
 const PROGRESS_MS = 50;
 
@@ -82,7 +85,14 @@ export class RowSearch {
         this.gaps.addSearched(step.gaps, step.isConsumed);
         if (state === "searching" && rows.length === 0 && performance.now() - told < PROGRESS_MS) continue;
         told = performance.now();
-        tell({ rows, searched, state, total, ...(matched !== undefined && { matched }), ...position });
+        const progress = { searched, total, ...(matched !== undefined && { matched }) };
+        // Only a sort finds more rows than one report has.
+        let sent = 0;
+        for (; rows.length - sent > REPORTED_AT_ONCE; sent += REPORTED_AT_ONCE) {
+          tell({ ...progress, rows: rows.slice(sent, sent + REPORTED_AT_ONCE), state: "searching", kept: kept + sent });
+          await new TimeSlice().next(signal);
+        }
+        tell({ ...progress, rows: rows.slice(sent), state, ...(sort && { kept: kept + sent }) });
       }
     } catch (error) {
       if (signal.aborted) return;

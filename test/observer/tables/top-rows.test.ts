@@ -15,8 +15,17 @@ function order(values: readonly (Decoded | undefined)[], options: Options = {}):
   const { format = "parquet", type = "any", descending = false, limits = { rows: 1_000, characters: 1e6 } } = options;
   const sortKey = sortKeys({ format: [format], columns: [{ name: "a", type }] }, 0);
   const top = new TopRows(descending, limits);
-  for (const [index, value] of values.entries()) top.add({ key: sortKey(value), index }, () => `["${value}"]`);
-  return top.rows().map(({ index }) => index);
+  for (const [index, value] of values.entries()) {
+    top.add({ key: sortKey(value), index }, () => `["${value}"]`);
+    if (top.isFull) finish(top.trim());
+  }
+  return finish(top.trim()).map(({ index }) => index);
+}
+
+function finish<T>(work: Generator<void, T>): T {
+  let step = work.next();
+  while (!step.done) step = work.next();
+  return step.value;
 }
 
 describe("the sort order of a table", () => {

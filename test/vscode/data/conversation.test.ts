@@ -154,14 +154,20 @@ describe("the conversation with a Data view", () => {
 
   it("continues a sort after the rows that the view has, also among equal values", async () => {
     const lines = Array.from({ length: 10_050 }, (_, n) => `{"a":${n % 2}}\n`).join("");
-    const { ask } = start(() => openJsonLines(bytesSource(Buffer.from(lines)), signal));
+    const { ask, said } = start(() => openJsonLines(bytesSource(Buffer.from(lines)), signal));
+    let shown: readonly number[] = [];
     const sortFrom = async (from: number) => {
       const sort = { column: 0, descending: true };
       const found = await ask({ type: "search", text: "", from, sort }, (answer) => isFound(answer, "done"));
-      return found.type === "found" && [found.kept, found.rows.length, found.rows[0]?.index, found.matched];
+      for (const { kept, rows } of said.splice(0).filter((message) => message.type === "found")) {
+        assert.ok(rows.length <= 1_000, "A large message stalls the extension host.");
+        shown = [...shown.slice(0, kept), ...rows.map(({ index }) => index)];
+      }
+      return found.type === "found" && [shown, found.matched];
     };
-    assert.deepEqual(await sortFrom(0), [0, 10_000, 1, 10_050]);
-    assert.deepEqual(await sortFrom(10_000), [10_000, 50, 9_950, 10_050]);
+    const order = [1, 0].flatMap((first) => Array.from({ length: 5_025 }, (_, at) => first + 2 * at));
+    assert.deepEqual(await sortFrom(0), [order.slice(0, 10_000), 10_050]);
+    assert.deepEqual(await sortFrom(10_000), [order, 10_050]);
   });
 
   it("copies a value as it is", async () => {

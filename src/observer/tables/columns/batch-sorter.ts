@@ -9,6 +9,8 @@ import { compareBytes, mayBePadded } from "./text-bytes";
 
 /** Max batches that wait for later ones. */
 const MAX_WAITING = 8;
+/** Rows that are passed to `TopRows` between two yields. */
+const STEP_ROWS = 256;
 const DIGIT_9 = 0x39;
 
 interface Page {
@@ -60,7 +62,7 @@ export class BatchSorter {
   }
 
   /** @param rows positions in the batch */
-  add(batch: TableBatch, rows: Int32Array): void {
+  *add(batch: TableBatch, rows: Int32Array): Generator<void> {
     if (rows.length === 0) return;
     const { values, slots } = getVector(batch, this.column);
     if (values !== this.page?.values) {
@@ -74,26 +76,38 @@ export class BatchSorter {
       this.page = { values, doubles: estimates?.doubles, rejected: new Uint8Array(values.count) };
     }
     const { page, waiting } = this;
-    if (page.doubles) this.tighten(page.doubles, slots, rows);
+    for (let end = rows.length; page.doubles && end > 0; ) {
+      end = this.tighten(page.doubles, slots, rows, end);
+      yield;
+    }
     waiting.push({ batch, rows, page });
     // The cutoff lags behind by up to the length of `best`.
     let kept = 0;
     for (let later = 0; page.doubles && later < this.best.length && kept < Math.min(waiting.length, MAX_WAITING); )
       later += waiting.at(-++kept)?.rows.length ?? 0;
-    this.settle(kept);
+    yield* this.settle(kept);
   }
 
   /** Passes on all but the last `kept` batches. */
-  settle(kept = 0): void {
-    for (const one of this.waiting.splice(0, Math.max(0, this.waiting.length - kept))) this.offer(one);
+  *settle(kept = 0): Generator<void> {
+    for (const one of this.waiting.splice(0, Math.max(0, this.waiting.length - kept)))
+      for (let from = 0; from < one.rows.length; ) {
+        from = this.offer(one, from);
+        if (this.top.isFull) yield* this.top.trim();
+        yield;
+      }
   }
 
-  /** Goes backwards, so that a batch in the opposite order reaches its final cutoff at once. */
-  private tighten(doubles: Float64Array, slots: Int32Array | undefined, rows: Int32Array): void {
+  /**
+   * Goes backwards from `end`, so that a batch in the opposite order reaches its final cutoff at once. Stops at a new
+   * cutoff, and returns the next `end`.
+   */
+  private tighten(doubles: Float64Array, slots: Int32Array | undefined, rows: Int32Array, end: number): number {
     const { best, sign } = this;
     const floor = this.findEdge(this.top.after, 1) ?? Number.NEGATIVE_INFINITY;
-    let { cutoff, bestCount } = this;
-    for (let index = rows.length - 1; index >= 0; index--) {
+    const { cutoff } = this;
+    let { bestCount } = this;
+    for (let index = end - 1; index >= 0; index--) {
       const at = rows[index] as number;
       const slot = slots ? (slots[at] as number) : at;
       if (slot === NULL_SLOT) continue;
@@ -101,11 +115,12 @@ export class BatchSorter {
       if (!(estimate < cutoff && estimate > floor)) continue;
       best[bestCount++] = estimate;
       if (bestCount < best.length) continue;
-      bestCount = best.length / 2;
-      cutoff = best.sort()[bestCount - 1] as number;
+      this.bestCount = best.length / 2;
+      this.cutoff = best.sort()[this.bestCount - 1] as number;
+      return index;
     }
-    this.cutoff = cutoff;
     this.bestCount = bestCount;
+    return 0;
   }
 
   /** The estimate beyond which a value is certainly after (1) or before (-1) a row. */
@@ -116,7 +131,8 @@ export class BatchSorter {
     return this.sign * rough + side * findMargin(this.kind, this.error, rough);
   }
 
-  private offer({ batch, rows, page }: Waiting): void {
+  /** Passes on some of the rows, from the index `from` on. Returns the index of the next one. */
+  private offer({ batch, rows, page }: Waiting, from: number): number {
     const { top, sign, cutoff } = this;
     const { doubles, rejected, values } = page;
     const vector = getVector(batch, this.column);
@@ -128,7 +144,7 @@ export class BatchSorter {
       this.findEdge(top.firstDropped, 1) ?? Number.POSITIVE_INFINITY,
     );
     const isFull = cutoff < Number.POSITIVE_INFINITY;
-    for (let index = 0; index < rows.length; index++) {
+    for (let index = from, offered = 0; index < rows.length; index++) {
       const at = rows[index] as number;
       const slot = slots ? (slots[at] as number) : at;
       if (slot === NULL_SLOT) {
@@ -141,7 +157,9 @@ export class BatchSorter {
       const row = { key: this.sortKey(readCell(vector, at)), index: batch.first + at };
       if (!top.isTooLate(row)) top.add(row, batch.row && this.bindCells(batch, at));
       else if (slot !== NULL_SLOT) rejected[slot] = 1;
+      if (++offered === STEP_ROWS || top.isFull) return index + 1;
     }
+    return rows.length;
   }
 
   private bindCells(batch: TableBatch, at: number): () => string {
