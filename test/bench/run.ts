@@ -33,6 +33,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   transfer: () => import("./transfer/transfer"),
   restore: () => import("./transfer/restore"),
   cli: () => import("./cli"),
+  stalls: () => import("./stalls/stalls"),
 };
 
 async function main(args: readonly string[]): Promise<void> {

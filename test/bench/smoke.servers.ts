@@ -27,6 +27,7 @@ describe("npm run bench", function () {
     "changes",
     "live",
     "restore",
+    "stalls",
   ];
   let result: Record<string, unknown>;
 

@@ -26,7 +26,7 @@ const FAMILIES: readonly Family[] = [
 const SMOKE_SCALE = 0.002;
 
 /** `hash.count` selects every cell whose name has both words. */
-const selects = (selector: string, name: string): boolean =>
+export const selects = (selector: string, name: string): boolean =>
   selector.split(".").every((word) => name.split(".").includes(word));
 
 function describeCell(name: string, { cpuRatio, sides }: CellFigures): string {
