@@ -1,7 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { readAs } from "../../core/advice";
 import { utf8 } from "../../core/bytes";
-import { gap } from "../../core/coverage";
+import type { Gap } from "../../core/contract/coverage";
+import { gap, mergeGaps } from "../../core/coverage";
+import { usesShortcuts } from "../../core/shortcuts";
 import { type Text, text } from "../../core/text";
 import { type ByteSource, type Column, rowPage, type Table, type TextOptions } from "../table";
 import { suggestCsv } from "../text-options";
@@ -10,6 +12,7 @@ import { type CsvLayout, detectLayout } from "./text/csv-layout";
 import { endOfRecord, splitRecord } from "./text/csv-records";
 import { CsvRemarks } from "./text/csv-remarks";
 import { isScannable, scanCsv } from "./text/csv-scan";
+import { confirmLayout } from "./text/csv-sibling";
 import { HIVE_DELIMITER, hiveValue } from "./text/hive-cells";
 import { openText } from "./text/text-file";
 import { createBlankTest, TextRows, withoutBreak } from "./text/text-rows";
@@ -26,12 +29,13 @@ export async function openCsv(
   name = "",
 ): Promise<Table> {
   const file = await openText(source, options, signal);
-  const layout = detectLayout(file, options, name);
-  let columns = buildColumns(layout, layout.types.length);
+  const layout = confirmLayout(file, options, name) ?? detectLayout(file, options, name);
+  let columns = buildColumns(layout, layout.maxWidth);
   const isBlank = createBlankTest(layout.marks.delimiter);
   const remarks = new CsvRemarks(layout, options);
+  const findEnd = endOfRecord(layout.marks);
   const records = new TextRows(file, layout.begin, {
-    findEnd: endOfRecord(layout.marks),
+    findEnd,
     isFiller: isBlank,
     toRow: (record, warn) => {
       const row = parseRow(withoutBreak(record, isBlank), layout, warn);
@@ -43,7 +47,15 @@ export async function openCsv(
   });
   // The header is the first record, so that it may have several lines, too.
   const skip = layout.detected.hasHeader ? 1 : 0;
-  const headerGaps = skip ? (await records.rows(0, 1, signal)).coverage.gaps : [];
+  const readHeader = async (): Promise<readonly Gap[]> => {
+    // A page would first find the ends of a whole block of records.
+    const end = findEnd(file.sample, layout.begin);
+    if (end < 0 || !usesShortcuts()) return (await records.rows(0, 1, signal)).coverage.gaps;
+    const { row, warnings } = records.parseRecord(file.sample.subarray(layout.begin, end));
+    remarks.checkRow(row, 0);
+    return mergeGaps(warnings.map((why) => gap(why)));
+  };
+  const headerGaps = skip ? await readHeader() : [];
   const titles = text(
     "The lines above the detected header are not shown. To confirm the header row, {0}.",
     readAs(suggestCsv(options, { header: `${layout.detected.headerLine}` })),
@@ -73,7 +85,8 @@ export async function openCsv(
 }
 
 /** The cells of a record as text, or as bytes if they are not valid text. */
-function parseRow(record: Buffer, { marks, types }: CsvLayout, warn: (why: Text) => void): Row {
+function parseRow(record: Buffer, layout: CsvLayout, warn: (why: Text) => void): Row {
+  const { marks } = layout;
   const isText = isUtf8(record);
   // In Latin-1, each character stands for one byte.
   const { cells, malformed, isOpen } = isText
@@ -82,20 +95,29 @@ function parseRow(record: Buffer, { marks, types }: CsvLayout, warn: (why: Text)
   if (malformed > 0 || isOpen) warn(BAD_QUOTES);
   const row = isText ? cells : cells.map((cell) => cell && textOrBytes(Buffer.from(cell, "latin1")));
   if (marks.delimiter !== HIVE_DELIMITER) return row;
-  return row.map((cell, at) => (typeof cell === "string" ? hiveValue(cell, types[at]) : cell));
+  return row.map((cell, at) => (typeof cell === "string" ? hiveValue(cell, layout.types[at]) : cell));
 }
 
 const textOrBytes = (bytes: Buffer): string | Uint8Array => utf8(bytes) ?? new Uint8Array(bytes);
 
 /** Names are made unique, because directories and records find cells by name. */
-function buildColumns({ names, types }: CsvLayout, length: number): readonly Column[] {
+function buildColumns(layout: CsvLayout, length: number): readonly Column[] {
+  const { names } = layout;
   const written = new Set(names);
   const taken = new Set<string>();
   return Array.from({ length }, (_, index) => {
     let name = names[index] || `${index + 1}`;
     while (taken.has(name) || (name !== names[index] && written.has(name))) name += ` (${index + 1})`;
     taken.add(name);
-    const type = types[index] ?? "text";
-    return { name, type, numeric: type === "number" };
+    // A directory seldom reads the types of its further files, and `confirmLayout` finds them only then.
+    return {
+      name,
+      get type() {
+        return layout.types[index] ?? "text";
+      },
+      get numeric() {
+        return layout.types[index] === "number";
+      },
+    };
   });
 }

@@ -7,7 +7,7 @@ import { countTitles, headerEvidence, isHeader, sharesNames } from "./csv-header
 import { detectMarks } from "./csv-marks";
 import { detectNumberFormat, type NumberFormat } from "./csv-numbers";
 import type { Marks } from "./csv-records";
-import { collectionType, HIVE_DELIMITER } from "./hive-cells";
+import { collectionType, HIVE_DELIMITER, isCollectionType } from "./hive-cells";
 import type { TextFile } from "./text-file";
 import { detectLineBreak } from "./text-rows";
 
@@ -17,6 +17,10 @@ export interface CsvLayout {
   readonly begin: number;
   readonly names: readonly string[];
   readonly types: readonly string[];
+  /** the most cells in a record of the sample, which is the length of `types` */
+  readonly maxWidth: number;
+  /** true: one of `types` is a list or a map */
+  readonly hasCollections: boolean;
   /** true: text above the header is skipped, and the user did not ask for that */
   readonly skipsTitles: boolean;
   /** the most frequent number of cells in a record */
@@ -79,6 +83,8 @@ export function detectLayout(file: TextFile, options: TextOptions, name: string)
     begin,
     names: hasHeader ? first : shared,
     types,
+    maxWidth: types.length,
+    hasCollections: types.some(isCollectionType),
     width,
     hasShortHeader: hasHeader && first.length < width && others.some((line) => line[width - 1]?.trim()),
     numbers,
@@ -110,7 +116,7 @@ function inferColumnTypes(
   const body = lines.slice(hasHeader ? 1 : 0);
   return Array.from({ length: Math.max(0, ...lines.map(({ length }) => length)) }, (_, at) => {
     const type = shared[at];
-    if (type && (body.length === 0 || type === "list" || type === "map")) return type;
+    if (type && (body.length === 0 || isCollectionType(type))) return type;
     const cells = body.map((line) => line[at] ?? "");
     return (isHive && collectionType(cells)) || inferColumnType(cells);
   });

@@ -7,11 +7,11 @@ import { isMergedRow } from "./merged-rows";
 import type { TextFile } from "./text-file";
 import { createBlankTest, detectLineBreak, withoutBreak } from "./text-rows";
 
-const SAMPLE_RECORDS = 200;
+export const SAMPLE_RECORDS = 200;
 /** Records in which tab-separated text is checked for stray quotes, which may be rare. */
 const MAX_UNQUOTED_RECORDS = 5_000;
 /** On a tie, the earlier one wins. */
-const DELIMITERS = [",", "\t", ";", "|", HIVE_DELIMITER];
+export const DELIMITERS = [",", "\t", ";", "|", HIVE_DELIMITER];
 
 export interface SampleRecord extends Cells {
   readonly cells: readonly string[];

@@ -23,8 +23,8 @@ export interface CsvFile extends ScannedText {
 }
 
 /** Whether most records of a file can be split on bytes. */
-export const isScannable = ({ marks: { delimiter, quote }, types }: CsvLayout): boolean =>
-  Buffer.byteLength(delimiter) === 1 && delimiter !== quote && !types.includes("list") && !types.includes("map");
+export const isScannable = ({ marks: { delimiter, quote }, hasCollections }: CsvLayout): boolean =>
+  Buffer.byteLength(delimiter) === 1 && delimiter !== quote && !hasCollections;
 
 /** Scans the records, of which a header is one. It also stops before a record with too many cells. */
 export const scanCsv = (csv: CsvFile, request: ScanRequest, signal: AbortSignal): AsyncGenerator<Batch> =>

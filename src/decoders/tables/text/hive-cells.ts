@@ -32,3 +32,5 @@ function nested(item: string, level: number): Decoded {
   const separator = HIVE_SEPARATORS[level];
   return separator && isNested(item) ? item.split(separator).map((inner) => nested(inner, level + 1)) : orNull(item);
 }
+
+export const isCollectionType = (type: string): boolean => type === "list" || type === "map";
