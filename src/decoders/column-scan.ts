@@ -52,10 +52,18 @@ export interface Vector {
   /** for each row its slot in `values`, or `NULL_SLOT`; absent: the slot is the row's position in the batch */
   readonly slots?: Int32Array;
   /**
-   * The requested paths that lead through structs alone, or through one map, to a scalar or to nothing. If it is set,
-   * the cells in `values` are only true at the requested paths.
+   * The requested paths that lead through structs alone, or through one map, to a scalar or to nothing, and those of
+   * `findListRoute`. If it is set, the cells in `values` are only true at the requested paths.
    */
   readonly leaves?: ReadonlyMap<string, LeafVector>;
+  /** A shortcut past `values`, if these are all lists of scalars. A null or absent cell has no items. */
+  readonly items?: ListItems;
+}
+
+export interface ListItems extends ItemVector {
+  readonly offsets: Int32Array;
+  /** true: the lists are stored, so a condition tests them too. Otherwise they only collect what a path finds in a row. */
+  readonly endsAtList: boolean;
 }
 
 export interface LeafVector extends Vector {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { brotliDecompressSync, gzipSync } from "node:zlib";
 import { loadBatchFile } from "../decoders/tables/batch-files";
+import { loadListFile } from "../decoders/tables/list-files";
 import { createRandom, writeRandomParquet } from "../observer/tables/random-parquet";
 import { Random } from "../support/random";
 import { judgeShortcuts, SEED } from "./judge";
@@ -41,6 +42,8 @@ const FILES: Readonly<Record<string, () => string | Buffer>> = {
   "orders.json": () => JSON.stringify(drawOrders()),
   "random.parquet": () => writeRandomParquet(createRandom(SEED)),
   "structs.parquet": () => Buffer.from(readStructs(), "base64"),
+  "lists.parquet": () => loadListFile("lists.parquet"),
+  "lists.jsonl": () => loadListFile("lists.jsonl"),
   "mixed.orc": () => loadBatchFile("mixed.orc").bytes,
   "mixed.avro": () => loadBatchFile("mixed.avro").bytes,
 };

@@ -1,5 +1,19 @@
 import { defineKernel } from "../../core/wasm/kernel";
-import { ANY_KIND, AT, ENTRY, HASH_FACTOR, KIND, LOOSE, MAX_DEPTH, ROOT, SEEN_ENTRIES, UNUSUAL } from "./layout";
+import {
+  ANY_KIND,
+  AT,
+  DEPTH_SHIFT,
+  ENTRY,
+  HASH_FACTOR,
+  KIND,
+  LOOSE,
+  MAX_DEPTH,
+  NOTE,
+  RECORD_SHIFT,
+  ROOT,
+  SEEN_ENTRIES,
+  UNUSUAL,
+} from "./layout";
 
 /** Names that collide more often leave their record to the parser, so that the time stays linear. */
 const MAX_PROBES = 64;
@@ -199,12 +213,25 @@ const PREDICT_MEMBER = `
 const keep = (array: number, offset: string): string =>
   `(i32.store offset=${array} (i32.shl (i32.add $cell $record) 2) ${offset})`;
 
+const note = (field: number, value: string): string => `(i32.store offset=${AT.notes + 4 * field} $notes ${value})`;
+
 const KEEP_VALUE = `
   ${failUnless("(i32.and $kind $kinds)")}
   (if $cell (then
-    (i32.store8 offset=${AT.kinds} (i32.add $cell $record) $kind)
-    ${keep(AT.starts, "$from")}
-    ${keep(AT.ends, "$to")}))`;
+    (if $lists
+      (then
+        ${note(NOTE.cell, "$cell")}
+        ${note(NOTE.start, "$from")}
+        ${note(NOTE.end, "$to")}
+        ${note(NOTE.facts, `(i32.or (i32.or $kind (i32.shl $stack ${DEPTH_SHIFT})) (i32.shl $record ${RECORD_SHIFT}))`)}
+        ${add("$notes", 4 * NOTE.length)})
+      (else
+        (i32.store8 offset=${AT.kinds} (i32.add $cell $record) $kind)
+        ${keep(AT.starts, "$from")}
+        ${keep(AT.ends, "$to")}))))`;
+
+/** 1 in a list whose items are noted, and otherwise 0. */
+const IS_IN_LIST = `(i32.and $isTable (i32.eq $close ${code("]")}))`;
 
 const FRAME = ["$close", "$object", "$parent", "$cell"];
 
@@ -216,19 +243,24 @@ const OPEN = `
   ${add("$stack", 16)}
   ;; In ASCII, each closing bracket is two places after its opening one.
   (local.set $close (i32.add $byte 2))
+  ${add("$lists", IS_IN_LIST)}
   (local.set $object $names)
   (local.set $parent $id)
   ${advance(1)}`;
 
 const CLOSE = `
   ${advance(1)}
+  (local.set $lists (i32.sub $lists ${IS_IN_LIST}))
   ${add("$stack", -16)}
   ${FRAME.map((local, nth) => `(local.set ${local} (i32.load offset=${AT.stack + 4 * nth} $stack))`).join("")}
-  (if $cell (then ${keep(AT.ends, "$at")}))`;
+  (if (select 0 $cell $lists) (then ${keep(AT.ends, "$at")}))`;
 
 const expect = (id: number, isName: number | string): string =>
   `(local.set $cell 0) (local.set $kinds ${ANY_KIND}) (local.set $id ${id}) (local.set $isName ${isName})`;
-const NEXT_ITEM = `${expect(0, `(i32.eq $close ${code("}")})`)} (br $token)`;
+const NEXT_ITEM = `
+  (if ${IS_IN_LIST} (then (local.set $kinds ${ANY_KIND}) (local.set $id $parent) (br $token)))
+  ${expect(0, `(i32.eq $close ${code("}")})`)}
+  (br $token)`;
 
 const RECORD = `
   ${failUnless(is("{"))}
@@ -273,6 +305,7 @@ const LOCALS = [
   "at byte break spaces", // the position and its byte; what ends a record; a bit for each space, modulo 32
   "record start state names", // the record: its index and offset, and the number of its names so far
   "stack close object parent", // the open object or list: its closing bracket, `names` at its start, its id in the plan
+  "lists notes", // the number of open lists in a table; the bytes of all notes
   "isName cell kinds id", // what the plan says of the next token
   "kind from to", // the token
   "n point hash entry previous slot probes",
@@ -294,11 +327,14 @@ const SOURCE = `
   (local.set $spaces (i32.or ${1 | (1 << 9) | (1 << 13)} (select 0 ${1 << 10} $isTable)))
   (loop $records
     (i32.store offset=${AT.recordStarts} (i32.shl $record 2) (local.tee $start $at))
-    (if (i32.or (i32.ge_u $at $end) (i32.eq $record $maxRecords)) (then (return $record)))
+    (if (i32.or (i32.ge_u $at $end) (i32.eq $record $maxRecords)) (then
+      (i32.store ${AT.noteBytes} $notes)
+      (return $record)))
     ${add("$stamp", "$names")}
     (local.set $names 0)
     (local.set $state 0)
     (local.set $stack 0)
+    (local.set $lists 0)
     ${advance(0)}
     ${SKIP_SPACE}
     (if ${is("\n")} (then ${add("$at", 1)} (br $records)))

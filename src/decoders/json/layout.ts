@@ -36,6 +36,14 @@ export const ENTRY = {
 export const ROOT = 1;
 export const HASH_FACTOR = 0x2c1b3c6d;
 
+/**
+ * In a table, the kept values inside lists are noted one after the other, since a record has any number of them. The items
+ * of a list count as values of its member. These are the indexes of a note's 32-bit numbers.
+ */
+export const NOTE = { cell: 0, start: 1, end: 2, facts: 3, length: 4 } as const;
+/** `NOTE.facts` has the kind in its lowest bits, then the depth, and then the record. */
+export const [DEPTH_SHIFT, RECORD_SHIFT] = [7, 18];
+
 let used = 0;
 /** Each region has spare bytes at its end, since vectors read ahead. */
 function reserve(bytes: number): number {
@@ -48,6 +56,7 @@ function reserve(bytes: number): number {
 export const AT = {
   input: reserve(MAX_INPUT_BYTES),
   isRewritten: reserve(0),
+  noteBytes: reserve(0),
   hexDigits: reserve(256),
   escapes: reserve(256),
   stack: reserve(16 * MAX_DEPTH),
@@ -57,6 +66,7 @@ export const AT = {
   starts: reserve(4 * MAX_CELLS),
   ends: reserve(4 * MAX_CELLS),
   plan: reserve(MAX_PLAN_BYTES),
+  notes: reserve(4 * NOTE.length * MAX_INPUT_BYTES),
   seen: reserve(8 * SEEN_ENTRIES),
   end: reserve(0),
 } as const;

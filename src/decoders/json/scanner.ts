@@ -50,6 +50,11 @@ export class JsonScanner implements JsonCells {
     return this.bytes[AT.isRewritten] === 1;
   }
 
+  /** the values inside lists; see `NOTE` */
+  get notes(): Int32Array {
+    return new Int32Array(this.bytes.buffer, AT.notes, this.bytes.readInt32LE(AT.noteBytes) / 4);
+  }
+
   /**
    * Returns the number of records that were scanned. A blank line is none.
    * @param lines at most `MAX_INPUT_BYTES`, ending with a line feed

@@ -37,7 +37,7 @@ export function toCondition({ field, findIn, findInName, next, outline }: ValueF
 export const equals: Comparison = (field, operand, zone) => toCondition(compileEquality(field, operand, zone));
 
 const EVERYWHERE = { from: 0, to: 0, below: true, above: true };
-const ALWAYS: Outline = { number: EVERYWHERE, time: EVERYWHERE };
+const ALWAYS: Outline = { number: EVERYWHERE, time: EVERYWHERE, passesList: true };
 
 /** The comparison `!=`: the field exists, and none of its values is equal. */
 const differs: Comparison = (field, operand, zone) =>
@@ -79,7 +79,7 @@ const ordered =
       if (time) return actual !== "" && incomparable;
       return accepts(compareTexts(actual, operand.text));
     };
-    return anyValue(field, test, undefined, outlineOrder(wanted, time, accepts));
+    return anyValue(field, test, undefined, { ...outlineOrder(wanted, time, accepts), passesList: false });
   };
 
 export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([
@@ -93,14 +93,15 @@ export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([
 ]);
 
 /** The condition for a field without an operator: it exists, and is not null, false or empty. */
-export const exists = (field: Field): Condition =>
-  anyValue(field, (wrapped) => {
-    const value = unwrap(wrapped);
-    return value !== null && value !== false && value !== "";
-  });
+export const exists = (field: Field): Condition => anyValue(field, isSet, undefined, { passesList: true });
+
+function isSet(wrapped: Decoded): boolean {
+  const value = unwrap(wrapped);
+  return value !== null && value !== false && value !== "";
+}
 
 /** The condition `field is number`. As in a count, a missing field is null. */
 export const hasType = (field: Field, type: ValueType): Condition =>
   type === "null"
     ? not(anyValue(field, (value) => value !== null, undefined, ALWAYS))
-    : anyValue(field, (value) => typeOf(value) === type);
+    : anyValue(field, (value) => typeOf(value) === type, undefined, { passesList: false });

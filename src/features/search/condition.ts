@@ -36,6 +36,8 @@ export interface Outline {
   readonly time?: Span;
   /** whether null passes. Set if the test notes what it meets, and so must not be asked just to find that out. */
   readonly passesNull?: boolean;
+  /** whether a list passes by itself, apart from its items. Absent if that depends on the list. */
+  readonly passesList?: boolean;
   /** the only text that passes */
   readonly text?: string;
 }

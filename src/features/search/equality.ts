@@ -119,6 +119,7 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
     outline: {
       ...(hasOneForm && { ...outlineOrder(wanted, time, () => false), text: hasToOccur ? operand.text : undefined }),
       passesNull: constant === null,
+      passesList: readings.some((reading) => reading.startsWith("[")) ? undefined : false,
     },
   };
 }

@@ -180,7 +180,7 @@ function withoutListItems(values: readonly Decoded[]): readonly Decoded[] {
     const value = values[at] as Decoded;
     const list = readList(value);
     own.push(value);
-    if (list && list[0] === values[at + 1]) at += list.length;
+    if (list && Object.is(list[0], values[at + 1])) at += list.length;
   }
   return own;
 }

@@ -1,8 +1,12 @@
 // Small numbers for the values of counted columns, which a `Tally` uses as indexes.
 import type { Decoded } from "../../core/decoded";
-import { NULL_SLOT, type Values, type Vector } from "../../decoders/column-scan";
+import { type LeafVector, type ListItems, NULL_SLOT, type Values } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { TextMemo } from "../tables/columns/text-memo";
+import { selectItems } from "./select-items";
+
+/** Longer lists do not fit in a `TextMemo`, and seldom repeat. */
+const MAX_MEAN_ITEMS = 16;
 
 /** Gives pairs of codes a code of their own. */
 export class PairCoder {
@@ -51,8 +55,16 @@ export class Coder {
   private bySlot = new Int32Array();
   private texts: TextMemo | undefined;
   private readonly others = new Map<Decoded, number>();
+  private inLists: { readonly items: Coder; readonly lists: TextMemo } | undefined;
 
-  encode({ values, slots }: Vector, rows: Int32Array, codes: Int32Array): void {
+  encode(vector: LeafVector, rows: Int32Array, codes: Int32Array): void {
+    const { items } = vector;
+    const total = items && (items.offsets.at(-1) as number) - (items.offsets[0] as number);
+    if (items && total && total <= MAX_MEAN_ITEMS * items.offsets.length) this.encodeLists(vector, items, rows, codes);
+    else this.encodeCells(vector, rows, codes);
+  }
+
+  private encodeCells({ values, slots }: LeafVector, rows: Int32Array, codes: Int32Array): void {
     if (values !== this.page) {
       this.page = values;
       this.bySlot = new Int32Array(values.count);
@@ -71,6 +83,31 @@ export class Coder {
     this.bySlot.fill(0);
     this.texts?.clear();
     this.others.clear();
+    this.inLists?.items.clear();
+    this.inLists?.lists.clear();
+  }
+
+  /** Recognizes a list by the bytes of its items' codes, so that only a new one is put together. */
+  private encodeLists({ values, slots, isAbsent }: LeafVector, items: ListItems, rows: Int32Array, codes: Int32Array) {
+    this.inLists ??= { items: new Coder(), lists: new TextMemo() };
+    const { items: coder, lists } = this.inLists;
+    const { positions, offsets } = selectItems(items, rows);
+    const itemCodes = new Int32Array(positions.length);
+    this.bytes -= coder.bytes;
+    coder.encode(items, positions, itemCodes);
+    this.bytes += coder.bytes;
+    for (let index = 0; index < offsets.length; index++) offsets[index] = 4 * (offsets[index] as number);
+    const ranges = { bytes: Buffer.from(itemCodes.buffer), starts: offsets, ends: offsets.subarray(1) };
+    for (let index = 0; index < rows.length; index++) {
+      const at = rows[index] as number;
+      const slot = slots ? (slots[at] as number) : at;
+      codes[index] = 0;
+      if (slot === NULL_SLOT || (offsets[index] === offsets[index + 1] && isAbsent?.(at))) continue;
+      const entry = lists.locate(ranges, index);
+      const code = lists.numbers[entry] || this.addValue(values.value(slot) ?? null, false);
+      if (entry) lists.numbers[entry] = code;
+      codes[index] = code;
+    }
   }
 
   private encodeSlot(values: Values, slot: number): number {

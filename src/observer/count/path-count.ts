@@ -79,7 +79,8 @@ export class PathCount {
     const { groups, query } = this.counter;
     const by = [...query.by.keys()];
     if (query.measure === undefined) return new Tally(groups, by, undefined);
-    const hasTimes = getVector(flat, by.length).values.numbers?.().kind === "time";
+    const measured = getVector(flat, by.length);
+    const hasTimes = (measured.items ?? measured).values.numbers?.().kind === "time";
     return new Tally(groups, by, { column: by.length, decimal: this.table.decimal, hasTimes });
   }
 }

@@ -22,7 +22,7 @@ export interface CountPlan {
   explainAbsentFields?(): Text | undefined;
 }
 
-/** Counts by column if every field is a column or a leaf of a struct, and otherwise row by row. */
+/** Counts by column if every field is a column or a leaf in one, and otherwise row by row. */
 export function planCount(table: Table, counter: Counter, given: RowFilter): CountPlan {
   const { by, measure } = counter.query;
   const { conditions } = counter;

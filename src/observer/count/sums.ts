@@ -1,12 +1,13 @@
 import type { Decoded } from "../../core/decoded";
 import type { DecimalMark } from "../../core/number-format";
-import { NULL_SLOT, type Vector } from "../../decoders/column-scan";
+import { type ListItems, NULL_SLOT, type Vector } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { Amount } from "../../features/count/amount";
 import type { GroupHandle } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";
 import { MAX_DIGITS } from "../../features/count/measures";
 import { DIGITS_ERROR, Digits, LIMB, POWERS } from "../tables/columns/digits";
+import { selectItems } from "./select-items";
 import { TimePrefilter } from "./time-prefilter";
 
 /** Each code has a record of doubles: the scales in its sum as bits, and its minimum and maximum as `Digits` has them. */
@@ -32,6 +33,8 @@ export interface MeasuredColumn {
 export class Sums {
   /** memory of the leftovers */
   bytes = 0;
+  /** the number of added items of lists */
+  items = 0;
   private readonly records: Float64Array;
   /** by scale: the high and the low part of each code's sum */
   private readonly totals: (Float64Array | undefined)[] = [];
@@ -56,7 +59,21 @@ export class Sums {
   }
 
   /** @param codes one for each of `rows` */
-  add({ values, slots }: Vector, rows: Int32Array, codes: Int32Array): void {
+  add(vector: Vector, rows: Int32Array, codes: Int32Array): void {
+    if (vector.items) this.addItems(vector.items, rows, codes);
+    else this.addCells(vector, rows, codes);
+  }
+
+  private addItems(items: ListItems, rows: Int32Array, codes: Int32Array): void {
+    const { positions, offsets } = selectItems(items, rows);
+    const itemCodes = new Int32Array(positions.length);
+    for (let index = 0, at = 0; index < rows.length; index++)
+      while (at < (offsets[index + 1] as number)) itemCodes[at++] = codes[index] as number;
+    this.items += positions.length;
+    this.addCells(items, positions, itemCodes);
+  }
+
+  private addCells({ values, slots }: Vector, rows: Int32Array, codes: Int32Array): void {
     const { digits, times } = this;
     if (times) {
       const keep = (code: number, slot: number) => this.addLeftover(code, values.value(slot) ?? null);
@@ -91,7 +108,7 @@ export class Sums {
     const { records } = this;
     const at = code * RECORD;
     // A single number needs neither objects nor a slot, which matters for millions of groups.
-    if (rows === 1 && records[at + SCALES] !== 0) {
+    if (rows === 1 && this.items === 0 && records[at + SCALES] !== 0) {
       const units = (records[at + MIN + HIGH] as number) * LIMB + (records[at + MIN + LOW] as number);
       const scale = records[at + MIN + SCALE] as number;
       if (Math.abs(units) < 10 ** MAX_DIGITS && scale <= MAX_DIGITS && groups.measureUnits(handle, units, scale))
@@ -118,6 +135,7 @@ export class Sums {
     }
     groups.passTimes(this.passedTimes);
     this.passedTimes = 0;
+    this.items = 0;
     this.times?.clear();
     this.values.length = 0;
     this.codes.length = 0;

@@ -95,7 +95,7 @@ export class Tally {
     const { coders, sums } = this;
     const codes = Math.max(this.found.length, sums?.leftovers ?? 0, ...coders.map(({ values }) => values.length));
     const bytes = coders.reduce((sum, coder) => sum + coder.bytes, sums?.bytes ?? 0);
-    return codes >= MAX_CODES || bytes >= MAX_BYTES || this.rows >= MAX_ROWS;
+    return codes >= MAX_CODES || bytes >= MAX_BYTES || this.rows + (sums?.items ?? 0) >= MAX_ROWS;
   }
 
   /** In a batch with gaps, a missing cell may have a value that could not be read. */

@@ -1,6 +1,6 @@
 // Sorts and filters a table for the table editor, the API and the benchmark. `countRows` in ../count/ reads the same way.
 //
-// 1. read-batches.ts asks the table for a scan of the needed columns (decoders/column-scan.ts). A struct or map supplies a
+// 1. read-batches.ts asks the table for a scan of the needed columns (decoders/column-scan.ts). A struct, map or list supplies a
 //    vector for each requested leaf; without one, the path is followed in each cell. In JSON lines, decoders/json/ finds
 //    the fields, and leaves invalid lines, duplicate names and new columns to the parser.
 // 2. columns/ decides most rows by a double or by bytes. Values in doubt go through the same tests and sort keys as rows

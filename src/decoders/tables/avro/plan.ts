@@ -8,9 +8,11 @@ import {
   type Vector,
   WHOLE_CELL,
 } from "../../column-scan";
-import { type AvroMeaning, getPlainLayout, listPlainFields } from "../../schemas/avro-layout";
+import { buildListLeaf, findListRoute, type ListRoute } from "../../list-paths";
+import { type AvroMeaning, getPlainLayout } from "../../schemas/avro-layout";
 import { buildAbsentLeaf, ENTRY_NAMES, findLeafText, findMember } from "../../struct-paths";
 import { mayShow, type ScalarKind } from "../../value-letters";
+import { findItems, isList, STEP_TREE, skipNull } from "./lists";
 import { buildVector, type Records } from "./vectors";
 import { NOWHERE, type Step } from "./walker";
 
@@ -62,30 +64,37 @@ export class AvroPlan {
   private planColumn(field: Step, paths: readonly string[]): Build<Vector> {
     const step = this.mark(field);
     const leaves = paths.flatMap((path) => {
-      const build = this.planLeaf(step, path);
+      const route = findListRoute(STEP_TREE, step, path);
+      const build = route ? this.planList(route) : this.planLeaf(step, path);
       return build ? { path, build } : [];
     });
-    return (records) => ({
-      ...buildVector(step, records),
-      leaves: leaves.length > 0 ? new Map(leaves.map(({ path, build }) => [path, build(records)])) : undefined,
-    });
+    return (records) => {
+      const found = new Map<string, LeafVector>();
+      for (const { path, build } of leaves) {
+        const vector = build(records);
+        if (vector) found.set(path, vector);
+      }
+      return found.get("") ?? { ...buildVector(step, records), leaves: found.size > 0 ? found : undefined };
+    };
+  }
+
+  private planList(route: ListRoute<Step>): Build<LeafVector | undefined> {
+    const outer = route.types.slice(0, route.types.findIndex(isList) + 1);
+    for (const step of outer) this.mark(step);
+    return (records) => {
+      const items = findItems(route, records);
+      if (!items?.endsAtList) return items && buildListLeaf(items);
+      return { ...buildMember(outer.at(-2), outer.at(-1) as Step, records), items };
+    };
   }
 
   private planLeaf(parent: Step, path: string): Build<LeafVector> | undefined {
-    const members = listPlainFields(parent.read)?.map(({ name }, index) => ({
-      name,
-      step: parent.inner[index] as Step,
-    }));
+    const members = STEP_TREE.listMembers(parent);
     const found = members && findMember(members, path);
     if (typeof found !== "object") return found && (({ count }) => buildAbsentLeaf(count));
-    const step = this.mark(found.member.step);
+    const step = this.mark(found.member.type);
     if (found.rest !== "") return this.planLeaf(step, found.rest);
-    if (step.inner.length > 0) return undefined;
-    return (records) => {
-      const starts = parent.starts?.subarray(0, records.count);
-      const isAbsent = starts?.includes(NOWHERE) ? (at: number) => starts[at] === NOWHERE : undefined;
-      return { ...buildVector(step, records), isAbsent };
-    };
+    return step.inner.length > 0 ? undefined : (records) => buildMember(parent, step, records);
   }
 
   /** Undefined if a cell can only have the text where the bytes of its record do. */
@@ -104,11 +113,10 @@ export class AvroPlan {
   }
 }
 
-/** The other branch of a union with null, and otherwise the step itself. */
-function skipNull(step: Step): Step {
-  if (getPlainLayout(step.read)?.kind !== "union") return step;
-  const [only, other] = step.inner.filter(({ read }) => getPlainLayout(read)?.meaning?.kind !== "null");
-  return only && !other ? only : step;
+function buildMember(parent: Step | undefined, step: Step, records: Records): LeafVector {
+  const starts = parent?.starts?.subarray(0, records.count);
+  const isAbsent = starts?.includes(NOWHERE) ? (at: number) => starts[at] === NOWHERE : undefined;
+  return { ...buildVector(step, records), isAbsent };
 }
 
 /** Whole records. One that its bytes do not rule out counts as having the text. */

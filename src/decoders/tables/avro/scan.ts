@@ -97,6 +97,8 @@ class GroupCursor {
   row: number;
   private at = 0;
   private block = 0;
+  /** of the last batch */
+  private items = 0;
   private readonly walker: Walker;
 
   constructor(
@@ -120,13 +122,14 @@ class GroupCursor {
       count,
       ranges: { bytes, starts: starts.subarray(0, count), ends: ends.subarray(0, count), irregular },
       arrays,
+      items: this.items,
     };
   }
 
   private walk(starts: Int32Array, ends: Int32Array, invalid: Uint8Array): number {
     const { walker, group, plan } = this;
     let count = 0;
-    for (let items = 0; count < starts.length && items < MAX_ITEMS; items += walker.items) {
+    for (this.items = 0; count < starts.length && this.items < MAX_ITEMS; this.items += walker.items) {
       const block = group.ends[this.block] as Group["ends"][number];
       const end = walker.walkRecord(plan.fields, this.at, block.at, count);
       if (end <= this.at) break;

@@ -17,6 +17,8 @@ export interface Records {
   /** where each starts and ends, and which have a string that is not UTF-8 */
   readonly ranges: TextRanges;
   readonly arrays: Arrays;
+  /** the sum of `Walker.items` */
+  readonly items: number;
 }
 
 /** The walker has checked the limits of each record, and reading a cell must not fail. */

@@ -36,7 +36,7 @@ export interface Step {
   readonly inner: readonly Step[];
   /** the number of steps in it, with itself */
   readonly weight: number;
-  /** If set, it gets the offset of the value in each row. */
+  /** If set, it gets the offset of the value in each row, or in each item during `walkLists`. */
   starts: Int32Array | undefined;
 }
 
@@ -97,6 +97,8 @@ export class Walker {
   /** whether the last record has a string that is not UTF-8, if strings are checked */
   hasInvalidText = false;
   private row = 0;
+  /** the list whose items count as rows */
+  private list: Step | undefined;
   private end = 0;
   /** the offset after the last count */
   private next = 0;
@@ -113,6 +115,22 @@ export class Walker {
     this.items = 0;
     this.hasInvalidText = false;
     return this.walk(fields, at);
+  }
+
+  /**
+   * Walks the lists of valid records again, so that the steps inside get their `starts` by item.
+   * Returns for each list the number of items before it, and then that of all.
+   */
+  walkLists(list: Step, starts: Int32Array, offsets: Int32Array): Int32Array {
+    this.list = list;
+    this.row = 0;
+    this.end = this.bytes.length;
+    for (let at = 0; at < starts.length; at++) {
+      this.items = 0;
+      this.walkItems(list, starts[at] as number);
+      offsets[at + 1] = this.row;
+    }
+    return offsets;
   }
 
   private walk(steps: readonly Step[], from: number): number {
@@ -167,7 +185,8 @@ export class Walker {
     return end;
   }
 
-  private walkItems({ code, inner, weight }: Step, from: number): number {
+  private walkItems(step: Step, from: number): number {
+    const { code, inner, weight } = step;
     for (let at = from; at >= 0 && at < this.end; ) {
       const count = this.readCount(at);
       // A negative count is followed by the size of the items.
@@ -179,6 +198,7 @@ export class Walker {
       for (let left = Math.abs(count); left > 0 && at >= 0; left--) {
         if (code === MAP) at = this.skipSized(at, MAX_SIZE, true);
         if (at >= 0) at = this.walk(inner, at);
+        if (step === this.list) this.row++;
       }
     }
     return NOWHERE;

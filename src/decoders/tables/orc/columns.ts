@@ -21,7 +21,7 @@ export interface OrcVector extends Vector {
   /** The columns in a struct, list or map, by their ids. A struct's have a position for each of its slots. */
   readonly inner?: ReadonlyMap<number, OrcVector>;
   /** By the slot of a list or map, the position of its first item in `inner`, and then the number of items. */
-  readonly items?: Int32Array;
+  readonly offsets?: Int32Array;
 }
 
 /** Reads the next `count` values of a column. */
@@ -228,23 +228,23 @@ function openCollection(stripe: Stripe, id: number, type: OrcType, depth: number
   const lengths = openIntegers(stripe, id, "length");
   const read = openColumns(stripe, type.inner, depth + 1);
   return async (count, room) => {
-    const items = room.arrays.int32(count + 1);
-    const total = addLengths((await lengths.read(count, room.arrays)).doubles, items);
+    const offsets = room.arrays.int32(count + 1);
+    const total = addLengths((await lengths.read(count, room.arrays)).doubles, offsets);
     room.budget.spend(total);
     const inner = await read(total, room);
     const [first, second] = inner.values();
     const readList = (slot: number) => {
       const list: Decoded[] = [];
-      for (let at = items[slot] as number; at < (items[slot + 1] as number); at++) list.push(readItem(first, at));
+      for (let at = offsets[slot] as number; at < (offsets[slot + 1] as number); at++) list.push(readItem(first, at));
       return list;
     };
     const readMap = (slot: number) => {
       let entries: Entries = new Map();
-      for (let at = items[slot] as number; at < (items[slot + 1] as number); at++)
+      for (let at = offsets[slot] as number; at < (offsets[slot + 1] as number); at++)
         entries = withEntry(entries, readItem(first, at), readItem(second, at));
       return entries;
     };
-    return { values: { count, value: second ? readMap : readList }, inner, items };
+    return { values: { count, value: second ? readMap : readList }, inner, offsets };
   };
 }
 

@@ -10,6 +10,7 @@ import {
   type Vector,
   WHOLE_CELL,
 } from "../../column-scan";
+import { buildListLeaf, findListRoute, hasFewItems, type ListRoute, type TypeTree } from "../../list-paths";
 import { findMapLeaves } from "../../map-leaves";
 import { buildAbsentLeaf, ENTRY_NAMES, findLeafText, findMember } from "../../struct-paths";
 import { mayShow, type ScalarKind } from "../../value-letters";
@@ -73,12 +74,22 @@ export function planScan(
         const [keys, items] = listItems(vectors.get(id) as OrcVector, positions, ids);
         return keys && items && findMapLeaves({ keys, items }, keyPaths);
       };
+      const buildList = (id: number, { types: route, endsAtList }: ListRoute<number>): LeafVector | undefined => {
+        const found = followLists(vectors.get(id) as OrcVector, positions, route.slice(1));
+        const items = found && { ...found, endsAtList };
+        if (!items || !endsAtList) return items && buildListLeaf(items);
+        return { ...(route.length > 2 ? followRoute(find(id), route.slice(1, -1)) : toVector(find(id))), items };
+      };
       return {
         count,
-        vectors: plans.map(({ id, leaves, keyPaths }) => ({
-          ...toVector(find(id)),
-          leaves: keyPaths ? lookUpKeys(id, keyPaths) : leaves && buildLeaves(id, leaves),
-        })),
+        vectors: plans.map(({ id, leaves, lists, keyPaths }) => {
+          const found = buildLeaves(id, leaves);
+          for (const [path, route] of lists) {
+            const vector = buildList(id, route);
+            if (vector) found.set(path, vector);
+          }
+          return found.get("") ?? { ...toVector(find(id)), leaves: keyPaths ? lookUpKeys(id, keyPaths) : found };
+        }),
         searched: searched?.map(({ id, column, prefilter }) => ({
           ...toVector(find(id)),
           column,
@@ -103,13 +114,38 @@ function planColumn(types: readonly OrcType[], id: number, paths: readonly strin
   const type = types[id];
   const isScalarMap = type?.kind === "map" && type.inner.every((inner) => !NESTED.has(types[inner]?.kind));
   const keyPaths = isScalarMap && paths.some(Boolean) ? paths : undefined;
-  if (type?.kind !== "struct") return { id, ids: withInner(types, [id]), keyPaths };
   const leaves: Routes = paths.flatMap((path) => {
-    const route = findRoute(types, id, path);
+    const route = type?.kind === "struct" && findRoute(types, id, path);
     return route ? [[path, route] as const] : [];
   });
-  const members = leaves.flatMap(([, route]) => (route === "absent" ? [] : route));
-  return { id, leaves, ids: leaves.length === paths.length ? [id, ...members] : withInner(types, [id]) };
+  const lists = paths.flatMap((path) => {
+    const route = findListRoute(toTree(types), id, path);
+    return route ? [[path, route] as const] : [];
+  });
+  const members = [
+    ...leaves.flatMap(([, route]) => (route === "absent" ? [] : route)),
+    ...lists.flatMap(([, route]) => route.types),
+  ];
+  const ids = leaves.length + lists.length === paths.length ? [id, ...members] : withInner(types, [id]);
+  return { id, leaves, lists, keyPaths, ids };
+}
+
+const toTree = (types: readonly OrcType[]): TypeTree<number> => ({
+  findItem: (id) => (types[id]?.kind === "array" ? types[id].inner[0] : undefined),
+  listMembers: (id) =>
+    types[id]?.kind === "struct" ? listMembers(types[id]).map(({ name, id: type }) => ({ name, type })) : undefined,
+  isScalar: (id) => !NESTED.has(types[id]?.kind),
+});
+
+/** Like `listItems` for the one leaf at the end of a route. Undefined if there are too many items. */
+function followLists(
+  vector: OrcVector,
+  positions: Int32Array,
+  [id, ...rest]: readonly number[],
+): (Vector & { readonly offsets: Int32Array }) | undefined {
+  if (id === undefined) return { ...toVector(vector), offsets: positions };
+  const offsets = findInnerOffsets(vector, positions);
+  return hasFewItems(offsets) ? followLists(vector.inner?.get(id) as OrcVector, offsets, rest) : undefined;
 }
 
 function findRoute(types: readonly OrcType[], id: number, path: string): Route | undefined {
@@ -151,17 +187,17 @@ function planSearch(types: readonly OrcType[], id: number, column: number, wante
 }
 
 /** The wanted leaves of a nested vector. @param positions where each row starts in it, and where the last ends */
-function listItems(
-  { slots, items, inner }: OrcVector,
-  positions: Int32Array,
-  wanted: ReadonlySet<number>,
-): ItemVector[] {
-  const offsets = followSlots(followSlots(positions, slots && countPresent(slots)), items);
-  return [...(inner ?? [])].flatMap(([id, vector]) => {
+function listItems(outer: OrcVector, positions: Int32Array, wanted: ReadonlySet<number>): ItemVector[] {
+  const offsets = findInnerOffsets(outer, positions);
+  return [...(outer.inner ?? [])].flatMap(([id, vector]) => {
     if (vector.inner) return listItems(vector, offsets, wanted);
     return wanted.has(id) ? { ...toVector(vector), offsets } : [];
   });
 }
+
+/** Translates positions in a nested vector to those in the vectors inside it. */
+const findInnerOffsets = ({ slots, offsets }: OrcVector, positions: Int32Array): Int32Array =>
+  followSlots(followSlots(positions, slots && countPresent(slots)), offsets);
 
 /** By position, the number of values before it that are not null. */
 function countPresent(slots: Int32Array): Int32Array {

@@ -4,7 +4,7 @@ import type { Leaf } from "./chunk";
 import type { Field } from "./schema";
 import { decodeVariant } from "./variant";
 
-/** The values of `field` in `count` rows, from the entries of its leaves. */
+/** The values of `field` in `count` rows, from the entries of its leaves. A member that `field` omits needs none. */
 export function assemble(field: Field, leaves: readonly Leaf[], count: number, budget: Budget): readonly Decoded[] {
   const values = leaves[0]?.values;
   if (field.shape === "value" && !field.repeated && values?.length === count) return values;

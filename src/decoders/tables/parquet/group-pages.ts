@@ -5,7 +5,7 @@ import { listPositions } from "../../column-scan";
 import type { ByteSource } from "../../table";
 import { ColumnPages, type OpenPage, type PageReading, type Pages } from "./column-pages";
 import type { LevelVector } from "./decode-page";
-import { ListPages, type ListRows } from "./list-pages";
+import { ListPages, ListRows } from "./list-pages";
 import type { Field } from "./schema";
 import type { LeafSlices } from "./struct-vector";
 
@@ -53,9 +53,11 @@ export class GroupPages<Content> {
   }
 }
 
-/** The rows from `row` on that all open pages have, at most up to `maxEnd`. */
+/** The rows from `row` on that all open pages have, at most up to `maxEnd`. If that is finite, they make a batch. */
 export function slicePages({ columns, readings }: GroupPages<LevelVector>, row: number, maxEnd: number): LeafSlices {
-  const end = Math.min(maxEnd, ...columns.map(({ page }) => page?.end ?? maxEnd));
+  let end = Math.min(maxEnd, ...columns.map(({ page }) => page?.end ?? maxEnd));
+  for (const { page } of maxEnd < Number.POSITIVE_INFINITY ? columns : [])
+    if (page?.content instanceof ListRows) end = row + page.content.countBatchRows(row - page.first, end - row);
   const findPage = (leaf: Field) => columns[readings.findIndex(({ field }) => field === leaf)]?.page;
   return {
     count: end - row,

@@ -13,6 +13,7 @@ import type { Field } from "./schema";
 /** A dictionary lets a few bytes unfold to gigabytes. Larger rows are left to the row reader, which has a budget. */
 const MAX_ROW_BYTES = 4 * 1024 * 1024;
 const ENTRY_BYTES = 16;
+const MAX_BATCH_ENTRIES = 131_072;
 
 /** A page of a leaf in a list or a map. Its slots and levels are by entry, of which each row has at least one. */
 interface EntryPage extends LevelVector {
@@ -41,6 +42,11 @@ const decodeEntries: PageReading<EntryPage>["decode"] = (sections, field, dictio
   return { ...decodeVector(sections, field, dictionary), repetitions, starts: all.subarray(0, rows + 1), maxRowBytes };
 };
 
+/** The entries of some rows in one page. */
+interface RowEntries extends Required<Pick<ItemVector, "values" | "slots" | "offsets">> {
+  readonly levels: Int32Array | undefined;
+}
+
 /** The rows that begin in a page. The last of them may continue in later pages. */
 export class ListRows {
   constructor(
@@ -62,13 +68,22 @@ export class ListRows {
     return leaf;
   }
 
+  /** The rows of a batch that starts at `from`, at most `max`. A row that continues in another page is a batch of its own. */
+  countBatchRows(from: number, max: number): number {
+    const { starts } = this.page;
+    let rows = Math.min(max, starts.length - 1 - from - Math.sign(this.continued.length));
+    while (rows > 1 && (starts[from + rows] as number) - (starts[from] as number) > MAX_BATCH_ENTRIES) rows >>= 1;
+    return Math.max(1, rows);
+  }
+
   /** The values of the rows from `from` to before `to`, with the rows counted from `from`. */
-  listItems(from: number, to: number): readonly ItemVector[] {
+  listItems(from: number, to: number): readonly RowEntries[] {
     return this.listRanges(from, to).map(({ page, start, end }) => {
       const offsets = new Int32Array(to - from + 1).fill(end - start, -1);
       if (page === this.page)
         for (let row = from; row < to; row++) offsets[row - from] = (page.starts[row] as number) - start;
-      return { values: page.values, slots: page.slots?.subarray(start, end) ?? listPositions(start, end), offsets };
+      const slots = page.slots?.subarray(start, end) ?? listPositions(start, end);
+      return { values: page.values, slots, offsets, levels: page.levels?.subarray(start, end) };
     });
   }
 

@@ -14,7 +14,7 @@ import { GroupPages, slicePages } from "./group-pages";
 import { interpretField } from "./meaning";
 import { RowGroupReader } from "./row-group";
 import type { Field } from "./schema";
-import { buildVector, type ColumnPlan, isScalar, listItems, listMembers, planColumn } from "./struct-vector";
+import { buildVector, type ColumnPlan, isScalar, listItems, listMembers, planCells, planColumn } from "./struct-vector";
 
 const MAX_BATCH_ROWS = 32_768;
 /** Each column keeps a page and takes requests of its own. The row reader copes better with more. */
@@ -75,7 +75,7 @@ export class ParquetScanner {
     this.flat = fields.map((field) => isScalar(field) && isScannable(field));
     const isNarrow = (fields.at(-1)?.end ?? 0) <= MAX_COLUMNS;
     this.structPlans = fields.map((field) =>
-      isNarrow && !isScalar(field) && isScannable(field) ? planColumn(field, WHOLE_CELL) : undefined,
+      isNarrow && !isScalar(field) && isScannable(field) ? planCells(field) : undefined,
     );
   }
 
@@ -180,7 +180,7 @@ interface SearchPlan extends ColumnPlan {
 
 /** Undefined if the column cannot contain the text. */
 function planSearch(field: Field, column: number, wanted: string): SearchPlan | undefined {
-  const plan = { ...planColumn(field, WHOLE_CELL), column };
+  const plan = { ...planCells(field), column };
   if (isScalar(field)) return !isScannable(field) || mayContain(field, wanted) ? plan : undefined;
   const text = findLeafText(wanted, [...ENTRY_NAMES, ...listMembers(field).map(({ name }) => name)]);
   if (text === undefined) return plan;

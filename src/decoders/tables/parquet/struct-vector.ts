@@ -1,12 +1,14 @@
 import type { Decoded } from "../../../core/decoded";
 import { Budget } from "../../budget";
 import { type ItemVector, type LeafVector, readCell, type Vector } from "../../column-scan";
+import { findListRoute, type ListRoute } from "../../list-paths";
 import { findMapLeaves } from "../../map-leaves";
 import { buildAbsentLeaf, findMember } from "../../struct-paths";
 import { assemble } from "./assemble";
 import type { Leaf } from "./chunk";
 import type { LevelVector } from "./decode-page";
 import type { ListRows } from "./list-pages";
+import { buildListVector, FIELD_TREE } from "./list-vector";
 import { collectLeaves, type Field } from "./schema";
 
 /** What a scan reads of one column. */
@@ -17,6 +19,8 @@ export interface ColumnPlan {
   readonly stored: readonly Field[];
   /** by requested path */
   readonly leaves: ReadonlyMap<string, Field | "absent">;
+  /** by requested path: those with lists, and their stored leaves */
+  readonly lists?: ReadonlyMap<string, ListRoute<Field> & { readonly leaf: Field }>;
   /** of a map of scalars: the requested paths, which may name its keys */
   readonly keyPaths?: readonly string[];
 }
@@ -29,7 +33,7 @@ export interface LeafSlices {
   findList(leaf: Field): { readonly rows: ListRows; readonly from: number };
 }
 
-export const isScalar = ({ shape, repeated }: Field): boolean => shape === "value" && !repeated;
+export const { isScalar } = FIELD_TREE;
 
 const isStruct = ({ shape, repeated, fields }: Field): boolean => shape === "struct" && !repeated && fields.length > 0;
 
@@ -42,15 +46,22 @@ export const listMembers = (field: Field): readonly Field[] =>
 
 export function planColumn(whole: Field, paths: readonly string[]): ColumnPlan {
   const keyPaths = isScalarMap(whole) && paths.some(Boolean) ? paths : undefined;
-  if (!isStruct(whole)) return { field: whole, stored: collectLeaves(whole), leaves: new Map(), keyPaths };
   const leaves = new Map<string, Field | "absent">();
+  const lists = new Map<string, ListRoute<Field> & { readonly leaf: Field }>();
   for (const path of paths) {
-    const leaf = findLeaf(whole, path);
+    const leaf = isStruct(whole) ? findLeaf(whole, path) : undefined;
     if (leaf) leaves.set(path, leaf);
+    const route = findListRoute(FIELD_TREE, whole, path);
+    const stored = route && collectLeaves(whole).find(({ first }) => first === route.types.at(-1)?.first);
+    if (stored) lists.set(path, { ...route, leaf: stored });
   }
-  const field = paths.every((path) => leaves.has(path)) ? prune(whole, new Set(leaves.values())) : whole;
-  return { field, stored: collectLeaves(field), leaves };
+  const kept = new Set([...leaves.values(), ...[...lists.values()].map(({ leaf }) => leaf)]);
+  const field = paths.every((path) => leaves.has(path) || lists.has(path)) ? prune(whole, kept) : whole;
+  return { field, stored: collectLeaves(field), leaves, lists, keyPaths };
 }
+
+/** Plans a column of which only whole cells are read. */
+export const planCells = (field: Field): ColumnPlan => ({ field, stored: collectLeaves(field), leaves: new Map() });
 
 function findLeaf(field: Field, path: string): Field | "absent" | undefined {
   if (!isStruct(field)) return path === "" && isScalar(field) ? field : undefined;
@@ -58,13 +69,16 @@ function findLeaf(field: Field, path: string): Field | "absent" | undefined {
   return typeof found === "object" ? findLeaf(found.member, found.rest) : found;
 }
 
-const prune = (field: Field, kept: ReadonlySet<unknown>): Field => ({
-  ...field,
-  fields: field.fields.flatMap((member) => (kept.has(member) ? member : [prune(member, kept)].filter(isStruct))),
-});
+function prune(field: Field, kept: ReadonlySet<unknown>): Field {
+  if (field.shape === "value") return field;
+  const fields = field.fields
+    .map((member) => prune(member, kept))
+    .filter((member) => kept.has(member) || member.fields.length > 0);
+  return { ...field, fields, first: fields[0]?.first ?? field.first };
+}
 
 /** The vector of a column. A nested value is put together only for the rows whose cell is asked for. */
-export function buildVector({ field, leaves, keyPaths }: ColumnPlan, slices: LeafSlices): Vector {
+export function buildVector({ field, leaves, lists, keyPaths }: ColumnPlan, slices: LeafSlices): Vector {
   const { count, findFlat: find } = slices;
   if (isScalar(field)) return find(field);
   const hasLists = collectLeaves(field).some(({ repetition }) => repetition > 0);
@@ -73,12 +87,19 @@ export function buildVector({ field, leaves, keyPaths }: ColumnPlan, slices: Lea
     const parent = leaf.definition - (leaf.element.repetition_type === "REQUIRED" ? 0 : 1);
     return { values, slots, isAbsent: levels && ((at) => (levels[at] as number) < parent) };
   };
-  return {
-    values: { count, value: hasLists ? compileAssembler(field, slices) : compileReader(field, find).read },
-    leaves: keyPaths
-      ? lookUpKeys(field, keyPaths, slices)
-      : new Map([...leaves].map(([path, leaf]) => [path, leaf === "absent" ? buildAbsentLeaf(count) : toLeaf(leaf)])),
-  };
+  const found = new Map(
+    [...leaves].map(([path, leaf]) => [path, leaf === "absent" ? buildAbsentLeaf(count) : toLeaf(leaf)]),
+  );
+  for (const [path, route] of lists ?? []) {
+    const vector = buildListVector(route, slices.findList(route.leaf), count);
+    if (vector) found.set(path, vector);
+  }
+  return (
+    found.get("") ?? {
+      values: { count, value: hasLists ? compileAssembler(field, slices) : compileReader(field, find).read },
+      leaves: keyPaths ? lookUpKeys(field, keyPaths, slices) : found,
+    }
+  );
 }
 
 export function listItems(leaf: Field, { count, findFlat, findList }: LeafSlices): readonly ItemVector[] {
@@ -94,7 +115,8 @@ function lookUpKeys(map: Field, paths: readonly string[], slices: LeafSlices): V
 }
 
 function compileAssembler(field: Field, { findFlat, findList }: LeafSlices): (at: number) => Decoded {
-  const readers = collectLeaves(field).map((leaf): ((at: number) => Leaf) => {
+  const stored = collectLeaves(field);
+  const readers = stored.map((leaf): ((at: number) => Leaf) => {
     if (leaf.repetition > 0) {
       const { rows, from } = findList(leaf);
       return (at) => rows.read(from + at);
@@ -108,13 +130,11 @@ function compileAssembler(field: Field, { findFlat, findList }: LeafSlices): (at
   });
   // `ListPages` has limited the size of each row.
   const budget = new Budget({ values: Number.POSITIVE_INFINITY, time: Number.POSITIVE_INFINITY });
-  return (at) =>
-    assemble(
-      field,
-      readers.map((read) => read(at)),
-      1,
-      budget,
-    )[0] ?? null;
+  return (at) => {
+    const leaves: Leaf[] = [];
+    for (const [nth, read] of readers.entries()) leaves[(stored[nth] as Field).first - field.first] = read(at);
+    return assemble(field, leaves, 1, budget)[0] ?? null;
+  };
 }
 
 interface CellReader extends Pick<LevelVector, "levels"> {

@@ -7,7 +7,8 @@ import { getJsonScanner, type JsonCells, type JsonScanner } from "../../json/sca
 import type { Arrays } from "../../scratch";
 import type { Row } from "../blocks";
 import type { JsonColumns } from "./json-columns";
-import { buildColumn, buildSearched, type JsonRun, splitPath } from "./json-vectors";
+import { sliceNotes } from "./json-items";
+import { buildColumn, buildSearched, type JsonRun, keepColumnPath } from "./json-vectors";
 import { asBuffer, encodingProblem } from "./text-file";
 import { LINE_FEED } from "./text-rows";
 import { type ScannedText, type SplitRecords, scanText, type TextBlock } from "./text-scan";
@@ -61,7 +62,7 @@ function planColumns({ known }: JsonColumns, request: ScanRequest): ColumnsPlan 
   const columns = request.columns.map((index) => {
     const member = root.keep(known[index]?.name ?? "");
     const paths = request.paths?.get(index) ?? WHOLE_CELL;
-    for (const path of paths) member.keepPath(splitPath(path));
+    for (const path of paths) keepColumnPath(member, path);
     return { member, paths };
   });
   const plan = compilePlan(root, MAX_RECORDS);
@@ -81,6 +82,7 @@ interface Lines extends SplitRecords {
   readonly stored: Buffer;
   readonly states: Uint8Array;
   readonly cells: ReadonlyMap<JsonMember, JsonCells>;
+  readonly notes: Int32Array;
   readonly bytes: Buffer;
 }
 
@@ -124,7 +126,8 @@ class JsonBlock implements TextBlock<Lines> {
       member.members.forEach(keep);
     };
     for (const { member } of plan.columns) keep(member);
-    return { count, starts, base, plan, stored, states, cells, bytes };
+    const notes = copy(arrays.int32(scanner.notes.length), scanner.notes);
+    return { count, starts, base, plan, stored, states, cells, notes, bytes };
   }
 
   *toBatches(lines: Lines, firstRecord: number): Iterable<Batch> {
@@ -158,7 +161,9 @@ class JsonBlock implements TextBlock<Lines> {
     const states = lines.states.subarray(from, to);
     const irregular = states.includes(LOOSE) ? states : undefined;
     const run: JsonRun = {
+      first: from,
       count: to - from,
+      notes: sliceNotes(lines.notes, from, to),
       arrays: this.arrays,
       records: {
         bytes,

@@ -2,7 +2,7 @@ import { type Decoded, Tagged } from "../../../core/decoded";
 import type { DecimalMark } from "../../../core/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { toComparedCell } from "../../../features/search/compared-field";
-import type { Condition, Outline, Span, ValueTest } from "../../../features/search/condition";
+import type { Condition, Outline, Span, Truth, ValueTest } from "../../../features/search/condition";
 import type { Field } from "../../../features/search/fields";
 import type { ColumnPath } from "../column-names";
 import { findVector } from "../read-batches";
@@ -38,14 +38,18 @@ export function compileBatchCondition(
   const test = (cell: Decoded | undefined): number => {
     // A missing cell may be a gap, and a list stands for its items.
     if (cell === undefined || Array.isArray(cell instanceof Tagged ? cell.value : cell)) return ASK;
-    const truth = form.test(decimal ? toComparedCell(cell, form.field, decimal) : cell);
-    return truth === true ? YES : truth === false ? NO : ASK;
+    return toVerdict(form.test(decimal ? toComparedCell(cell, form.field, decimal) : cell));
   };
-  const passesNull = form.outline?.passesNull;
+  const { passesNull, passesList } = form.outline ?? {};
   const onNull = passesNull === undefined ? test(null) : passesNull ? YES : NO;
   const cells = new CellFilter(
     test,
     compilePrefilter(form, trims, form.field.asNumber === undefined ? undefined : decimal),
+  );
+  // For the rows that no item has decided.
+  const lists = new CellFilter(
+    () => onNull,
+    (_, known) => known.fill(passesList === undefined ? ASK : toVerdict(passesList)),
   );
   return (batch, verdicts) => {
     const vector = findVector(batch, path);
@@ -53,11 +57,16 @@ export function compileBatchCondition(
     const { isAbsent } = vector;
     // An absent leaf has no value that could pass.
     const onAbsent = batch.gaps.length > 0 || batch.isIntact ? ASK : NO;
+    const items = onAbsent === NO ? vector.items : undefined;
+    if (items && !(items.endsAtList && passesList)) cells.filterItems(items, verdicts);
+    if (items && !items.endsAtList) return replaceOpen(verdicts, NO);
     if (isAbsent && (path.rest === "" || onAbsent !== onNull))
       for (let at = 0; at < verdicts.length; at++) if (isAbsent(at)) verdicts[at] ||= onAbsent;
-    cells.filterBatch(vector, verdicts);
+    (items ? lists : cells).filterBatch(vector, verdicts);
   };
 }
+
+const toVerdict = (truth: Truth): number => (truth === true ? YES : truth === false ? NO : ASK);
 
 function compilePrefilter(
   { outline = {}, next }: ValueTest,

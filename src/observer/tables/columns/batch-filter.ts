@@ -1,5 +1,5 @@
 import type { Decoded } from "../../../core/decoded";
-import { NULL_SLOT, type Values, type Vector } from "../../../decoders/column-scan";
+import { type ListItems, NULL_SLOT, type Values, type Vector } from "../../../decoders/column-scan";
 import { NEW_ARRAYS } from "../../../decoders/scratch";
 import type { TableBatch } from "../read-batches";
 import { TextMemo } from "./text-memo";
@@ -88,6 +88,20 @@ export class CellFilter {
       if (verdicts[at] !== OPEN) continue;
       const slot = slots ? (slots[at] as number) : at;
       verdicts[at] = slot === NULL_SLOT ? this.onNull : known[slot] || this.testSlot(values, slot);
+    }
+  }
+
+  /** Decides the open rows that have an item which passes, or is in doubt. The others stay open. */
+  filterItems({ values, slots, offsets }: ListItems, verdicts: Uint8Array): void {
+    const known = this.prepare(values);
+    for (let at = 0; at < verdicts.length; at++) {
+      if (verdicts[at] !== OPEN) continue;
+      for (let item = offsets[at] as number, end = offsets[at + 1] as number; item < end; item++) {
+        const slot = slots ? (slots[item] as number) : item;
+        const verdict = slot === NULL_SLOT ? this.onNull : known[slot] || this.testSlot(values, slot);
+        if (verdict !== NO) verdicts[at] = verdict;
+        if (verdict === YES) break;
+      }
     }
   }
 

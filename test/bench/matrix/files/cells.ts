@@ -38,5 +38,11 @@ export const listFileCells: Family = ({ smoke, folder, scale }) => {
     const more: readonly Operation[] = name === "parquet.flat" || name === "csv.flat" ? ["page", "duplicates"] : [];
     return [...OPERATIONS, ...more].map((operation) => [`files.${name}.${operation}`, () => provide(files, operation)]);
   });
-  return Object.fromEntries(cells);
+  const inLists = (["parquet", "orc", "avro", "jsonl"] as const).flatMap((format) =>
+    (["condition", "count"] as const).map((operation) => [
+      `files.${format}.items.${operation}`,
+      () => provide({ ...FILES[`${format}.nested`], hasItems: true }, operation),
+    ]),
+  );
+  return Object.fromEntries([...cells, ...inLists]);
 };

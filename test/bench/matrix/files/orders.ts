@@ -7,6 +7,8 @@ export interface OrderFiles {
   readonly format: "parquet" | "orc" | "avro" | "csv" | "jsonl";
   readonly codec: string;
   readonly isNested: boolean;
+  /** true: there is also a list of structs */
+  readonly hasItems?: boolean;
   readonly rows: number;
   /** the number of files; default 1 */
   readonly parts?: number;
@@ -35,11 +37,13 @@ const MAX_COMPARED_ROWS = 10_000;
 /** A smoke run saves an installation where DuckDB can also write the files. */
 const needsOnlyDuckdb = ({ format }: OrderFiles, smoke: boolean): boolean => smoke && PEERS[format] === "duckdb";
 
+const nameShape = ({ isNested, hasItems }: OrderFiles): string => (hasItems ? "items" : isNested ? "nested" : "flat");
+
 /** Writes the files once, and returns their folder. */
 export function provideOrders(files: OrderFiles, smoke: boolean): Promise<string> {
-  const { format, codec, isNested, rows, parts = 1 } = files;
+  const { format, codec, rows, parts = 1 } = files;
   const writer = needsOnlyDuckdb(files, smoke) ? "duckdb" : "pyarrow";
-  const name = ["orders", format, codec, isNested ? "nested" : "flat", rows, parts, writer].join("-");
+  const name = ["orders", format, codec, nameShape(files), rows, parts, writer].join("-");
   return provideFolder(name, async (draft) => {
     const { command, env } = await findPython(writer === "duckdb" ? DUCKDB : ALL_PEERS);
     await execute(command, [join(__dirname, "write_orders.py"), draft, JSON.stringify(files), writer], { env });
@@ -71,12 +75,20 @@ export function parseRows(operation: Operation): Contender["parse"] {
 }
 
 /** @param address of a file or a directory */
-export function toOurQuery({ isNested }: OrderFiles, query: Query, address: string): Contender {
+export function toOurQuery({ isNested, hasItems }: OrderFiles, query: Query, address: string): Contender {
   const city = isNested ? "value.home.city" : "value.city";
+  const condition = hasItems
+    ? 'value.items.sku = "s77" and value.amount > 900'
+    : `${city} = "city-7" and value.amount > 900`;
+  const by = hasItems
+    ? ["value.items.sku", "--measure", "value.items.qty"]
+    : isNested
+      ? [city]
+      : [city, "--measure", "value.price"];
   const args = {
     text: ["search", "--text", "needle", "--values"],
-    condition: ["search", "--expression", `${city} = "city-7" and value.amount > 900`, "--values"],
-    count: ["count", "--by", city, ...(isNested ? [] : ["--measure", "value.price"])],
+    condition: ["search", "--expression", condition, "--values"],
+    count: ["count", "--by", ...by, ...(hasItems ? ["--limit", "all"] : [])],
     // A count has a limit for its groups.
     duplicates: ["count", "--by", "value.email", "--min-count", "2", "--expression", "value.id < 5000000"],
     print: ["read"],
@@ -91,16 +103,9 @@ export async function toPeers(
   pattern: string,
   smoke: boolean,
 ): Promise<Record<string, Contender>> {
-  const { format, isNested } = files;
+  const { format } = files;
   const { command, env } = await findPython(needsOnlyDuckdb(files, smoke) ? DUCKDB : ALL_PEERS);
   // Without -S, the peers would import pandas where it is installed.
-  const args = [
-    "-S",
-    join(__dirname, `query_${PEERS[format]}.py`),
-    pattern,
-    format,
-    isNested ? "nested" : "flat",
-    operation,
-  ];
+  const args = ["-S", join(__dirname, `query_${PEERS[format]}.py`), pattern, format, nameShape(files), operation];
   return { [PEERS[format]]: { command, args, env: { ...env, POLARS_MAX_THREADS: "1" }, parse: parseRows(operation) } };
 }

@@ -1,18 +1,19 @@
 """
 Does an operation on Parquet, CSV or JSON lines with DuckDB, and prints JSON lines.
-python query_duckdb.py <file or pattern> <format> <flat|nested> <operation>
+python query_duckdb.py <file or pattern> <format> <flat|nested|items> <operation>
 """
 import sys
 
 import duckdb
 
 path, kind, shape, operation = sys.argv[1:]
-nested = shape == "nested"
+nested = shape != "flat"
 city = "home.city" if nested else "city"
 # Declared, so that DuckDB spends no time on detection, and sums prices exactly.
 COLUMNS = {
     "id": "BIGINT", "trace": "BIGINT", "created": "VARCHAR", "day": "VARCHAR", "customer": "INTEGER", "status": "VARCHAR",
     **({"home": "STRUCT(city VARCHAR, street VARCHAR)", "tags": "VARCHAR[]"} if nested else {"city": "VARCHAR"}),
+    **({"items": "STRUCT(sku VARCHAR, qty BIGINT)[]"} if shape == "items" else {}),
     "email": "VARCHAR", "amount": "DOUBLE", "price": "DECIMAL(18, 2)", "gift": "BOOLEAN", "note": "VARCHAR",
 }
 texts = ["status", city, "email", "note", *(["home.street", "array_to_string(tags, ' ')"] if nested else [])]
@@ -32,6 +33,13 @@ query = {
     "page": f"FROM {source} LIMIT 200",
     "print": f"FROM {source}",
 }[operation]
+if shape == "items":
+    skus, amounts = "[item.sku FOR item IN items]", "[item.qty FOR item IN items]"
+    query = {
+        "condition": f"FROM {source} WHERE amount > 900 AND list_contains({skus}, 's77')",
+        "count": f"""SELECT skus, count(*), sum(list_sum(qty)), min(list_min(qty)), max(list_max(qty))
+            FROM (SELECT {skus} AS skus, {amounts} AS qty FROM {source}) GROUP BY 1""",
+    }[operation]
 # One thread takes the least CPU time. Each file is read once, so a cache of it would only take memory.
 database = duckdb.connect(config={"threads": 1, "enable_external_file_cache": False})
 database.execute("SET TimeZone = 'UTC'; SET enable_progress_bar = false")

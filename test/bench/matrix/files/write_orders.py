@@ -1,5 +1,6 @@
 """
 Writes orders with 12 mixed columns into a folder. In nested ones, the city is in a struct, and there is a list.
+`hasItems` adds a list of one or two structs.
 python write_orders.py <folder> <OrderFiles as JSON> <pyarrow|duckdb>
 """
 import json, sys
@@ -21,6 +22,9 @@ place = f"{city} AS city"
 if files["isNested"]:
     place = f"""struct_pack(city := {city}, street := pick(id, 15, {WORDS}) || ' street ' || draw(id, 14, 200)) AS home,
         [pick(id, 1, {WORDS}), pick(id, 2, {WORDS}), pick(id, 3, {WORDS})][1:draw(id, 4, 4)] AS tags"""
+if files.get("hasItems"):
+    item = "struct_pack(sku := 's' || draw(id * 2 + {0}, 12, 100), qty := 1 + draw(id * 2 + {0}, 13, 9))"
+    place += f", [{item.format(0)}, {item.format(1)}][1:1 + sign(draw(id, 11, 8))] AS items"
 orders = f"""
     SELECT
         id,
@@ -51,6 +55,9 @@ def write_avro(table, path):
         "price": {"type": "bytes", "logicalType": "decimal", "precision": 18, "scale": 2},
         "home": {"type": "record", "name": "Home", "fields": [{"name": name, "type": "string"} for name in ("city", "street")]},
         "tags": {"type": "array", "items": "string"},
+        "items": {"type": "array", "items": {
+            "type": "record", "name": "Item", "fields": [{"name": "sku", "type": "string"}, {"name": "qty", "type": "long"}],
+        }},
     }
     fields = [{"name": name, "type": types.get(name, "string")} for name in table.column_names]
     table = table.set_column(2, "created", table["created"].cast("int64"))
