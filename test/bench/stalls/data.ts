@@ -2,6 +2,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { CompressionTypes } from "kafkajs";
+import { eventually } from "../../support/eventually";
 import { Tools } from "../../systems/kafka/tools";
 import { ownServer, writer } from "../../systems/redis/own-server";
 import { openBroker } from "../broker";
@@ -81,7 +82,9 @@ async function writeTopic(tools: Tools, topic: string, records: number): Promise
   const [admin, producer] = [tools.client.admin(), tools.client.producer()];
   try {
     await admin.connect();
-    const ends = (await admin.listTopics()).includes(topic) ? await admin.fetchTopicOffsets(topic) : [];
+    const readEnds = async () => ((await admin.listTopics()).includes(topic) ? admin.fetchTopicOffsets(topic) : []);
+    // A broker that has just started does not lead its partitions yet.
+    const ends = await eventually("the ends of the topic", readEnds, Boolean);
     if (ends.reduce((sum, { high }) => sum + Number(high), 0) === records) return;
     await tools.createTopics({ topic, numPartitions: 4, configEntries: [{ name: "retention.ms", value: "-1" }] });
     await producer.connect();

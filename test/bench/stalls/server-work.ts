@@ -12,6 +12,8 @@ import { exportToFile } from "../../../src/observer/transfer/export-file";
 import type { ServerTask } from "./task";
 
 const { signal } = new AbortController();
+/** Before Redis 7.2, reading a key resets its idle time. */
+const allowTrace = true;
 /** As many groups as the Search panel lists. */
 const LISTED_GROUPS = 10_000;
 
@@ -24,17 +26,24 @@ export async function runServerTask(task: ServerTask, items: number, folder: str
   const link = formatAddress(address);
 
   async function count(measure?: string): Promise<void> {
-    assert.equal((await api.count(link, { by: ["value.token"], measure, limit: LISTED_GROUPS })).distinct, items);
+    const { distinct, why } = await api.count(link, { by: ["value.token"], measure, limit: LISTED_GROUPS, allowTrace });
+    assert.equal(distinct, items, why);
   }
 
   async function search(): Promise<void> {
-    let found = await api.search(link, { text: "needle" });
-    while (found.cursor) found = await api.search(link, { text: "needle", cursor: found.cursor });
+    let found = await api.search(link, { text: "needle", allowTrace });
+    while (found.cursor) found = await api.search(link, { text: "needle", allowTrace, cursor: found.cursor });
     assert.ok(found.complete, found.why);
   }
 
   async function save(): Promise<void> {
-    const { read } = await exportToFile(observer, { places: [address] }, join(folder, "export"), () => {}, signal);
+    const { read } = await exportToFile(
+      observer,
+      { places: [address], allowTrace },
+      join(folder, "export"),
+      () => {},
+      signal,
+    );
     assert.equal(read, items);
   }
 

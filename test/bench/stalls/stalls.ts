@@ -49,7 +49,7 @@ async function runSuite(tasks: readonly Task[], folder: string, isPlain: boolean
   const suite = await bundle("test/bench/stalls/suite.ts", folder);
   await writeFile(join(folder, TASKS_FILE), JSON.stringify(tasks));
   const args = isPlain
-    ? ["-e", "require(process.argv[1]).run().then(() => process.exit())", suite]
+    ? ["-e", "require(process.argv[1]).runTasks().then(() => process.exit())", suite]
     : [join(REPOSITORY, "test/workbench/run.mjs"), "--suite", suite];
   const running = execute(process.execPath, args, { env: { ...process.env, [FOLDER_VARIABLE]: folder } });
   running.child.stderr?.pipe(process.stderr);
