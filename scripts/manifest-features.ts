@@ -21,6 +21,13 @@ const icons = (onRows: boolean): Readonly<Record<string, string | undefined>> =>
       .map(({ id, icon }) => [id, icon]),
   );
 
+const sharing = features.filter(({ hasPreview }) => hasPreview).map(({ id }) => id);
+
+/** The active tab has one of the view types that may show each other's panels. */
+export const IN_SHARED_PANEL = `activeWebviewPanelId =~ /^${ID}\\.(${sharing.join("|")})$/`;
+
+export const IN_PREVIEW = `${IN_SHARED_PANEL} && ${ID}.panelIsPreview`;
+
 /** Commands of the palette: id → icon. */
 export const FEATURE_COMMANDS = icons(false);
 

@@ -2,6 +2,7 @@
 import { systems } from "../src/systems/index";
 import { CONSOLE_KEY } from "./manifest-console";
 import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
+import { IN_PREVIEW } from "./manifest-features";
 
 /** The keys of the trees by command, as in VS Code's Explorer. The commands are in `src/vscode/commands/key-commands.ts`. */
 export const TREE_KEYS: Readonly<Record<string, Entry>> = {
@@ -18,6 +19,8 @@ export function keybindings(): Entry[] {
   return [
     { command: `${ID}.findEverywhere`, key: "ctrl+shift+alt+f", mac: "cmd+shift+alt+f", when: `${ID}.hasConnections` },
     CONSOLE_KEY,
+    // The keys of VS Code's “Keep Editor”, which has no effect on a webview.
+    { command: `${ID}.keepPanelOpen`, key: "ctrl+k enter", mac: "cmd+k enter", when: IN_PREVIEW },
     ...trees.flatMap(({ view, system }) =>
       Object.entries(TREE_KEYS).map(([id, keys]) => ({
         command: `${ID}.${id}`,

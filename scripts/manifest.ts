@@ -34,6 +34,8 @@ import {
   featureProfileItems,
   featureRowItems,
   featureTitleItems,
+  IN_PREVIEW,
+  IN_SHARED_PANEL,
   SHORTCUTS,
 } from "./manifest-features";
 import { keybindings, TREE_KEYS } from "./manifest-keybindings";
@@ -60,6 +62,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   openName: undefined,
   goToFavorite: undefined,
   addSearchFavorite: "star-empty",
+  keepPanelOpen: "pin",
   showLog: undefined,
   openManual: undefined,
   showSent: "list-ordered",
@@ -208,7 +211,7 @@ function menus(): Record<string, Entry[]> {
   const hexable = `${document} && (${ID}.hasBytes || ${asTable})`;
   const readable = "resourceScheme =~ /^cluster(-decoded)?$/";
   const anyDocument = "resourceScheme =~ /^cluster(-hex|-decoded)?$/";
-  const inSearch = `activeWebviewPanelId == ${ID}.search`;
+  const inSearch = `${IN_SHARED_PANEL} && ${ID}.panelKind == search`;
   const draft = "resourceScheme == cluster-draft";
   const followable = `${anyDocument} && !activeCustomEditorId && !${ID}.isFollowing`;
   const followed = `${anyDocument} && ${ID}.isFollowing`;
@@ -231,6 +234,7 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.openAsTable`, when: tabular },
       { command: `${ID}.copyValue`, when: `${anyDocument} && !activeCustomEditorId` },
       { command: `${ID}.addSearchFavorite`, when: inSearch },
+      { command: `${ID}.keepPanelOpen`, when: IN_PREVIEW },
       ...["produceDraft", "resetDraft"].map((id) => ({ command: `${ID}.${id}`, when: draft })),
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
@@ -352,6 +356,7 @@ function menus(): Record<string, Entry[]> {
     "editor/title": [
       item("refreshDocument", readable, "navigation@1"),
       item("addSearchFavorite", inSearch, "navigation@1"),
+      item("keepPanelOpen", IN_PREVIEW, "navigation@0"),
       item("produceDraft", draft, "navigation@1"),
       item(RUN_LINES, `resourceLangId == ${CONSOLE_LANGUAGE}`, "navigation@1"),
       item("follow", followable, "navigation@2"),

@@ -16,6 +16,8 @@ export interface Feature {
   readonly needsRow?: boolean;
   /** true: one panel shows all connections of a profile */
   readonly perProfile?: boolean;
+  /** true: a click on a row opens the panel in the preview tab, which these features share */
+  readonly hasPreview?: boolean;
   /** a command on a whole profile */
   readonly showProfile?: string;
   /** its position among the panels in a row's menu */
@@ -87,6 +89,7 @@ export const search = {
   showProfile: "findEverywhere",
   menuOrder: 0,
   inline: true,
+  hasPreview: true,
 } satisfies Feature;
 
 export const usage = { id: "usage", icon: "graph", show: "analyse", menuOrder: 3 } satisfies Feature;
@@ -99,9 +102,16 @@ export const entries = {
   show: "showEntries",
   menuOrder: 0,
   needsRow: true,
+  hasPreview: true,
 } satisfies Feature;
 
-export const listTable = { id: "listTable", icon: "table", show: "showListTable", menuOrder: 0 } satisfies Feature;
+export const listTable = {
+  id: "listTable",
+  icon: "table",
+  show: "showListTable",
+  menuOrder: 0,
+  hasPreview: true,
+} satisfies Feature;
 
 export const health = {
   id: "health",

@@ -112,6 +112,7 @@ describe("the table of a collection, in the single tree", () => {
   it("keeps the search over a reload, deletes the field and adds it again", async () => {
     await click("board");
     await panel.frame.getByText("zset · 5,000 entries").waitFor();
+    await workbench.runCommand("Cluster Observer: Keep Panel Open");
     await click("users");
     await starts("user:41234");
     await workbench.reload();

@@ -65,15 +65,18 @@ export async function openDocument(uri: Uri, options: TextDocumentShowOptions = 
 
 export const SHOW_ENTRIES = "clusterObserver.showEntries";
 export const SHOW_SEARCH = "clusterObserver.search";
-/** The second argument of a command that opens a panel without taking the focus. */
+/** A further argument of a command that opens a panel: it does not take the focus. */
 export const PRESERVE_FOCUS = "preserveFocus";
+/** A further argument of a command that opens a panel: it may reuse the preview tab. */
+export const PREVIEW = "preview";
 
 /** Opens what a click on a readable row opens. */
 export async function openRow(
   { address, opensEntries }: Pick<Node, "address" | "opensEntries">,
   options?: TextDocumentShowOptions,
 ): Promise<void> {
-  if (opensEntries) await commands.executeCommand(SHOW_ENTRIES, toUri(address));
+  if (opensEntries)
+    await commands.executeCommand(SHOW_ENTRIES, toUri(address), options?.preview === false ? undefined : PREVIEW);
   else await openDocument(toUri(address), options);
 }
 

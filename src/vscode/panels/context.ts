@@ -5,6 +5,7 @@ import type { Command } from "../commands/command";
 import type { EditRunner } from "../edits/edit-runner";
 import type { Services } from "../services";
 import type { Overlay } from "../tree/rows";
+import type { Preview } from "./preview";
 
 export interface FeatureHost {
   readonly extension: ExtensionContext;
@@ -19,6 +20,7 @@ export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
 
 /** What a feature gets when it is activated. */
 export interface FeatureContext extends FeatureHost {
+  readonly preview: Preview;
   report(error: unknown): void;
   /** Implements commands that src/features/features.ts declares. */
   addCommands(commands: Readonly<Record<string, Command>>): void;

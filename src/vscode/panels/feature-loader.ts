@@ -4,6 +4,7 @@ import type { FeatureId, System } from "../../core/contract/system";
 import { getOrCreate } from "../../core/group-by";
 import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
+import type { SavedTab } from "../../webview/panel/protocol";
 import { type Command, register } from "../commands/command";
 import { SEARCH_JOB_IDS } from "../commands/search-jobs";
 import { report } from "../notifications";
@@ -20,7 +21,7 @@ export class FeatureLoader {
   private readonly commands: Record<string, Command> = {};
   private readonly restorers = new Map<FeatureId, RestorePanel>();
   private readonly overlays = new Map<System, Overlays>();
-  private readonly context: FeatureContext;
+  private readonly context: Omit<FeatureContext, "preview">;
   private loaded?: Promise<ActiveFeatures>;
 
   constructor(host: FeatureHost) {
@@ -45,13 +46,13 @@ export class FeatureLoader {
         ...listShortcuts(feature, systems),
       ])
       .map(({ id }) => id)
-      .concat(SEARCH_JOB_IDS)
+      .concat(SEARCH_JOB_IDS, "keepPanelOpen")
       .map((id) => [id, (...args: never[]) => this.run(id, args)] as const);
     const serializers = features.map(({ id }) =>
       window.registerWebviewPanelSerializer(`${SECTION}.${id}`, {
         deserializeWebviewPanel: async (panel, state) => {
           await this.load();
-          this.restorers.get(id)?.(panel, state);
+          this.restorers.get(findSavedKind(state) ?? id)?.(panel, state);
         },
       }),
     );
@@ -84,4 +85,10 @@ export class FeatureLoader {
     if (!command) throw new Error(`The command ${id} is declared but not implemented`);
     await command(...args);
   }
+}
+
+/** The kind of panel that a tab showed last. A preview keeps the view type of its first one. */
+function findSavedKind(state: unknown): FeatureId | undefined {
+  const { tab } = (state ?? {}) as { readonly tab?: Partial<SavedTab> };
+  return features.find(({ id, hasPreview }) => hasPreview && id === tab?.kind)?.id;
 }

@@ -19,7 +19,7 @@ import {
   type WatchWords,
 } from "../commands/command";
 import { askInConnection } from "../commands/go-to";
-import { addressOfUri, PRESERVE_FOCUS } from "../documents/uris";
+import { addressOfUri, PRESERVE_FOCUS, PREVIEW } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
@@ -61,9 +61,8 @@ const PROGRESS_INTERVAL_MS = 1_000;
 export function addPanel<S>(context: FeatureContext, feature: Feature, options: PanelOptions<S>): Panels<S> {
   const { id, show, showRow = show, polling } = feature;
   const { kind, pickTitle = kind.title, noConnection } = options;
-  const panels = new Panels(kind, context, () =>
-    polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS,
-  );
+  const intervalMs = () => (polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS);
+  const panels = new Panels(kind, context, intervalMs, feature.hasPreview ? context.preview : undefined);
   const { observer } = context.services;
   const pick = (system?: string) =>
     (feature.perProfile ? pickProfile : pickConnection)(
@@ -74,9 +73,13 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
       { title: localize(pickTitle), none: localize(noConnection), subjects: options.subjects },
     );
   const open =
-    (wanted?: PanelOptions<S>["wanted"], system?: string) => async (target?: Target | Uri, focus?: unknown) => {
+    (wanted?: PanelOptions<S>["wanted"], system?: string) =>
+    async (target?: Target | Uri, ...flags: unknown[]) => {
       const address = givenAddress(target) ?? (await pick(system));
-      if (address) panels.show(address, wanted ? await wanted(address) : options.whole, focus === PRESERVE_FOCUS);
+      if (!address) return;
+      const choices = wanted ? await wanted(address) : options.whole;
+      if (flags.includes(PREVIEW)) panels.showClicked(address, choices, flags.includes(PRESERVE_FOCUS));
+      else panels.show(address, choices, flags.includes(PRESERVE_FOCUS));
     };
   context.addCommands({ [show]: open(), [showRow]: open(options.wanted) });
   for (const { id: command, system } of listViewCommands(feature, systems)) {

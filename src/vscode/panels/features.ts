@@ -7,11 +7,16 @@ import { activateHealth } from "./health/health";
 import { activateLag } from "./lag/lag";
 import { activateListTable } from "./list-table/list-table";
 import { activateLocks } from "./locks/locks";
+import { Preview } from "./preview";
 import { activateSearch } from "./search/search";
 import { activateUsage } from "./usage/usage";
 
 /** Adds the panels, commands, tree rows and watches of all features. */
-export function activateFeatures(context: FeatureContext, monitors: Monitors) {
+export function activateFeatures(loader: Omit<FeatureContext, "preview">, monitors: Monitors) {
+  const preview = new Preview();
+  const context = { ...loader, preview };
+  context.extension.subscriptions.push(...preview.listen());
+  context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
   const search = activateSearch(context);
   return {
     health: activateHealth(context, monitors.health),

@@ -87,7 +87,7 @@ const message = v.variant("type", [
   }),
   v.object({ type: v.literal("choices"), choices }),
   v.object({ type: v.literal("inSight"), rows: strings }),
-  v.object({ type: v.picklist(["now", "places"]) }),
+  v.object({ type: v.picklist(["now", "places", "typing"]) }),
   v.object({ type: v.literal("more"), place: string, isAlways: v.optional(v.boolean()) }),
   v.object({
     type: v.literal("search"),
@@ -104,6 +104,15 @@ export const readMessage = (value: unknown): FromPanel | undefined => parse(mess
 
 /** The choices in the saved state of a webview, which VS Code returns after a reload of the window. */
 export const keptChoices = (state: unknown): Choices | undefined => parse(savedState, state)?.choices;
+
+const visit = v.object({ visit: v.number() });
+
+/** The number of the tab's content that a message is meant for. */
+export const readVisit = (value: unknown): number | undefined => parse(visit, value)?.visit;
+
+const previewState = v.object({ tab: v.object({ isPreview: v.literal(true) }) });
+
+export const wasPreview = (state: unknown): boolean => v.is(previewState, state);
 
 /** A search that was stored as a favorite. */
 export const keptSearch = (stored: unknown): SearchChoices | undefined => parse(searchChoices, stored);

@@ -1,69 +1,120 @@
-import { type Disposable, type Tab, TabInputWebview, Uri, ViewColumn, type WebviewPanel, window } from "vscode";
+import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { findSystem, labelPath, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol";
+import { EVERYTHING } from "../../webview/panel/search/choices";
 import { deliverRows } from "../deliver-rows";
 import { openDocument, toUri } from "../documents/uris";
 import { localize, reader } from "../localize";
 import { SECTION } from "../settings";
-import { webviewHtml } from "../webview-html";
 import type { FeatureContext } from "./context";
 import type { InitialChoices, PanelKind } from "./kind";
-import { keptChoices } from "./messages";
+import { keptChoices, wasPreview } from "./messages";
 import { openRule } from "./open-rule";
 import { PanelController } from "./panel-controller";
+import { getPreviewSuffix, PanelTab, resourceRoots, type TabPort } from "./panel-tab";
+import { isSharedTab, type Preview } from "./preview";
 
 type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
 
+interface OpenPanel<S> {
+  readonly tab: PanelTab;
+  readonly conversation: PanelController<S>;
+}
+
+/** The choices that give a panel each of its titles. */
+const TITLE_CHOICES: readonly InitialChoices[] = [
+  {},
+  { search: { ...EVERYTHING, live: true } },
+  { search: { ...EVERYTHING, places: [""] } },
+];
+
 /** The open panels of one kind, at most one for each connection. They are restored after a reload of the window. */
 export class Panels<S> implements Disposable {
-  private readonly open = new Map<string, Panel<S>>();
+  private readonly open = new Map<string, OpenPanel<S>>();
 
+  /** @param preview absent: this kind always opens a tab of its own */
   constructor(
     private readonly kind: PanelKind<S>,
     private readonly context: PanelsContext,
     private readonly intervalMs: () => number,
+    private readonly preview?: Preview,
   ) {}
 
-  /** Opens the panel of a connection, or brings it to the front. */
+  /** Opens the panel of a connection in a tab that stays, or brings it to the front. */
   show(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
+    const root = this.rootOf(connection);
+    const { tab, conversation } = this.open.get(formatAddress(root)) ?? this.create(root, wanted, preserveFocus);
+    tab.keep();
+    // An editor that keeps the focus must also stay visible, such as the code at a breakpoint.
+    // The tabs are asked, because a restored panel does not report its column reliably.
+    const isOwn = ({ input }: Tab) => input instanceof TabInputWebview && input.viewType.endsWith(tab.panel.viewType);
+    const coversEditor = preserveFocus && window.activeTextEditor && window.tabGroups.activeTabGroup.tabs.some(isOwn);
+    tab.panel.reveal(coversEditor ? ViewColumn.Beside : undefined, preserveFocus);
+    conversation.show(wanted);
+  }
+
+  /** Like `show`, after a click on a row: a place that has no tab yet takes the preview. */
+  showClicked(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
+    const root = this.rootOf(connection);
+    const key = formatAddress(root);
+    const isPreview = this.preview?.click(`${this.kind.id} ${key}`) ?? false;
+    // A kept tab that has not been restored yet is replaced by a kept one.
+    const previews = isPreview && !this.open.has(key) && this.dormantTabs(root).length !== 1;
+    const reused = previews ? this.preview?.tab : undefined;
+    const { tab, conversation } =
+      this.open.get(key) ?? (reused ? this.take(reused, root) : this.create(root, wanted, preserveFocus, previews));
+    if (!isPreview) tab.keep();
+    conversation.show(wanted);
+    tab.wake();
+    if (!preserveFocus || !tab.panel.visible) tab.panel.reveal(undefined, preserveFocus);
+  }
+
+  private rootOf({ profile, connection, path }: Address): Address {
     const { perAddress, perProfile } = this.kind;
-    const root = {
-      profile: connection.profile,
-      connection: perProfile ? "" : connection.connection,
-      path: perAddress ? connection.path : [],
-    };
-    const known = this.open.get(formatAddress(root));
-    if (known) {
-      known.show(wanted, preserveFocus);
-      return;
-    }
-    const options = { enableScripts: true, localResourceRoots: resourceRoots(this.context.extension.extensionUri) };
-    const title = this.title(root, wanted);
-    const dormant = this.dormantTabs(this.subject(root));
+    return { profile, connection: perProfile ? "" : connection, path: perAddress ? path : [] };
+  }
+
+  private create(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): OpenPanel<S> {
+    const { extensionUri } = this.context.extension;
+    const dormant = isPreview
+      ? listTabs().filter((tab) => isSharedTab(tab) && tab.label.endsWith(getPreviewSuffix()))
+      : this.dormantTabs(root);
     const webview = window.createWebviewPanel(
       this.viewType,
-      title,
+      this.title(root, wanted),
       {
         viewColumn: this.kind.perWindow && window.activeTextEditor ? ViewColumn.Beside : chooseColumn(),
         preserveFocus,
       },
-      options,
+      // A preview stays loaded behind a document, since loading takes longer than all the rest of a click.
+      { enableScripts: true, localResourceRoots: resourceRoots(extensionUri), retainContextWhenHidden: isPreview },
     );
-    if (dormant.length === 1) void window.tabGroups.close(dormant, true);
-    this.take(webview, root).show(wanted, preserveFocus);
+    // The label of a tab that was kept a moment ago may still be that of a preview.
+    const isStale = isPreview && this.preview?.hasHadTab;
+    if (dormant.length === 1 && !isStale) void window.tabGroups.close(dormant, true);
+    return this.take(this.createTab(webview, isPreview), root);
+  }
+
+  private createTab(webview: WebviewPanel, isPreview: boolean): PanelTab {
+    const tab = new PanelTab(webview, this.context.extension.extensionUri, isPreview);
+    if (isPreview) this.preview?.adopt(tab);
+    return tab;
   }
 
   /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
-  private dormantTabs(subject: string): Tab[] {
+  private dormantTabs(root: Address): Tab[] {
+    const subject = this.subject(root);
     const hasSubject = (title: string) => this.kind.perWindow || title.slice(title.indexOf(": ") + 2) === subject;
-    if ([...this.open.values()].some((panel) => hasSubject(panel.title))) return [];
-    return window.tabGroups.all
-      .flatMap(({ tabs }) => tabs)
-      .filter(
-        ({ input, label }) =>
-          input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && hasSubject(label),
-      );
+    if ([...this.open.values()].some(({ tab }) => hasSubject(tab.panel.title))) return [];
+    if (this.preview) {
+      const titles = TITLE_CHOICES.map((choices) => this.title(root, choices));
+      return listTabs().filter((tab) => isSharedTab(tab) && titles.includes(tab.label));
+    }
+    return listTabs().filter(
+      ({ input, label }) =>
+        input instanceof TabInputWebview && input.viewType.endsWith(this.viewType) && hasSubject(label),
+    );
   }
 
   /** Shows another address in the tab of `from`. Returns false if `to` has a tab of its own, which is shown instead. */
@@ -73,8 +124,9 @@ export class Panels<S> implements Disposable {
       this.show(to);
       return false;
     }
-    this.open.delete(formatAddress(from));
-    this.take(panel.detach(), to).show({ filter: "", open: undefined });
+    this.take(panel.tab, to, { ...panel.conversation.chosen, filter: "", open: undefined });
+    panel.tab.wake();
+    panel.tab.panel.reveal();
     return true;
   }
 
@@ -84,7 +136,7 @@ export class Panels<S> implements Disposable {
   }
 
   get active(): PanelController<S> | undefined {
-    return [...this.open.values()].find((panel) => panel.active)?.conversation;
+    return [...this.open.values()].find(({ tab }) => tab.panel.active)?.conversation;
   }
 
   private get viewType(): string {
@@ -96,24 +148,49 @@ export class Panels<S> implements Disposable {
     const choices = keptChoices(state);
     const connection = choices?.panel === undefined ? undefined : parseAddress(choices.panel);
     const isSubject = connection && (this.kind.perAddress || connection.path.length === 0);
-    if (!isSubject || this.open.has(formatAddress(connection))) webview.dispose();
-    else this.take(webview, connection, choices);
+    const isPreview = wasPreview(state) && this.preview?.isEnabled === true;
+    if (!isSubject || this.open.has(formatAddress(connection)) || (isPreview && this.preview?.tab)) webview.dispose();
+    else this.take(this.createTab(webview, isPreview), connection, choices);
   }
 
-  private take(webview: WebviewPanel, connection: Address, kept?: ReturnType<typeof keptChoices>): Panel<S> {
+  private take(tab: PanelTab, connection: Address, kept?: Choices): OpenPanel<S> {
     const key = formatAddress(connection);
-    const options = {
-      getTitle: (choices: InitialChoices, scope = connection) => this.title(scope, choices),
-      intervalMs: this.intervalMs(),
-      kept,
-    };
-    const panel = new Panel(webview, this.kind, connection, options, this.context);
+    const { conversation } = tab.load((port) => ({
+      kind: this.kind.id,
+      conversation: this.createConversation(tab, port, connection, kept),
+      onEnd: () => this.open.delete(key),
+    }));
+    const panel = { tab, conversation };
     this.open.set(key, panel);
-    panel.onDidDispose(() => {
-      this.open.delete(key);
-      panel.dispose();
-    });
     return panel;
+  }
+
+  private createConversation(tab: PanelTab, port: TabPort, connection: Address, kept?: Choices): PanelController<S> {
+    const { extension, services, report } = this.context;
+    let title = this.title(connection, kept ?? {});
+    port.setTitle(title);
+    return new PanelController(
+      this.kind,
+      connection,
+      {
+        get title() {
+          return title;
+        },
+        updateTitle: (choices, scope = connection) => {
+          title = this.title(scope, choices);
+          port.setTitle(title);
+        },
+        intervalMs: this.intervalMs(),
+        post: port.post,
+        allowRetry: () => services.observer.allowRetry(),
+        reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
+        attempt: (work) => void work().catch(report),
+        openDocument: (address) => openDocument(toUri(address)),
+        openRule: (rule) => openRule(extension.extensionUri, rule, tab.panel.viewColumn),
+        deliver: (records, to, format) => deliverRows(records, to, format, title),
+      },
+      kept,
+    );
   }
 
   private title(connection: Address, choices: InitialChoices): string {
@@ -144,10 +221,11 @@ export class Panels<S> implements Disposable {
   }
 
   dispose(): void {
-    for (const panel of [...this.open.values()]) panel.dispose();
-    this.open.clear();
+    for (const { tab } of [...this.open.values()]) tab.dispose();
   }
 }
+
+const listTabs = (): Tab[] => window.tabGroups.all.flatMap(({ tabs }) => tabs);
 
 /**
  * The active column, or another one if that shows a page of VS Code such as the walkthrough, whose tab has no `input`.
@@ -158,93 +236,3 @@ function chooseColumn(): ViewColumn {
   const showsPage = activeTabGroup.activeTab && !activeTabGroup.activeTab.input;
   return (showsPage && all.find(({ isActive }) => !isActive)?.viewColumn) || ViewColumn.Active;
 }
-
-interface PanelOptions {
-  getTitle(choices: InitialChoices, scope?: Address): string;
-  readonly intervalMs: number;
-  readonly kept?: Choices;
-}
-
-/** A webview panel in the editor area, with a strict content security policy. */
-class Panel<S> implements Disposable {
-  readonly conversation: PanelController<S>;
-  private readonly subscriptions: Disposable[];
-
-  constructor(
-    private readonly webviewPanel: WebviewPanel,
-    kind: PanelKind<S>,
-    connection: Address,
-    { getTitle, intervalMs, kept }: PanelOptions,
-    { extension: { extensionUri: extension }, services, report }: PanelsContext,
-  ) {
-    const { webview } = webviewPanel;
-    const at = (folder: string, file: string) => Uri.joinPath(extension, folder, file);
-    let title = getTitle(kept ?? {});
-    webviewPanel.title = title;
-    webviewPanel.iconPath = { light: at("media", `${kind.id}-light.svg`), dark: at("media", `${kind.id}-dark.svg`) };
-    webview.options = { enableScripts: true, enableForms: false, localResourceRoots: resourceRoots(extension) };
-    this.conversation = new PanelController(
-      kind,
-      connection,
-      {
-        get title() {
-          return title;
-        },
-        updateTitle: (choices, scope) => {
-          title = getTitle(choices, scope);
-          webviewPanel.title = title;
-        },
-        intervalMs,
-        // Messages to a hidden webview are lost. It gets everything when it is visible again.
-        post: (message) => void webview.postMessage(message),
-        allowRetry: () => services.observer.allowRetry(),
-        reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
-        attempt: (work) => void work().catch(report),
-        openDocument: (address) => openDocument(toUri(address)),
-        openRule: (rule) => openRule(extension, rule, webviewPanel.viewColumn),
-        deliver: (records, to, format) => deliverRows(records, to, format, title),
-      },
-      kept,
-    );
-    this.subscriptions = [
-      webview.onDidReceiveMessage((message: unknown) => this.conversation.receive(message)),
-      webviewPanel.onDidChangeViewState(() => this.conversation.visible(webviewPanel.visible)),
-    ];
-    webview.html = webviewHtml(webview, extension, "panel", title);
-  }
-
-  get title(): string {
-    return this.webviewPanel.title;
-  }
-
-  get active(): boolean {
-    return this.webviewPanel.active;
-  }
-
-  show(wanted: InitialChoices, preserveFocus = false): void {
-    // An editor that keeps the focus must also stay visible, such as the code at a breakpoint.
-    // The tabs are asked, because a restored panel does not report its column reliably.
-    const isOwn = ({ input }: Tab) =>
-      input instanceof TabInputWebview && input.viewType.endsWith(this.webviewPanel.viewType);
-    const coversEditor = preserveFocus && window.activeTextEditor && window.tabGroups.activeTabGroup.tabs.some(isOwn);
-    this.webviewPanel.reveal(coversEditor ? ViewColumn.Beside : undefined, preserveFocus);
-    this.conversation.show(wanted);
-  }
-
-  onDidDispose(listener: () => void): void {
-    this.subscriptions.push(this.webviewPanel.onDidDispose(listener));
-  }
-
-  /** Ends this panel, but leaves its tab open. */
-  detach(): WebviewPanel {
-    for (const subscription of this.subscriptions.splice(0)) subscription.dispose();
-    this.conversation.dispose();
-    return this.webviewPanel;
-  }
-
-  dispose(): void {
-    this.detach().dispose();
-  }
-}
-
-const resourceRoots = (extension: Uri): Uri[] => ["dist", "media"].map((folder) => Uri.joinPath(extension, folder));

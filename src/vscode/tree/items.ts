@@ -8,7 +8,7 @@ import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
-import { PRESERVE_FOCUS, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
+import { PRESERVE_FOCUS, PREVIEW, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import { SECTION } from "../settings";
 import { supportsChildIds } from "./child-ids";
@@ -131,7 +131,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
     const command = panel ?? (node.opensEntries ? SHOW_ENTRIES : "vscode.open");
     // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
-    const options = panel ? [PRESERVE_FOCUS] : [];
+    const options = panel ? [PRESERVE_FOCUS, PREVIEW] : node.opensEntries ? [PREVIEW] : [];
     item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address), ...options] };
   }
   const role = node.role ? localize(node.role) : "";

@@ -14,8 +14,9 @@ import { Details } from "./details";
 import { Header, type HeaderProps, MissingStrip, ProblemStrip } from "./header";
 import { PanelContext, type PanelInfo, usePanel, useTheme } from "./hooks";
 import { buildLines, filterRows, type Line } from "./lines";
-import { inTrouble, PanelModel, type PanelState, type SavedState } from "./model";
-import { type Choices, type Column, FIELD, type Frame, type FromPanel, type ToPanel } from "./protocol";
+import { inTrouble, type PanelModel, type PanelState, type SavedState } from "./model";
+import { PageModel } from "./page-model";
+import { type Choices, type Column, FIELD, type Frame, type FromPanel, type ToPage } from "./protocol";
 import { compileHighlight } from "./search/highlight";
 import { SearchNotes } from "./search/search-progress";
 import { Table } from "./table";
@@ -286,18 +287,17 @@ function NoMatch({ model }: { readonly model: PanelModel }) {
   );
 }
 
-const model = new PanelModel({
-  post: (message) => vscode.postMessage(message),
-  keep: (choices) => vscode.setState({ ...vscode.getState(), choices }),
+const top = document.getElementById("panel");
+const pageModel = new PageModel(vscode, (model) => {
+  if (!top) return;
+  // No component may keep what it knows of the previous place, such as the widths of columns.
+  render(null, top);
+  render(<App model={model} />, top);
 });
 
-window.addEventListener("message", ({ data }: MessageEvent<ToPanel>) => model.receive(data));
+window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => pageModel.receive(data));
+document.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && pageModel.noteTyping());
 
 limitSelectAll();
 
-const top = document.getElementById("panel");
-if (top) render(<App model={model} />, top);
-
-const choices = vscode.getState()?.choices;
-const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-model.post({ type: "ready", timeZone, ...(choices ? { choices } : {}) });
+pageModel.start(Intl.DateTimeFormat().resolvedOptions().timeZone);

@@ -6,6 +6,7 @@ import type {
   FromPanel,
   Overview,
   Row,
+  SavedTab,
   Scan,
   SearchChoices,
   SearchView,
@@ -41,6 +42,7 @@ export interface PanelState {
 
 export interface SavedState {
   readonly choices?: Choices;
+  readonly tab?: SavedTab;
   /** part of the panel that the details take, beside and below the table */
   readonly beside?: number;
   readonly below?: number;
@@ -159,7 +161,8 @@ export class PanelModel {
     this.search({ ...search, live: search.live && this.state.frame?.profiler !== undefined, count });
   }
 
-  private sendChoices(): void {
+  /** Sends the choices that wait for a pause in typing. */
+  sendChoices(): void {
     if (this.pendingSend === undefined) return;
     clearTimeout(this.pendingSend);
     this.pendingSend = undefined;

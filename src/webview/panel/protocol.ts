@@ -577,6 +577,20 @@ export type ToPanel =
       readonly facets?: Choices["facets"];
     };
 
+/** What the page saves about its tab, beside the choices. */
+export interface SavedTab {
+  /** the kind of panel that the choices belong to */
+  readonly kind: string;
+  readonly isPreview: boolean;
+}
+
+/** From the host to the page, which outlasts the panels that its tab shows. */
+export type ToPage =
+  | ToPanel
+  /** The page forgets all that it shows, and adds `visit` to its further messages. */
+  | { readonly type: "clear"; readonly visit: number }
+  | { readonly type: "tab"; readonly tab: SavedTab };
+
 export interface Status {
   readonly state: "waiting" | "live" | "paused" | "backingOff" | "failed" | "searching" | "done";
   /** time of the next refresh, in milliseconds since 1970 */
@@ -597,6 +611,8 @@ export type FromPanel =
   /** the visible rows, for which the host reads more */
   | { readonly type: "inSight"; readonly rows: readonly string[] }
   | { readonly type: "now" }
+  /** the user has begun to type in a preview */
+  | { readonly type: "typing" }
   /**
    * Begins a new search; what was found and still matches stays. `isRestored`: the webview was hidden or reloaded, so that the
    * search that it had goes on.

@@ -31,7 +31,8 @@ function diskUsagePanel(
   /** passes measurements from a directory's scan to that of the next directory, by its address */
   const starts = new Map<string, Partial<DiskSnapshot>>();
   const goTo = (from: Address, to: Address, start: Partial<DiskSnapshot> = {}): void => {
-    if (navigate(from, to)) starts.set(formatAddress(to), start);
+    starts.set(formatAddress(to), start);
+    if (!navigate(from, to)) starts.delete(formatAddress(to));
   };
   return {
     id: feature.id,

@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import { listTable as feature } from "../../../features/features";
 import { ListReading, type ListSnapshot } from "../../../features/list-reading";
 import { findSystem } from "../../../systems/index";
-import { SHOW_SEARCH, toUri } from "../../documents/uris";
+import { PREVIEW, SHOW_SEARCH, toUri } from "../../documents/uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
@@ -60,7 +60,7 @@ function listPanel({ services: { observer }, reveal }: FeatureContext, open: Ope
     async act(action, name, _, snapshot) {
       const row = snapshot?.rows.find((one) => one.name === name);
       if (!row) return;
-      if (action === "open" && row.opensSearch) await commands.executeCommand(SHOW_SEARCH, toUri(row.address));
+      if (action === "open" && row.opensSearch) await commands.executeCommand(SHOW_SEARCH, toUri(row.address), PREVIEW);
       else await reveal(row.address);
     },
   };

@@ -1,0 +1,54 @@
+import { PanelModel, type SavedState } from "./model";
+import type { FromPanel, ToPage } from "./protocol";
+
+/** The part of VS Code's webview API that the page uses. */
+export interface PageHost {
+  postMessage(message: FromPanel & { readonly visit?: number }): void;
+  getState(): SavedState | undefined;
+  setState(state: SavedState): void;
+}
+
+/** The state of a page whose tab may show one place after another. Each gets a new `PanelModel`. */
+export class PageModel {
+  private model: PanelModel;
+
+  /** @param draw replaces all that the page shows */
+  constructor(
+    private readonly host: PageHost,
+    private readonly draw: (model: PanelModel) => void,
+  ) {
+    this.model = this.createModel();
+  }
+
+  start(timeZone: string): void {
+    this.draw(this.model);
+    const choices = this.host.getState()?.choices;
+    this.model.post({ type: "ready", timeZone, ...(choices ? { choices } : {}) });
+  }
+
+  receive(message: ToPage): void {
+    if (message.type === "clear") {
+      this.model.sendChoices();
+      this.model = this.createModel(message.visit);
+      this.draw(this.model);
+    } else if (message.type === "tab") this.save({ tab: message.tab });
+    else this.model.receive(message);
+  }
+
+  /** A text that is being typed is no choice yet, but the next click in a tree must not discard it. */
+  noteTyping(): void {
+    if (this.host.getState()?.tab?.isPreview) this.model.post({ type: "typing" });
+  }
+
+  private createModel(visit?: number): PanelModel {
+    const model: PanelModel = new PanelModel({
+      post: (message) => this.host.postMessage(visit === undefined ? message : { ...message, visit }),
+      keep: (choices) => model === this.model && this.save({ choices }),
+    });
+    return model;
+  }
+
+  private save(change: SavedState): void {
+    this.host.setState({ ...this.host.getState(), ...change });
+  }
+}

@@ -1,0 +1,137 @@
+// @needs own:redis kafka @window:kafka
+
+import assert from "node:assert/strict";
+import type { Redis } from "ioredis";
+import { servers } from "../../dev/servers/shared";
+import { eventually } from "../support/eventually";
+import { Tools } from "../systems/kafka/tools";
+import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
+import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
+import type { TreeView } from "../workbench/tree-view";
+import { SearchPanel } from "./search-panel";
+
+const [ONE, TWO, STREAM] = ["preview-one", "preview-two", "events"];
+const messages = (topic: string) => `Messages: shop › ${topic}`;
+const TABLE = `Table: shop › ${STREAM}`;
+const preview = (title: string) => `${title} (Preview)`;
+
+describe("the preview tab of topics and tables", () => {
+  const { kafka } = servers();
+  const tools = new Tools(kafka);
+  let server: OwnServer;
+  let client: Redis;
+  let workbench: SharedWorkbench;
+  let panel: SearchPanel;
+  let topics: TreeView;
+  let keys: TreeView;
+
+  async function expandViews(): Promise<void> {
+    [keys, topics] = [await workbench.view("Redis"), await workbench.view("Kafka")];
+    await keys.expand("shop", "db0");
+    await topics.expand("shop", "Topics");
+  }
+
+  before(async () => {
+    await tools.createTopics({ topic: ONE }, { topic: TWO });
+    for (const topic of [ONE, TWO]) await tools.produce(topic, [{ key: "k", value: `in ${topic}` }]);
+    server = await ownServer([], "preview");
+    client = writer(server);
+    await client.xadd(STREAM, "1-0", "place", `in ${STREAM}`);
+    await client.set("note", "a document");
+    const connections = [
+      { system: "kafka", brokers: kafka.brokers },
+      { system: "redis", url: server.url },
+    ];
+    workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": [{ name: "shop", connections }] } });
+    panel = new SearchPanel(workbench);
+    await expandViews();
+  });
+
+  afterEach(screenshotOnFailure(() => workbench));
+
+  after(async () => {
+    await workbench?.close();
+    client?.disconnect();
+    await server?.stop();
+    await tools.cleanUp();
+  });
+
+  const findLabel = async (name: string) =>
+    (await (name === STREAM ? keys.row("shop", "db0", name) : topics.row("shop", "Topics", name))).locator(
+      ".monaco-icon-label",
+    );
+  const shows = (name: string) => panel.has(name, (rows) => rows.length === 1 && `${rows}`.includes(`in ${name}`));
+  const open = async (name: string) => {
+    await (await findLabel(name)).click();
+    await shows(name);
+  };
+  const hasTabs = (...titles: string[]) =>
+    eventually(
+      `the tabs ${titles}`,
+      () => workbench.page.locator(".tabs-container .tab .label-name").allTextContents(),
+      (found) => `${found.map((title) => title.replace("\u00a0", " ")).sort()}` === `${titles.toSorted()}`,
+    );
+  const closeAll = async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await hasTabs();
+  };
+  const favoriteButton = () => workbench.page.getByRole("button", { name: /^Add Search to Favorites/ });
+
+  it("shows one place after another in the same page, also after a document, and nothing of the previous one", async () => {
+    await open(ONE);
+    await panel.frame.locator("body").evaluate((body) => body.setAttribute("data-loaded", "once"));
+    await panel.frame.locator("main .list tbody td").first().click();
+    await panel.frame.locator("section.details").waitFor();
+    await open(TWO);
+    await hasTabs(preview(messages(TWO)));
+    assert.equal(await panel.frame.locator("section.details").count(), 0);
+    await favoriteButton().waitFor();
+    await workbench.picture("preview");
+    await workbench.openDocument(keys, ["shop", "db0", "note"]);
+    await open(STREAM);
+    await hasTabs("note", preview(TABLE));
+    await favoriteButton().waitFor({ state: "detached" });
+    assert.equal(await workbench.page.locator(".editor-group-container").count(), 1);
+    assert.equal(await panel.frame.locator("body").getAttribute("data-loaded"), "once");
+  });
+
+  it("keeps a tab on request, and one in which the user types, and returns to them", async () => {
+    await workbench.page.getByRole("button", { name: /^Keep Panel Open/ }).click();
+    await hasTabs("note", TABLE);
+    await open(ONE);
+    await panel.frame.locator("search input").fill("not sent yet");
+    await hasTabs("note", TABLE, messages(ONE));
+    await open(TWO);
+    await open(STREAM);
+    await hasTabs("note", TABLE, messages(ONE), preview(messages(TWO)));
+  });
+
+  it("restores a kept table in a tab that began with a topic, and replaces a hidden preview", async () => {
+    await workbench.reload();
+    await shows(STREAM);
+    await expandViews();
+    await open(ONE);
+    await (await topics.row("shop", "Topics")).locator(".monaco-icon-label").click();
+    await hasTabs("note", TABLE, messages(ONE), preview("Topics: shop"));
+  });
+
+  it("keeps the table of topics when a topic is opened from it, and a preview that is pinned", async () => {
+    await panel.frame.getByText(TWO, { exact: true }).click();
+    await hasTabs("note", TABLE, messages(ONE), "Topics: shop", preview(messages(TWO)));
+    await shows(TWO);
+    await workbench.runCommand("View: Pin Editor");
+    await hasTabs("note", TABLE, messages(ONE), "Topics: shop", messages(TWO));
+    await workbench.runCommand("View: Unpin Editor");
+  });
+
+  it("opens no preview if VS Code's are turned off", async () => {
+    await closeAll();
+    await expandViews();
+    await open(ONE);
+    await hasTabs(preview(messages(ONE)));
+    await workbench.setUserSetting("workbench.editor.enablePreview", false);
+    await open(TWO);
+    await hasTabs(messages(ONE), messages(TWO));
+  });
+});

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { startsWork } from "../../../src/vscode/panels/starts-work";
+import type { PanelModel, SavedState } from "../../../src/webview/panel/model";
+import { PageModel } from "../../../src/webview/panel/page-model";
+import type { Choices, FromPanel } from "../../../src/webview/panel/protocol";
+import { EVERYTHING } from "../../../src/webview/panel/search/choices";
+
+describe("a page that shows one place after another", () => {
+  it("marks what the previous place still sends, and saves none of it", () => {
+    const sent: (FromPanel & { visit?: number })[] = [];
+    const drawn: PanelModel[] = [];
+    let saved: SavedState = { beside: 0.3 };
+    const setState = (state: SavedState) => {
+      saved = state;
+    };
+    const page = new PageModel(
+      { postMessage: (message) => sent.push(message), getState: () => saved, setState },
+      (model) => drawn.push(model),
+    );
+    page.receive({ type: "clear", visit: 1 });
+    drawn[0]?.choose({ filter: "typed" }, true);
+    page.receive({ type: "clear", visit: 2 });
+    drawn[1]?.choose({ utc: true });
+    drawn[0]?.choose({ open: "late" });
+    assert.deepEqual(
+      sent.map((message) => message.type === "choices" && [message.visit, message.choices.filter]),
+      [
+        [1, "typed"],
+        [2, ""],
+        [1, "typed"],
+      ],
+    );
+    assert.deepEqual([saved.beside, saved.choices?.filter, saved.choices?.open], [0.3, "", undefined]);
+  });
+});
+
+describe("the work that keeps a preview", () => {
+  const choose = (change: Partial<Choices>) =>
+    startsWork({
+      type: "choices",
+      choices: { filter: "", facets: {}, intervalMs: 1_000, paused: false, utc: false, ...change },
+    });
+
+  it("is a filter, a query, Live or an action", () => {
+    assert.ok(choose({ filter: "a" }));
+    assert.ok(choose({ facets: { state: ["idle"] } }));
+    assert.ok(choose({ search: { ...EVERYTHING, conditions: ["key = 7"] } }));
+    assert.ok(choose({ search: { ...EVERYTHING, live: true } }));
+    assert.ok(startsWork({ type: "action", action: "delete", row: "a" }));
+  });
+
+  it("is not what a panel does by itself, nor looking at its rows", () => {
+    assert.ok(!choose({ search: { ...EVERYTHING }, open: "a", utc: true, sort: { column: "key", descending: true } }));
+    assert.ok(!startsWork({ type: "inSight", rows: ["a"] }));
+  });
+});
