@@ -8,6 +8,7 @@ import { servers } from "../../dev/servers/shared";
 import { runInvoiceJobs } from "../../dev/shop/invoice-jobs";
 import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -215,8 +216,13 @@ describe("the Changes panel", () => {
     await keyboard.type("7");
     await workbench.editorText("ignore: 7");
     await workbench.page.locator(".squiggly-error").waitFor();
-    await keyboard.press("F8");
-    await workbench.page.locator(".marker-widget").getByText("This must be a list of patterns.").waitFor();
+    // The first problem may still be that of the unfinished word.
+    const problem = workbench.page.locator(".marker-widget").getByText("This must be a list of patterns.");
+    const showProblem = async () => {
+      await keyboard.press("Escape");
+      await keyboard.press("F8");
+    };
+    await repeatUntil("showing the problem", showProblem, () => problem.isVisible());
     await workbench.picture("changes-baseline");
     await workbench.runCommand("View: Revert and Close Editor");
   });
