@@ -54,7 +54,7 @@ describe("the MCP server", () => {
     const { tools } = await mcp.client.listTools();
     assert.equal(tools.map(({ name }) => name).join(), "list,read,search,count,lag,jobs,locks,health,mark,changes");
     assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint));
-    assert.match(mcp.client.getInstructions() ?? "", /Kafka, Redis.*mark.*changes/);
+    assert.match(mcp.client.getInstructions() ?? "", /Redis.*Kafka.*mark.*changes/);
     // o200k_base needs a token for 4.1 bytes of this list, so these are fewer than 1,500.
     assert.ok(Buffer.byteLength(JSON.stringify(tools)) <= 5_500);
   });
