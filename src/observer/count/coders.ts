@@ -5,7 +5,7 @@ import { estimateMemory } from "../../decoders/tables/row-budget";
 import { TextMemo } from "../tables/columns/text-memo";
 import { selectItems } from "./select-items";
 
-/** Longer lists do not fit in a `TextMemo`, and seldom repeat. */
+/** Longer lists may not fit in a `TextMemo`, and seldom repeat. */
 const MAX_MEAN_ITEMS = 16;
 
 /** Gives pairs of codes a code of their own. */
@@ -96,8 +96,7 @@ export class Coder {
     this.bytes -= coder.bytes;
     coder.encode(items, positions, itemCodes);
     this.bytes += coder.bytes;
-    for (let index = 0; index < offsets.length; index++) offsets[index] = 4 * (offsets[index] as number);
-    const ranges = { bytes: Buffer.from(itemCodes.buffer), starts: offsets, ends: offsets.subarray(1) };
+    const ranges = { bytes: packCodes(itemCodes, offsets), starts: offsets, ends: offsets.subarray(1) };
     for (let index = 0; index < rows.length; index++) {
       const at = rows[index] as number;
       const slot = slots ? (slots[at] as number) : at;
@@ -131,4 +130,18 @@ export class Coder {
     this.bytes += estimateMemory(value);
     return this.values.push(value) - 1;
   }
+}
+
+/** Writes codes as varints, which are mostly one byte to hash. `offsets` are changed from codes to bytes. */
+function packCodes(codes: Int32Array, offsets: Int32Array): Buffer {
+  const bytes = Buffer.allocUnsafe(5 * codes.length);
+  for (let list = 1, at = 0, size = 0; list < offsets.length; list++) {
+    for (const end = offsets[list] as number; at < end; at++) {
+      let code = codes[at] as number;
+      for (; code > 0x7f; code >>= 7) bytes[size++] = code | 0x80;
+      bytes[size++] = code;
+    }
+    offsets[list] = size;
+  }
+  return bytes;
 }

@@ -111,6 +111,15 @@ describe("the items of lists", () => {
     );
   });
 
+  it("keep the lists apart among hundreds of different items", async () => {
+    const lines = Array.from({ length: 1_200 }, (_, n) => `{"a":[${n % 600},${n % 3}]}\n`).join("");
+    const { groups } = await count(await open(lines, "a.jsonl"), { by: ["a"] });
+    assert.deepEqual(
+      groups,
+      Array.from({ length: 600 }, (_, n) => ({ values: [[n, n % 3]], count: 2 })),
+    );
+  });
+
   it("give the results of the plain path in JSON of any shape", async () => {
     const odd = [
       ...['{"n":7}', '[[{"n":7}],{"n":1}]', '[{"n":[7]}]', '[{"n":{"m":7}}]', '["{\\"n\\":7}"]', '[7,true,{"n":"7"}]'],
