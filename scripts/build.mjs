@@ -1,18 +1,16 @@
 // Builds the extension into dist/. `--no-maps` leaves out the source maps, `--production` also minifies, and `--watch`
 // builds on change.
-import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { readdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
-import { linkChunks } from "./link-chunks.mjs";
+import * as rolldown from "rolldown";
+import { configureHost } from "./build-host.mjs";
 import { writeNotices } from "./notices.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
 const production = process.argv.includes("--production");
 const hasMaps = !production && !process.argv.includes("--no-maps");
-
-/** The entry points share one copy of every module. The target of a dynamic import is loaded on first use. */
-const entryPoints = { extension: "src/extension.ts", observer: "src/standalone.ts", cli: "src/cli.ts" };
 
 /** Worker threads share no memory with the extension, so each is a bundle of its own. */
 const threads = {
@@ -26,17 +24,8 @@ const neverCalled = join(top, "src/systems/hdfs/client/no-request.ts");
 const alias = {
   request: neverCalled,
   "buffer-stream-reader": neverCalled,
-  // Its main file is UMD, whose imports esbuild cannot follow.
+  // Its main file is UMD, whose imports a bundler cannot follow.
   "jsonc-parser": "jsonc-parser/lib/esm/main.js",
-};
-
-/** seek-bzip calls `new Buffer(size)`, for which Node prints a warning once the code is outside node_modules. */
-const allocateBuffers = {
-  name: "allocate-buffers",
-  setup: (build) =>
-    build.onLoad({ filter: /seek-bzip[\\/]lib[\\/].*\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replaceAll("new Buffer(", "Buffer.alloc("),
-    })),
 };
 
 const shared = {
@@ -54,29 +43,7 @@ const node = { ...shared, platform: "node", format: "cjs", target: "node22" };
 // jks-js requires node-rsa only on Node 10 and older.
 const libraries = { external: ["vscode", "node-rsa"], alias };
 
-/** Its chunks stay in memory: `linkChunks` writes the files. */
-const host = {
-  ...node,
-  ...libraries,
-  entryPoints: Object.values(entryPoints),
-  format: "esm",
-  splitting: true,
-  entryNames: "[name]-[hash]",
-  outExtension: { ".js": ".mjs" },
-  write: false,
-  minify: false,
-  sourcemap: hasMaps && "inline",
-  plugins: [
-    allocateBuffers,
-    {
-      name: "link-chunks",
-      setup: (build) =>
-        build.onEnd(async (split) => {
-          if (split.errors.length === 0) await linkChunks(split, node, entryPoints);
-        }),
-    },
-  ],
-};
+const host = configureHost(top, { ...libraries, minify: production, sourcemap: hasMaps });
 
 const workers = { ...node, ...libraries, entryPoints: threads };
 
@@ -94,9 +61,18 @@ const panel = {
 
 rmSync(join(top, "dist"), { recursive: true, force: true });
 if (process.argv.includes("--watch")) {
-  for (const bundle of [host, workers, panel]) await (await esbuild.context(bundle)).watch();
+  rolldown.watch(host).on("event", (event) => event.code === "ERROR" && console.error(event.error.message));
+  for (const bundle of [workers, panel]) await (await esbuild.context(bundle)).watch();
 } else {
-  writeNotices(top, await Promise.all([host, workers, panel].map((bundle) => esbuild.build(bundle))));
+  const [{ output }, ...others] = await Promise.all([
+    rolldown.build(host),
+    esbuild.build(workers),
+    esbuild.build(panel),
+  ]);
+  writeNotices(top, [
+    ...output.flatMap(({ moduleIds = [] }) => moduleIds),
+    ...others.flatMap(({ metafile }) => Object.values(metafile.outputs)).flatMap(({ inputs }) => Object.keys(inputs)),
+  ]);
   if (production) {
     for (const file of readdirSync(join(top, "dist"))) {
       console.log(`dist/${file}: ${(statSync(join(top, "dist", file)).size / 1024).toFixed(1)} KB`);

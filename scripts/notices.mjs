@@ -12,14 +12,11 @@ const LICENSES = fileURLToPath(new URL("licenses", import.meta.url));
 /**
  * Writes dist/ThirdPartyNotices.txt for the packages that have code in a bundle.
  * @param {string} top the working directory of the builds
- * @param {readonly { metafile: import("esbuild").Metafile }[]} builds
+ * @param {readonly string[]} files the sources in all bundles
  */
-export function writeNotices(top, builds) {
-  const folders = builds
-    .flatMap(({ metafile }) => Object.values(metafile.outputs))
-    .flatMap(({ inputs }) => Object.keys(inputs))
-    .flatMap((file) => PACKAGE_FOLDER.exec(file)?.[0] ?? []);
-  const notices = [...new Set(folders)].map((folder) => buildNotice(resolve(top, folder))).sort();
+export function writeNotices(top, files) {
+  const folders = files.flatMap((file) => PACKAGE_FOLDER.exec(resolve(top, file).replaceAll("\\", "/"))?.[0] ?? []);
+  const notices = [...new Set(folders)].map(buildNotice).sort();
   const sections = ["Cluster Observer includes the following packages.", ...notices];
   writeFileSync(join(top, "dist/ThirdPartyNotices.txt"), `${sections.join(`\n\n${"=".repeat(80)}\n`)}\n`);
 }

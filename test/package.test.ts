@@ -57,7 +57,7 @@ describe("the vsix", () => {
   it("has one list of secrets to redact, and one Failure class", async () => {
     const scripts = await readZip(vsix, (path) => /^extension\/dist\/.*(?<!-worker)\.js$/.test(path));
     // Minifying keeps these parts of known-secrets.ts and failure.ts.
-    for (const marker of ['replaceAll("%20","+")', 'this.name="Failure"']) {
+    for (const marker of ["replaceAll(`%20`,`+`)", "this.name=`Failure`"]) {
       const copies = [...scripts].flatMap(([name, code]) => code.toString().split(marker).slice(1).fill(name));
       assert.deepEqual(copies, ["extension/dist/core.js"], marker);
     }

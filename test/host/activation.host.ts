@@ -11,6 +11,9 @@ describe("activation", () => {
     await api();
     const path = extensions.getExtension(EXTENSION)?.extensionPath ?? "?";
     const loaded = Object.keys(require.cache).filter((file) => file.startsWith(join(path, "dist")));
-    assert.deepEqual(loaded.sort(), [join(path, "dist", "core.js"), join(path, "dist", "extension.js")]);
+    assert.deepEqual(
+      loaded.sort(),
+      ["core.js", "extension.js", "rolldown-runtime.js"].map((file) => join(path, "dist", file)),
+    );
   });
 });

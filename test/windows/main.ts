@@ -18,7 +18,7 @@ const SESSION = "test/windows/session.windows.ts";
 const FILES_PER_PROCESS = 40;
 const MAX_PROCESSES = 4;
 /** The files that run esbuild, whose program for Windows needs a library that Wine 8 lacks. */
-const BUILD_TESTS = ["test/link-chunks.test.ts", "test/package.test.ts"];
+const BUILD_TESTS = ["test/package.test.ts"];
 
 const results: Record<string, Result> = {};
 const scratch = mkdtempSync(join(tmpdir(), "cluster-observer-windows-"));
