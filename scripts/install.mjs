@@ -5,12 +5,12 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
-const OLDEST_NODE = 20;
+const OLDEST_NODE = "20.19";
 
 /** Throws where this Node is too old or npm fails; the message is one line with the way out. */
 export async function install(progress = console.log, folder = top) {
   const { node } = process.versions;
-  if (Number(node.split(".")[0]) < OLDEST_NODE) {
+  if (node.localeCompare(OLDEST_NODE, "en", { numeric: true }) < 0) {
     throw new Error(
       `This is Node ${node}, and ${OLDEST_NODE} or newer is needed. Install one (nodejs.org, or: nvm install --lts).`,
     );
