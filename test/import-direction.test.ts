@@ -49,7 +49,7 @@ const REDIS_FEATURES_BUILD_ON: Record<string, string[]> = {
   "command-files": ["transfer"],
   profiler: ["channels", "command-files"],
   edits: ["channels", "command-files", "documents", "lag", "transfer", "tree"],
-  console: ["command-files", "edits", "transfer", "tree"],
+  console: ["command-files", "edits", "tree"],
 };
 
 describe("the levels of Redis", () => {
