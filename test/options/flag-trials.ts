@@ -16,6 +16,7 @@ type FlagTrials = Readonly<Record<string, readonly FlagTrial[] | ProvedElsewhere
 const isEmpty = ({ items }: Outcome): boolean => items.length === 0;
 const narrow = (flags: string, ...beside: string[]): FlagTrial => ({ flags: flags.split(" "), beside, isMet: isEmpty });
 const IN_CLI_TEST = { provedIn: "test/cli/cli.servers.ts" };
+const IN_BASELINE_TEST = { provedIn: "test/cli/baseline.servers.ts" };
 
 /** By the flag's name in the API's spelling, or by `command.flag`, which comes first. */
 export const FLAG_TRIALS: FlagTrials = {
@@ -30,6 +31,9 @@ export const FLAG_TRIALS: FlagTrials = {
   "lag.check": [{ flags: ["--check"], at: "kafka" }],
   "lag.strict": [{ flags: ["--strict"], beside: ["--check", "--groups", "invoices"], at: "redis/1" }],
   "changes.strict": { provedIn: "test/cli/findings.servers.ts" },
+  "changes.baseline": IN_BASELINE_TEST,
+  "changes.updateBaseline": IN_BASELINE_TEST,
+  "changes.for": IN_BASELINE_TEST,
   // A rule that belongs to another command can accept nothing.
   ignore: [{ flags: ["--ignore", "lag-stopped"] }],
   "lag.ignore": [
