@@ -14,8 +14,6 @@ export interface Member {
 export interface KeptMembers {
   /** Undefined if the item is no collection. */
   listMembers(state: KeptState): readonly Member[] | undefined;
-  /** Whether a stream has older entries than those that were kept. */
-  isCutStream(state: KeptState): boolean;
-  /** The number of all entries of such a stream; undefined for any other item. */
+  /** The length of a stream that has older entries than those that were kept; undefined for any other item. */
   measureCutStream(state: KeptState): number | undefined;
 }

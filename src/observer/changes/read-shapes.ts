@@ -165,16 +165,18 @@ function* joinPatterns(
   const toId = (group: PatternChanges) => group.container + (widen(group) ?? group.name);
   const sizes = new Map<string, number>();
   for (const [at, group] of groups.entries()) {
-    sizes.set(toId(group), (sizes.get(toId(group)) ?? 0) + 1);
+    const id = toId(group);
+    sizes.set(id, (sizes.get(id) ?? 0) + 1);
     if (at % 1_000 === 999) yield;
   }
   const joined = new Map<string, PatternChanges>();
   const kept: PatternChanges[] = [];
   for (const [at, group] of groups.entries()) {
-    if ((sizes.get(toId(group)) ?? 0) <= max) kept.push(group);
+    const id = toId(group);
+    if ((sizes.get(id) ?? 0) <= max) kept.push(group);
     else {
       const create = () => ({ container: group.container, name: widen(group) ?? "", changes: [] });
-      const { changes } = getOrCreate(joined, toId(group), create);
+      const { changes } = getOrCreate(joined, id, create);
       for (const change of group.changes) changes.push(change);
     }
     if (at % 1_000 === 999) yield;

@@ -35,5 +35,3 @@ export function measureCutStream({ type, value }: KeptState): number | undefined
   const [total] = arrayIn(new ReplyReader(value, new ReplyReader(value).skip(1)).read());
   return total === undefined ? undefined : numberIn(total);
 }
-
-export const isCutStream = (state: KeptState): boolean => measureCutStream(state) !== undefined;

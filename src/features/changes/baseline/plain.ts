@@ -33,7 +33,7 @@ export const toPlain = ({ shapes, ignore }: Baseline): Plain => ({
   changes: mapValues(shapes, toPlainShape),
 });
 
-export const toPlainShape = ({ isOptional, counts, consumed, types, ttl, fields }: Shape): Plain => ({
+const toPlainShape = ({ isOptional, counts, consumed, types, ttl, fields }: Shape): Plain => ({
   optional: isOptional ? "true" : undefined,
   type: types && formatTypes(types),
   ...mapValues(counts, formatCount),

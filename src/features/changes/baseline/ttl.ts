@@ -4,7 +4,7 @@ import { EXPIRY_TOLERANCE, type ScanTimes } from "../compare";
 import { type Range, spanRanges, type TtlShape } from "./shape";
 
 /** The factor by which a time to live may differ, which covers the jitter that caches add. */
-export const TTL_TOLERANCE = 1.5;
+const TTL_TOLERANCE = 1.5;
 
 export const TTL_UNITS = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 } as const;
 

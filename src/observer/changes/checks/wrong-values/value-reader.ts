@@ -142,7 +142,10 @@ export class ValueReader {
       } else if (isComparable && !old) this.problem = NOT_KEPT;
       else {
         const fresh = await this.findNewMembers(members, old ?? []);
-        if (fresh.length === members.length && this.collections?.isCutStream(change.after as KeptState))
+        if (
+          fresh.length === members.length &&
+          this.collections?.measureCutStream(change.after as KeptState) !== undefined
+        )
           this.problem = NOT_KEPT;
         for (const [member, previous] of fresh) {
           if (left <= 0) {
