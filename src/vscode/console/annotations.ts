@@ -7,13 +7,12 @@ import {
   l10n,
   languages,
   Range,
-  StatusBarAlignment,
   type TextDocument,
-  ThemeColor,
   window,
   workspace,
 } from "vscode";
 import type { ScriptLine } from "../../observer/console/script";
+import { EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { SECTION } from "../settings";
@@ -24,15 +23,12 @@ const MAX_PROBLEMS = 100;
 
 /** Shows where the lines of a console would run, and which would be refused. */
 export class Annotations implements Disposable {
-  private readonly status = window.createStatusBarItem(`${SECTION}.console`, StatusBarAlignment.Right, 102);
+  private readonly status = new EditorStatus("console", l10n.t("Redis Console"), 102);
   private readonly problems = languages.createDiagnosticCollection(CONSOLE_LANGUAGE);
   private readonly changed = new EventEmitter<void>();
   private readonly subscriptions: Disposable;
 
   constructor(private readonly scripts: Scripts) {
-    this.status.name = l10n.t("Redis Console");
-    this.status.tooltip = l10n.t("The target of the line at the cursor");
-    this.status.command = `${SECTION}.${SELECT_TARGET}`;
     this.subscriptions = Disposable.from(
       languages.registerCodeLensProvider(CONSOLE_LANGUAGE, {
         onDidChangeCodeLenses: this.changed.event,
@@ -85,9 +81,12 @@ export class Annotations implements Disposable {
       return;
     }
     const isProduction = "path" in line.target && scripts.observer.profiles.byId(line.target.profile)?.production;
-    status.text = `$(database) ${this.formatLabel(line)}`;
-    status.backgroundColor = isProduction ? new ThemeColor("statusBarItem.warningBackground") : undefined;
-    status.show();
+    status.show({
+      text: `$(database) ${this.formatLabel(line)}`,
+      tooltip: l10n.t("The target of the line at the cursor"),
+      command: `${SECTION}.${SELECT_TARGET}`,
+      hasWarningColor: isProduction,
+    });
   }
 
   private listLenses(document: TextDocument): CodeLens[] {

@@ -3,7 +3,6 @@ import {
   type FileSystemProvider,
   l10n,
   MarkdownString,
-  StatusBarAlignment,
   type TextDocument,
   type Uri,
   window,
@@ -12,6 +11,7 @@ import {
 import type { Profile } from "../../connections/profile";
 import { SCHEME } from "../../core/address";
 import type { Profiles } from "../../observer/profiles";
+import { EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import type { Services } from "../services";
 import type { DocumentLanguages } from "./languages";
@@ -26,7 +26,7 @@ const ALLOW = "clusterObserver.allowEditing";
  * Once one profile allows editing, each document has its own permissions, and only the status bar gives the reason.
  */
 export class DocumentAccess implements Disposable {
-  private readonly status = window.createStatusBarItem("clusterObserver.access", StatusBarAlignment.Right, 101);
+  private readonly status = new EditorStatus("access", l10n.t("Profile Access"), 101);
   private readonly subscriptions: readonly Disposable[];
   private registration: Disposable;
   /** the ids of the profiles that may edit */
@@ -39,7 +39,6 @@ export class DocumentAccess implements Disposable {
   ) {
     this.editing = editingIn(services.profiles.all);
     this.registration = this.register();
-    this.status.name = l10n.t("Profile Access");
     this.subscriptions = [
       { dispose: services.profiles.onDidChange(() => this.follow()) },
       window.onDidChangeActiveTextEditor(() => this.show()),
@@ -93,12 +92,15 @@ export class DocumentAccess implements Disposable {
       status.hide();
       return;
     }
-    status.text = `$(lock) ${isObserved ? l10n.t("Read-Only Profile") : l10n.t("Read-Only")}`;
-    status.command = isObserved ? ALLOW : undefined;
-    status.tooltip = isObserved
-      ? escapeMarkup(observedWords(profile))
-      : l10n.t("Only a value that is shown in full can be saved. For other changes, use its context menu in the tree.");
-    status.show();
+    status.show({
+      text: `$(lock) ${isObserved ? l10n.t("Read-Only Profile") : l10n.t("Read-Only")}`,
+      tooltip: isObserved
+        ? escapeMarkup(observedWords(profile))
+        : l10n.t(
+            "Only a value that is shown in full can be saved. For other changes, use its context menu in the tree.",
+          ),
+      command: isObserved ? ALLOW : undefined,
+    });
   }
 
   dispose(): void {

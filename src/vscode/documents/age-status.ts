@@ -1,5 +1,6 @@
-import { commands, type Disposable, l10n, StatusBarAlignment, ThemeColor, window, workspace } from "vscode";
+import { type Disposable, l10n, window, workspace } from "vscode";
 import { age, duration, text } from "../../core/text";
+import { ContextFlag, EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { explain } from "../notifications";
@@ -13,7 +14,8 @@ const MINUTE_MS = 60_000;
 
 /** Shows in the status bar how old the active document is, and whether it is followed. */
 export class AgeStatus implements Disposable {
-  private readonly status = window.createStatusBarItem("clusterObserver.age", StatusBarAlignment.Right, 103);
+  private readonly status = new EditorStatus("age", l10n.t("Document Age"), 103);
+  private readonly isFollowing = new ContextFlag("isFollowing");
   private readonly subscriptions: readonly Disposable[];
   private timer?: NodeJS.Timeout;
 
@@ -21,7 +23,6 @@ export class AgeStatus implements Disposable {
     private readonly documents: DocumentCache,
     private readonly following: Following,
   ) {
-    this.status.name = l10n.t("Document Age");
     const show = () => this.show();
     this.subscriptions = [
       window.onDidChangeActiveTextEditor(show),
@@ -37,20 +38,22 @@ export class AgeStatus implements Disposable {
     const source = document && sourceUri(document.uri);
     const followed = document && this.following.getState(document.uri);
     const readAt = source && this.documents.readAt(source);
-    void commands.executeCommand("setContext", `${SECTION}.isFollowing`, followed !== undefined);
+    this.isFollowing.set(followed !== undefined);
     clearTimeout(this.timer);
     // Unsaved text is not what was read.
     if (readAt === undefined || document?.isDirty) return void status.hide();
     const read = formatAge(readAt);
-    if (followed?.error) status.text = `$(warning) ${l10n.t("Following failed")} · ${read}`;
-    else status.text = followed ? `$(pulse) ${l10n.t("Following")}` : `$(history) ${read}`;
+    const working = followed ? `$(pulse) ${l10n.t("Following")}` : `$(history) ${read}`;
+    const state = followed?.error ? `$(warning) ${l10n.t("Following failed")} · ${read}` : working;
     // The lens that names the replica scrolls out of view, and can be switched off.
-    if (source && this.documents.part(source)?.origin?.isReplica) status.text += ` · ${l10n.t("replica")}`;
-    status.backgroundColor = followed?.error ? new ThemeColor("statusBarItem.warningBackground") : undefined;
+    const isReplica = source && this.documents.part(source)?.origin?.isReplica;
     const action = followed ? l10n.t("Click to stop following.") : l10n.t("Click to read it again.");
-    status.tooltip = followed?.error ? `${escapeMarkup(explain(followed.error))}\n${action}` : action;
-    status.command = `${SECTION}.${followed ? "stopFollowing" : "refreshDocument"}`;
-    status.show();
+    status.show({
+      text: isReplica ? `${state} · ${l10n.t("replica")}` : state,
+      tooltip: followed?.error ? `${escapeMarkup(explain(followed.error))}\n${action}` : action,
+      command: `${SECTION}.${followed ? "stopFollowing" : "refreshDocument"}`,
+      hasWarningColor: Boolean(followed?.error),
+    });
     this.timer = setTimeout(() => this.show(), TICK_MS);
   }
 

@@ -1,6 +1,7 @@
-import { type Command, commands, type Disposable, l10n, StatusBarAlignment, type Uri, window } from "vscode";
+import { type Command, type Disposable, l10n, type Uri, window } from "vscode";
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
+import { ContextFlag, EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { DocumentCache } from "./document-cache";
@@ -13,34 +14,34 @@ interface PartLink {
 
 /** Shows in the status bar which part of a document is open, since the code lens scrolls out of view. */
 export class PartStatus implements Disposable {
-  private readonly status = window.createStatusBarItem("clusterObserver.part", StatusBarAlignment.Right, 102);
+  private readonly status = new EditorStatus("part", l10n.t("Partial Document"), 102);
+  private readonly hasBytes = new ContextFlag("hasBytes");
+  private readonly hasSchema = new ContextFlag("hasSchema");
   private readonly subscription = window.onDidChangeActiveTextEditor(() => this.refresh());
 
-  constructor(private readonly documents: DocumentCache) {
-    this.status.name = l10n.t("Partial Document");
-  }
+  constructor(private readonly documents: DocumentCache) {}
 
   /** Also sets the context keys for menus that need raw bytes, or a schema. */
   refresh(): void {
     const { status } = this;
     const uri = window.activeTextEditor?.document.uri;
     const documentPart = uri?.scheme === SCHEME ? this.documents.part(uri) : undefined;
-    const hasBytes = documentPart !== undefined && documentPart.language === undefined;
-    void commands.executeCommand("setContext", "clusterObserver.hasBytes", hasBytes);
-    void commands.executeCommand("setContext", "clusterObserver.hasSchema", Boolean(documentPart?.schemas?.length));
+    this.hasBytes.set(documentPart !== undefined && documentPart.language === undefined);
+    this.hasSchema.set(Boolean(documentPart?.schemas?.length));
     const links = documentPart ? otherParts(documentPart) : [];
     const link = links.find(({ part }) => part !== undefined && part === documentPart?.next) ?? links[0];
     if (!uri || !documentPart?.notice || !link) {
       status.hide();
       return;
     }
-    status.text = escapeMarkup(localize(documentPart.notice));
-    status.tooltip = l10n.t(
-      "Only part of the document is open, and Find searches only this part. Click for: {0}.",
-      link.title,
-    );
-    status.command = openPart(uri, link);
-    status.show();
+    status.show({
+      text: escapeMarkup(localize(documentPart.notice)),
+      tooltip: l10n.t(
+        "Only part of the document is open, and Find searches only this part. Click for: {0}.",
+        link.title,
+      ),
+      command: openPart(uri, link),
+    });
   }
 
   dispose(): void {
