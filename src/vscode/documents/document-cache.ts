@@ -2,6 +2,7 @@ import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri
 import { type Address, addressFromUriParts, formatAddress, SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
 import { hasCode } from "../../core/failure";
+import { getOrCreate } from "../../core/group-by";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { addressOfUri, exactUri, formattedUri, sourceUri } from "./uris";
@@ -35,6 +36,7 @@ export class DocumentCache {
   /** Fires with each `refreshOpen`, for panels that show an address. */
   readonly onDidRefresh = this.refreshed.event;
   private readonly known = new Map<string, CachedPart>();
+  private readonly opening = new Map<string, Promise<CachedPart>>();
 
   constructor(private readonly sessions: Sessions) {}
 
@@ -136,6 +138,7 @@ export class DocumentCache {
 
   /** Makes the next read go to the server. */
   expire(uri: Uri): void {
+    this.opening.delete(uri.toString());
     const reading = this.known.get(uri.toString());
     if (reading) this.known.set(uri.toString(), { ...reading, isExpired: true });
   }
@@ -159,6 +162,7 @@ export class DocumentCache {
 
   /** Stores what an editor has saved, until the document is read again. */
   saved(uri: Uri, bytes: Uint8Array): void {
+    this.opening.delete(uri.toString());
     const before = this.known.get(uri.toString());
     const now = Date.now();
     if (before) this.known.set(uri.toString(), { part: { ...before.part, bytes }, takenAt: now, since: now });
@@ -176,6 +180,17 @@ export class DocumentCache {
   forget(uri: Uri): void {
     if (openSources().map(String).includes(uri.toString())) this.expire(uri);
     else this.known.delete(uri.toString());
+  }
+
+  /** Like `read`, for an editor. It asks for the size and the content at the same time, and both share one read. */
+  open(uri: Uri): Promise<CachedPart> {
+    const key = uri.toString();
+    return getOrCreate(this.opening, key, () => {
+      const reading = this.read(uri, new AbortController().signal).finally(() => {
+        if (this.opening.get(key) === reading) this.opening.delete(key);
+      });
+      return reading;
+    });
   }
 
   async read(uri: Uri, signal: AbortSignal): Promise<CachedPart> {

@@ -46,7 +46,7 @@ export class ClusterFileSystem implements FileSystemProvider {
       if (!node) throw nothingAt(address);
       if (!node.readable) return DIRECTORY;
       this.headers.remember(uri, node);
-      const { part, since } = await this.documents.read(uri, signal);
+      const { part, since } = await this.documents.open(uri);
       void this.openingTabs.content(uri, part, node.tabular).catch((error) => this.openingTabs.failure(uri, error));
       const file = { type: FileType.File, ctime: 0, mtime: part.modified ?? since, size: part.bytes.length };
       if (this.saving.mayWrite(uri)) return { ...file, size: sizeToCompare(part.bytes) };
@@ -55,8 +55,8 @@ export class ClusterFileSystem implements FileSystemProvider {
   }
 
   async readFile(uri: Uri): Promise<Uint8Array> {
-    return this.respond(uri, async (signal) => {
-      const { part } = await this.documents.read(uri, signal);
+    return this.respond(uri, async () => {
+      const { part } = await this.documents.open(uri);
       this.documents.markShown(uri);
       return isFormatted(uri) ? formatValue(part) : part.bytes;
     });

@@ -62,6 +62,18 @@ describe("documents beside an address", () => {
       (all) => all.includes(written),
     );
 
+  it("share one read between an editor's requests, unless the document has expired meanwhile", async () => {
+    const both = [documents.open(source), documents.open(source)];
+    now = "two";
+    documents.expire(source);
+    const contents = await Promise.all([...both, documents.open(source)]);
+    assert.deepEqual(
+      contents.map(({ part }) => Buffer.from(part.bytes).toString()),
+      ["\0one", "\0one", "\0two"],
+    );
+    assert.equal(reads, 2);
+  });
+
   it("follow in a hex dump", async () => {
     const document = await workspace.openTextDocument(testUri(source));
     await shows(document, "|.one|");
