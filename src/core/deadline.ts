@@ -113,7 +113,8 @@ export class TimeSlice {
 
   /** Lets everything else run. Rejects with a `Failure` when `signal` is aborted. */
   async next(signal: AbortSignal): Promise<void> {
-    last = last.then(() => nextTurn());
+    // After the callback of a read, a single immediate would run before any timer or other read.
+    last = last.then(() => nextTurn()).then(() => nextTurn());
     await last;
     throwIfAborted(signal);
     this.end = performance.now() + SLICE;

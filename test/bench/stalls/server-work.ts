@@ -57,7 +57,8 @@ export async function runServerTask(task: ServerTask, items: number, folder: str
     assert.equal((await applyRestore(call, await planRestore(call, checkpoint))).state, "restored");
   }
 
-  const works = { count, measure: () => count("value.amount"), text: search, export: save, restore };
+  const connect = async () => void (await api.list(formatAddress(root("bench", connection.system))));
+  const works = { connect, count, measure: () => count("value.amount"), text: search, export: save, restore };
   await works[work]().finally(() => observer.dispose());
 }
 

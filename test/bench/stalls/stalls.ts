@@ -16,6 +16,7 @@ const SMOKE_SCALE = 0.001;
 /**
  * The longest stall of the event loop in searches, counts, sorts, exports and a restore. They run in the extension host
  * of a real workbench, or in plain Node with `--plain` and in a smoke run. `stalls:parquet,count` selects by words.
+ * Loading a client is listed by itself, and is not part of the worst stall.
  */
 export async function run({ smoke, parts }: BenchOptions): Promise<object> {
   const isPlain = smoke || process.argv.includes("--plain");
@@ -36,7 +37,8 @@ export async function run({ smoke, parts }: BenchOptions): Promise<object> {
     for (const [name, provide] of all)
       if (parts?.some((part) => selects(part, name)) ?? true) tasks.push(await provide());
     const works = await runSuite(tasks, folder, isPlain);
-    const findWorst = (figure: keyof StallFigures) => Math.max(...Object.values(works).map((one) => one[figure]));
+    const connected = Object.entries(works).filter(([name]) => !selects("connect", name));
+    const findWorst = (figure: keyof StallFigures) => Math.max(0, ...connected.map(([, one]) => one[figure]));
     const host = isPlain ? "plain Node" : "extension host";
     return { host, stallCpuMs: findWorst("stallCpuMs"), stallMs: findWorst("stallMs"), works };
   } finally {

@@ -3,8 +3,9 @@ const COMMON = ["count", "measure", "text", "export"] as const;
 
 /** Tables are sorted by a number and by a unique text, and exported as CSV and as JSON lines. */
 export const FILE_WORKS = [...COMMON, "sort", "sortText", "exportJson"] as const;
-export const KAFKA_WORKS = COMMON;
-export const REDIS_WORKS = [...COMMON, "restore"] as const;
+/** `connect` loads the system's client, as the first click in its tree does. */
+export const KAFKA_WORKS = ["connect", ...COMMON] as const;
+export const REDIS_WORKS = [...KAFKA_WORKS, "restore"] as const;
 
 export interface FileTask {
   readonly work: (typeof FILE_WORKS)[number];
