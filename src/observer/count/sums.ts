@@ -10,15 +10,19 @@ import { DIGITS_ERROR, Digits, LIMB, POWERS } from "../tables/columns/digits";
 import { selectItems } from "./select-items";
 import { TimePrefilter } from "./time-prefilter";
 
-/** Each code has a record of doubles: the scales in its sum as bits, and its minimum and maximum as `Digits` has them. */
+/**
+ * Each code has a record of doubles: the scales in its sum as bits, its minimum and its maximum. Every row reads it, so
+ * it is kept small for the processor's cache.
+ */
 const SCALES = 0;
 const MIN = 1;
-const MAX = 5;
-const RECORD = 9;
-const DOUBLE = 0;
-const HIGH = 1;
-const LOW = 2;
-const SCALE = 3;
+const MAX = 2;
+const RECORD = 3;
+/** The exact form of each minimum and maximum, as `Digits` has it, starts at `EXACT` times its index in the records. */
+const HIGH = 0;
+const LOW = 1;
+const SCALE = 2;
+const EXACT = 3;
 /** The low part of a sum is carried here, which leaves it room for what the general path adds. */
 const MAX_LOW = 2e15;
 
@@ -36,6 +40,7 @@ export class Sums {
   /** the number of added items of lists */
   items = 0;
   private readonly records: Float64Array;
+  private readonly exact: Float64Array;
   /** by scale: the high and the low part of each code's sum */
   private readonly totals: (Float64Array | undefined)[] = [];
   private readonly digits: Digits;
@@ -52,6 +57,7 @@ export class Sums {
     this.digits = new Digits(measure.decimal);
     this.times = measure.hasTimes ? new TimePrefilter(capacity) : undefined;
     this.records = new Float64Array(capacity * RECORD);
+    this.exact = new Float64Array(capacity * RECORD * EXACT);
   }
 
   get leftovers(): number {
@@ -105,12 +111,12 @@ export class Sums {
 
   /** Passes the figures of a code to its group. */
   flush(code: number, groups: Groups, handle: GroupHandle, rows: number): void {
-    const { records } = this;
+    const { records, exact } = this;
     const at = code * RECORD;
     // A single number needs neither objects nor a slot, which matters for millions of groups.
     if (rows === 1 && this.items === 0 && records[at + SCALES] !== 0) {
-      const units = (records[at + MIN + HIGH] as number) * LIMB + (records[at + MIN + LOW] as number);
-      const scale = records[at + MIN + SCALE] as number;
+      const units = (exact[(at + MIN) * EXACT + HIGH] as number) * LIMB + (exact[(at + MIN) * EXACT + LOW] as number);
+      const scale = exact[(at + MIN) * EXACT + SCALE] as number;
       if (Math.abs(units) < 10 ** MAX_DIGITS && scale <= MAX_DIGITS && groups.measureUnits(handle, units, scale))
         return;
     }
@@ -122,7 +128,11 @@ export class Sums {
       sum = sum ? sum.plus(part) : part;
     }
     const read = (from: number) =>
-      toAmount(records[from + HIGH] as number, records[from + LOW] as number, records[from + SCALE] as number);
+      toAmount(
+        exact[from * EXACT + HIGH] as number,
+        exact[from * EXACT + LOW] as number,
+        exact[from * EXACT + SCALE] as number,
+      );
     if (sum) groups.measureAll(handle, { sum, min: read(at + MIN), max: read(at + MAX) });
   }
 
@@ -159,8 +169,8 @@ export class Sums {
     const at = code * RECORD;
     const scales = records[at + SCALES] as number;
     const margin = Math.abs(double) * DIGITS_ERROR;
-    const aboveMin = double - (records[at + MIN + DOUBLE] as number);
-    const belowMax = (records[at + MAX + DOUBLE] as number) - double;
+    const aboveMin = double - (records[at + MIN] as number);
+    const belowMax = (records[at + MAX] as number) - double;
     if ((scales === 0 || aboveMin <= margin || belowMax <= margin) && !this.widen(at)) return false;
     records[at + SCALES] = scales | (1 << scale);
     const totals = this.totals[scale] ?? this.addScale(scale);
@@ -175,10 +185,10 @@ export class Sums {
     const { double } = this.digits;
     const isFirst = records[at + SCALES] === 0;
     const isUnclear = (from: number) =>
-      Math.abs(double - (records[from + DOUBLE] as number)) <= Math.abs(double) * DIGITS_ERROR && !this.isStored(from);
+      Math.abs(double - (records[from] as number)) <= Math.abs(double) * DIGITS_ERROR && !this.isStored(from);
     if (!isFirst && (isUnclear(at + MIN) || isUnclear(at + MAX))) return false;
-    if (isFirst || double < (records[at + MIN + DOUBLE] as number)) this.store(at + MIN);
-    if (isFirst || double > (records[at + MAX + DOUBLE] as number)) this.store(at + MAX);
+    if (isFirst || double < (records[at + MIN] as number)) this.store(at + MIN);
+    if (isFirst || double > (records[at + MAX] as number)) this.store(at + MAX);
     return true;
   }
 
@@ -189,18 +199,20 @@ export class Sums {
   }
 
   private isStored(at: number): boolean {
-    const { records, digits } = this;
+    const { exact, digits } = this;
     return (
-      records[at + HIGH] === digits.high && records[at + LOW] === digits.low && records[at + SCALE] === digits.scale
+      exact[at * EXACT + HIGH] === digits.high &&
+      exact[at * EXACT + LOW] === digits.low &&
+      exact[at * EXACT + SCALE] === digits.scale
     );
   }
 
   private store(at: number): void {
-    const { records, digits } = this;
-    records[at + DOUBLE] = digits.double;
-    records[at + HIGH] = digits.high;
-    records[at + LOW] = digits.low;
-    records[at + SCALE] = digits.scale;
+    const { records, exact, digits } = this;
+    records[at] = digits.double;
+    exact[at * EXACT + HIGH] = digits.high;
+    exact[at * EXACT + LOW] = digits.low;
+    exact[at * EXACT + SCALE] = digits.scale;
   }
 }
 
@@ -229,8 +241,7 @@ function addWithinRange(
     const at = code * RECORD;
     const units = Math.floor(double * power + 0.5);
     const low = (totals[2 * code + 1] as number) + units;
-    const isWithin =
-      double >= (records[at + MIN + DOUBLE] as number) && double <= (records[at + MAX + DOUBLE] as number);
+    const isWithin = double >= (records[at + MIN] as number) && double <= (records[at + MAX] as number);
     if (!isWithin || records[at + SCALES] !== scales || Math.abs(units) >= 1e15) return index;
     if (Math.abs(low) < MAX_LOW) totals[2 * code + 1] = low;
     else {

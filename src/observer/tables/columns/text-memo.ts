@@ -3,13 +3,15 @@ import type { TextRanges } from "../../../decoders/column-scan";
 
 const MAX_ENTRIES = 1 << 17;
 const MAX_TEXT_BYTES = 64;
+/** The table grows with its entries, because a small one stays in the processor's cache. */
+const MIN_BUCKETS = 1 << 10;
 const POOL_BYTES = 4 * 1024 * 1024;
 
 /** Remembers a number for each short text, by its bytes. A column without a dictionary then decodes a repeated value once. */
 export class TextMemo {
   /** by entry; 0 in a new one */
   readonly numbers = new Int32Array(MAX_ENTRIES + 1);
-  private readonly table = new Int32Array(2 * MAX_ENTRIES);
+  private table = new Int32Array(MIN_BUCKETS);
   private readonly pool = new Uint8Array(POOL_BYTES);
   /** by entry, where its text ends in the pool */
   private readonly ends = new Int32Array(MAX_ENTRIES + 1);
@@ -23,9 +25,7 @@ export class TextMemo {
     const length = (ends[slot] as number) - start;
     if (length > MAX_TEXT_BYTES || irregular?.[slot]) return 0;
     const { table, pool } = this;
-    let hash = this.seed;
-    for (let at = 0; at < length; at++) hash = Math.imul(hash ^ (bytes[start + at] as number), 0x01000193);
-    let bucket = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) >>> 14;
+    let bucket = this.findBucket(bytes, start, start + length);
     for (let entry = table[bucket] as number; entry !== 0; entry = table[bucket] as number) {
       const from = this.ends[entry - 1] as number;
       if ((this.ends[entry] as number) - from === length) {
@@ -41,11 +41,28 @@ export class TextMemo {
     this.ends[++this.size] = used + length;
     this.numbers[this.size] = 0;
     table[bucket] = this.size;
+    if (2 * this.size > table.length) this.grow();
     return this.size;
   }
 
   clear(): void {
     this.table.fill(0);
     this.size = 0;
+  }
+
+  private findBucket(bytes: Uint8Array, start: number, end: number): number {
+    let hash = this.seed;
+    for (let at = start; at < end; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193);
+    return Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) >>> (Math.clz32(this.table.length) + 1);
+  }
+
+  private grow(): void {
+    const table = new Int32Array(2 * this.table.length);
+    this.table = table;
+    for (let entry = 1; entry <= this.size; entry++) {
+      let bucket = this.findBucket(this.pool, this.ends[entry - 1] as number, this.ends[entry] as number);
+      while (table[bucket] !== 0) bucket = (bucket + 1) & (table.length - 1);
+      table[bucket] = entry;
+    }
   }
 }
