@@ -26,7 +26,7 @@ import { UsageError } from "./usage-error";
 const CLOSE_TIMEOUT_MS = 1_000;
 const MIN_NODE = "22.15";
 /** The commands that keep or move millions of items. They give up some speed for a lower peak of memory. */
-const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["count", "changes", "export", "import"]);
+const MEMORY_LIMITED: ReadonlySet<CommandName> = new Set(["changes", "export", "import"]);
 
 /** Runs a command, prints its failure if it has one, and returns the exit code. */
 export async function run(args: readonly string[], io: Io): Promise<number> {

@@ -49,7 +49,7 @@ export async function* scanText<Records extends SplitRecords>(
     const bytes = await file.source.read(offset, Math.min(length, file.source.size), signal, spare).catch(ignoreDamage);
     if (!bytes) return;
     const block = openBlock(asBuffer(bytes), scratch ?? NEW_ARRAYS);
-    for (;;) {
+    while (block.position < bytes.length) {
       throwIfAborted(signal);
       scratch?.reset();
       const skipped = request.first - row;
