@@ -15,6 +15,7 @@ export interface Batch extends Job {
   readonly cluster: ClusterName;
   readonly servers: readonly SharedServer[];
   readonly alone: boolean;
+  readonly core: boolean;
   /** The estimated duration. */
   readonly seconds: number;
   /** The version of Node, if it is not that of the runner. */
@@ -47,6 +48,8 @@ const NEED_SECONDS: Readonly<Partial<Record<Need, number>>> = {
 export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/upgrades/git-install.servers.ts": 100,
   "test/losses/losses.servers.ts": 80,
+  "test/shortcuts/stores.servers.ts": 60,
+  "test/shortcuts/caches.servers.ts": 60,
   "test/systems/hdfs/health/high-availability.servers.ts": 80,
   "test/systems/hdfs/edits/no-loss.servers.ts": 60,
   "test/features/lag/protocols.servers.ts": 80,
@@ -59,15 +62,18 @@ const CHECK_SECONDS = 20;
 /** Longer batches would leave a core idle at the end of a run. */
 const MAX_BATCH_SECONDS = 100;
 
-/** Groups files with the same servers, and returns the batches in the order in which they should start. */
+/**
+ * Groups files with the same servers, and returns the batches in the order in which they should start. The core comes
+ * first, so that it finds the shared servers as it does in `npm test`.
+ */
 export function planBatches(
   files: readonly TestFile[],
   checks: readonly string[] = [],
   oldest: readonly TestFile[] = [],
 ): Batch[] {
-  const repeated = groupFiles(oldest).map((batch) => ({ ...batch, node: OLDEST_EDITOR_NODE }));
+  const repeated = groupFiles(oldest).map((batch) => ({ ...batch, core: false, node: OLDEST_EDITOR_NODE }));
   const batches = [...checks.map(checkBatch), ...groupFiles(files), ...repeated];
-  return batches.sort((a, b) => rank(a) - rank(b) || b.seconds - a.seconds);
+  return batches.sort((a, b) => Number(b.core) - Number(a.core) || rank(a) - rank(b) || b.seconds - a.seconds);
 }
 
 /** The name of a file's result. A file that runs on two versions of Node has two. */
@@ -76,7 +82,7 @@ export const resultName = ({ node }: Batch, path: string): string => (node ? `${
 function groupFiles(files: readonly TestFile[]): Batch[] {
   const groups: { key: string; stage: Stage; members: TestFile[] }[] = [];
   for (const file of files) {
-    const key = batchKey(file);
+    const key = `${file.core} ${batchKey(file)}`;
     const fits = (members: readonly TestFile[]) =>
       usesWorkbench(file.stage) || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
     const open = groups.find((group) => group.key === key && fits(group.members));
@@ -99,6 +105,7 @@ function testBatch(stage: Stage, members: readonly TestFile[]): Batch {
     exclusive: usesWorkbench(stage) || members.some(({ exclusive }) => exclusive),
     weight: stage === "servers" ? CORE_WEIGHT / 2 : CORE_WEIGHT,
     alone: members.some(({ alone }) => alone),
+    core: members.every(({ core }) => core),
     seconds: estimateSeconds(members),
   };
 }

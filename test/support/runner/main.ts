@@ -1,10 +1,10 @@
 // The test runner: selects files, gets what they declare, runs them, and prints the total.
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { ARCHIVES_VARIABLE } from "../../../dev/servers/class-archive";
 import { refuseLaunches } from "../../../dev/servers/process";
-import { readTally, TALLY_VARIABLE, type TallyEntry } from "../../../dev/servers/tally";
+import { readTally, TALLY_VARIABLE } from "../../../dev/servers/tally";
 import { installWorkbench } from "../../../dev/workbench/install";
 import { fetchNode, OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
 import { audit } from "./audit";
@@ -30,11 +30,6 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
   "types of the webviews": [...TSC, "-p", "src/webview"],
   lint: ["node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."],
 };
-
-interface Report {
-  readonly results: Results;
-  readonly tally: readonly TallyEntry[];
-}
 
 const scratch = mkdtempSync(join(tmpdir(), "cluster-observer-tests-"));
 const tallyFile = join(scratch, "tally.jsonl");
@@ -89,17 +84,6 @@ async function runnable(files: readonly TestFile[]): Promise<TestFile[]> {
   return files.filter(({ path }) => !results[path]);
 }
 
-/** Adds a report to those of earlier runs in `file`, so that several commands end with one total. */
-function accumulate(file: string, report: Report): Report {
-  const earlier = JSON.parse((existsSync(file) && readFileSync(file, "utf8")) || "{}") as Partial<Report>;
-  const total = {
-    results: { ...earlier.results, ...report.results },
-    tally: [...(earlier.tally ?? []), ...report.tally],
-  };
-  writeFileSync(file, JSON.stringify(total));
-  return total;
-}
-
 async function stop(): Promise<void> {
   stopping.abort();
   refuseLaunches();
@@ -120,11 +104,8 @@ async function main(): Promise<void> {
   } catch (error) {
     results["npm test"] = failed(error instanceof Error ? error.message : String(error));
   }
-  const file = process.env.CLUSTER_OBSERVER_TEST_TOTAL;
-  const report = { results, tally: readTally(tallyFile) };
-  const total = file ? accumulate(file, report) : report;
-  const costs = summarizeCosts(total.results, total.tally);
-  const summary = `\n${costs}\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(total.results)}\n`;
+  const costs = summarizeCosts(results, readTally(tallyFile));
+  const summary = `\n${costs}\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(results)}\n`;
   // Exiting at once could cut off what is written to a pipe.
   process.stdout.write(summary, () => process.exit(hasFailures(results) ? 1 : 0));
 }

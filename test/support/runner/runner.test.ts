@@ -31,8 +31,14 @@ describe("the test runner", () => {
     assert.throws(() => select(["server"], all), /Unknown stage server/);
   });
 
+  it("repeats only the core's unit tests on the oldest Node, unless others are named", () => {
+    const all = [file("x/quick", "nothing @core", "unit"), file("x/slow", "nothing", "unit")];
+    assert.deepEqual(select(["all", "oldest"], all).oldest, [all[0]]);
+    assert.deepEqual(select(["oldest", "x/slow"], all).oldest, [all[1]]);
+  });
+
   it("counts the unit tests on the oldest Node beside the usual ones", async () => {
-    const all = [file("a", "nothing", "unit"), file("b", "redis @core")];
+    const all = [file("a", "nothing @core", "unit"), file("b", "redis @core")];
     const { files, oldest } = select(["unit", "oldest"], all);
     const results = await runBatches(planBatches(files, [], oldest), 1, async ({ node }) => ({
       a: node ? failed("no") : PASSED,
@@ -111,7 +117,15 @@ describe("the test runner", () => {
     ];
     assert.deepEqual(
       planBatches(files, ["types"]).map(({ paths, exclusive }) => `${paths}${exclusive ? "!" : ""}`),
-      ["whole!", "window!", "ring", "types", "shares", "unit"],
+      ["types", "whole!", "window!", "ring", "shares", "unit"],
+    );
+  });
+
+  it("starts the core before the rest, and in batches of its own", () => {
+    const files = [file("rest", "kafka", "host"), file("core", "kafka @core", "host"), file("shares", "kafka @core")];
+    assert.deepEqual(
+      planBatches(files).map(({ paths }) => paths),
+      [["core"], ["shares"], ["rest"]],
     );
   });
 

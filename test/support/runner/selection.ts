@@ -17,12 +17,9 @@ export interface Selection {
   /** Whether types, lint and audit run. */
   readonly check: boolean;
   readonly files: readonly TestFile[];
-  /** The unit tests that run on the Node of the oldest supported VS Code. */
+  /** The unit tests that run on the Node of the oldest supported VS Code: those of the core, or the named ones. */
   readonly oldest: readonly TestFile[];
 }
-
-/** Runs only build tools, so the Node of the editor makes no difference to it. */
-const PACKAGE_TEST = "test/package.test.ts";
 
 const UNIT_DEFAULT: Declaration = { needs: [], optional: [], core: true, alone: false, exclusive: false };
 
@@ -74,7 +71,7 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
       (names.includes("desktop") && runsOnDesktop(file, platform)),
   );
   const oldest = matching.filter(
-    ({ stage, path }) => names.includes("oldest") && stage === "unit" && path !== PACKAGE_TEST,
+    ({ stage, core }) => names.includes("oldest") && stage === "unit" && (core || parts.length > 0),
   );
   const unmatched = parts.find((part) => ![...files, ...oldest].some(({ path }) => path.includes(part)));
   if (unmatched) throw new Error(`No test file matches ${unmatched}.`);
