@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { getEventListeners, setMaxListeners } from "node:events";
+import { stat } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
-import { withDeadline } from "../../src/core/deadline";
+import { TimeSlice, withDeadline } from "../../src/core/deadline";
 import { hasCode } from "../../src/core/failure";
 import { verbatim } from "../../src/core/text";
 
@@ -64,5 +65,18 @@ describe("withDeadline", () => {
     );
     fail(new Error("late"));
     await setImmediate();
+  });
+});
+
+describe("TimeSlice", () => {
+  it("lets a due timer run, also if the slice began with a read", async () => {
+    await stat(__filename);
+    let hasRun = false;
+    setTimeout(() => {
+      hasRun = true;
+    }, 1);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+    await new TimeSlice().next(never);
+    assert.ok(hasRun);
   });
 });
