@@ -162,6 +162,9 @@ describe("text tables", () => {
     };
     assert.equal(await summary("p,q\na,b\n", "p,q\nc,d\n"), "p,q: a,b c,d");
     assert.equal(await summary("p,q\n", "p,q\n1,a\n", "p,q\n"), "p,q: 1,a");
+    assert.equal(await summary("q,p\n", "p,q\n1,a\n"), "q,p: a,1");
+    assert.equal(await summary("q,p\n", "p,q\n", "p,q\nb,a\n"), "q,p: a,b");
+    assert.equal(await summary("p,q\n", "p,q,r\n1,a,b\n"), "p,q,r: 1,a,b");
     assert.equal(await summary("a,b\nc,d\n", "e,f\n"), "1,2: a,b c,d e,f");
     assert.equal(await summary("p,q\n1,a\n", "2,b\n"), "p,q: 1,a 2,b");
     assert.equal(await summary("p,q\n1,a\n", 'p,q\n2,"\\"b\\""\n'), 'p,q: 1,a 2,"b"');

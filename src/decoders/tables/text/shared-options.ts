@@ -52,6 +52,12 @@ async function revisedTextOptions(
   if (!other) return undefined;
   if (isSameLine(own.cells, other.cells) && other.evidence !== "none")
     return { ...textOptions, detected: { ...detected, hasHeader: true, types: next.types } };
+  // The next header may have the columns in another order, or some more.
+  const isReordered = isSameLine(own.cells.toSorted(), other.cells.toSorted()) && other.evidence !== "none";
+  if (!detected.hasHeader && (isReordered || (other.evidence === "certain" && sharesNames(own.cells, other.cells)))) {
+    const types = own.cells.map((name) => next.types?.[other.cells.indexOf(name)] ?? "text");
+    return { ...textOptions, detected: { ...detected, hasHeader: true, types } };
+  }
   // A file with nothing but a header names the columns of the others.
   const isRefuted = detected.hasHeader && !next.hasHeader && !sharesNames(own.cells, other.cells);
   return isRefuted && detected.lines?.[1] ? { ...textOptions, detected: { ...detected, hasHeader: false } } : undefined;
