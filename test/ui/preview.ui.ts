@@ -105,6 +105,9 @@ describe("the preview tab of topics and tables", () => {
     await open(TWO);
     await open(STREAM);
     await hasTabs("note", TABLE, messages(ONE), preview(messages(TWO)));
+    await open(ONE);
+    assert.equal(await panel.frame.locator("search input").inputValue(), "not sent yet");
+    await open(STREAM);
   });
 
   it("restores a kept table in a tab that began with a topic, and replaces a hidden preview", async () => {

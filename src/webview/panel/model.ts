@@ -40,7 +40,15 @@ export interface PanelState {
   readonly details?: DetailsMessage;
 }
 
+/** What the user has typed into the search box of a panel, in place of the searched text. */
+export interface Draft {
+  readonly panel: string | undefined;
+  readonly searched: string;
+  readonly typed: string;
+}
+
 export interface SavedState {
+  readonly draft?: Draft;
   readonly choices?: Choices;
   readonly tab?: SavedTab;
   /** part of the panel that the details take, beside and below the table */
@@ -54,6 +62,9 @@ const NO_CHOICES: Choices = { filter: "", facets: {}, intervalMs: 0, paused: fal
 export interface Host {
   post(message: FromPanel): void;
   keep(choices: Choices): void;
+  /** The page's draft, which outlasts a hidden tab too. */
+  readDraft?(): Draft | undefined;
+  keepDraft?(draft: Draft | undefined): void;
 }
 
 /** milliseconds without typing after which a filter is sent */
@@ -131,6 +142,18 @@ export class PanelModel {
     if (!later) this.sendChoices();
   }
 
+  /** The text of the search box. */
+  get typed(): string {
+    const { panel, search = EVERYTHING } = this.state.choices;
+    const draft = this.host.readDraft?.();
+    return draft && draft.panel === panel && draft.searched === search.text ? draft.typed : search.text;
+  }
+
+  set typed(typed: string) {
+    const { panel, search = EVERYTHING } = this.state.choices;
+    this.host.keepDraft?.({ panel, searched: search.text, typed });
+  }
+
   /** Begins a new search, also if nothing has changed: then for what is new. */
   search(search: SearchChoices = this.state.choices.search ?? EVERYTHING): void {
     const { choices, frame, status } = this.state;
@@ -144,6 +167,8 @@ export class PanelModel {
   }
 
   private begin(search: SearchChoices, paused: boolean, isRestored: boolean): void {
+    const draft = this.host.readDraft?.();
+    if (draft && draft.searched !== search.text) this.host.keepDraft?.(undefined);
     this.choose({ search, paused });
     this.post({ type: "search", query: buildQuery(search, this.state.choices.utc), isRestored });
   }

@@ -44,6 +44,8 @@ export class PageModel {
     const model: PanelModel = new PanelModel({
       post: (message) => this.host.postMessage(visit === undefined ? message : { ...message, visit }),
       keep: (choices) => model === this.model && this.save({ choices }),
+      readDraft: () => this.host.getState()?.draft,
+      keepDraft: (draft) => this.save({ draft }),
     });
     return model;
   }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startsWork } from "../../../src/vscode/panels/starts-work";
 import type { PanelModel, SavedState } from "../../../src/webview/panel/model";
 import { PageModel } from "../../../src/webview/panel/page-model";
-import type { Choices, FromPanel } from "../../../src/webview/panel/protocol";
+import type { Choices, FromPanel, ToPage } from "../../../src/webview/panel/protocol";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 
 describe("a page that shows one place after another", () => {
@@ -31,6 +31,26 @@ describe("a page that shows one place after another", () => {
       ],
     );
     assert.deepEqual([saved.beside, saved.choices?.filter, saved.choices?.open], [0.3, "", undefined]);
+  });
+
+  it("keeps a typed text while its place is hidden, until another text is searched", () => {
+    let saved: SavedState = {};
+    let model: PanelModel;
+    const setState = (state: SavedState) => {
+      saved = state;
+    };
+    const page = new PageModel({ postMessage: () => {}, getState: () => saved, setState }, (drawn) => {
+      model = drawn;
+    });
+    const show = (panel: string) => {
+      page.receive({ type: "clear", visit: 1 });
+      page.receive({ type: "frame", frame: { searches: true }, choices: { panel, filter: "", facets: {} } } as ToPage);
+      return model;
+    };
+    show("orders").typed = "O-7";
+    assert.deepEqual([show("payments").typed, show("orders").typed], ["", "O-7"]);
+    show("orders").search({ ...EVERYTHING, text: "O-8" });
+    assert.equal(show("orders").typed, "");
   });
 });
 

@@ -20,9 +20,9 @@ interface SearchBarProps {
 export function SearchBar({ model, state: { choices, taken, status, frame }, children }: SearchBarProps) {
   const { words } = usePanel();
   const { search = EVERYTHING } = choices;
-  const [typed, setTyped] = useState(search.text);
+  const [typed, setTyped] = useState(model.typed);
   // `useEffect` would run after the next paint, and erase what was typed by then.
-  useLayoutEffect(() => setTyped(search.text), [search.text]);
+  useLayoutEffect(() => setTyped(model.typed), [search.text]);
   const bar = useRef<HTMLElement>(null);
   // The box gets the focus only when the page has it: after a click in a tree, the focus stays there.
   useEffect(() => {
@@ -52,7 +52,10 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
           icon="search"
           label={profiler ? words.filter : words.searchText}
           value={typed}
-          onInput={setTyped}
+          onInput={(text) => {
+            model.typed = text;
+            setTyped(text);
+          }}
           onKeyDown={onEnter(begin)}
         >
           <button
