@@ -84,7 +84,7 @@ async function subscribe(
   const notices = new Notices(target.id, (notice) => listener({ ...lock, ...notice }));
   const hear = (channel: Buffer, event: Buffer): void => {
     const name = channel.subarray(channel.indexOf(":") + 1);
-    if (!signal.aborted) notices.take(name, event.toString(), Date.now());
+    if (!signal.aborted) notices.receive(name, event.toString());
   };
   const opened = await openDeployment(target.values, context, signal, () => allowNotifications, hear);
   const close = (): void => opened.deployment.close();
@@ -164,11 +164,23 @@ const ONE_WRITE = 10;
 /** Turns events into notices, with only one for each write. */
 export class Notices {
   private readonly written = new Map<string, number>();
+  private receivedAt: number | undefined;
 
   constructor(
     private readonly master: string,
     private readonly listener: (notice: Notice) => void,
   ) {}
+
+  /** Events of one read from the socket get one time. Otherwise a pause of this process would split a write in two. */
+  receive(name: Buffer, event: string): void {
+    if (this.receivedAt === undefined) {
+      this.receivedAt = Date.now();
+      queueMicrotask(() => {
+        this.receivedAt = undefined;
+      });
+    }
+    this.take(name, event, this.receivedAt);
+  }
 
   take(name: Buffer, event: string, at: number): void {
     const what = WHAT.get(event);

@@ -36,7 +36,11 @@ describe("listening to what masters tell of a lock by themselves", () => {
     await (await redlock.acquire("listen:other", 60_000)).release();
     await held.extend(60_000);
     // The library goes on once it has a quorum.
-    await eventually("it was extended on all", async () => heard.length === 6);
+    await eventually(
+      "it was extended on all",
+      async () => heard.map(nameOf),
+      ({ length }) => length === 6,
+    );
     await held.release();
     await eventually("it was released on all", async () => heard.filter(({ what }) => what === "deleted").length === 3);
     for (const { id } of locksOf(session).masters) {

@@ -18,6 +18,15 @@ describe("what keyspace notifications tell", () => {
     });
   }
 
+  it("is one write if the process pauses between two events of one read", () => {
+    const heard: string[] = [];
+    const notices = new Notices("redis-1", ({ what }: Notice) => void heard.push(what));
+    notices.receive(Buffer.from("a"), "set");
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+    notices.receive(Buffer.from("a"), "expire");
+    assert.deepEqual(heard, ["written"]);
+  });
+
   it("is one notice for each write, and nothing where an event says nothing of a lock", () => {
     const heard: string[] = [];
     const notices = new Notices("redis-1", ({ name, what, at }: Notice) => {
