@@ -12,10 +12,10 @@ import {
   workspace,
 } from "vscode";
 import type { ScriptLine } from "../../observer/console/script";
-import { EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { SECTION } from "../settings";
+import { StatusItem } from "../status-item";
 import { CONSOLE_LANGUAGE, SELECT_TARGET } from "./console-ids";
 import type { Scripts } from "./scripts";
 
@@ -23,7 +23,7 @@ const MAX_PROBLEMS = 100;
 
 /** Shows where the lines of a console would run, and which would be refused. */
 export class Annotations implements Disposable {
-  private readonly status = new EditorStatus("console", l10n.t("Redis Console"), 102);
+  private readonly status = new StatusItem("console", l10n.t("Redis Console"), 102);
   private readonly problems = languages.createDiagnosticCollection(CONSOLE_LANGUAGE);
   private readonly changed = new EventEmitter<void>();
   private readonly subscriptions: Disposable;

@@ -11,9 +11,9 @@ import {
 import type { Profile } from "../../connections/profile";
 import { SCHEME } from "../../core/address";
 import type { Profiles } from "../../observer/profiles";
-import { EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import type { Services } from "../services";
+import { StatusItem } from "../status-item";
 import type { DocumentLanguages } from "./languages";
 import { canBeSaved } from "./saving";
 
@@ -26,7 +26,7 @@ const ALLOW = "clusterObserver.allowEditing";
  * Once one profile allows editing, each document has its own permissions, and only the status bar gives the reason.
  */
 export class DocumentAccess implements Disposable {
-  private readonly status = new EditorStatus("access", l10n.t("Profile Access"), 101);
+  private readonly status = new StatusItem("access", l10n.t("Profile Access"), 101);
   private readonly subscriptions: readonly Disposable[];
   private registration: Disposable;
   /** the ids of the profiles that may edit */

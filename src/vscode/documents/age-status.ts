@@ -1,10 +1,10 @@
 import { type Disposable, l10n, window, workspace } from "vscode";
 import { age, duration, text } from "../../core/text";
-import { ContextFlag, EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { explain } from "../notifications";
 import { SECTION } from "../settings";
+import { ContextFlag, StatusItem } from "../status-item";
 import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
 import { sourceUri } from "./uris";
@@ -14,7 +14,7 @@ const MINUTE_MS = 60_000;
 
 /** Shows in the status bar how old the active document is, and whether it is followed. */
 export class AgeStatus implements Disposable {
-  private readonly status = new EditorStatus("age", l10n.t("Document Age"), 103);
+  private readonly status = new StatusItem("age", l10n.t("Document Age"), 103);
   private readonly isFollowing = new ContextFlag("isFollowing");
   private readonly subscriptions: readonly Disposable[];
   private timer?: NodeJS.Timeout;

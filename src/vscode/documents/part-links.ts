@@ -1,9 +1,9 @@
 import { type Command, type Disposable, l10n, type Uri, window } from "vscode";
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
-import { ContextFlag, EditorStatus } from "../editor-status";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
+import { ContextFlag, StatusItem } from "../status-item";
 import type { DocumentCache } from "./document-cache";
 
 interface PartLink {
@@ -14,7 +14,7 @@ interface PartLink {
 
 /** Shows in the status bar which part of a document is open, since the code lens scrolls out of view. */
 export class PartStatus implements Disposable {
-  private readonly status = new EditorStatus("part", l10n.t("Partial Document"), 102);
+  private readonly status = new StatusItem("part", l10n.t("Partial Document"), 102);
   private readonly hasBytes = new ContextFlag("hasBytes");
   private readonly hasSchema = new ContextFlag("hasSchema");
   private readonly subscription = window.onDidChangeActiveTextEditor(() => this.refresh());

@@ -1,23 +1,21 @@
-import { type Disposable, l10n, StatusBarAlignment, type StatusBarItem, ThemeColor, window } from "vscode";
+import { type Disposable, l10n, StatusBarAlignment } from "vscode";
 import { count } from "../../../core/text";
 import type { CurrentMark } from "../../../observer/changes/current-mark";
 import { summarizeMark } from "../../../observer/runs/mark-summary";
 import { localize } from "../../localize";
 import { SECTION } from "../../settings";
+import { StatusItem } from "../../status-item";
 
 const TICK_MS = 1_000;
 
 /** Shows the window's mark in the status bar: its age, then the counts of the last comparison. */
 export class MarkStatus implements Disposable {
-  private readonly item: StatusBarItem = window.createStatusBarItem(`${SECTION}.mark`, StatusBarAlignment.Left, 0);
+  private readonly name = l10n.t("Changes Since the Mark");
+  private readonly item = new StatusItem("mark", this.name, 0, StatusBarAlignment.Left);
   private readonly stopListening: () => void;
   private timer?: NodeJS.Timeout;
-  /** what is on the screen; each update of the item closes its tooltip */
-  private shown?: string;
 
   constructor(private readonly current: CurrentMark) {
-    this.item.name = l10n.t("Changes Since the Mark");
-    this.item.command = `${SECTION}.showChanges`;
     this.stopListening = current.onDidChange(() => this.update());
   }
 
@@ -26,7 +24,6 @@ export class MarkStatus implements Disposable {
     clearTimeout(this.timer);
     const summary = summarizeMark(this.current.state, Date.now());
     if (!summary) {
-      this.shown = undefined;
       item.hide();
       return;
     }
@@ -34,15 +31,13 @@ export class MarkStatus implements Disposable {
     const { isBusy, findings } = summary;
     const words = summary.parts.map(localize).join(" · ");
     const details = summary.details.map(localize);
-    const label = `$(${isBusy ? "sync~spin" : "diff"}) ${words}${findings ? ` $(warning) ${localize(count(findings))}` : ""}`;
-    const tooltip = [...details, l10n.t("Click to show the changes since the mark.")].join("\n");
-    if (this.shown === label + tooltip) return;
-    this.shown = label + tooltip;
-    item.text = label;
-    item.tooltip = tooltip;
-    item.accessibilityInformation = { label: [item.name, words, ...details].join(". "), role: "button" };
-    item.backgroundColor = findings ? new ThemeColor("statusBarItem.warningBackground") : undefined;
-    item.show();
+    item.show({
+      text: `$(${isBusy ? "sync~spin" : "diff"}) ${words}${findings ? ` $(warning) ${localize(count(findings))}` : ""}`,
+      tooltip: [...details, l10n.t("Click to show the changes since the mark.")].join("\n"),
+      command: `${SECTION}.showChanges`,
+      accessibilityInformation: { label: [this.name, words, ...details].join(". "), role: "button" },
+      hasWarningColor: Boolean(findings),
+    });
   }
 
   dispose(): void {

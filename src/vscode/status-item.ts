@@ -1,30 +1,31 @@
-// The status bar items and context keys that follow the active editor. VS Code sends each call to the window, even if it
-// changes nothing, and the window answers all of them before it draws any file that the user opens.
+// Status bar items and context keys that are set often. VS Code sends each call to the window, even if it changes nothing.
+// The window answers all of them before it draws a file that the user opens, and each update closes the item's tooltip.
 import { commands, type Disposable, StatusBarAlignment, type StatusBarItem, ThemeColor, window } from "vscode";
 import { same } from "../core/same";
 import { SECTION } from "./settings";
 
 interface StatusContent extends Pick<StatusBarItem, "text" | "command"> {
   readonly tooltip: string;
+  readonly accessibilityInformation?: StatusBarItem["accessibilityInformation"];
   readonly hasWarningColor?: boolean;
 }
 
-/** An item at the right of the status bar, which sends only its changes. */
-export class EditorStatus implements Disposable {
+/** An item of the status bar, which sends only its changes. */
+export class StatusItem implements Disposable {
   private readonly item: StatusBarItem;
   private content: StatusContent | undefined;
 
-  constructor(id: string, name: string, priority: number) {
-    this.item = window.createStatusBarItem(`${SECTION}.${id}`, StatusBarAlignment.Right, priority);
+  constructor(id: string, name: string, priority: number, alignment = StatusBarAlignment.Right) {
+    this.item = window.createStatusBarItem(`${SECTION}.${id}`, alignment, priority);
     this.item.name = name;
   }
 
   show(content: StatusContent): void {
     if (same(content, this.content)) return;
     this.content = content;
-    const { text, tooltip, command, hasWarningColor } = content;
+    const { text, tooltip, command, accessibilityInformation, hasWarningColor } = content;
     const backgroundColor = hasWarningColor ? new ThemeColor("statusBarItem.warningBackground") : undefined;
-    Object.assign(this.item, { text, tooltip, command, backgroundColor }).show();
+    Object.assign(this.item, { text, tooltip, command, accessibilityInformation, backgroundColor }).show();
   }
 
   hide(): void {
