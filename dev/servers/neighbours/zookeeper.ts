@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { delimiter, join } from "node:path";
+import { connect as connectWithTls } from "node:tls";
 import { CUSTOMERS, PRODUCTS } from "../../shop/catalogue";
 import { compileJava, countedJava, escapeProperty } from "../java";
 import { Holder } from "../locks/holder";
@@ -83,6 +84,8 @@ export interface ZooKeeperOptions {
   readonly jars?: string;
   /** what it answers to `srvr` when it is ready */
   readonly ready?: RegExp;
+  /** a second port for clients, with the authority of its certificate for `localhost` */
+  readonly tls?: { readonly port: number; readonly ca: Buffer };
 }
 
 export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKeeperOptions = {}): Promise<void> {
@@ -92,6 +95,7 @@ export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKee
     jvm = [],
     ready = /^Zookeeper version/,
     jars = await fetchLibrary(libs, LIBRARY),
+    tls,
   } = options;
   const data = join(dir, name);
   mkdirSync(data, { recursive: true });
@@ -101,6 +105,7 @@ export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKee
     `clientPort=${port}`,
     "clientPortAddress=127.0.0.1",
     "admin.enableServer=false",
+    ...(tls ? [`secureClientPort=${tls.port}`] : []),
   ];
   writeFileSync(configuration, [...common, "tickTime=1000", "maxClientCnxns=0", ...lines, ""].join("\n"));
   const args = [
@@ -113,12 +118,16 @@ export async function startZooKeeper({ dir, libs, port }: Place, options: ZooKee
   const daemon = running(name, dir) ?? (await launch({ name, dir, command: countedJava(), args }));
   // The port is open before the server serves.
   await waitUntil(daemon, async () => ready.test(await tellZooKeeper(port, "srvr")));
+  // The second port opens only after the first one serves.
+  if (tls) await waitUntil(daemon, async () => ready.test(await tellZooKeeper(tls.port, "srvr", tls.ca)));
 }
 
-/** The answer to a command of four letters. */
-export async function tellZooKeeper(port: number, command: string): Promise<string> {
+/** The answer to a command of four letters. With `ca`, it is sent with TLS. */
+export async function tellZooKeeper(port: number, command: string, ca?: Buffer): Promise<string> {
+  const address = { port, host: "127.0.0.1" };
+  const socket = ca ? connectWithTls({ ...address, ca, servername: "localhost" }) : connect(address);
   // A server that is still starting may accept a connection and forget it.
-  const socket = connect(port, "127.0.0.1").setTimeout(2_000, () => socket.destroy(new Error("no answer")));
+  socket.setTimeout(2_000, () => socket.destroy(new Error("no answer")));
   socket.write(command);
   return Buffer.concat(await socket.toArray()).toString();
 }

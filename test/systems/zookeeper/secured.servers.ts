@@ -33,7 +33,6 @@ describe("a ZooKeeper with TLS and logins", () => {
     writeFileSync(authority.file("localhost.pem"), both);
     const login = "org.apache.zookeeper.server.auth.DigestLoginModule";
     const lines = [
-      `secureClientPort=${secure}`,
       "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
       `ssl.keyStore.location=${authority.file("localhost.pem")}`,
       "ssl.keyStore.type=PEM",
@@ -46,7 +45,7 @@ describe("a ZooKeeper with TLS and logins", () => {
     start = (place, rotating = "unused") => {
       const users = `user_observer="s3cret-观察" user_rotating="${rotating}"`;
       writeFileSync(authority.file("jaas.conf"), `Server { ${login} required ${users}; };\n`);
-      return startZooKeeper(place, { lines, jvm });
+      return startZooKeeper(place, { lines, jvm, tls: { port: secure, ca: authority.read("ca.crt") } });
     };
     server = await startOwn({ id: "zookeeper", start });
     await zkCli(
