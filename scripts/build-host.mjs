@@ -17,6 +17,13 @@ const allocateBuffers = {
 };
 
 /**
+ * A file reads its imports through getters on the other's `exports`. V8 turns such an object into a hash table once it
+ * has met the same names with other getters, and loops that read an import then take several times as long. With a
+ * prototype of its own, the object shares its shape with no other.
+ */
+const OWN_SHAPE = "Object.setPrototypeOf(exports, {});";
+
+/**
  * @param {string} top the root of the repository
  * @param {{ external: string[], alias: Record<string, string>, minify: boolean, sourcemap: boolean }} options
  * @returns {import("rolldown").BuildOptions}
@@ -67,6 +74,7 @@ export function configureHost(top, { external, alias, minify, sourcemap }) {
       sourcemap,
       comments: false,
       dynamicImportInCjs: false,
+      intro: ({ isEntry }) => (isEntry ? "" : OWN_SHAPE),
       postBanner: ({ isEntry, name }) => (isEntry && name === "cli" ? "#!/usr/bin/env node" : ""),
       codeSplitting: { groups: [{ debugName: "activation", name: (id) => files.get(id) }] },
       chunkFileNames: nameChunk,

@@ -1,6 +1,7 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix } from "node:path";
@@ -61,6 +62,19 @@ describe("the vsix", () => {
       const copies = [...scripts].flatMap(([name, code]) => code.toString().split(marker).slice(1).fill(name));
       assert.deepEqual(copies, ["extension/dist/core.js"], marker);
     }
+  });
+
+  it("has exports that V8 can inline into the loops of other files", () => {
+    const files = ["core", ...systems.map(({ id }) => id)].map((name) => join(work, "dist", `${name}.js`));
+    const script = `
+      for (const file of process.argv.slice(1)) require(file);
+      const loaded = Object.values(require.cache);
+      const slow = loaded.filter((one) => !%HasFastProperties(one.exports)).map((one) => one.id);
+      console.log(JSON.stringify({ loaded: loaded.length, slow }));`;
+    const output = execFileSync(process.execPath, ["--allow-natives-syntax", "-e", script, ...files]);
+    const { loaded, slow } = JSON.parse(`${output}`);
+    assert.ok(loaded > files.length);
+    assert.deepEqual(slow, []);
   });
 
   it("decompresses bzip2 without the deprecated Buffer constructor", async () => {
