@@ -7,10 +7,12 @@ import { getVector, type TableBatch } from "../tables/read-batches";
 import { Coder, PairCoder } from "./coders";
 import { type MeasuredColumn, Sums } from "./sums";
 
-/** Rows that are counted between two checks of the limits. */
-const STEP_ROWS = 8_192;
+/** Rows between two checks of the limits and the time. The first ones take ten times as long, until V8 compiles the code. */
+const STEP_ROWS = 2_048;
 /** Rows that go straight to the groups between two yields. */
 const TEXT_ROWS = 1_024;
+/** Hardly a repeat within this many rows means more values than are held back. */
+const SAMPLE_ROWS = 4_096;
 /** What is held back at most, apart from one step. Within `MAX_ROWS`, the sums stay exact. */
 const MAX_CODES = 65_536;
 const MAX_BYTES = 16 * 1024 * 1024;
@@ -62,8 +64,7 @@ export class Tally {
       if (this.isNearlyUnique && this.rows === 0 && text && !this.sums)
         await inSlices(this.addTexts(only, text, step), signal);
       else this.addStep(batch, step);
-      // Hardly a repeat within one step means more values than are held back.
-      const isEvidentlyUnique = text && this.rows >= STEP_ROWS / 2 && this.found.length > 0.98 * this.rows;
+      const isEvidentlyUnique = text && this.rows >= SAMPLE_ROWS && this.found.length > 0.98 * this.rows;
       if (!this.isFull && !isEvidentlyUnique) continue;
       this.isNearlyUnique = this.found.length > this.rows / 2;
       await inSlices(this.flush(), signal);
