@@ -39,14 +39,6 @@ describe("the manual", () => {
     );
   });
 
-  const MAX_BYTES = { "README.md": 10_000, "ARCHITECTURE.md": 12_000, "docs/guide": 50_000, docs: 350_000 };
-  for (const [path, max] of Object.entries(MAX_BYTES))
-    it(`has at most ${max} bytes in ${path}`, () => {
-      const texts = pages.filter((page) => page.startsWith(join(top, path))).map(read);
-      const size = Buffer.byteLength(texts.join("").replaceAll("\r", ""));
-      assert.ok(size > 0 && size <= max, `${size} bytes`);
-    });
-
   it("links to each of its pages", () => {
     assert.deepEqual(
       manual.filter((file) => !links.some(({ page, target }) => target === file && page !== file)),

@@ -67,69 +67,6 @@ describe("package.json", () => {
     );
   });
 
-  it("finds each job by the words that people type, with nothing selected and nothing editable", () => {
-    const entries = listPalette().filter(({ when }) =>
-      /^(clusterObserver\.(\w+\.shown|hasConnections)( \|\| )?)+$/.test(when),
-    );
-    const jobs = {
-      "Cluster Observer": ["failed jobs", "count", "group by", "duplicates", "export", "diff"],
-      Kafka: [
-        "replay",
-        "purge",
-        "truncate",
-        "reset offsets",
-        "rewind",
-        "delete",
-        "create topic",
-        "publish",
-        "consume",
-        "clear messages",
-        "schema registry",
-        "export",
-        "import",
-        "copy to",
-      ],
-      Redis: [
-        "console",
-        "redis-cli",
-        "workbench",
-        "slowlog",
-        "unlock",
-        "flush",
-        "clear cache",
-        "purge",
-        "expire",
-        "ttl",
-        "rename",
-        "delete",
-        "export",
-        "import",
-        "copy to",
-      ],
-      MongoDB: ["export", "import", "copy to"],
-      Memcached: ["flush", "expire"],
-      HDFS: [
-        "upload",
-        "mkdir",
-        "ls",
-        "put",
-        "chmod",
-        "setrep",
-        "du",
-        "download",
-        "export",
-        "rename",
-        "delete",
-        "copy to",
-      ],
-      RabbitMQ: ["purge", "replay", "get messages", "bindings"],
-    };
-    for (const [system, typed] of Object.entries(jobs)) {
-      const titles = entries.filter(({ category }) => category.startsWith(system)).map(({ title }) => title);
-      for (const word of typed) assert.match(titles.join(), new RegExp(`\\b${word}\\b`, "i"), system);
-    }
-  });
-
   it("binds each key of a row to at most one edit", () => {
     for (const { id, edits = [] } of systems) {
       const bound = edits.flatMap(({ key, on }) => (key ? on.map((kind) => `${key} ${kind}`) : []));

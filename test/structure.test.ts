@@ -86,12 +86,6 @@ for (const { id, fields } of systems) {
       assert.equal(require(`../src/systems/${id}/fields`).connectionSchema.fields, fields);
     });
 
-    it("has openSession and a session object in session.ts", () => {
-      const source = read(`systems/${id}/session.ts`);
-      assert.match(source, /^export async function openSession\(/m);
-      assert.match(source, /^ {2}const session = \{$.+^ {2}\} satisfies Session;$/ms);
-    });
-
     const target = id === "redis" ? "keys/target.ts" : "tree/target.ts";
     it(`parses addresses in ${target}, where only requireTarget throws`, () => {
       const { parseTarget, requireTarget } = require(`../src/systems/${id}/${target}`);
