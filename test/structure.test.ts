@@ -28,6 +28,13 @@ function importGraph(pattern: RegExp): Graph {
   return new Map([...files].map((file) => [file, importsOf(file)]));
 }
 
+/** These files, and all that they import directly or through others. */
+function listReached(graph: Graph, starts: readonly string[]): string[] {
+  const reached = new Set(starts);
+  for (const file of reached) for (const next of graph.get(file) ?? []) reached.add(next);
+  return [...reached];
+}
+
 function findCycles(graph: Graph): string[] {
   const visited = new Set<string>();
   const visit = (file: string, path: readonly string[]): string[] => {
@@ -68,11 +75,17 @@ describe("imports in src", () => {
     );
   });
 
+  it("lead to V8's flags only from the command line, which has a process of its own", () => {
+    const graph = importGraph(ANY_IMPORT);
+    const setsFlags = (file: string) => read(file).includes("setFlagsFromString");
+    const others = [...graph.keys()].filter((file) => !/^cli(\/|\.ts$)/.test(file));
+    assert.deepEqual(listReached(graph, others).filter(setsFlags), []);
+    assert.deepEqual(listReached(graph, ["cli/run.ts"]).filter(setsFlags), ["cli/young-generation.ts"]);
+  });
+
   it("keep features and panels out of what activation loads", () => {
-    const graph = importGraph(BUNDLED_IMPORT);
-    const bundled = new Set(["extension.ts"]);
-    for (const file of bundled) for (const next of graph.get(file) ?? []) bundled.add(next);
-    assert.deepEqual([...bundled].filter((file) => /^(features|vscode\/panels)\//.test(file)).sort(), [
+    const bundled = listReached(importGraph(BUNDLED_IMPORT), ["extension.ts"]);
+    assert.deepEqual(bundled.filter((file) => /^(features|vscode\/panels)\//.test(file)).sort(), [
       "features/features.ts",
       "vscode/panels/changes/changes-loader.ts",
       "vscode/panels/feature-loader.ts",

@@ -3,7 +3,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
 import { withoutSecrets } from "../core/known-secrets";
-import { withYoungLimit } from "../core/young-generation";
 import type { Observer } from "../observer/observer";
 import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";
@@ -21,6 +20,7 @@ import { createTerminal, type Terminal } from "./output/terminal";
 import { readProfilesFile } from "./profiles-file";
 import { checkUnusedFlags } from "./unused-flags";
 import { UsageError } from "./usage-error";
+import { withYoungLimit } from "./young-generation";
 
 /** How long the end of the program waits for its connections to close. */
 const CLOSE_TIMEOUT_MS = 1_000;

@@ -9,7 +9,6 @@ import { joinOutcomes, NO_OUTCOME } from "../../core/edit-plan";
 import { asFailure, Failure, formatReason } from "../../core/failure";
 import type { Difference, Differences } from "../../core/restore-groups";
 import { joinSentences, plural, type Text, text, time } from "../../core/text";
-import { withYoungLimit } from "../../core/young-generation";
 import { formatPlaces } from "../changes/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
@@ -35,10 +34,7 @@ interface Step {
 }
 
 /** Rejects only if nothing was written. */
-export const applyRestore = (call: CheckpointCall, planned: PlannedRestore): Promise<RestoreOutcome> =>
-  withYoungLimit(() => runRestore(call, planned));
-
-async function runRestore(call: CheckpointCall, planned: PlannedRestore): Promise<RestoreOutcome> {
+export async function applyRestore(call: CheckpointCall, planned: PlannedRestore): Promise<RestoreOutcome> {
   const { observer, store } = call;
   const { checkpoint, skipsNewRecords } = planned;
   assertWritable(observer, checkpoint);

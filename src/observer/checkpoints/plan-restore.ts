@@ -4,7 +4,6 @@ import type { Address } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { RestoreGroups } from "../../core/restore-groups";
 import { type Text, text } from "../../core/text";
-import { withYoungLimit } from "../../core/young-generation";
 import { formatPlaces } from "../changes/place-names";
 import { requireEditable } from "../edits/plan-edit";
 import type { Observer } from "../observer";
@@ -99,9 +98,7 @@ async function compareParts(
   skipsNewRecords: boolean,
 ): Promise<PlannedRestore> {
   const parts: ComparedPart[] = [];
-  await withYoungLimit(async () => {
-    for (const part of all) parts.push(await comparePart(call, part, { skipsNewRecords }));
-  });
+  for (const part of all) parts.push(await comparePart(call, part, { skipsNewRecords }));
   return { checkpoint, parts, skipsNewRecords };
 }
 

@@ -5,7 +5,6 @@ import { gapText } from "../../core/coverage";
 import { Failure, formatReason, hasCode, orFailure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text } from "../../core/text";
-import { withYoungLimit } from "../../core/young-generation";
 import { withoutNested } from "../changes/marked-places";
 import type { Observer } from "../observer";
 import { exportToFile } from "../transfer/export-file";
@@ -53,7 +52,7 @@ export async function saveCheckpoint(
         const why = await findTrace(observer, places[0], signal);
         if (why && !(await allowTrace(places[0], why)))
           throw new Failure({ code: "forbidden", what: text("Nothing was exported."), why });
-        parts.push(await withYoungLimit(() => exportPart(call, places, getPartFile(folder, parts.length))));
+        parts.push(await exportPart(call, places, getPartFile(folder, parts.length)));
       } catch (error) {
         failure = orFailure(signal)(error);
         omitted.push({ places, why: inEnglish(formatReason(failure)) });

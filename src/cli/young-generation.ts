@@ -1,3 +1,5 @@
+// V8's flags apply to a whole process, so only the command line sets them. The editor shares its process with every
+// other extension, and plain Node with the user's program.
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 
 /** The young generation stops doubling beyond this size, which gives it the 32 MB of Node 22. */
