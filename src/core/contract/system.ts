@@ -64,6 +64,8 @@ export interface System {
   readonly edits?: readonly Edit[];
   /** Present if its items can be copied. */
   readonly transfer?: TransferOffer;
+  /** true: its sessions have `edits.restore`, so the editor may offer a checkpoint before it connects */
+  readonly hasCheckpoints?: boolean;
   /** its commands and menus that no feature or edit implies */
   readonly menus?: SystemMenus;
   /** the title of the command that filters its view, which says what it filters */

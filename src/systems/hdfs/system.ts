@@ -34,6 +34,7 @@ export const hdfs: System = {
   },
   allowed,
   edits: EDITS_OF_HDFS,
+  hasCheckpoints: true,
   transfer: {
     sources: ["hdfs.directory", "hdfs.file"],
     target: {

@@ -77,6 +77,7 @@ export const kafka: System = {
       ],
     },
   },
+  hasCheckpoints: true,
   transfer: {
     sources: ["kafka.topic", "kafka.partition", "kafka.record"],
     importers: ["kafka.topics", "kafka.topic"],

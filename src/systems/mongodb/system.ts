@@ -43,6 +43,7 @@ export const mongodb: System = {
       parse: parseTyped,
     },
   ],
+  hasCheckpoints: true,
   transfer: {
     sources: ["mongodb.database", "mongodb.collection", "mongodb.view", "mongodb.document"],
     importers: ["connection", "mongodb.database", "mongodb.collection"],

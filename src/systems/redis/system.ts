@@ -59,6 +59,7 @@ export const redis: System = {
   ),
   loadMembers: () => import("./members"),
   loadConsole: async () => (await import("./console/language")).language,
+  hasCheckpoints: true,
   transfer: {
     sources: ["redis.database", "redis.namespace", "redis.key"],
     importers: ["connection", "redis.database"],
