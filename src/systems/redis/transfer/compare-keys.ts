@@ -91,7 +91,7 @@ class KeyComparer {
     const saved = new SavedStates();
     await visitKeyStates(input.saved, this.context.signal, (state) => {
       saved.add(state, this.findDatabase(state.line));
-      if (!this.mayHaveExpired(state.ttlMs ?? state.fieldTtls?.min)) actions.set(state.index, "add");
+      if (!this.mayHaveExpired(state.ttlMs ?? findShortest(state.fieldTtls))) actions.set(state.index, "add");
     });
     await visitKeyStates(input.current, this.context.signal, (state) => {
       const old = saved.find(state.line.key, this.findDatabase(state.line));
@@ -134,10 +134,11 @@ class KeyComparer {
   private decideOnBoth(old: SavedState, now: KeyState): KeyAction {
     const { line } = now;
     // A module may write the same value in another order once it has loaded it.
-    const isOpaque = this.maxAge !== undefined && (line.type === "dump" || this.mayHaveExpired(old.fieldTtls?.min));
+    const isOpaque =
+      this.maxAge !== undefined && (line.type === "dump" || this.mayHaveExpired(findShortest(old.fieldTtls)));
     if (!isOpaque && old.digest !== now.digest) return this.note(line, "replace") ? "replace" : undefined;
     // One command sets the TTL of a key. Those of its fields are set by writing it again.
-    const hasOtherFields = !isOpaque && !this.isSameTtl(old.fieldTtls?.mean, now.fieldTtls?.mean);
+    const hasOtherFields = !isOpaque && old.fieldTtls?.some((ttl, at) => !this.isSameTtl(ttl, now.fieldTtls?.[at]));
     if (!hasOtherFields && this.isSameTtl(old.ttlMs, now.ttlMs)) return undefined;
     return this.note(line, "expire") ? (hasOtherFields ? "replace" : "expire") : undefined;
   }
@@ -188,6 +189,9 @@ class KeyComparer {
     return line.db ?? this.context.opened.home;
   }
 }
+
+const findShortest = (ttls: KeyState["fieldTtls"]): number | undefined =>
+  ttls?.reduce((shortest, ttl) => Math.min(shortest, ttl));
 
 type SavedState = Omit<KeyState, "line">;
 

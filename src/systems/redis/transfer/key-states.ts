@@ -15,8 +15,8 @@ export interface KeyState {
   /** Covers the type, the value, and which fields expire, but no time. */
   readonly digest: number;
   readonly ttlMs: number | undefined;
-  /** The shortest and the mean TTL of the fields of a hash. */
-  readonly fieldTtls: { readonly min: number; readonly mean: number } | undefined;
+  /** The TTLs of the fields of a hash that expire. Hashes with the same digest list their fields in the same order. */
+  readonly fieldTtls: readonly number[] | undefined;
 }
 
 /** Visits all keys that were read to their end. */
@@ -43,6 +43,8 @@ const [SEED_A = 0, SEED_B = 0] = crypto.getRandomValues(new Int32Array(2));
 /** The number of strings in an element of the types whose order means nothing. */
 const UNORDERED: Partial<Record<LineType, number>> = { hash: 2, set: 1, zset: 2 };
 
+const joinHalves = (high: number, low: number): number => (high >>> 11) * 2 ** 32 + (low >>> 0);
+
 /** A digest of 53 bits. Elements are mixed without a cryptographic hash, which would take a call for each of millions. */
 class ValueDigest {
   readonly ttlMs: number | undefined;
@@ -54,9 +56,8 @@ class ValueDigest {
   private sumB = 0;
   /** For a string in several lines. */
   private pieces: Hash | undefined;
-  private expiring = 0;
-  private minFieldTtl = Number.POSITIVE_INFINITY;
-  private sumOfFieldTtls = 0;
+  /** The TTLs of the fields that expire, by the digest of the field. */
+  private expiring: Map<number, number> | undefined;
 
   constructor({ type, ttlMs }: KeyLine) {
     this.type = type;
@@ -64,7 +65,8 @@ class ValueDigest {
   }
 
   get fieldTtls(): KeyState["fieldTtls"] {
-    return this.expiring ? { min: this.minFieldTtl, mean: this.sumOfFieldTtls / this.expiring } : undefined;
+    const { expiring } = this;
+    return expiring && Array.from(Float64Array.from(expiring.keys()).sort(), (field) => expiring.get(field) ?? 0);
   }
 
   add(line: KeyLine): void {
@@ -78,7 +80,7 @@ class ValueDigest {
 
   end(): number {
     this.mixIn(this.type);
-    return ((this.a + this.sumA) >>> 11) * 2 ** 32 + ((this.b + this.sumB) >>> 0);
+    return joinHalves(this.a + this.sumA, this.b + this.sumB);
   }
 
   private addUnordered(items: readonly string[], width: number, ttls: KeyLine["fieldTtls"]): void {
@@ -87,9 +89,8 @@ class ValueDigest {
       const ttl = ttls?.get(first);
       if (ttl !== undefined) {
         this.mixIn("expires");
-        this.expiring++;
-        this.minFieldTtl = Math.min(this.minFieldTtl, ttl);
-        this.sumOfFieldTtls += ttl;
+        this.expiring ??= new Map();
+        this.expiring.set(joinHalves(this.a, this.b), ttl);
       }
       this.sumA = (this.sumA + this.a) | 0;
       this.sumB = (this.sumB + this.b) | 0;

@@ -167,6 +167,28 @@ describe("keys that move between Redis 7, Redis 8, Valkey and a cluster", () => 
         assert.equal(await eight.call("VCARD", "vectors"), 50);
       }));
 
+    it("get back the TTLs of fields whose mean has hardly changed", () =>
+      withCheckpoints({ url: `redis://127.0.0.1:${eight.options.port}` }, async (saves) => {
+        const [hour, day] = [3_600, 86_400];
+        const expire = (key: string, seconds: number, field: string) =>
+          eight.call("HEXPIRE", key, seconds, "FIELDS", 1, field);
+        const fields = Array.from({ length: 1_500 }, (_, field) => `${field}`);
+        await eight.hset("large", ...fields.flatMap((field) => [field, "v"]));
+        await eight.call("HEXPIRE", "large", day, "FIELDS", fields.length, ...fields);
+        await eight.hset("swapped", "a", "1", "b", "2");
+        await Promise.all([expire("swapped", hour, "a"), expire("swapped", day, "b")]);
+        const checkpoint = await saves.save(DB);
+        await Promise.all([expire("swapped", day, "a"), expire("swapped", hour, "b")]);
+        await eight.call("HEXPIRE", "large", day, "FIELDS", fields.length, ...fields);
+        await expire("large", day + 1_200, "7");
+        const plan = await saves.plan(checkpoint);
+        assert.deepEqual(itemsOf(plan), ["expire large", "expire swapped"]);
+        assert.equal((await saves.apply(plan)).state, "restored");
+        const [a = 0, b = 0] = (await eight.call("HTTL", "swapped", "FIELDS", 2, "a", "b")) as number[];
+        assert.deepEqual([a <= hour, b > hour], [true, true]);
+        assert.ok(Number(await eight.call("HTTL", "large", "FIELDS", 1, "7")) <= day);
+      }));
+
     it("are replaced in transactions on each node of a cluster that may have search indexes", async () => {
       await writeSeededKeys(seven);
       await move("seven", "cluster");
