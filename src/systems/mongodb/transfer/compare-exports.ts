@@ -26,8 +26,8 @@ export interface Comparison {
   readonly decisions: NumberList;
   /** For each current document, the index of the saved one that replaces it. */
   readonly partners: NumberList;
-  /** The collections that differ, but cannot be restored. */
-  readonly unrestorable: readonly string[];
+  /** The collections and views that differ, but cannot be restored. */
+  readonly unrestorable: readonly Destination[];
   /** The number of documents that would be deleted if the checkpoint were complete. */
   readonly kept: number;
 }
@@ -73,12 +73,10 @@ export async function compareExports(
       if (decisions.get(item.index) !== ADD) destination.noteWrite(item.document, "replaced");
       else if (add(destination, "add", item)) destination.noteWrite(item.document, "added");
       else decisions.set(item.index, SKIP);
-  const unrestorable: string[] = [];
-  // A view has no documents of its own, and follows its collection.
+  const unrestorable: Destination[] = [];
   for (const [one, balance] of balances)
-    if (balance && !isRestorable(one) && one.type !== "view")
-      if (differences.add(findGroup(one), "keep", "collections", () => ({ name: one.title })))
-        unrestorable.push(one.title);
+    if (balance && !isRestorable(one))
+      if (differences.add(findGroup(one), "keep", "collections", () => ({ name: one.title }))) unrestorable.push(one);
   return { differences, decisions, partners, unrestorable, kept };
 }
 

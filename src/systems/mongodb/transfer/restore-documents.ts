@@ -98,13 +98,15 @@ async function listWarnings(
   { unrestorable, kept }: Comparison,
 ): Promise<readonly RestoreWarning[]> {
   const { affected } = destinations;
-  const listTitles = (has: (destination: Destination) => boolean) =>
-    nameList(affected.filter(has).map(({ title }) => title));
+  const listTitles = (has: (destination: Destination) => boolean, among = affected) =>
+    nameList(among.filter(has).map(({ title }) => title));
   const validated = listTitles(
     ({ validates, bypassesValidation, counts }) =>
       validates && !bypassesValidation && counts.deleted + counts.replaced > 0,
   );
   const reordered = listTitles(({ isCapped, counts }) => isCapped && counts.added > 0);
+  const views = listTitles(({ type }) => type === "view", unrestorable);
+  const others = listTitles(({ type }) => type !== "view", unrestorable);
   const evictions = await destinations.explainEvictions(context);
   return [
     ...toWarnings("loss", [
@@ -116,16 +118,18 @@ async function listWarnings(
       evictions.length > 0 && [CAPPING, ...evictions].reduce(joinSentences),
     ]),
     ...toWarnings("warning", [
+      views !== "" &&
+        text(
+          "Cannot restore {0}: a view has no documents of its own. If it has replaced a collection, drop the view first.",
+          views,
+        ),
       reordered !== "" &&
         text(
           "The order of {0} is not restored: documents that come back are its newest, and are evicted last.",
           reordered,
         ),
-      unrestorable.length > 0 &&
-        text(
-          "Cannot restore time series, the server's own collections, or those with a repeated _id: {0}",
-          nameList(unrestorable),
-        ),
+      others !== "" &&
+        text("Cannot restore time series, the server's own collections, or those with a repeated _id: {0}", others),
       kept > 0 && text("Keeps {0} that may be new, because the checkpoint is incomplete.", quantity(kept, "documents")),
       ...destinations.listWarnings(true),
     ]),

@@ -75,6 +75,19 @@ describeMongodb("restoring MongoDB", () => {
     assert.deepEqual(await stored(), ran);
   });
 
+  it("says that it cannot restore a collection that a view has replaced, and restores it without the view", async () => {
+    await collection().insertMany(range(10).map((_id) => ({ _id })));
+    const [original, checkpoint] = [await stored(), await saves.save(DB)];
+    await collection().rename("accounts");
+    await shop().createCollection("items", { viewOn: "accounts", pipeline: [] });
+    const plan = await saves.plan(checkpoint);
+    assert.match(confirmationOf(plan).join(" "), /Cannot restore shop.items: a view.*drop the view first/);
+    assert.match(told(await saves.apply(plan)).join(" "), /Not restored, as the plan said: 1 collection/);
+    await collection().drop();
+    await saves.restore(checkpoint);
+    assert.deepEqual(await stored(), original);
+  });
+
   it("deletes nothing if the checkpoint has a gap", async () => {
     await collection().insertOne({ _id: 1 });
     const checkpoint = await saves.save(DB);
