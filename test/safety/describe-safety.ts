@@ -11,6 +11,7 @@ import { redisFixture } from "./fixtures/redis";
 import { zookeeperFixture } from "./fixtures/zookeeper";
 import { canarySuite } from "./suites/canary";
 import { maskingSuite } from "./suites/masking";
+import { offersSuite } from "./suites/offers";
 import { sentSuite } from "./suites/sent";
 import { traceSuite } from "./suites/trace";
 import { recordVisit, type Visit } from "./suites/visit";
@@ -26,7 +27,7 @@ const FIXTURES: Readonly<Record<string, StartFixture>> = {
   zookeeper: zookeeperFixture,
 };
 
-/** Declares the trace, sent-log, canary and masking suites of a system. They share one server. */
+/** Declares the trace, sent-log, offers, canary and masking suites of a system. They share one server. */
 export function describeSafety(system: System): void {
   describe(`safety of ${system.title}`, () => {
     const cleanups: (() => unknown)[] = [];
@@ -56,6 +57,7 @@ export function describeSafety(system: System): void {
 
     describe("trace", () => traceSuite(system, getFixture, getVisit));
     describe("sent log", () => sentSuite(system, getFixture, getVisit));
+    describe("offers", () => offersSuite(system, getFixture));
     describe("canary", () => canarySuite(system, getFixture));
     describe("masking", () => maskingSuite(system, getFixture));
   });

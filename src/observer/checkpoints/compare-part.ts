@@ -9,7 +9,8 @@ import { guardApply, requireEditable } from "../edits/plan-edit";
 import { openImportFile } from "../transfer/import-file";
 import type { CheckpointPart } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
-import { type CheckpointCall, exportPart, findRestoreSource, noCheckpoints } from "./save-checkpoint";
+import { noCheckpoints } from "./offers";
+import { type CheckpointCall, exportPart, findRestoreSource } from "./save-checkpoint";
 
 /** One connection's share of a restore. */
 export interface RestorePart extends Pick<RestoreInput, "saved" | "identity"> {

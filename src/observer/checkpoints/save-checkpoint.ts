@@ -20,6 +20,7 @@ import {
   refuseProduction,
 } from "./checkpoint";
 import { type CheckpointStore, getPartFile } from "./checkpoint-store";
+import { noCheckpoints } from "./offers";
 
 /** What saving and restoring work with. */
 export interface CheckpointCall {
@@ -115,6 +116,3 @@ export async function findRestoreSource(
     throw error;
   }
 }
-
-export const noCheckpoints = (): Failure =>
-  new Failure({ code: "unsupported", what: text("Only Redis, Kafka, MongoDB and HDFS have checkpoints.") });

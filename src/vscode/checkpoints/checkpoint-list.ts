@@ -9,12 +9,11 @@ import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
 import { CHECKPOINT_BEFORE_FIRST_RUN, saveProjectSetting, settings } from "../settings";
 
-const sayNone = (): string => l10n.t("There is no checkpoint. Choose “Save Checkpoint” before you run your program.");
-
 /** Says that there is none, and offers the setting that saves one. */
 async function offerFirstCheckpoint(): Promise<void> {
   const offer = settings.checkpointBeforeFirstRun() ? [] : [l10n.t("Save One Before the Next Run")];
-  if (await inform(sayNone(), ...offer)) await saveProjectSetting(CHECKPOINT_BEFORE_FIRST_RUN, true);
+  const message = l10n.t("There is no checkpoint. Choose “Save Checkpoint” before you run your program.");
+  if (await inform(message, ...offer)) await saveProjectSetting(CHECKPOINT_BEFORE_FIRST_RUN, true);
 }
 
 /**
@@ -41,7 +40,7 @@ export async function deleteCheckpoints(store: CheckpointStore): Promise<void> {
       folder,
     })),
   ];
-  if (items.length === 0) return void inform(sayNone());
+  if (items.length === 0) return void inform(l10n.t("There is no checkpoint to delete."));
   const picked = await window.showQuickPick(items, {
     title: l10n.t("Delete Checkpoints"),
     canPickMany: true,

@@ -8,6 +8,7 @@ import { listMarkedPlaces } from "../../observer/changes/marked-places";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isCovered, listPlaces, refuseProduction } from "../../observer/checkpoints/checkpoint";
 import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
+import { hasCheckpoints, noCheckpoints } from "../../observer/checkpoints/offers";
 import { describeGaps } from "../../observer/checkpoints/restore-texts";
 import { findCheckpoint, saveCheckpoint } from "../../observer/checkpoints/save-checkpoint";
 import { withStepsIfSlow } from "../edits/step-progress";
@@ -54,6 +55,7 @@ export class EditorCheckpoints {
   async save(): Promise<void> {
     const { observer } = this.host.services;
     const known = this.listRunPlaces();
+    this.assertSavable(known);
     const places = known.length ? known : await pickMarkedPlaces(observer, [], "checkpoint");
     if (places?.length) await this.savePlaces(places, false);
   }
@@ -70,7 +72,7 @@ export class EditorCheckpoints {
   }
 
   async restore(): Promise<void> {
-    const checkpoint = await pickCheckpoint(this.store, l10n.t("Select the state to return to"));
+    const checkpoint = await this.pick(l10n.t("Select the state to return to"));
     const warnings = debug.activeDebugSession
       ? [text("A debug session is running. Its program may write again, or fail.")]
       : [];
@@ -90,7 +92,7 @@ export class EditorCheckpoints {
     assertReady();
     const checkpoint =
       (await this.find(places)) ??
-      (await pickCheckpoint(this.store, l10n.t("No checkpoint has exactly the marked places. Select another one")));
+      (await this.pick(l10n.t("No checkpoint has exactly the marked places. Select another one")));
     if (!checkpoint) return;
     const lacking = places.filter((place) => !isCovered(place, listPlaces(checkpoint)));
     await this.restores.start(checkpoint, {
@@ -107,6 +109,22 @@ export class EditorCheckpoints {
 
   delete(): Promise<void> {
     return deleteCheckpoints(this.store);
+  }
+
+  /** Asks for a checkpoint. If there is none, it advises saving one only where that can succeed. */
+  private async pick(placeHolder: string): Promise<Checkpoint | undefined> {
+    if ((await this.store.list()).checkpoints.length === 0) this.assertSavable(this.listRunPlaces());
+    return pickCheckpoint(this.store, placeHolder);
+  }
+
+  /** @param places empty if the user has yet to choose among the connections */
+  private assertSavable(places: readonly Address[]): void {
+    const { observer } = this.host.services;
+    refuseProduction(observer, places);
+    const connections = places.length
+      ? places.flatMap((place) => observer.connection(place) ?? [])
+      : observer.connections();
+    if (connections.length && !connections.some(hasCheckpoints)) throw noCheckpoints();
   }
 
   /** @param isAutomatic true: it comes before a run, so it says little, and does not ask again after “Names Only” */

@@ -3,9 +3,11 @@ import type { Profile } from "../../connections/profile";
 import { MARK_OFFERED_KEY } from "../../connections/stored";
 import { root } from "../../core/address";
 import { hasCode } from "../../core/failure";
+import { hasCheckpoints, promiseCheckpoint } from "../../observer/checkpoints/offers";
 import { checkConsent } from "../../observer/runs/run-places";
 import { pickEnvironment } from "../commands/command";
 import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
 import { confirmDone, explain, inform, report, withProgress } from "../notifications";
 import { CHECKPOINT_BEFORE_FIRST_RUN, MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
 import type { RunHost } from "./run-host";
@@ -60,10 +62,16 @@ export async function offerMarkOnDebug(host: RunHost): Promise<void> {
   if (isDecided || workspaceState.get(MARK_OFFERED_KEY) || listMarkableProfiles(host).length === 0) return;
 
   const [accept, no, never] = [l10n.t("Show Changes of Each Run"), l10n.t("No"), l10n.t("Don't Ask Again")];
-  const question = l10n.t(
-    "Show what this run changes on your servers? Cluster Observer then saves a checkpoint for “Restore and Run Again”, and reads them for up to 3 seconds before each run. Without an answer, the program starts in {0} seconds.",
-    OFFER_SECONDS,
-  );
+  const checkpoint =
+    readChosenValue(CHECKPOINT_BEFORE_FIRST_RUN) !== false &&
+    promiseCheckpoint(listMarkableProfiles(host).flatMap(({ connections }) => connections));
+  const question = [
+    l10n.t(
+      "Show what this run changes on your servers? Cluster Observer then reads them for up to 3 seconds before each run.",
+    ),
+    ...(checkpoint ? [localize(checkpoint)] : []),
+    l10n.t("Without an answer, the program starts in {0} seconds.", OFFER_SECONDS),
+  ].join(" ");
   const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const timer = setTimeout(release, OFFER_SECONDS * 1_000);
   inform(question, accept, no, never)
@@ -78,7 +86,7 @@ export async function offerMarkOnDebug(host: RunHost): Promise<void> {
   return released;
 }
 
-/** Turns on marks before each run, and the checkpoint before the first, unless the user has turned that off. */
+/** Turns on marks before each run, and the checkpoint before the first, if there can be one and it is not turned off. */
 export async function enableMarkOnDebug(host: RunHost): Promise<void> {
   const { services, changes } = host;
   const items = listMarkableProfiles(host).map(({ id, name }) => ({ label: escapeMarkup(name), id }));
@@ -88,12 +96,12 @@ export async function enableMarkOnDebug(host: RunHost): Promise<void> {
   // Narrower places of this profile stay.
   const isListed = listRunPlaces(services).some(({ profile }) => profile === chosen.id);
   if (!isListed) await saveProjectSetting(MARK_ON_DEBUG, [...settings.markOnDebug(), chosen.id]);
-  if (readChosenValue(CHECKPOINT_BEFORE_FIRST_RUN) === undefined)
+  const connections = services.profiles.byId(chosen.id)?.connections ?? [];
+  if (readChosenValue(CHECKPOINT_BEFORE_FIRST_RUN) === undefined && connections.some(hasCheckpoints))
     await saveProjectSetting(CHECKPOINT_BEFORE_FIRST_RUN, true);
 
   // The mark of a launch does not wait for these questions.
-  for (const connection of services.profiles.byId(chosen.id)?.connections ?? [])
-    await services.consent.request(connection);
+  for (const connection of connections) await services.consent.request(connection);
   const editorMark = await changes.load();
   await withProgress(l10n.t("Checking the connections…"), (signal) =>
     editorMark.askAboutTraces([root(chosen.id, "")], signal),
