@@ -1,6 +1,6 @@
 // The differences that a restore finds, in the groups that the user reviews and can leave out.
-import { type Address, containsAddress, shownPath } from "./address";
-import { getOrCreate } from "./group-by";
+import { type Address, containsAddress, formatAddress, shownPath } from "./address";
+import { getOrCreate, groupBy } from "./group-by";
 import type { Noun } from "./quantity";
 import type { Text } from "./text";
 
@@ -29,25 +29,32 @@ export interface RestoreGroup {
   isLeftOut: boolean;
 }
 
+/** What an attempt at a restore has left out in one connection. Version 0.4.0 stored neither member. */
+export interface RestoreChoices {
+  /** The places that formed groups of their own. Version 0.5.0 did not store them. */
+  readonly excluded?: readonly Address[];
+  /** All groups that the attempt had found. Version 0.5.0 stored only those that the user had changed. */
+  readonly chosen?: readonly RestoreGroup[];
+}
+
 /** The groups of one connection. All comparisons of a restore share them, so that an item stays in its group. */
 export class RestoreGroups {
   private readonly groups = new Map<string, RestoreGroup>();
+  private readonly excluded: readonly Address[];
 
   /**
    * @param excluded places that form groups of their own, which start left out
-   * @param chosen the `chosen` groups of an earlier restore, which start as they were then
+   * @param earlier the choices to start with. Their places stay excluded, so that each item is in the same group again.
    */
-  constructor(
-    private readonly excluded: readonly Address[] = [],
-    chosen: readonly RestoreGroup[] = [],
-  ) {
-    for (const { database, name, isExcluded, isLeftOut } of chosen)
+  constructor(excluded: readonly Address[] = [], earlier: RestoreChoices = {}) {
+    const places = [...(earlier.excluded ?? []), ...excluded];
+    this.excluded = [...new Map(places.map((place) => [formatAddress(place), place])).values()];
+    for (const { database, name, isExcluded, isLeftOut } of earlier.chosen ?? [])
       this.getOrAdd(database, name, isExcluded).isLeftOut = isLeftOut;
   }
 
-  /** The groups that the user has left out, or has included although they are excluded. */
-  get chosen(): RestoreGroup[] {
-    return [...this.groups.values()].filter(({ isExcluded, isLeftOut }) => isExcluded !== isLeftOut);
+  get choices(): RestoreChoices {
+    return { excluded: this.excluded, chosen: [...this.groups.values()] };
   }
 
   /** @param locate returns the addresses of the item; it is called only if there are excluded places */
@@ -66,6 +73,22 @@ export class RestoreGroups {
     const create = () => ({ database, name, isExcluded, isLeftOut: isExcluded });
     return getOrCreate(this.groups, toKey(database, name, isExcluded), create);
   }
+}
+
+/** The choices that undo all attempts at one restore: a group is left out unless an attempt may have written to it. */
+export function joinChoices(first: RestoreChoices, later: readonly RestoreChoices[]): RestoreChoices {
+  const attempts = [first, ...later];
+  const all = attempts.flatMap(({ chosen = [] }) => chosen);
+  const byKey = groupBy(all, ({ database, name, isExcluded }) => toKey(database, name, isExcluded));
+  const chosen = [...byKey.values()].flatMap((versions) => {
+    const isLeftOut = versions.every((group) => group.isLeftOut);
+    // Version 0.5.0 did not store the ordinary groups that it included.
+    const isImplied = attempts.some((one) => !one.excluded && !one.chosen?.some((group) => versions.includes(group)));
+    return versions
+      .slice(0, 1)
+      .map((group) => ({ ...group, isLeftOut: isLeftOut && (group.isExcluded || !isImplied) }));
+  });
+  return { excluded: first.excluded, chosen };
 }
 
 const toKey = (database: string, name: string, isExcluded: boolean): string => `${isExcluded} ${database}\0${name}`;

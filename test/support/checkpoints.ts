@@ -66,6 +66,12 @@ export class Checkpoints {
   }
 }
 
+/** Leaves out these groups and includes all others, as in the table of the plan. */
+export function leaveOut(planned: PlannedRestore, ...names: readonly string[]): PlannedRestore {
+  for (const { group } of listDifferences(planned)) group.isLeftOut = names.includes(group.name);
+  return planned;
+}
+
 /** The lines of the confirmation. */
 export const confirmationOf = (planned: PlannedRestore): readonly string[] => describeRestore(planned).map(inEnglish);
 

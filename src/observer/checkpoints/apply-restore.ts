@@ -20,7 +20,8 @@ import type { CheckpointCall } from "./save-checkpoint";
 export interface RestoreOutcome extends EditOutcome {
   /**
    * restored: the places equal the checkpoint, apart from what the plan said · overtaken: no write has failed, but
-   * others have written again, or the result could not be read · failed: anything else
+   * others have written again, or the result could not be read · failed: anything else. Only after "failed" does
+   * the next restore count as another attempt at this one.
    */
   readonly state: "restored" | "overtaken" | "failed";
   /** The undo copy from before the first attempt at this restore; absent if no attempt has changed anything. */
@@ -40,6 +41,10 @@ export async function applyRestore(call: CheckpointCall, planned: PlannedRestore
   assertWritable(observer, checkpoint);
   const restoredAt = Date.now();
   const earlier = await store.findFirstAttempt(checkpoint);
+  await store.saveChoices(
+    checkpoint,
+    planned.parts.map(({ part }) => part.groups.choices),
+  );
   const undo = await saveUndoCopy(call, planned, earlier);
   const written = await planFromCopy(call, planned, undo).then(
     (steps) => writeAll(call, steps),
@@ -56,8 +61,8 @@ export async function applyRestore(call: CheckpointCall, planned: PlannedRestore
   const hasWritten = written.changed.length > 0;
   const firstCopy = earlier ?? (hasWritten ? undo : undefined);
   const tidyUp = async () => {
+    if (!hasFailed) await store.finish(checkpoint, firstCopy);
     await (hasWritten ? store.prune(checkpoint) : store.delete(undo.folder));
-    if (firstCopy && state === "restored") await store.finish(firstCopy);
   };
   // A failure to tidy up must not hide what was written.
   await tidyUp().catch(() => {});
@@ -78,11 +83,11 @@ function describeSuccess({ done, changed }: EditOutcome, planned: PlannedRestore
 }
 
 function advise(state: RestoreOutcome["state"], firstCopy: Checkpoint | undefined): Text {
-  const finish =
+  const next =
     state === "failed"
       ? text("To finish, remove the cause and restore again.")
-      : text("To finish, stop the programs that write there or leave out their groups, and restore again.");
-  return firstCopy ? text("{0} To go back, restore the undo copy of {1}.", finish, time(firstCopy.savedAt)) : finish;
+      : text("Before the next restore, stop the programs that write there, or leave out their groups.");
+  return firstCopy ? text("{0} To go back, restore the undo copy of {1}.", next, time(firstCopy.savedAt)) : next;
 }
 
 const saveUndoCopy = (call: CheckpointCall, { checkpoint, parts }: PlannedRestore, earlier?: Checkpoint) =>
@@ -90,7 +95,7 @@ const saveUndoCopy = (call: CheckpointCall, { checkpoint, parts }: PlannedRestor
     const saved: CheckpointPart[] = [];
     for (const { part } of parts) {
       const current = await exportCurrent(call, part, getPartFile(folder, saved.length));
-      saved.push({ ...current, chosen: part.groups.chosen });
+      saved.push({ ...current, ...part.groups.choices });
     }
     return { parts: saved, omitted: [] };
   });

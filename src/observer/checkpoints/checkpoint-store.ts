@@ -6,16 +6,28 @@ import { type Address, formatAddress } from "../../core/address";
 import { errorMessage, Failure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
 import { isRecord } from "../../core/is-record";
+import { joinChoices, type RestoreChoices } from "../../core/restore-groups";
 import { text, verbatim } from "../../core/text";
 import { tryParse } from "../../systems/kit/transfer/lines";
 import { removeLeftovers, withTemporaryFolder } from "../transfer/temporary-folder";
-import { type Checkpoint, type CheckpointContent, type CheckpointManifest, manifestSchema } from "./checkpoint";
+import {
+  type Checkpoint,
+  type CheckpointContent,
+  type CheckpointManifest,
+  choicesSchema,
+  manifestSchema,
+} from "./checkpoint";
 
 /** Number of restores whose undo copies a workspace keeps. All attempts at one restore count as one. */
 const MAX_RESTORES = 5;
 const MANIFEST = "checkpoint.json";
-/** An empty file in an undo copy, until its restore has succeeded. It is written first, so that it outlasts a crash. */
+/** An empty file in an undo copy, until its restore is finished. It is written first, so that it outlasts a crash. */
 const UNFINISHED = "unfinished";
+/**
+ * A file in what is being restored, until that restore is finished. It has the last attempt's choices for each part.
+ * An undo copy cannot keep them for the next attempt, since an attempt that writes nothing has none.
+ */
+const CHOICES = "choices.json";
 const FOLDER_NAME = /^[\da-f-]{36}$/;
 
 export const getPartFile = (folder: string, index: number): string => join(folder, `${index}.jsonl`);
@@ -41,9 +53,8 @@ export class CheckpointStore {
     );
     for (const name of names.filter((one) => FOLDER_NAME.test(one))) {
       const folder = join(this.root, name);
-      const json = await readFile(join(folder, MANIFEST), "utf8").catch(() => "");
-      const { success, output } = v.safeParse(manifestSchema, tryParse(json.trim()));
-      if (success) checkpoints.push({ ...output, id: name, folder });
+      const manifest = await readStored(manifestSchema, join(folder, MANIFEST));
+      if (manifest) checkpoints.push({ ...manifest, id: name, folder });
       else unreadable.push(folder);
     }
     checkpoints.sort(
@@ -93,7 +104,7 @@ export class CheckpointStore {
     await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(this.fail);
   }
 
-  /** The undo copy of the first attempt, if this workspace's last restore was of this checkpoint and has not succeeded. */
+  /** The undo copy of the first attempt, if this workspace's last restore was of this checkpoint and is not finished. */
   async findFirstAttempt({ id }: Checkpoint): Promise<Checkpoint | undefined> {
     const copies = await this.listUndoCopies();
     const first = copies.find((one) => one.id === (copies[0] && getRestoreId(copies[0])));
@@ -104,9 +115,36 @@ export class CheckpointStore {
     );
   }
 
+  /** Keeps the choices of an attempt that is about to begin, in case it fails. */
+  async saveChoices({ folder }: Checkpoint, choices: readonly RestoreChoices[]): Promise<void> {
+    const json = JSON.stringify(choices.map(toStoredPart));
+    await writeFile(join(folder, CHOICES), json, { mode: 0o600, flush: true }).catch(this.fail);
+  }
+
+  /**
+   * The choices that a restore starts with, for each part. They are those of its last attempt if that has failed.
+   * Otherwise, an undo copy has those of the attempts that it undoes.
+   */
+  async findChoices(checkpoint: Checkpoint): Promise<readonly RestoreChoices[]> {
+    const { id, folder, parts } = checkpoint;
+    const unfinished =
+      (await readStored(v.array(choicesSchema), join(folder, CHOICES))) ??
+      // Version 0.5.0 kept them only there.
+      (await this.findFirstAttempt(checkpoint))?.parts;
+    if (unfinished) return unfinished;
+    const later = (await this.list()).checkpoints.filter(({ firstCopy }) => firstCopy === id);
+    return parts.map((part, index) =>
+      joinChoices(
+        part,
+        later.flatMap((copy) => copy.parts[index] ?? []),
+      ),
+    );
+  }
+
   /** Ends the attempts at a restore, so that the next one counts by itself. */
-  async finish(firstAttempt: Checkpoint): Promise<void> {
-    await rm(join(firstAttempt.folder, UNFINISHED), { force: true }).catch(this.fail);
+  async finish(restored: Checkpoint, firstCopy: Checkpoint | undefined): Promise<void> {
+    await rm(join(restored.folder, CHOICES), { force: true }).catch(this.fail);
+    if (firstCopy) await rm(join(firstCopy.folder, UNFINISHED), { force: true }).catch(this.fail);
   }
 
   /** Deletes the undo copies of this workspace's oldest restores, unless one of them is `kept`. */
@@ -129,7 +167,15 @@ export class CheckpointStore {
 /** The same for the undo copies of all attempts at one restore. */
 const getRestoreId = ({ id, firstCopy = id }: Checkpoint): string => firstCopy;
 
-const toStoredPart = (part: { readonly places: readonly Address[] }) => ({
+const toStoredPart = (part: RestoreChoices & { readonly places?: readonly Address[] }) => ({
   ...part,
-  places: part.places.map(formatAddress),
+  places: part.places?.map(formatAddress),
+  excluded: part.excluded?.map(formatAddress),
 });
+
+/** Undefined if the file is missing, damaged, or of a newer version. */
+async function readStored<S extends v.GenericSchema>(schema: S, file: string): Promise<v.InferOutput<S> | undefined> {
+  const json = await readFile(file, "utf8").catch(() => "");
+  const { success, output } = v.safeParse(schema, tryParse(json.trim()));
+  return success ? output : undefined;
+}

@@ -24,6 +24,12 @@ const groupSchema = v.object({
   isLeftOut: v.boolean(),
 });
 
+/** Stored data: see `RestoreChoices`. */
+export const choicesSchema = v.object({
+  excluded: v.optional(v.pipe(v.array(placeSchema), v.readonly())),
+  chosen: v.optional(v.pipe(v.array(groupSchema), v.readonly())),
+});
+
 /** Stored data: a change must still read what released versions have written. */
 export const manifestSchema = v.object({
   version: v.literal(1),
@@ -44,8 +50,8 @@ export const manifestSchema = v.object({
       mapping: v.optional(v.string()),
       /** See `RestoreSource.identify`. */
       identity: v.optional(v.string()),
-      /** Of an undo copy: see `RestoreGroups.chosen`. An undo touches the same groups as its restore. */
-      chosen: v.optional(v.array(groupSchema)),
+      /** An undo copy has the choices of its restore, so that an undo touches the same groups. */
+      ...choicesSchema.entries,
       items: v.number(),
       bytes: v.number(),
       gaps: v.array(v.string()),

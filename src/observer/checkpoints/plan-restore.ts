@@ -1,6 +1,6 @@
 // A restore compares the servers with the checkpoint three times: for the confirmation (here), for the writes, and to
 // check the result (both in `apply-restore.ts`).
-import type { Address } from "../../core/address";
+import { type Address, findCommonPlace } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { RestoreGroups } from "../../core/restore-groups";
 import { type Text, text } from "../../core/text";
@@ -60,9 +60,10 @@ export function assertWritable(observer: Observer, checkpoint: Checkpoint): void
 export async function planRestore(
   call: CheckpointCall,
   checkpoint: Checkpoint,
-  { excluded, skipsNewRecords = false, acceptServer }: RestoreOptions = {},
+  { excluded = [], skipsNewRecords = false, acceptServer }: RestoreOptions = {},
 ): Promise<PlannedRestore> {
   assertWritable(call.observer, checkpoint);
+  const choices = await call.store.findChoices(checkpoint);
   const parts: RestorePart[] = [];
   for (const [index, stored] of checkpoint.parts.entries()) {
     const { places } = stored;
@@ -71,7 +72,8 @@ export async function planRestore(
     const why = doubtServer(stored, identity);
     if (why && !(await acceptServer?.({ places, identity, why })))
       throw new Failure({ code: "cancelled", what: text("Nothing was restored."), why });
-    parts.push({ places, saved, identity, groups: new RestoreGroups(excluded, stored.chosen) });
+    const own = excluded.filter((place) => findCommonPlace(place, places[0]));
+    parts.push({ places, saved, identity, groups: new RestoreGroups(own, choices[index]) });
   }
   return compareParts(call, checkpoint, parts, skipsNewRecords);
 }

@@ -113,12 +113,10 @@ export class EditorRestore {
   }
 
   /** Where other programs write all the time, something always differs again. That must not prevent every run. */
-  private async mayGoOn({ state, left, firstCopy }: RestoreOutcome): Promise<boolean> {
+  private async mayGoOn({ state, left }: RestoreOutcome): Promise<boolean> {
     if (state !== "overtaken") return state === "restored";
     const question = l10n.t("The data is not as at the checkpoint. Continue anyway?");
-    if (!(await confirm(question, left.map(localize).join("\n"), l10n.t("Continue")))) return false;
-    if (firstCopy) await this.store.finish(firstCopy);
-    return true;
+    return confirm(question, left.map(localize).join("\n"), l10n.t("Continue"));
   }
 
   private async acceptServer({ id }: Checkpoint, { places, identity, why }: DoubtedServer): Promise<boolean> {

@@ -9,13 +9,15 @@ import { crc32 } from "node:zlib";
 import type { Redis } from "ioredis";
 import { child, root } from "../../../../src/core/address";
 import { inEnglish } from "../../../../src/core/text";
+import type { RestoreOutcome } from "../../../../src/observer/checkpoints/apply-restore";
+import type { Checkpoint } from "../../../../src/observer/checkpoints/checkpoint";
 import { getPartFile } from "../../../../src/observer/checkpoints/checkpoint-store";
 import { type DoubtedServer, planAgain } from "../../../../src/observer/checkpoints/plan-restore";
 import { listDifferences } from "../../../../src/observer/checkpoints/restore-texts";
 import { findCheckpoint } from "../../../../src/observer/checkpoints/save-checkpoint";
 import { formatSummary } from "../../../../src/observer/edits/outcome";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
-import { Checkpoints, confirmationOf, itemsOf, warningsOf } from "../../../support/checkpoints";
+import { Checkpoints, confirmationOf, itemsOf, leaveOut, warningsOf } from "../../../support/checkpoints";
 import { CutProxy } from "../../../support/cut-proxy";
 import { told } from "../../../support/editor";
 import { eventually } from "../../../support/eventually";
@@ -179,12 +181,101 @@ describe("restoring Redis", () => {
     const checkpoint = await saves.save(DB);
     await client.mset("ours:a", "run", "live:a", "run", "theirs:a", "run");
     const plan = await saves.plan(checkpoint, options);
-    for (const { group } of listDifferences(plan)) group.isLeftOut = group.name === "live:*";
-    await saves.apply(plan);
+    await saves.apply(leaveOut(plan, "live:*"));
     assert.deepEqual(await client.mget("ours:a", "live:a", "theirs:a"), ["saved", "run", "saved"]);
     await client.set("live:a", "later");
     await saves.restore((await saves.listUndoCopies())[0] ?? assert.fail(), options);
     assert.deepEqual(await client.mget("ours:a", "live:a", "theirs:a"), ["run", "later", "run"]);
+  });
+
+  for (const isExcludedNow of [false, true])
+    it(`leaves an excluded place out of the undo, which is ${isExcludedNow ? "still" : "no longer"} excluded`, async () => {
+      const options = { excluded: [namespaceAt(DB, "app:session:"), namespaceAt(DB, "quiet:"), root("p", "other")] };
+      await client.mset("app:a", "saved", "app:session:1", "saved");
+      const checkpoint = await saves.save(DB);
+      await client.mset("app:a", "run", "app:session:1", "run");
+      const outcome = await saves.restore(checkpoint, options);
+      await client.mset("app:session:1", "later", "app:session:2", "later", "quiet:1", "later");
+      await saves.undo(outcome, isExcludedNow ? options : {});
+      const values = await client.mget("app:a", "app:session:1", "app:session:2", "quiet:1");
+      assert.deepEqual(values, ["run", "later", "later", "later"]);
+    });
+
+  it("leaves out of the undo what had no group of its own, since there were too many", async () => {
+    // A prefix with digits would count as an ID.
+    const keys = range(600).map((at) => `${at}:a`.replace(/\d/g, (digit) => "ghijklmnop"[Number(digit)] ?? ""));
+    const checkpoint = await saves.save(DB);
+    await client.mset(keys.flatMap((key) => [key, "run"]));
+    const outcome = await saves.apply(leaveOut(await saves.plan(checkpoint), ""));
+    const kept = await client.keys("*");
+    assert.equal(kept.length, 100);
+    await client.mset(kept.flatMap((key) => [key, "later"]));
+    await saves.undo(outcome);
+    assert.deepEqual([await client.dbsize(), new Set(await client.mget(kept))], [600, new Set(["later"])]);
+  });
+
+  describe("again after a failure", () => {
+    const read = async () => [...(await client.mget("user:1", "cart:1")), await client.lindex("list", -1)];
+    let checkpoint: Checkpoint;
+
+    beforeEach(async () => {
+      await connectAs("-rename");
+      await client.multi().mset("user:1", "saved", "cart:1", "saved").rpush("list", "saved").exec();
+      checkpoint = await saves.save(DB);
+      await client.multi().mset("user:1", "run", "cart:1", "run").rpush("list", "run").exec();
+    });
+
+    async function failWithout(...groups: string[]): Promise<RestoreOutcome> {
+      const outcome = await saves.apply(leaveOut(await saves.plan(checkpoint), ...groups));
+      assert.equal(outcome.state, "failed");
+      return outcome;
+    }
+
+    it("leaves out the same groups, until the restore is finished", async () => {
+      const first = await failWithout("user:*");
+      await connectAs();
+      const plan = await saves.plan(checkpoint);
+      assert.deepEqual(confirmationOf(plan).slice(0, -1), [
+        "Replaces 1 key.",
+        "Leaves out 1 key in redis db0 (user:*).",
+      ]);
+      await saves.apply(plan);
+      assert.deepEqual(await read(), ["run", "saved", "saved"]);
+      assert.equal(confirmationOf(await saves.plan(checkpoint))[0], "Replaces 1 key.");
+      await client.set("user:1", "later");
+      await saves.undo(first);
+      assert.deepEqual(await read(), ["later", "run", "run"]);
+    });
+
+    it("leaves them out although the failed attempt wrote nothing, and so has no undo copy", async () => {
+      assert.equal((await failWithout("user:*", "cart:*")).firstCopy, undefined);
+      await connectAs();
+      await saves.restore(checkpoint);
+      assert.deepEqual(await read(), ["run", "run", "saved"]);
+    });
+
+    it("undoes with the first copy what only a later attempt has included", async () => {
+      const first = await failWithout("user:*");
+      await connectAs();
+      await saves.apply(leaveOut(await saves.plan(checkpoint)));
+      assert.deepEqual(await read(), ["saved", "saved", "saved"]);
+      await saves.undo(first);
+      assert.deepEqual(await read(), ["run", "run", "run"]);
+    });
+  });
+
+  it("counts each restore beside a heartbeat by itself, and advises its own undo copy", async () => {
+    const checkpoint = await saves.save(DB);
+    tunnel.onRequest = (request) => request.includes("SCAN") && client.incr("heartbeat");
+    let last: RestoreOutcome | undefined;
+    for (const at of range(8)) {
+      await client.set(`order:${at}`, "1");
+      last = await saves.restore(checkpoint);
+      assert.deepEqual([last.state, last.firstCopy?.id], ["overtaken", (await saves.listUndoCopies())[0]?.id]);
+    }
+    assert.equal((await saves.listUndoCopies()).length, 5);
+    await saves.undo(last ?? assert.fail());
+    assert.deepEqual(await client.keys("order:*"), ["order:7"]);
   });
 
   it("reverts writes during the confirmation too, says so, and has them in the undo copy", async () => {
