@@ -1,7 +1,7 @@
 import { Random } from "../support/random";
 import { Product } from "./product";
 import { Restores } from "./restores";
-import { chooseSteps, describeStep, type Step } from "./steps";
+import { chooseSteps, describeStep, type Step, toAttempt } from "./steps";
 import { Transfers } from "./transfers";
 import { Trial } from "./trial";
 import type { SystemName, World } from "./world";
@@ -52,8 +52,7 @@ export async function trySeed(seed: number, all: readonly World[]): Promise<stri
     for (const [index, step] of steps.entries()) {
       lines.push(`${index + 1}. ${describeStep(step)}`);
       for (let attempt = 1; attempt <= step.attempts; attempt++) {
-        const fault = step.endsFault && attempt === step.attempts ? undefined : step.fault;
-        await actions[step.action]({ ...step, fault, writesLate: step.writesLate && attempt === 1 }, attempt > 1);
+        await actions[step.action](toAttempt(step, attempt), attempt > 1);
         // The second client writes to all systems, also during a transfer in one of them.
         for (const world of worlds)
           if (step.activity !== "idle" && worlds.length > 1) await trial.checkIntact(world, "main");

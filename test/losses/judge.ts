@@ -7,6 +7,7 @@ import {
   EXPIRY,
   isSame,
   listDifferences,
+  QUIET,
   type Snapshot,
   withoutBusy,
 } from "./snapshot";
@@ -111,8 +112,16 @@ export function listCleared({ world, report, before, after }: Attempt, { data }:
   );
 }
 
-/** @param unread the gaps of the undo copy that this attempt has saved */
-export function judgeRestore(attempt: Attempt, target: RestoreTarget, unread: readonly string[]): string[] {
+/**
+ * @param unread the gaps of the undo copy that this attempt has saved
+ * @param leavesOutQuiet whether the user expects the quiet group to stay as it is
+ */
+export function judgeRestore(
+  attempt: Attempt,
+  target: RestoreTarget,
+  unread: readonly string[],
+  leavesOutQuiet: boolean,
+): string[] {
   const { world, step, plan, report } = attempt;
   const [before, after] = [withoutBusy(attempt.before), withoutBusy(attempt.after)];
   const expected = expectRestored(world, target, before);
@@ -126,7 +135,9 @@ export function judgeRestore(attempt: Attempt, target: RestoreTarget, unread: re
     (name) =>
       !isSame(after.get(name), expected.get(name)) && !isFetched(name) && !isUnreadable(name) && !cleared.has(name),
   );
+  const isLeftOut = (name: string) => leavesOutQuiet && name.includes(QUIET);
   const mayStay = (name: string) =>
+    isLeftOut(name) ||
     isUnreadable(name) ||
     isNamed(plan.kept, name) ||
     // A renamed file is kept. If that happened after the plan, only the report can say so.
@@ -145,6 +156,7 @@ export function judgeRestore(attempt: Attempt, target: RestoreTarget, unread: re
       expected,
     ),
     ...sayOf("An item is neither the old nor the saved one", damaged, after, expected),
+    ...sayOf("An item that is left out was written", changed.filter(isLeftOut), after, before),
     ...sayOf("An item that could not be read was written", changed.filter(isUnreadable), after, before),
     ...sayOf(
       isSuccess(report) ? "It reports success, but the data differs" : "Nothing failed, but untouched data differs",

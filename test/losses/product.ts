@@ -22,6 +22,7 @@ import { exportToFile } from "../../src/observer/transfer/export-file";
 import { openImportFile } from "../../src/observer/transfer/import-file";
 import { planImport } from "../../src/observer/transfer/plan-import";
 import { namespaceAt } from "../../src/systems/kit/names/name-address";
+import { QUIET } from "./snapshot";
 import type { SystemName } from "./world";
 
 export interface Place {
@@ -56,6 +57,8 @@ export interface Plan {
   readonly hasGap: boolean;
   /** The sentences that name what stays as it is. */
   readonly kept: readonly string[];
+  /** The systems in which the table of a restore has the quiet group, so that the user could choose. */
+  readonly withQuiet?: readonly string[];
   /** @param onWrite is called when the writes begin, and perhaps again */
   apply(onWrite: () => void): Promise<Report>;
 }
@@ -74,6 +77,8 @@ export interface Report {
   /** false: it says that nothing can have been written */
   readonly mayHaveWritten: boolean;
   readonly counts: Readonly<Record<SystemName, Counts>>;
+  /** true: it has failed, or advises another attempt */
+  readonly isUnfinished: boolean;
   /** The ID of the undo copy that it advises for going back. */
   readonly advisedCopy?: string;
 }
@@ -176,19 +181,27 @@ export class Product {
     return (await this.store.list()).checkpoints.map(toSaved);
   }
 
-  /** @param excluded the places to leave out */
-  restore({ id }: Saved, excluded: readonly Place[]): Edit {
+  /**
+   * @param excluded the places that the settings exclude
+   * @param leavesOutQuiet what the user chooses for the quiet group in the table; undefined: nothing
+   */
+  restore({ id }: Saved, excluded: readonly Place[], leavesOutQuiet: boolean | undefined): Edit {
     const plan = async (): Promise<Plan> => {
       const checkpoint = (await this.store.list()).checkpoints.find(({ folder }) => folder === id);
       if (!checkpoint) throw new Error("The checkpoint is no longer listed.");
       // The server is the same, but a fault may hide its identity.
       const options = { excluded: excluded.map(toAddress), acceptServer: async () => true };
       const planned = await planRestore(this.call, checkpoint, options);
+      const quiet = planned.parts.flatMap(({ part, differences }) =>
+        differences.all.flatMap(({ group }) => (group.name.includes(QUIET) ? { group, part } : [])),
+      );
+      for (const { group } of quiet) group.isLeftOut = leavesOutQuiet ?? group.isLeftOut;
       const differences = listDifferences(planned).filter(({ group }) => !group.isLeftOut);
       const gaps = planned.parts.flatMap((part) => part.gaps);
       return {
         announcesLoss: differences.some(({ action }) => action !== "add" && action !== "keep"),
         hasGap: gaps.length > 0,
+        withQuiet: quiet.map(({ part }) => part.places[0].connection),
         kept: [
           ...gaps,
           ...differences.flatMap(({ action, items }) => (action === "keep" ? items.map(({ name }) => name) : [])),
@@ -268,6 +281,8 @@ async function applyPlan(
     left: left.map(inEnglish),
     hasOnlyConflicts: failed.every(({ message }) => /unique index|the plan has changed/.test(message)),
     isUnconfirmed,
+    isUnfinished:
+      failed.length > 0 || left.some((line) => inEnglish(line).includes("remove the cause and restore again")),
     mayHaveWritten: changed.length > 0 || isUnconfirmed,
     counts: readCounts(done.map(inEnglish).join("\n")),
   };

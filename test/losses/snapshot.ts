@@ -9,6 +9,9 @@ export type Snapshot = ReadonlyMap<string, Elements>;
 /** The second client writes only items and elements that contain this word. */
 export const BUSY = "busy";
 
+/** The names of the items of one group contain this word. Each run writes to it, but the second client does not. */
+export const QUIET = "quiet";
+
 /** The element that holds an item's time to live begins with this word. */
 export const EXPIRY = "expiry";
 

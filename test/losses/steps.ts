@@ -1,5 +1,5 @@
 // The steps of a seed. They are chosen before the first one runs, so a seed gives the same steps whatever happens.
-import type { Random } from "../support/random";
+import { Random } from "../support/random";
 import type { Activity, SystemName, World } from "./world";
 
 export interface Fault {
@@ -23,6 +23,10 @@ export interface Step {
   readonly writesLate: boolean;
   /** For restores: the second client's own place is left out. */
   readonly excludesBusy: boolean;
+  /** For restores of a checkpoint: how the first attempt leaves out the quiet group. Later ones choose nothing. */
+  readonly leavesOutQuiet?: "table" | "setting";
+  /** For restores: the last of several attempts includes the quiet group. */
+  readonly includesQuiet?: boolean;
   /** For the choices within the step. */
   readonly seed: number;
 }
@@ -63,7 +67,7 @@ function chooseStep(random: Random, action: Action, world: World): Step {
   // In a cache at its limit, the second client's own writes would evict keys.
   const isIdle = action === "run" || fault?.kind === "evicting";
   const repeats = action !== "run" && !onlyReads && random.chance(fault ? 0.7 : 0.15);
-  return {
+  const step: Step = {
     action,
     system: world.system,
     activity: isIdle ? "idle" : random.pick(["idle", "idle", "idle", "beside", "inside", "inside", "shifting"]),
@@ -74,6 +78,16 @@ function chooseStep(random: Random, action: Action, world: World): Step {
     writesLate: isRestore && random.chance(0.3),
     excludesBusy: isRestore && random.chance(0.4),
     seed: random.seed(),
+  };
+  return action === "restore" ? { ...step, ...chooseForQuiet(step) } : step;
+}
+
+/** These choices come from the step's own seed, so that they do not shift the steps of the seeds that CI has. */
+function chooseForQuiet({ seed, attempts }: Step): Pick<Step, "leavesOutQuiet" | "includesQuiet"> {
+  const random = new Random(seed + 1);
+  return {
+    leavesOutQuiet: random.chance(0.6) ? random.pick(["table", "table", "setting"]) : undefined,
+    includesQuiet: attempts > 1 && random.chance(0.3),
   };
 }
 
@@ -89,6 +103,18 @@ function chooseFault(random: Random, world: World, onlyReads: boolean): Fault {
   };
 }
 
+/** A step as it applies to one of its attempts, which count from 1. */
+export function toAttempt(step: Step, attempt: number): Step {
+  const [isFirst, isLast] = [attempt === 1, attempt === step.attempts];
+  return {
+    ...step,
+    fault: step.endsFault && isLast ? undefined : step.fault,
+    writesLate: step.writesLate && isFirst,
+    leavesOutQuiet: isFirst ? step.leavesOutQuiet : undefined,
+    includesQuiet: step.includesQuiet && isLast,
+  };
+}
+
 export function describeStep({ action, system, activity, fault, attempts, ...step }: Step): string {
   const isTransfer = action === "export" || action === "import" || action === "copy";
   return [
@@ -97,9 +123,11 @@ export function describeStep({ action, system, activity, fault, attempts, ...ste
     activity !== "idle" && `second client: ${activity}`,
     step.writesLate && "a run before the confirmation",
     step.excludesBusy && "without the busy place",
+    step.leavesOutQuiet && `without the quiet group, by the ${step.leavesOutQuiet}`,
     fault && `${system} ${fault.kind} from the ${fault.from}`,
     attempts > 1 && `${attempts} attempts`,
     step.endsFault && "the last without the fault",
+    step.includesQuiet && "the last with the quiet group",
   ]
     .filter(Boolean)
     .join(", ");

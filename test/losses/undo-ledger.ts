@@ -7,6 +7,10 @@ import type { World } from "./world";
 export interface KnownCopy {
   readonly saved: Saved;
   readonly targets: ReadonlyMap<World, RestoreTarget & { readonly owed: Set<string> }>;
+  /** The systems in which an undo leaves out the quiet group, since all the attempts that it undoes did. */
+  readonly leftOut: Set<World>;
+  /** The systems in which the last attempt at restoring this copy left out the quiet group, if that attempt has failed. */
+  leftOutByFailure?: ReadonlySet<World>;
 }
 
 /** The items that one attempt has replaced or deleted. */
@@ -22,11 +26,8 @@ export class UndoLedger {
   private known: readonly KnownCopy[] = [];
   private debts: readonly Debt[] = [];
   private restores = 0;
-  /** Whether the present restore has written, and so counts as one. */
-  private isCounted = false;
-  /** The undo copies of the present restore that were saved after it had destroyed something. */
-  private laterCopies: string[] = [];
-  private hasDestroyed = false;
+  /** What the last restore that has written was of, and its first undo copy, until an attempt at it does not fail. */
+  private unfinished: { readonly restored: KnownCopy; readonly firstCopy: KnownCopy } | undefined;
 
   /** The listed checkpoints or undo copies, the newest first. */
   list(isUndo: boolean): readonly KnownCopy[] {
@@ -39,40 +40,38 @@ export class UndoLedger {
 
   add(copy: KnownCopy): void {
     this.known = [copy, ...this.known];
-    if (copy.saved.isUndo && this.hasDestroyed) this.laterCopies.push(copy.saved.id);
-  }
-
-  /** The next attempt does not continue a failed one. */
-  beginRestore(): void {
-    this.isCounted = false;
-    this.laterCopies = [];
-    this.hasDestroyed = false;
   }
 
   /**
-   * Returns the violations of an attempt, whose undo copy has been added.
+   * Notes an attempt at a restore, and returns the violations of its advice.
+   * @param copy the undo copy that it has kept
+   */
+  noteAttempt(restored: KnownCopy, report: Report, copy: KnownCopy | undefined): string[] {
+    const earlier = this.unfinished?.restored === restored ? this.unfinished.firstCopy : undefined;
+    const firstCopy = earlier ?? copy;
+    if (copy && !earlier) this.restores++;
+    if (copy && earlier)
+      for (const world of earlier.leftOut) if (!copy.leftOut.has(world)) earlier.leftOut.delete(world);
+    if (firstCopy) this.unfinished = report.isUnfinished ? { restored, firstCopy } : undefined;
+    const isAdviceWrong = report.advisedCopy && report.advisedCopy !== firstCopy?.saved.id;
+    return isAdviceWrong ? ["The advised undo copy is not that of this restore's first attempt."] : [];
+  }
+
+  /**
+   * Returns the losses of an attempt that has been noted.
    * @param destroyed the versions that it has replaced or deleted
    */
-  settle(report: Report, destroyed: ReadonlyMap<World, Snapshot>, listed: readonly Saved[]): string[] {
-    if (report.mayHaveWritten && !this.isCounted) {
-      this.restores++;
-      this.isCounted = true;
-    }
+  settle(destroyed: ReadonlyMap<World, Snapshot>, listed: readonly Saved[]): string[] {
     this.known = this.known.filter(({ saved }) => listed.some(({ id }) => id === saved.id));
     const added = [...destroyed].map(([world, items]) => ({ world, items, restore: this.restores }));
-    this.hasDestroyed ||= added.some(({ items }) => items.size > 0);
     const due = [...this.debts, ...added].filter(({ restore }) => this.restores - restore < KEPT_RESTORES);
     this.debts = due.filter((debt) => this.listLost(debt).length === 0);
-    const isAdviceWrong = report.advisedCopy && this.laterCopies.includes(report.advisedCopy);
-    return [
-      ...due
-        .filter((debt) => !this.debts.includes(debt))
-        .map(
-          (debt) =>
-            `No listed copy has what a restore of ${debt.world.system} destroyed: ${describeItems(this.listLost(debt), new Map(), debt.items)}`,
-        ),
-      ...(isAdviceWrong ? ["The advised undo copy is not that of the first attempt."] : []),
-    ];
+    return due
+      .filter((debt) => !this.debts.includes(debt))
+      .map(
+        (debt) =>
+          `No listed copy has what a restore of ${debt.world.system} destroyed: ${describeItems(this.listLost(debt), new Map(), debt.items)}`,
+      );
   }
 
   /** An item that is back is no longer owed. In HDFS it has left the trash, and a run may delete it for good. */

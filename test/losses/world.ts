@@ -28,8 +28,8 @@ export interface World {
   readonly faults: Readonly<Partial<Record<"denied" | "full" | "evicting", StartFault>>>;
   /** The path of an area below the connection. */
   locate(area: Area): readonly string[];
-  /** The path of the second client's own place. */
-  locateBusy(): readonly string[];
+  /** The path of a group in `main` that a restore can leave out: `BUSY` or `QUIET`. */
+  locateGroup(name: string): readonly string[];
   /** Replaces all data with new data in `main`. */
   fill(random: Random): Promise<void>;
   /** Changes `main`, as a run of the user's program does. */

@@ -4,7 +4,7 @@ import { servers } from "../../../dev/servers/shared";
 import { CutProxy } from "../../support/cut-proxy";
 import type { Random } from "../../support/random";
 import { Files, forEach } from "../../systems/hdfs/files";
-import { BUSY, type Elements } from "../snapshot";
+import { BUSY, type Elements, QUIET } from "../snapshot";
 import { type Area, RENAMED, type World } from "../world";
 
 interface FileStatus {
@@ -77,12 +77,12 @@ export async function startHdfsWorld(): Promise<World> {
       },
     },
     locate,
-    locateBusy: () => locate("main", BUSY),
+    locateGroup: (name) => locate("main", name),
     async fill(random) {
       await files.remove(...HOME);
       await files.mkdir(...HOME);
       await files.set("SETOWNER", HOME, { owner: USER });
-      for (const path of [locate("copy"), locate("main", BUSY)]) await mkdir(path);
+      for (const path of [locate("copy"), locate("main", BUSY), locate("main", QUIET)]) await mkdir(path);
       for (const directory of ["", ...DIRECTORIES])
         for (const name of ["part-0", "part 1.csv"]) await write(random, `${directory}/${name}`);
       const many = Array.from({ length: random.chance(0.2) ? MANY_ENTRIES : 2 }, (_, at) =>
@@ -91,7 +91,9 @@ export async function startHdfsWorld(): Promise<World> {
       await forEach(many, 8, mkdir);
     },
     async change(random, present) {
-      const names = [...present].filter(([name, content]) => content !== DIRECTORY && !name.includes(BUSY));
+      const names = [...present].filter(
+        ([name, content]) => content !== DIRECTORY && !name.includes(BUSY) && !name.includes(QUIET),
+      );
       const makeName = () => `${random.pick(["", ...DIRECTORIES])}/added-${random.seed()}`;
       for (const name of [makeName(), `${makeName()}/nested/part-0`]) await write(random, name);
       for (const name of random.sample(names.map(([one]) => one).sort(), random.below(3))) {
@@ -103,6 +105,7 @@ export async function startHdfsWorld(): Promise<World> {
           () => files.set("RENAME", path, { destination: `/${locate("main", makeName() + RENAMED).join("/")}` }),
         ])();
       }
+      await write(random, `/${QUIET}/added-${random.seed()}`);
     },
     async writeBusy(random, activity) {
       // The superuser is not affected by a denied directory.

@@ -6,14 +6,14 @@ import { commit } from "../../../dev/shop/commit";
 import { createShopClient } from "../../../dev/shop/topics";
 import { CutProxy } from "../../support/cut-proxy";
 import { eventually } from "../../support/eventually";
-import type { Random } from "../../support/random";
-import { BUSY, type Elements } from "../snapshot";
+import { Random } from "../../support/random";
+import { BUSY, type Elements, QUIET } from "../snapshot";
 import { type Area, OFFSET, type World } from "../world";
 
 const AREAS: readonly Area[] = ["main", "copy", "proof"];
 const PARTITIONS = [0, 1, 2];
 /** The groups without members. The last one has no offsets until a run commits some. */
-const GROUPS = ["billing", "mail", "late"];
+const GROUPS = ["billing", QUIET, "late"];
 const TOPIC_RESOURCE = 2;
 const KEEP_FOREVER = { name: "retention.ms", value: "-1" };
 
@@ -80,7 +80,7 @@ export async function startKafkaWorld(): Promise<World> {
       },
     },
     locate: (area) => ["topics", toName(area)],
-    locateBusy: () => ["groups", toName(BUSY)],
+    locateGroup: (name) => ["groups", toName(name)],
     async fill(random) {
       await deleteAll();
       prefix = `losses-${process.pid}-${random.seed()}`;
@@ -104,7 +104,9 @@ export async function startKafkaWorld(): Promise<World> {
     },
     async change(random) {
       await send(makeRecords(random, 1 + random.spread(100)));
-      await moveGroup(random, random.pick(GROUPS));
+      await Promise.all(
+        [...new Set([random.pick(GROUPS), QUIET])].map((group) => moveGroup(new Random(random.seed()), group)),
+      );
     },
     async writeBusy(random, activity) {
       const partition = random.pick(PARTITIONS);

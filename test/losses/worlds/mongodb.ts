@@ -6,7 +6,7 @@ import { startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { CutProxy } from "../../support/cut-proxy";
 import type { Random } from "../../support/random";
 import { anyDocument } from "../../systems/mongodb/transfer/documents";
-import { BUSY, type Elements } from "../snapshot";
+import { BUSY, type Elements, QUIET } from "../snapshot";
 import type { World } from "../world";
 
 interface Stored {
@@ -42,11 +42,12 @@ export async function startMongodbWorld(): Promise<World> {
       },
     },
     locate: (area) => [area],
-    locateBusy: () => ["main", BUSY],
+    locateGroup: (name) => ["main", name],
     async fill(random) {
       for (const area of ["main", "copy"]) await driver.db(area).dropDatabase();
       await main.collection<Stored>("orders").insertMany(makeDocuments(random, ORDERS, (at) => makeId(random, at)));
       await main.collection<Stored>("notes").insertMany(makeDocuments(random, 5, (at) => at));
+      await main.collection<Stored>(QUIET).insertOne({ _id: 0 });
       await main.collection("ranks").createIndex({ position: 1 }, { unique: true });
       await main
         .collection<Stored>("ranks")
@@ -124,6 +125,8 @@ async function changeDocuments(random: Random, db: Db): Promise<void> {
   await db
     .collection<Stored>(random.pick(["orders", "orders", "notes", added]))
     .insertMany(makeDocuments(random, 1 + random.spread(300), (at) => `${added}-${at}`));
+  await db.collection<Stored>(QUIET).updateMany({}, { $set: { run: added } });
+  await db.collection<Stored>(QUIET).updateOne({ _id: added }, { $set: { run: added } }, { upsert: true });
   if (random.chance(0.2)) await db.collection("notes").drop();
   if (random.chance(0.3)) await shiftRanks(random, db);
 }

@@ -5,7 +5,7 @@ import type { Random } from "../../support/random";
 import { ownServer } from "../../systems/redis/own-server";
 import { writeSeededKeys } from "../../systems/redis/transfer/seeded-keys";
 import { takeSnapshot } from "../../systems/redis/transfer/snapshot";
-import { BUSY, type Elements, EXPIRY, type Snapshot } from "../snapshot";
+import { BUSY, type Elements, EXPIRY, QUIET, type Snapshot } from "../snapshot";
 import { type Activity, type Area, LEADERBOARD, LIVE, type World } from "../world";
 
 type Command = readonly [name: string, ...args: (string | number | Buffer)[]];
@@ -61,7 +61,7 @@ export async function startRedisWorld(): Promise<World> {
       evicting: (random) => limitMemory("allkeys-lru", 500_000 + random.below(500_000)),
     },
     locate: (area) => [`${DATABASES[area]}`],
-    locateBusy: () => [`${DATABASES.main}`, `${BUSY}:`, ""],
+    locateGroup: (name) => [`${DATABASES.main}`, `${name}:`, ""],
     async fill(random) {
       await main.flushall();
       const settings = fc.readConfigureGlobal();
@@ -118,6 +118,7 @@ function listFirstWrites(random: Random): readonly Command[] {
     ...members.slice(0, 1_500).map((member, at): Command => ["XADD", `${LIVE}stream`, `${at + 1}-0`, "job", member]),
     ...times(1_200, (at): Command => ["SET", `user:${at}`, random.bytes(random.spread(300))]),
     ...times(40, (at): Command => ["SET", `page:${at}`, `${at}`.padEnd(random.spread(100_000), "é"), "EX", DAY_S]),
+    ["MSET", `${QUIET}:changed`, 0, `${QUIET}:other`, 0],
   ];
 }
 
@@ -169,6 +170,7 @@ function listChanges(random: Random, present: Snapshot): readonly Command[] {
     ...times(1 + random.spread(200), (at): Command => ["SET", `${added}:${at}`, random.bytes(random.spread(2_000))]),
     ["RPUSH", Buffer.concat([toKey(added), random.bytes(4)]), "a", "a", ""],
     ...random.sample(live, random.below(3)),
+    ["MSET", `${QUIET}:changed`, added, `${QUIET}:${added}`, 1],
   ];
 }
 
