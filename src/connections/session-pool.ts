@@ -7,6 +7,7 @@ import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from 
 import { getOrCreate } from "../core/group-by";
 import { remembered, withoutSecrets } from "../core/known-secrets";
 import { Listeners } from "../core/listeners";
+import { same } from "../core/same";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
 import { blamePasswordCommand } from "./credentials/blame-command";
@@ -48,6 +49,8 @@ class Entry {
   constructor(
     readonly connection: Connection,
     readonly system: System | undefined,
+    /** See `SessionContext.historyKey`. */
+    readonly historyKey: object,
   ) {
     this.key = entryKey(connection);
     this.server = system ? text("{0} at {1}", system.title, system.endpoint(connection.values)) : title(connection);
@@ -76,7 +79,8 @@ export class SessionPool {
   configure(connections: readonly Connection[], dropped: readonly Dropped[] = []): void {
     this.dropped = dropped;
     const wanted = new Map(connections.map((connection) => [entryKey(connection), connection]));
-    for (const [key, entry] of this.entries) {
+    const earlier = new Map(this.entries);
+    for (const [key, entry] of earlier) {
       const connection = wanted.get(key);
       if (connection && JSON.stringify(connection) === JSON.stringify(entry.connection)) continue;
       this.entries.delete(key);
@@ -84,7 +88,7 @@ export class SessionPool {
     }
     for (const key of this.sentLogs.keys()) if (!wanted.has(key)) this.sentLogs.delete(key);
     for (const [key, connection] of wanted) {
-      const entry = this.entries.get(key) ?? this.newEntry(connection);
+      const entry = this.entries.get(key) ?? this.newEntry(connection, earlier.get(key));
       // Views show connections in this order: a changed one keeps its position.
       this.entries.delete(key);
       this.entries.set(key, entry);
@@ -97,6 +101,11 @@ export class SessionPool {
 
   connection(address: Address): Connection | undefined {
     return this.entries.get(connectionKey(address))?.connection;
+  }
+
+  /** See `SessionContext.historyKey`. */
+  historyKey(address: Address): object | undefined {
+    return this.entries.get(connectionKey(address))?.historyKey;
   }
 
   state(connection: Connection): ConnectionState {
@@ -139,7 +148,7 @@ export class SessionPool {
   async close(connection: Connection): Promise<void> {
     const entry = this.entries.get(entryKey(connection));
     if (!entry) return;
-    this.entries.set(entry.key, this.newEntry(entry.connection));
+    this.entries.set(entry.key, this.newEntry(entry.connection, entry));
     this.listeners.fire(entry.connection);
     await this.release(entry);
   }
@@ -241,6 +250,7 @@ export class SessionPool {
       secret: async (field) => remembered(await credentials.secret(field)),
       timeout: () => host.timeout(),
       setting: (setting, fallback) => host.setting(system.id, setting, fallback),
+      historyKey: entry.historyKey,
       rememberLock: host.rememberLock,
       allowsTrace: () => host.allowsTrace?.(connection) ?? false,
       log: (line) => this.log(`${name}: ${line}`),
@@ -284,11 +294,10 @@ export class SessionPool {
     });
   }
 
-  private newEntry(connection: Connection): Entry {
-    return new Entry(
-      connection,
-      this.systems.find(({ id }) => id === connection.system),
-    );
+  private newEntry(connection: Connection, earlier: Entry | undefined): Entry {
+    const system = this.systems.find(({ id }) => id === connection.system);
+    const isSame = system && earlier?.system === system && hasSameServers(system, earlier.connection, connection);
+    return new Entry(connection, system, isSame ? earlier.historyKey : {});
   }
 
   /** Drops a session that has lost its connection. */
@@ -327,6 +336,16 @@ export class SessionPool {
     this.host.log(withoutSecrets(line));
   }
 }
+
+/** The fields that choose the servers, or a part of their data, beyond a system's endpoint. */
+const SERVER_FIELDS = [
+  ...["url", "chroot", "standby", "master", "sentinels", "readFrom"],
+  ...["hostMap", "natMap", "ssh", "sshConfig", "proxy"],
+];
+
+/** Whether two connections lead to the same data. They may differ in access, login, TLS and display. */
+const hasSameServers = (system: System, { values: one }: Connection, { values: other }: Connection): boolean =>
+  system.endpoint(one) === system.endpoint(other) && SERVER_FIELDS.every((name) => same(one[name], other[name]));
 
 const LONGER = 1.05;
 /** A session starts its own timer later than the pool, after its code has loaded. That delay does not scale with the timeout. */

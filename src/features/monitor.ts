@@ -170,11 +170,20 @@ export class Monitor<S> {
     for (const subscriber of this.subscribers) this.tell(subscriber);
   }
 
-  /** Forgets everything after the connection's settings have changed, and continues for the same subscribers. */
+  /** Forgets everything after the connection has got other servers, and continues for the same subscribers. */
   reset(): void {
+    this.snapshot = undefined;
+    this.restart();
+  }
+
+  /**
+   * Reads anew after the session was replaced by one to the same servers. The history stays. So does the snapshot, but
+   * it is no longer `current`, which tells listeners that whatever they began on the old session has ended.
+   */
+  restart(): void {
     this.reading?.abort(cancelled());
     this.cancelWaiters();
-    this.reading = this.begunAt = this.snapshot = this.failure = this.disconnected = undefined;
+    this.reading = this.begunAt = this.failure = this.disconnected = undefined;
     this.failures = this.endedAt = 0;
     this.plan();
     for (const subscriber of this.subscribers) this.tell(subscriber);

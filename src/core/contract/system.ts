@@ -187,6 +187,11 @@ export interface SessionContext {
   setting<T extends string | number | boolean>(name: string, fallback: T): T;
   /** Whether the connection's `allowTrace` is in effect, which may change at any time. Absent: it is not. */
   allowsTrace?(): boolean;
+  /**
+   * The key of a WeakMap for measurements that outlast a session. It is the same object for all sessions of a
+   * connection, also after a change of the profile, as long as that leads to the same servers.
+   */
+  readonly historyKey?: object;
   /** Keeps the hold time of a lock for other sessions and processes. */
   readonly rememberLock?: (lock: OpenedLock) => void;
   /** Reports that the connection was lost. The pool opens a new session for the next call. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, root } from "../../core/address";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
@@ -30,6 +31,7 @@ interface Entry<K extends FeatureId, M> {
   readonly address: Address;
   readonly monitor: M;
   connection: Connection | undefined;
+  historyKey: object | undefined;
   state: string;
   /** the source of the last session, for look-ups that need no server */
   source?: Source<K>;
@@ -101,14 +103,23 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     }
   }
 
-  /** Resets the monitors of connections whose settings have changed. */
+  /** Restarts the monitors of connections whose settings have changed. They keep their history if it still applies. */
   configured(): void {
+    const { pool, feature } = this.parts;
     for (const [key, entry] of this.entries) {
-      const connection = this.parts.pool.connection(entry.address);
+      const connection = pool.connection(entry.address);
       if (connection === entry.connection) continue;
+      const historyKey = pool.historyKey(entry.address);
+      const keepsHistory =
+        historyKey === entry.historyKey &&
+        isDeepStrictEqual(pickOwnFields(feature, connection), pickOwnFields(feature, entry.connection));
       entry.connection = connection;
-      entry.monitor.reset();
-      if (!entry.monitor.hasSubscribers) this.entries.delete(key);
+      entry.historyKey = historyKey;
+      if (keepsHistory) entry.monitor.restart();
+      else {
+        entry.monitor.reset();
+        if (!entry.monitor.hasSubscribers) this.entries.delete(key);
+      }
     }
   }
 
@@ -158,7 +169,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     );
     const connection = pool.connection(address);
     const { state } = connection ? pool.state(connection) : { state: "closed" };
-    const entry: Entry<K, M> = { address, monitor, connection, state };
+    const entry: Entry<K, M> = { address, monitor, connection, historyKey: pool.historyKey(address), state };
     entry.monitor.adjust = (snapshot) => this.adjust(snapshot);
     this.entries.set(key, entry);
     return entry;
@@ -174,6 +185,10 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
     else if (before === "failed") entry.monitor.refresh();
   }
 }
+
+/** The fields that configure a feature, such as `locks.conventions`. Its history does not apply to other values. */
+const pickOwnFields = (feature: FeatureId, connection: Connection | undefined) =>
+  Object.entries(connection?.values ?? {}).filter(([name]) => name.startsWith(`${feature}.`));
 
 const disconnected = ({ profile, name }: Connection): Failure =>
   new Failure({

@@ -1,4 +1,4 @@
-import type { Connection } from "../../../core/contract/system";
+import type { Connection, SessionContext } from "../../../core/contract/system";
 import { getOrCreate } from "../../../core/group-by";
 import type { HostPort } from "../../kit/fields";
 import { Counters } from "./counters";
@@ -12,8 +12,8 @@ export interface History {
   lacksConfig?: boolean;
 }
 
-/** Not part of a session, since a failing node ends the session. Editing a profile replaces its `Connection`. */
-const histories = new WeakMap<Connection, History>();
+/** Not part of a session, since a failing node ends the session. */
+const histories = new WeakMap<object, History>();
 
-export const getHistory = (connection: Connection): History =>
-  getOrCreate(histories, connection, () => ({ counters: new Counters(), fallbacks: [] }));
+export const getHistory = (connection: Connection, { historyKey }: SessionContext): History =>
+  getOrCreate(histories, historyKey ?? connection, () => ({ counters: new Counters(), fallbacks: [] }));

@@ -50,7 +50,7 @@ async function openAtFallback(
   const { values } = connection;
   const origin = parseUrl(String(values.url ?? ""));
   if (!isLocation(origin)) return undefined;
-  for (const address of getHistory(connection).fallbacks) {
+  for (const address of getHistory(connection, context).fallbacks) {
     const location = resolveLocation(address, origin, values);
     const open = (inner: AbortSignal) => openDeployment({ ...values, url: formatUrl(location) }, context, inner);
     const opened = await probe(text("Redis at {0}", formatHostPort(location)), context, signal, open);

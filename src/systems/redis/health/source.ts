@@ -30,7 +30,7 @@ export function redisHealth(opened: Opened | undefined, connection: Connection, 
   const top = root(connection.profile.id, connection.name);
   const masterName = fieldText(values.master);
   const peers = new Peers(values, origin, context);
-  const history = getHistory(connection);
+  const history = getHistory(connection, context);
   const running = new SharedTask<HealthSample>();
   let lastMaster: HostPort | undefined = opened && parseHostPort(opened.node.hostPort);
 
