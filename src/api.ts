@@ -432,6 +432,8 @@ export interface ApiGroupLag {
     readonly rule: string;
     readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
     readonly text: string;
+    /** What the system cannot show, and so may be wrong in spite of `OK` or `CATCHING_UP`. */
+    readonly caveat?: string;
   };
   /** the sum over the partitions whose lag is known, in decimal digits; null if it is known for none */
   readonly lag: string | null;

@@ -284,7 +284,10 @@ export class Execution implements CommandContext {
         "There are job queues. --json lists them, and --jsonl does with --groups or --strict.",
         terminal,
       );
-    if (sampleMs === undefined && rows.some(({ verdict }) => verdict.state === "UNKNOWN"))
+    const needsHistory =
+      rows.some(({ verdict }) => verdict.state === "UNKNOWN") ||
+      groups.some(({ verdict }) => verdict.state === "SILENT");
+    if (sampleMs === undefined && needsHistory)
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))
       printWarning("hint", "A running consumer has not committed yet. Add --for 35s to wait for it.", terminal);

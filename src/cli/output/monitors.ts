@@ -77,6 +77,8 @@ export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, ter
   if (groups.length && jobQueues.length) out.writeLines([""]);
   if (jobQueues.length)
     out.writeLines(formatTable(listQueueColumns(jobQueues, verdict, out.isTerminal), jobQueues, out, explain));
+  const caveats = new Set([...groups, ...jobQueues].flatMap(({ verdict }) => verdict.caveat ?? []));
+  for (const caveat of caveats) printNote(caveat, terminal);
   if (groups.length) printVerdict(groups.map(style), "group", complete, terminal);
   const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);
   const isKnown =

@@ -213,6 +213,8 @@ export interface QueueFigures {
   /** messages per second that are written and read */
   readonly in?: number;
   readonly out?: number;
+  /** A counter of all messages that were consumed. It shows a slow consumer, whose rate is 0 in most samples. */
+  readonly consumed?: number;
   /** milliseconds since 1970 at which the oldest waiting message was written */
   readonly oldestAt?: number;
   /** only for a consumer group of a Redis stream, whose rates come from the history */
@@ -232,6 +234,19 @@ export interface StreamFigures {
   /** entries in the stream, and all that were ever added (Redis 7 and later) */
   readonly length: bigint;
   readonly added?: bigint;
+  /** Absent if no entry is pending, or if `isPendingUnread`. */
+  readonly oldestPending?: OldestPending;
+  /** True: the server did not list the pending entries. */
+  readonly isPendingUnread?: boolean;
+}
+
+/** The pending entry with the lowest ID. Like a committed offset, it stays the same until its consumer has finished it. */
+export interface OldestPending {
+  readonly id: string;
+  /** The ID of the member that holds it. */
+  readonly member: string;
+  /** Milliseconds since it was last delivered or claimed. */
+  readonly idle: number;
 }
 
 /** Why a figure of a group or partition is unknown. An unknown figure is never shown as 0. */

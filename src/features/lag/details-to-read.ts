@@ -6,7 +6,15 @@ import type {
   RecordQuery,
   RecordTime,
 } from "../../core/contract/lag";
-import { isMemberless, knownRecord, type Limits, nextReadableOffset, quietFor, stuckTimeoutFor } from "./facts";
+import {
+  isMemberless,
+  knownRecord,
+  type Limits,
+  measureHold,
+  nextReadableOffset,
+  quietFor,
+  stuckTimeoutFor,
+} from "./facts";
 import { at, type GroupHistory, knownAt } from "./history";
 
 /**
@@ -124,8 +132,14 @@ function selectDetails(context: GroupContext, row: number, partition: PartitionS
   // An alarm from one sample is false if the group has left the topic, which only its members tell.
   if (isLive && isOutsideLog(partition)) wantMembers(context, true);
   else if (isLive && (problem?.kind === "deleted" || history.rewinds.has(row))) wantMembers(context, false);
-  if (!lag || problem || end === undefined) return;
+  if (!lag || problem) return;
   const waited = takenAt - at(history.waitingSince, row);
+  if (isLive && group.kind === "stream") {
+    // Only the idle times of its consumers tell whether they are dead.
+    const stood = Math.max(waited, measureHold(history.holds.get(row), partition, takenAt));
+    if (stood >= SOON * limits.evidence) wantMembers(context, stood >= stuckTimeoutFor(undefined, limits));
+  }
+  if (end === undefined) return;
   if (waited === 0 && !context.isVisible && group.phase !== "unknown") return;
   const gap = knownAt(history.gap, row);
   const isSilent = waited >= SOON * quietFor(gap, limits);

@@ -4,6 +4,7 @@ import {
   at,
   endTime,
   type GroupHistory,
+  type Hold,
   type KnownRecord,
   knownAt,
   type LagTrend,
@@ -84,6 +85,7 @@ export interface PartitionHistory {
   readonly drift?: number;
   readonly rewind?: Rewind;
   readonly open?: OpenTransaction;
+  readonly hold?: Hold;
   /** the record at the group's current position, if it was read */
   readonly record?: KnownRecord;
   readonly course?: LagTrend;
@@ -128,6 +130,15 @@ export function nextReadableOffset({ committed, logStart, end, lag }: PartitionS
 
 /** How long records have been waiting after the current commit. */
 export const waited = ({ group, seen }: Facts): number => (seen ? group.takenAt - seen.waitingSince : 0);
+
+/**
+ * How long a stream's group has not got past its oldest pending entry. The server's idle time counts only if no progress
+ * was seen: a consumer may work through a large batch, whose entries were all delivered long ago.
+ */
+export function measureHold(hold: Hold | undefined, { queue }: PartitionSample, takenAt: number): number {
+  if (!hold) return 0;
+  return Math.max(takenAt - hold.since, hold.followsProgress ? 0 : (queue?.stream?.oldestPending?.idle ?? 0));
+}
 
 /** Max uncertainty of a wait that is shown as exact: two refreshes of the panel, or this share of the wait. */
 const EXACT_WITHIN = 10_000;
@@ -298,6 +309,7 @@ export function buildPartitionHistory(
     drift: knownAt(history.drift, row),
     rewind,
     open: history.open.get(row),
+    hold: history.holds.get(row),
     record,
     course,
     timeLag,

@@ -21,6 +21,14 @@ export interface StartMoves {
   readonly moves: number;
 }
 
+/** The oldest pending entry of a stream's group, and since when it has been seen as the oldest. */
+export interface Hold {
+  readonly id: string;
+  readonly since: number;
+  /** True: a sample shortly before had another entry or none, so the group was moving until then. */
+  readonly followsProgress: boolean;
+}
+
 /** The first record at or after a position, as it was read. Without a `timestamp`, no record was left before `end`. */
 export interface KnownRecord {
   readonly offset: bigint;
@@ -81,6 +89,7 @@ export class GroupHistory {
   readonly open = new Map<number, OpenTransaction>();
   readonly starts = new Map<number, StartMoves>();
   readonly records = new Map<number, KnownRecord>();
+  readonly holds = new Map<number, Hold>();
   head = -1;
   /** the slot of the previous sample, which may equal `head` */
   lastSlot = 0;
@@ -207,6 +216,7 @@ export class GroupHistory {
     copy(this.open, from.open.get(before));
     copy(this.starts, from.starts.get(before));
     copy(this.records, from.records.get(before));
+    copy(this.holds, from.holds.get(before));
   }
 
   private moments(): readonly Float64Array[] {
@@ -216,7 +226,7 @@ export class GroupHistory {
   }
 
   private rare(): readonly Map<number, unknown>[] {
-    return [this.rewinds, this.open, this.starts, this.records];
+    return [this.rewinds, this.open, this.starts, this.records, this.holds];
   }
 
   private rowsByKey(): Map<string, number> {

@@ -4,13 +4,25 @@ import type { JobQueue, JobQueueSample } from "../../core/contract/job-queues";
 import type { GroupSample, Problem, QueueFigures } from "../../core/contract/lag";
 import { text } from "../../core/text";
 
+/** What the list of a queue's active jobs shows beyond their number. */
+export interface ActiveJobFigures {
+  /** When the job that has been active for longest was started, or else first seen. */
+  readonly activeSince?: number;
+  /** The active jobs whose worker is known to be gone. */
+  readonly abandoned?: number;
+  /** True: some active jobs were not read. */
+  readonly isActiveUnread?: boolean;
+}
+
+type JobRow = JobQueueSample & ActiveJobFigures;
+
 interface JobRowFigures extends QueueFigures {
-  readonly jobs?: JobQueueSample;
+  readonly jobs?: JobRow;
 }
 
 const NOT_COUNTED: Problem = { kind: "failed", why: text("The waiting jobs could not be counted.") };
 
-export function toJobRow(jobs: JobQueueSample): GroupSample {
+export function toJobRow(jobs: JobRow): GroupSample {
   const { id, library, name, waiting, workers, oldestAt, problem } = jobs;
   const lag = problem || waiting === undefined ? { problem: problem ?? NOT_COUNTED } : { lag: BigInt(waiting) };
   const queue: JobRowFigures = { oldestAt, jobs };
@@ -23,7 +35,7 @@ export function toJobRow(jobs: JobQueueSample): GroupSample {
   };
 }
 
-export const getJobs = (queue: JobRowFigures | undefined): JobQueueSample | undefined => queue?.jobs;
+export const getJobs = (queue: JobRowFigures | undefined): JobRow | undefined => queue?.jobs;
 
 /** Undefined unless the row is a job queue. */
 export const jobFigures = ({ partitions }: GroupSample): JobQueueSample | undefined => getJobs(partitions[0]?.queue);

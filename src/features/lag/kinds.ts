@@ -25,7 +25,10 @@ export const LAG_KINDS: Readonly<Record<LagKind, KindTraits>> = {
   queue: {
     hasRates: true,
     formatBacklog: (lag) => (lag === 1n ? text("1 message waiting") : text("{0} messages waiting", count(lag))),
-    wasRead: (earlier, now) => (now.queue?.out ?? 0) > 0 || hasFallen(earlier, now),
+    wasRead: (earlier, now) =>
+      (now.queue?.out ?? 0) > 0 ||
+      (now.queue?.consumed ?? 0) > (earlier.queue?.consumed ?? 0) ||
+      hasFallen(earlier, now),
   },
   stream: {
     formatBacklog: (lag) => (lag === 1n ? text("1 entry waiting") : text("{0} entries waiting", count(lag))),

@@ -5,6 +5,7 @@ import { inSlices, withDeadline } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
+import { ActiveJobs, type ReadJobs } from "./active-jobs";
 import { addFailures } from "./consumer-failure";
 import { type DetailRequests, detailsToRead } from "./details-to-read";
 import { LIMITS, type Limits } from "./facts";
@@ -22,6 +23,8 @@ interface LagMonitorParts extends Omit<MonitorParts<LagSnapshot>, "read"> {
   readonly run: RunLag;
   /** Undefined for a system without job queues. */
   sampleJobs?(signal: AbortSignal): Promise<JobQueuesSample> | undefined;
+  /** Absent: the active jobs are not read, and the verdicts say so. */
+  readonly readJobs?: ReadJobs;
   /** overrides the thresholds in tests, which cannot wait for minutes */
   readonly limits?: Partial<Limits>;
 }
@@ -92,7 +95,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     let sample = failures ? addFailures(taken, failures) : taken;
     const jobs = await this.source
       .sampleJobs?.(signal)
-      ?.then((taken) => ({ ...taken, queues: judge.hiddenWorkers.correct(taken) }))
+      ?.then((taken) => this.inspectJobs(judge, taken, signal))
       .catch((error: unknown) => ({ queues: [], missing: [toMissing(text("The job queues"), error, signal)] }));
     if (jobs) sample = { ...sample, groups: [...sample.groups, ...jobs.queues.map(toJobRow)] };
     const wants = await judge.take(sample, visible, signal);
@@ -125,6 +128,13 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       : snapshot;
   }
 
+  /** Adds what the counts of job queues do not show: workers that no list has, and jobs that stay active. */
+  private async inspectJobs({ hiddenWorkers, activeJobs }: LagJudge, taken: JobQueuesSample, signal: AbortSignal) {
+    if (this.source.readJobs) await activeJobs.update(taken, this.source.readJobs, signal);
+    const queues = hiddenWorkers.correct(taken).map((queue) => ({ ...queue, ...activeJobs.getFigures(queue) }));
+    return { ...taken, queues };
+  }
+
   /** Reads the details. If that fails, they are reported as missing, and lags and verdicts are shown without them. */
   private async lookCloser(
     what: Text,
@@ -152,6 +162,7 @@ const SPARE = 1.25;
 /** Turns samples into verdicts, and keeps the history of a connection's groups. Calls must not overlap. */
 export class LagJudge {
   readonly hiddenWorkers: HiddenWorkers;
+  readonly activeJobs: ActiveJobs;
   private readonly histories = new Map<string, GroupHistory>();
   private readonly retentions = new Map<string, Retention>();
   private readonly limits: Limits;
@@ -161,6 +172,7 @@ export class LagJudge {
   constructor(limits: Partial<Limits> = {}) {
     this.limits = { ...LIMITS, ...limits };
     this.hiddenWorkers = new HiddenWorkers(this.limits);
+    this.activeJobs = new ActiveJobs(this.limits);
   }
 
   /** Adds a sample to the history; returns the details to read before it is judged. */

@@ -123,7 +123,19 @@ function observeQueue(history: GroupHistory, cell: number, row: number, sample: 
   if (lag === 0n) history.zeroAt[row] = takenAt;
   if (lag === 0n) history.waitingSince[row] = Number.NaN;
   else if (isRead || Number.isNaN(at(history.waitingSince, row))) beginWait(history, row, takenAt);
+  observeHold(history, row, sample, moment);
   history.known[row] = sample;
+}
+
+/** Call it before the sample becomes the row's `known` one. */
+function observeHold(history: GroupHistory, row: number, { queue }: PartitionSample, moment: Moment): void {
+  const { takenAt, limits } = moment;
+  const id = queue?.stream?.oldestPending?.id;
+  if (id === undefined) history.holds.delete(row);
+  else if (id !== history.holds.get(row)?.id) {
+    const followsProgress = history.known[row] !== undefined && takenAt - history.takenAt <= limits.coarse;
+    history.holds.set(row, { id, since: takenAt, followsProgress });
+  }
 }
 
 /**

@@ -50,6 +50,8 @@ export interface Verdict {
   readonly lossIn?: number;
   /** set if that loss is near */
   readonly warning?: Text;
+  /** What the system cannot show, and so may be wrong in spite of OK or CATCHING_UP. */
+  readonly caveat?: Text;
 }
 
 /** Of the rules that yield UNKNOWN, only those that wait for a trend report the span of their samples. */

@@ -8,6 +8,7 @@ import type {
   JobQueueSample,
   JobQueueSource,
   JobQueuesSample,
+  JobRequest,
 } from "../../core/contract/job-queues";
 import type { Missing } from "../../core/contract/lag";
 import { Failure, isFailure, orFailure } from "../../core/failure";
@@ -75,9 +76,11 @@ export class JobQueues {
   }
 
   readPage(connection: Address, listing: JobListing, signal: AbortSignal): Promise<JobPage> {
-    return readJobPage(listing, (request) =>
-      this.run(connection, signal, (source, inner) => source.readJobs(request, inner)),
-    );
+    return readJobPage(listing, (request) => this.readJobs(connection, request, signal));
+  }
+
+  readJobs(connection: Address, request: JobRequest, signal: AbortSignal): Promise<JobPage> {
+    return this.run(connection, signal, (source, inner) => source.readJobs(request, inner));
   }
 
   /** Planning has no deadline as a whole, since it may read many pages. */

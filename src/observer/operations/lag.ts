@@ -39,7 +39,7 @@ export async function readLag(
     !snapshot.groups.length &&
       result.complete &&
       !groups &&
-      (lag.has(address, "group") || lag.has(address, "stream")) &&
+      lag.has(address, "group") &&
       text("A consumer that reads without a group, as Spark does, cannot be seen."),
   );
 }
@@ -109,6 +109,7 @@ function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"]
     rule: render(verdict.rule),
     inputs: verdict.inputs,
     text: render(verdict.text),
+    ...(verdict.caveat && { caveat: render(verdict.caveat) }),
   };
 }
 

@@ -15,6 +15,7 @@ import { RedisEntries } from "./entries/source";
 import { openDuringOutage } from "./health/open-during-outage";
 import { redisHealth } from "./health/source";
 import { RedisJobQueues } from "./job-queues/source";
+import { continueSkippedEntries } from "./lag/skipped";
 import { StreamLag } from "./lag/source";
 import { RedisLocks } from "./locks/source";
 import { withProfiler } from "./profiler/search";
@@ -35,7 +36,7 @@ import { KeyReader } from "./values/key-reader";
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const opened = await openDuringOutage(connection, context, opening);
   const top = root(connection.profile.id, connection.name);
-  const lag = new StreamLag(opened, top);
+  const lag = new StreamLag(opened, top, continueSkippedEntries(connection, context));
   const reads = readsFromReplicas(connection.values)
     ? new ReplicaReads(opened, connection.values, context)
     : primaryReads(opened.deployment);

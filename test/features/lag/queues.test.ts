@@ -63,7 +63,26 @@ describe("lag of a queue without offsets", () => {
     assert.deepEqual(await judged(growing, { ready: 0, out: 0, holdsForLater: true }), ["SILENT", undefined]);
     assert.deepEqual(await judged([10, 20, 30], { ready: 0, out: 0, holdsForLater: true }), ["OK", undefined]);
     const untold = { members: undefined, phase: "unknown" } as const;
-    assert.deepEqual(await judged(Array<number>(20).fill(7), {}, untold), ["OK", undefined], "it may be read");
+    assert.deepEqual(await judged(Array<number>(20).fill(7), {}, untold), ["UNKNOWN", undefined], "it may be read");
+    assert.deepEqual(await judged([7, 7, 7], { ready: 2, out: 0 }), ["SILENT", undefined]);
+    assert.deepEqual(await judged([7, 17, 27], { ready: 2, out: 0 }), ["FALLING_BEHIND", undefined], "still an alarm");
+  });
+
+  it("says how many messages a silent consumer holds", async () => {
+    const scenario = new Scenario();
+    for (const after of [0, 35 * SECOND])
+      await scenario.take(after, [queue(40, { ready: 35, unacknowledged: 5, out: 0 })]);
+    assert.equal(
+      say(scenario.group().verdict.text),
+      "Nothing was consumed for at least 35 s; 40 messages waiting. Consumers hold 5 of them unacknowledged.",
+    );
+  });
+
+  it("sees a slow consumer by its counter, although each sample has the rate 0", async () => {
+    const scenario = new Scenario();
+    for (let consumed = 0; consumed < 20; consumed++)
+      await scenario.take(20 * SECOND, [queue(7, { out: 0, consumed })]);
+    assert.equal(scenario.group().verdict.state, "OK");
   });
 
   it("is not known where the system does not tell it", async () => {

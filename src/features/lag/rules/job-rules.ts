@@ -14,15 +14,15 @@ import {
   stallTimeout,
   waited,
 } from "../facts";
-import { getJobs } from "../job-rows";
-import { change, EMPTY, FALLING, GROWING, INCOMPLETE, STALLED, STEADY } from "./queue-rules";
+import { type ActiveJobFigures, getJobs } from "../job-rows";
+import { change, EMPTY, FALLING, GROWING, INCOMPLETE, STALLED, STEADY, UNVERIFIED } from "./queue-rules";
 
 /** The change of a backlog, in jobs, that the ups and downs of a healthy queue can cause. */
 const NOISE = 5;
 /** Milliseconds that the oldest job may have waited while a growing backlog is still no delay. */
 const MAX_FRESH_MS = 5_000;
 
-const figures = ({ sample }: Facts): JobFigures => getJobs(sample.queue) ?? {};
+const figures = ({ sample }: Facts): JobFigures & ActiveJobFigures => getJobs(sample.queue) ?? {};
 
 export function jobInputs(facts: Facts): Inputs {
   const { active, overdue = 0, workers, isPaused } = figures(facts);
@@ -191,9 +191,36 @@ const TOO_EARLY: Rule = {
 
 const isFresh = ({ seen }: Facts): boolean => seen?.timeLag !== undefined && seen.timeLag.ms <= MAX_FRESH_MS;
 
+const activeFor = (facts: Facts): number => facts.group.takenAt - (figures(facts).activeSince ?? facts.group.takenAt);
+
+/** A long job looks like a hang, and libraries hand the jobs of a dead worker to others in time, so this is no alarm. */
+const HELD: Rule = {
+  state: "SILENT",
+  holds: (facts) => Boolean(figures(facts).abandoned) || activeFor(facts) >= stallTimeout(facts),
+  rule: (facts) =>
+    text(
+      "A job has lost its worker, or has been active for {0} or more. A worker that hangs looks like one that runs a long job.",
+      duration(stallTimeout(facts)),
+    ),
+  inputs: (facts) => ({ activeSince: iso(figures(facts).activeSince), abandoned: figures(facts).abandoned ?? null }),
+  text(facts) {
+    const { abandoned } = figures(facts);
+    return abandoned
+      ? plural(abandoned, "1 active job has lost its worker.", "{0} active jobs have lost their workers.")
+      : text("A job has been active for at least {0}.", duration(activeFor(facts)));
+  },
+  silentFor: activeFor,
+};
+
+export const jobCaveat = (facts: Facts): Text | undefined =>
+  figures(facts).isActiveUnread
+    ? text("Not all active jobs were read, so a worker that hangs or has died can go unnoticed.")
+    : undefined;
+
 export const JOB_RULES: readonly Rule[] = [
   PAUSED,
   ABANDONED,
+  { ...HELD, holds: (facts) => EMPTY.holds(facts) && HELD.holds(facts) },
   NONE_WAITING,
   NO_WORKER,
   NO_SCHEDULER,
@@ -201,6 +228,8 @@ export const JOB_RULES: readonly Rule[] = [
   UNMOVED,
   untakenFor("STALLED", stallTimeout),
   { ...untakenFor("SILENT", quiet), silentFor: waited },
+  // SILENT is no alarm, so it must not take the place of one.
+  { ...HELD, holds: (facts) => HELD.holds(facts) && (TOO_EARLY.holds(facts) || !FALLING_BEHIND.holds(facts)) },
   WAS_EMPTY,
   TOO_EARLY,
   FALLING_BEHIND,
@@ -209,5 +238,6 @@ export const JOB_RULES: readonly Rule[] = [
     holds: (facts) => change(facts) < -NOISE,
     rule: () => text("Workers take jobs faster than they are added."),
   },
+  UNVERIFIED,
   STEADY,
 ];

@@ -1,10 +1,11 @@
-import { count, duration, text } from "../../../core/text";
+import { count, duration, joinSentences, type Text, text } from "../../../core/text";
 import {
   type Facts,
   formatBacklog,
   formatWait,
   type Inputs,
   iso,
+  quiet,
   type Rule,
   rounded,
   stallTimeout,
@@ -108,7 +109,45 @@ export const STEADY: Rule = {
   text: (facts) => text("The backlog is steady; {0}.", formatBacklog(facts)),
 };
 
-export const TREND_RULES: readonly Rule[] = [INCOMPLETE, GROWING, FALLING, STEADY];
+const hasStood = (facts: Facts): boolean => waited(facts) >= quiet(facts);
+
+/** The rule for a backlog that has not fallen, where the sample does not show whether it is read. It follows SILENT. */
+export const UNVERIFIED: Rule = {
+  state: "UNKNOWN",
+  holds: hasStood,
+  rule: () => text("A steady backlog is OK only if it is known to move."),
+  inputs: (facts) => ({ waitedMs: waited(facts) }),
+  text: (facts) => text("The server does not show whether anything is consumed; {0}.", formatBacklog(facts)),
+};
+
+/** Whether the trend is an alarm. SILENT is none, so it must not take the place of that verdict. */
+export const isGrowing = (facts: Facts): boolean => !INCOMPLETE.holds(facts) && GROWING.holds(facts);
+
+const SILENT: Rule = {
+  state: "SILENT",
+  holds: (facts) => tellsReading(facts) && hasStood(facts) && !isGrowing(facts),
+  rule: (facts) =>
+    text(
+      "Messages are waiting, and none has been consumed for {0} or more. The consumers hang, or their work takes long.",
+      duration(quiet(facts)),
+    ),
+  inputs: STALLED.inputs,
+  text(facts) {
+    const { unacknowledged } = facts.sample.queue ?? {};
+    const sentence = STALLED.text(facts);
+    return unacknowledged
+      ? joinSentences(sentence, text("Consumers hold {0} of them unacknowledged.", count(unacknowledged)))
+      : sentence;
+  },
+  silentFor: waited,
+};
+
+export const queueCaveat = ({ sample }: Facts): Text | undefined =>
+  sample.queue?.unacknowledged
+    ? text(
+        "RabbitMQ does not report how long a message has been unacknowledged, so a consumer that hangs can go unnoticed while others keep working.",
+      )
+    : undefined;
 
 /** Counters cannot tell a consumer that keeps messages until they are due from one that hangs, so this is no alarm. */
 const HELD: Rule = {
@@ -143,7 +182,7 @@ export const addInputs = (rules: readonly Rule[], shared: (facts: Facts) => Inpu
   rules.map((rule) => ({ ...rule, inputs: (facts) => ({ ...shared(facts), ...rule.inputs?.(facts) }) }));
 
 export const QUEUE_RULES = addInputs(
-  [EMPTY, NO_CONSUMERS, HELD, HELD_FOR_LATER, STALLED, ...TREND_RULES],
+  [EMPTY, NO_CONSUMERS, HELD, HELD_FOR_LATER, STALLED, SILENT, INCOMPLETE, GROWING, FALLING, UNVERIFIED, STEADY],
   ({ sample: { queue } }) => ({
     ready: queue?.ready ?? null,
     unacknowledged: queue?.unacknowledged ?? null,

@@ -3,11 +3,11 @@ import { count, duration, type Text, text } from "../../../core/text";
 import { type Facts, type GroupFacts, type Inputs, isLowerBound, iso, type Loss, offset, type Rule } from "../facts";
 import { LAG_KINDS } from "../kinds";
 import type { Verdict, VerdictState } from "../snapshot";
-import { JOB_RULES, jobInputs } from "./job-rules";
+import { JOB_RULES, jobCaveat, jobInputs } from "./job-rules";
 import * as moving from "./moving-rules";
-import { QUEUE_RULES } from "./queue-rules";
+import { QUEUE_RULES, queueCaveat } from "./queue-rules";
 import * as standing from "./standing-rules";
-import { STREAM_RULES, TRIMMED } from "./stream-rules";
+import { STREAM_RULES, streamCaveat, TRIMMED } from "./stream-rules";
 
 /** Rules that need only one sample. */
 
@@ -138,11 +138,13 @@ interface KindRules {
   readonly rules: readonly Rule[];
   /** The inputs that all of them share. */
   inputs(facts: Facts): Inputs;
+  /** Says so if the sample cannot show a consumer that hangs beside working ones. */
+  caveat?(facts: Facts): Text | undefined;
 }
 
 const KIND_RULES: Readonly<Record<LagKind, KindRules>> = {
   group: { rules: RULES, inputs: partitionInputs },
-  queue: { rules: [PROBLEM, ...QUEUE_RULES], inputs: partitionInputs },
+  queue: { rules: [PROBLEM, ...QUEUE_RULES], inputs: partitionInputs, caveat: queueCaveat },
   stream: {
     rules: [TRIMMED, PROBLEM, ...STREAM_RULES],
     inputs: ({ group, sample }) => ({
@@ -151,8 +153,9 @@ const KIND_RULES: Readonly<Record<LagKind, KindRules>> = {
       takenAt: iso(group.takenAt),
       lag: offset(sample.lag),
     }),
+    caveat: streamCaveat,
   },
-  jobs: { rules: [PROBLEM, ...JOB_RULES], inputs: jobInputs },
+  jobs: { rules: [PROBLEM, ...JOB_RULES], inputs: jobInputs, caveat: jobCaveat },
 };
 
 export function ruleFor(facts: Facts): Rule {
@@ -230,6 +233,11 @@ export class PartitionVerdict implements Verdict {
         ? text("Retention may delete unread records in {0}.", left)
         : text("At the current rate, unread records are deleted in {0}.", left),
     );
+  }
+
+  get caveat(): Text | undefined {
+    const { state, facts } = this;
+    return state === "OK" || state === "CATCHING_UP" ? KIND_RULES[facts.group.sample.kind].caveat?.(facts) : undefined;
   }
 
   /** A queue is its own only partition, so its name would repeat that of the row. */

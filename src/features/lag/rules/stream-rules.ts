@@ -1,6 +1,27 @@
-import { count, duration, text } from "../../../core/text";
-import { type Facts, formatBacklog, formatWait, offset, quiet, type Rule, stallTimeout, waited } from "../facts";
-import { addInputs, EMPTY, NO_CONSUMERS, STALLED, TREND_RULES } from "./queue-rules";
+import { count, duration, type Text, text } from "../../../core/text";
+import {
+  type Facts,
+  formatBacklog,
+  formatWait,
+  measureHold,
+  offset,
+  quiet,
+  type Rule,
+  stallTimeout,
+  stuckTimeoutFor,
+  waited,
+} from "../facts";
+import {
+  addInputs,
+  EMPTY,
+  FALLING,
+  GROWING,
+  INCOMPLETE,
+  isGrowing,
+  NO_CONSUMERS,
+  STALLED,
+  STEADY,
+} from "./queue-rules";
 
 /** Rules for the consumer groups of Redis streams, which are judged like queues. */
 
@@ -35,13 +56,20 @@ function idleFor({ group }: Facts): number {
   return members.reduce((min, { idle = 0 }) => Math.min(min, idle), members[0]?.idle ?? 0);
 }
 
+const heldFor = ({ group, sample, seen }: Facts): number => measureHold(seen?.hold, sample, group.takenAt);
+
+/** Whether entries were seen to be acknowledged lately. XACK does not reset the idle time of a consumer. */
+const isAcknowledging = (facts: Facts): boolean =>
+  facts.seen?.hold?.followsProgress === true && heldFor(facts) < stallTimeout(facts);
+
 /**
  * The rule for consumers that are all idle. Redis keeps a consumer after its process has ended; only its idle time
  * shows that.
  */
 const IDLE_CONSUMERS: Rule = {
   state: "STALLED",
-  holds: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= stallTimeout(facts),
+  holds: (facts) =>
+    Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0) >= stallTimeout(facts) && !isAcknowledging(facts),
   rule: (facts) =>
     text(
       "Entries have been waiting, and all consumers have been idle, for {0} or more.",
@@ -53,7 +81,7 @@ const IDLE_CONSUMERS: Rule = {
 
 const SILENT: Rule = {
   state: "SILENT",
-  holds: (facts) => waited(facts) > quiet(facts),
+  holds: (facts) => waited(facts) >= quiet(facts),
   rule: (facts) =>
     text("Entries are waiting, and none was delivered or acknowledged for more than {0}.", duration(quiet(facts))),
   inputs: (facts) => ({ waitedMs: waited(facts), patienceMs: stallTimeout(facts) }),
@@ -61,14 +89,84 @@ const SILENT: Rule = {
   silentFor: waited,
 };
 
+/** The consumer that holds the oldest pending entry, if the consumers were read. */
+const findHolder = (facts: Facts) => facts.group.members.get(streamFigures(facts)?.oldestPending?.member ?? "");
+
+const holdInputs = (facts: Facts) => ({
+  oldestPendingId: streamFigures(facts)?.oldestPending?.id ?? null,
+  heldMs: heldFor(facts),
+  patienceMs: stallTimeout(facts),
+});
+
+/**
+ * The rule for one dead or hung consumer beside others that work. One sample cannot tell it from a consumer that is
+ * working through a large batch, so its entry must also be seen to stay.
+ */
+const IDLE_HOLDER: Rule = {
+  state: "STALLED",
+  holds(facts) {
+    const { takenAt, limits } = facts.group;
+    const watched = takenAt - (facts.seen?.hold?.since ?? takenAt);
+    const stood = Math.min(heldFor(facts), findHolder(facts)?.idle ?? 0);
+    return stood >= stallTimeout(facts) && watched >= stuckTimeoutFor(undefined, limits);
+  },
+  rule: (facts) =>
+    text(
+      "The oldest pending entry has not been acknowledged, and its consumer has been idle, for {0} or more. No other consumer gets its entries until they are claimed.",
+      duration(stallTimeout(facts)),
+    ),
+  inputs: (facts) => ({ ...holdInputs(facts), idleMs: findHolder(facts)?.idle ?? null }),
+  text(facts) {
+    const { clientId = "", pending = 0n, idle = 0 } = findHolder(facts) ?? {};
+    return pending === 1n
+      ? text("The consumer {0} holds 1 pending entry, and has been idle for {1}.", clientId, duration(idle))
+      : text(
+          "The consumer {0} holds {1} pending entries, and has been idle for {2}.",
+          clientId,
+          count(pending),
+          duration(idle),
+        );
+  },
+};
+
+/** While its consumer is active, a forgotten entry looks like a long job, so this is no alarm. */
+const HELD: Rule = {
+  state: "SILENT",
+  holds: (facts) => heldFor(facts) >= quiet(facts) && !isGrowing(facts),
+  rule: (facts) =>
+    text(
+      "The oldest pending entry has not been acknowledged for {0} or more. Its consumer is slow, hangs, has died, or has given up on it.",
+      duration(quiet(facts)),
+    ),
+  inputs: holdInputs,
+  text: (facts) =>
+    text(
+      "The entry {0} has been pending for at least {1}; {2}.",
+      streamFigures(facts)?.oldestPending?.id ?? "",
+      duration(heldFor(facts)),
+      formatBacklog(facts),
+    ),
+  silentFor: heldFor,
+};
+
+export const streamCaveat = (facts: Facts): Text | undefined =>
+  streamFigures(facts)?.isPendingUnread
+    ? text("XPENDING failed, so a consumer that hangs or has died can go unnoticed while others keep working.")
+    : undefined;
+
 export const STREAM_RULES = addInputs(
   [
     { ...EMPTY, rule: () => text("The group is caught up.") },
     { ...NO_CONSUMERS, rule: () => text("Entries are waiting, and the group has no consumer.") },
     IDLE_CONSUMERS,
     STALLED,
+    IDLE_HOLDER,
     SILENT,
-    ...TREND_RULES,
+    HELD,
+    INCOMPLETE,
+    GROWING,
+    FALLING,
+    STEADY,
   ],
   inputs,
 );

@@ -20,16 +20,19 @@ export interface Queue {
   /** messages per second */
   readonly in?: number;
   readonly out?: number;
+  /** A counter of all messages that were acknowledged, or delivered without the need for that. */
+  readonly consumed?: number;
   /** milliseconds since 1970 at which the publisher wrote the oldest waiting message */
   readonly oldestAt?: number;
 }
 
-const OUT = ["ack", "deliver_no_ack", "get_no_ack"].map((name) => `message_stats.${name}_details.rate`);
+const CONSUMED = ["ack", "deliver_no_ack", "get_no_ack"].map((name) => `message_stats.${name}`);
+const OUT = CONSUMED.map((counter) => `${counter}_details.rate`);
 const IN = "message_stats.publish_details.rate";
 
 const COLUMNS = [
   ...["vhost", "name", "type", "state", "messages_ready", "messages_unacknowledged", "consumers"],
-  ...["arguments", "head_message_timestamp", IN, ...OUT],
+  ...["arguments", "head_message_timestamp", IN, ...OUT, ...CONSUMED],
 ].join(",");
 
 /** Makes a server without statistics ask each queue for its counts. A server with statistics ignores it. */
@@ -39,7 +42,6 @@ const WITH_TOTALS = { enable_queue_totals: "true" };
 const MAX_SECONDS = 1e11;
 
 export function queueIn(fields: Fields): Queue {
-  const rates = OUT.flatMap((path) => numberIn(fields, path) ?? []);
   const oldest = numberIn(fields, "head_message_timestamp");
   return {
     vhost: textIn(fields, "vhost"),
@@ -50,9 +52,16 @@ export function queueIn(fields: Fields): Queue {
     unacknowledged: countIn(fields, "messages_unacknowledged"),
     consumers: countIn(fields, "consumers"),
     in: numberIn(fields, IN),
-    out: rates.length ? rates.reduce((sum, rate) => sum + rate, 0) : undefined,
+    out: sumIn(fields, OUT),
+    consumed: sumIn(fields, CONSUMED),
     oldestAt: oldest !== undefined && oldest < MAX_SECONDS ? oldest * 1_000 : undefined,
   };
+}
+
+/** Undefined if the server reports none of the figures. */
+function sumIn(fields: Fields, paths: readonly string[]): number | undefined {
+  const figures = paths.flatMap((path) => numberIn(fields, path) ?? []);
+  return figures.length ? figures.reduce((sum, figure) => sum + figure, 0) : undefined;
 }
 
 /** Every queue that the user may see, of all virtual hosts. */

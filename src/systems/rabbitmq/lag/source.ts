@@ -123,6 +123,7 @@ function buildGroupSample(
     ...(isOfCelery && { holdsForLater: true }),
     ...(queue.in === undefined ? {} : { in: queue.in }),
     ...(queue.out === undefined ? {} : { out: queue.out }),
+    ...(queue.consumed === undefined ? {} : { consumed: queue.consumed }),
     ...(ready === undefined ? {} : { ready }),
     ...(unacknowledged === undefined ? {} : { unacknowledged }),
   };

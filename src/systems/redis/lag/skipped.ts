@@ -1,4 +1,5 @@
 import type { StreamFigures } from "../../../core/contract/lag";
+import type { Connection, SessionContext } from "../../../core/contract/system";
 import type { EntryId } from "../values/stream-ids";
 import { countLost, isLossCertain } from "./backlog";
 import type { Backlog } from "./count";
@@ -40,6 +41,19 @@ export class SkippedEntries {
     if (reading?.baseline === 0n) return lost;
     return isLossCertain(info, group) || (reading && reading.skipped > reading.baseline) ? "some" : "unknown";
   }
+}
+
+const kept = new WeakMap<object, { readonly connection: Connection; readonly skipped: SkippedEntries }>();
+
+/**
+ * The readings for a new session. They outlast a change of the profile, but not a lost connection, after which another
+ * server with other counters may have taken over.
+ */
+export function continueSkippedEntries(connection: Connection, { historyKey = {} }: SessionContext): SkippedEntries {
+  const earlier = kept.get(historyKey);
+  const skipped = earlier && earlier.connection !== connection ? earlier.skipped : new SkippedEntries();
+  kept.set(historyKey, { connection, skipped });
+  return skipped;
 }
 
 function nextReading({ info, group, undelivered }: Backlog, last: Reading | undefined): Reading | undefined {

@@ -1,4 +1,4 @@
-import { type Address, child } from "../../../core/address";
+import { type Address, child, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/chunks";
 import type {
@@ -22,7 +22,7 @@ import type { KeyCommand } from "../client/deployment";
 import { correctsEntriesRead } from "../client/identity";
 import { KeyPipeline } from "../client/key-pipeline";
 import { isCommandRefused, isKeyDenied, Permissions, refusalText } from "../client/refusals";
-import { arrayIn, serverMessage } from "../client/replies";
+import { arrayIn, bytesIn, numberIn, serverMessage, textIn } from "../client/replies";
 import { RESCAN_MS } from "../keys/scan-rounds";
 import type { StreamKey } from "../keys/target";
 import { entryIdIn, formatEntryId, parseIdTime } from "../values/stream-ids";
@@ -33,7 +33,7 @@ import { StreamDiscovery } from "./discovery";
 import { groupId, parseStream } from "./names";
 import { pendingSource } from "./pending";
 import { listPending, pendingIn, readClients, toStreamGroup } from "./progress";
-import { SkippedEntries } from "./skipped";
+import type { SkippedEntries } from "./skipped";
 
 /** Streams per pipeline. XINFO STREAM returns two whole entries, so the responses must not pile up. */
 const BATCH = 100;
@@ -41,7 +41,7 @@ const BATCH = 100;
 const LANES = 2;
 const EMPTY_ARRAY = "*0\r\n";
 
-interface Details {
+interface Details extends Pick<StreamFigures, "oldestPending" | "isPendingUnread"> {
   readonly members?: readonly MemberSample[];
   readonly oldestAt?: number;
 }
@@ -67,10 +67,11 @@ export class StreamLag implements LagSource {
   constructor(
     private readonly opened: Opened,
     private readonly root: Address,
+    skipped: SkippedEntries,
   ) {
     this.pending = pendingSource(opened, root);
     this.discovery = new StreamDiscovery(opened);
-    if (!correctsEntriesRead(opened.identity)) this.skipped = new SkippedEntries();
+    if (!correctsEntriesRead(opened.identity)) this.skipped = skipped;
   }
 
   async sample({ groups, topics = [], describe }: LagRequest, signal: AbortSignal): Promise<LagSample> {
@@ -83,6 +84,7 @@ export class StreamLag implements LagSource {
     const takenAt = Date.now();
     const counter = new EntryCounter(this.opened.deployment);
     const wanted = groups && new Set(groups);
+    const isDescribed = ({ id }: Backlog) => describe === "all" || describe.has(id);
     const names = new Map<string, readonly Buffer[]>();
     const unread: Unread = [];
     const all: Backlog[] = [];
@@ -103,8 +105,9 @@ export class StreamLag implements LagSource {
         },
       );
       await counter.count(db, backlogs, signal);
-      const described = backlogs.filter((backlog) => describe === "all" || describe.has(backlog.id));
-      await inBatches(described, (batch) => this.readDetails(db, batch, details, missing, signal));
+      // Only the oldest pending entry shows a dead consumer beside working ones, so it is read for all groups.
+      const detailed = backlogs.filter((backlog) => backlog.group.pending || isDescribed(backlog));
+      await inBatches(detailed, (batch) => this.readDetails(db, batch, isDescribed, details, missing, signal));
       for (const backlog of backlogs) all.push(backlog);
     }
     this.skipped?.update(all, !groups);
@@ -240,30 +243,40 @@ export class StreamLag implements LagSource {
     return [];
   }
 
-  /** Reads the consumers, and the oldest entry that is pending or undelivered. */
+  /** Reads the oldest entry that is pending or undelivered, and the consumers of the described groups. */
   private async readDetails(
     db: number,
     backlogs: readonly Backlog[],
+    isDescribed: (backlog: Backlog) => boolean,
     details: Map<Backlog, Details>,
     missing: Missing[],
     signal: AbortSignal,
   ): Promise<void> {
-    const questions = backlogs.map((backlog) => {
-      const { stream, group } = backlog;
-      const consumers: KeyCommand = { key: stream.key, command: ["XINFO", "CONSUMERS", stream.key, group.name] };
-      return [consumers, ...oldestEntry(backlog)];
-    });
-    const outcomes = await this.opened.deployment.batch(db, questions.flat(), signal);
-    let at = 0;
-    for (const [index, backlog] of backlogs.entries()) {
-      const [consumers = null, entries] = outcomes.slice(at, at + (questions[index]?.length ?? 0));
-      at += questions[index]?.length ?? 0;
+    const questions = backlogs.map((backlog) => ({
+      backlog,
+      consumers: isDescribed(backlog) ? [listConsumers(backlog)] : [],
+      // A refused command is not repeated at every refresh, since the server logs each attempt.
+      oldest: isDescribed(backlog) || this.permissions.may("XPENDING") ? oldestEntry(backlog) : [],
+    }));
+    const commands = questions.flatMap(({ consumers, oldest }) => [...consumers, ...oldest]);
+    const outcomes = (await this.opened.deployment.batch(db, commands, signal)).values();
+    for (const { backlog, ...asked } of questions) {
+      const [consumers, entries] = [asked.consumers, asked.oldest].map(([one]) => one && outcomes.next().value);
       if (isFailure(consumers) && !isGone(consumers) && !missing.some(({ what }) => what === CONSUMERS))
         missing.push({ what: CONSUMERS, why: refusalText("XINFO CONSUMERS", consumers) });
-      const [oldest] = entries === undefined || isFailure(entries) ? [] : arrayIn(entries);
+      if (isFailure(entries) && isCommandRefused(entries) && backlog.group.pending)
+        this.permissions.learn("XPENDING", entries, arrayIn);
+      const listed = entries === undefined || isFailure(entries) ? undefined : arrayIn(entries);
+      const [id, holder, idle] = listed?.length ? arrayIn(listed[0]) : [];
+      const isPending = backlog.group.pending > 0n;
       details.set(backlog, {
-        members: isFailure(consumers) ? undefined : consumersIn(consumers),
-        oldestAt: oldest === undefined ? undefined : parseIdTime(entryIdIn(arrayIn(oldest)[0])),
+        members: consumers === undefined || isFailure(consumers) ? undefined : consumersIn(consumers),
+        oldestAt: id === undefined ? undefined : parseIdTime(entryIdIn(id)),
+        ...(isPending && !listed && { isPendingUnread: true }),
+        ...(isPending &&
+          id !== undefined && {
+            oldestPending: { id: textIn(id), member: segment(bytesIn(holder)), idle: numberIn(idle) },
+          }),
       });
     }
   }
@@ -282,6 +295,11 @@ async function inBatches<T>(items: readonly T[], read: (batch: readonly T[]) => 
 const isGone = (failure: Failure): boolean =>
   hasCode(failure, "notFound") || /no such key|^NOGROUP/i.test(serverMessage(failure));
 
+const listConsumers = ({ stream: { key }, group }: Backlog): KeyCommand => ({
+  key,
+  command: ["XINFO", "CONSUMERS", key, group.name],
+});
+
 /** Both commands return a list whose first item begins with the id. */
 function oldestEntry(backlog: Backlog): readonly KeyCommand[] {
   const { stream, group, undelivered } = backlog;
@@ -292,7 +310,7 @@ function oldestEntry(backlog: Backlog): readonly KeyCommand[] {
 function buildGroupSample(
   backlog: Backlog,
   lost: StreamFigures["lost"],
-  { members, oldestAt }: Details = {},
+  { members, oldestAt, ...pending }: Details = {},
 ): GroupSample {
   const { stream, info, group, undelivered, why = "" } = backlog;
   const { entries, isExact } = undelivered;
@@ -305,6 +323,7 @@ function buildGroupSample(
     pending: group.pending,
     consumers: group.consumers,
     lost,
+    ...pending,
   };
   const [topic, queue] = [stream.id, { oldestAt, stream: figures }];
   return {

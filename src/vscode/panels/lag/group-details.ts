@@ -53,6 +53,7 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
       line(first?.text, VERDICT[state].tone, first),
     ),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
+    ...line(verdict.caveat, "muted"),
     // Without partitions, the verdict itself gives the reason.
     ...line(partitions.length ? sample.problem?.why : undefined, "warning"),
     ...line(

@@ -44,6 +44,11 @@ const stateColumns = (write: TableWriter, help: Text, members: Text) => [
   write.figures("members", members, 70, text("Loaded for visible rows only.")),
 ];
 
+const stateFacts: KindView["facts"] = ({ state, type }) => [
+  [text("State"), state ? verbatim(state) : undefined],
+  [text("Type"), type ? verbatim(type) : undefined],
+];
+
 const QUEUE: KindView = {
   words: {
     name: text("Queue"),
@@ -76,10 +81,14 @@ const QUEUE: KindView = {
       members: membersCell(group.sample, write),
     };
   },
-  facts: ({ state, type }) => [
-    [text("State"), state ? verbatim(state) : undefined],
-    [text("Type"), type ? verbatim(type) : undefined],
-  ],
+  facts(sample) {
+    const { ready, unacknowledged } = sample.partitions[0]?.queue ?? {};
+    return [
+      [text("Ready"), ready === undefined ? undefined : count(ready)],
+      [text("Unacknowledged"), unacknowledged === undefined ? undefined : count(unacknowledged)],
+      ...stateFacts(sample),
+    ];
+  },
   members: queueConsumerTable,
 };
 
@@ -121,7 +130,7 @@ const GROUP: KindView = {
     partitionTable(group, write.reader),
     ...leftTopics(group.sample, write),
   ],
-  facts: QUEUE.facts,
+  facts: stateFacts,
   members: memberTable,
 };
 
