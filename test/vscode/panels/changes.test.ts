@@ -9,6 +9,8 @@ import type { Finding } from "../../../src/features/changes/finding";
 import type { JudgedReport } from "../../../src/features/changes/judge";
 import type { ChangeValues } from "../../../src/observer/changes/change-values";
 import type { MarkState } from "../../../src/observer/changes/current-mark";
+import { hasCheckpoints } from "../../../src/observer/checkpoints/offers";
+import { systems } from "../../../src/systems/index";
 import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
 import { ChangesPanel } from "../../../src/vscode/panels/changes/changes-panel";
 import { cellText } from "../../../src/webview/panel/lines";
@@ -59,6 +61,7 @@ function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {},
     },
     mark: record,
     refresh: record,
+    canRestore: (places) => places.some(({ connection }) => hasCheckpoints({ system: connection })),
     runCommand: record,
     saveBaseline: record,
     narrow: record,
@@ -344,6 +347,23 @@ describe("the Changes panel", () => {
     for (const [content, difference] of cases) {
       const file: FileChange = { ...createChange("out:a", '{"length":1}', '{"length":2}'), text: content };
       await openPanel([file]).shows(["out: | ~1 | redis › db0", `a | changed | ${difference}`]);
+    }
+  });
+
+  it("offers to save and restore a checkpoint only if the marked places can have one", async () => {
+    for (const system of systems) {
+      const mark = { ...MARK, places: [root("local", system.id)] };
+      const tables = await Promise.all(
+        [{ mark }, { mark, report: undefined }].map((given) => openPanel(run, {}, given).table()),
+      );
+      const offers = tables
+        .flatMap(({ overview }) => overview?.links ?? [])
+        .filter(({ label }) => /Checkpoint|Restore/.test(label));
+      assert.deepEqual(
+        offers.map(({ id }) => id),
+        system.hasCheckpoints ? ["restoreAndRunAgain", "saveCheckpoint"] : [],
+        system.id,
+      );
     }
   });
 

@@ -49,7 +49,7 @@ export function formatHeading(state: ShownState, grouped: GroupedReport | undefi
 }
 
 /** The overview while there is no report: it explains the next step. */
-export function buildIntroduction({ phase, mark }: ShownState, write: TableWriter): Overview {
+export function buildIntroduction({ phase, mark }: ShownState, canRestore: boolean, write: TableWriter): Overview {
   const build = (note: Text, id: string, label: Text): Overview => ({
     note: write.say(note),
     button: { id, label: write.say(label) },
@@ -72,10 +72,15 @@ export function buildIntroduction({ phase, mark }: ShownState, write: TableWrite
     label: write.say(text("Save Checkpoint")),
     title: write.say(text("Saves these places, so that you can restore them after the run.")),
   };
-  return { ...ready, links: [...buildLinks({ phase }, write), save] };
+  return { ...ready, links: [...buildLinks({ phase }, write), ...(canRestore ? [save] : [])] };
 }
 
-export function buildOverview(state: ShownState, selected: Selected, write: TableWriter): Overview {
+export function buildOverview(
+  state: ShownState,
+  selected: Selected,
+  canRestore: boolean,
+  write: TableWriter,
+): Overview {
   const { mark, phase, report } = state;
   const { grouped } = selected;
   const groups = listTotals(grouped);
@@ -96,7 +101,7 @@ export function buildOverview(state: ShownState, selected: Selected, write: Tabl
   return {
     note: mark ? formatPlaces(mark.places) : "",
     help: note && write.say(note),
-    links: [...buildLinks(state, write), restore],
+    links: [...buildLinks(state, write), ...(canRestore ? [restore] : [])],
     findings: report ? buildFindingLines(report, selected, write) : [],
     verdict: buildVerdict(state, grouped, write),
     ...(report?.failedCommands?.length && { evidence: buildEvidence(report.failedCommands, write) }),

@@ -46,6 +46,8 @@ export interface ChangesHost<M extends ShownMark> {
   mark(): Promise<void>;
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;
+  /** Whether these places can have a checkpoint. Otherwise, the panel offers none. */
+  canRestore(places: readonly Address[]): boolean;
   runCommand(name: "saveCheckpoint" | "restoreAndRunAgain"): Promise<void>;
   saveBaseline(run: RunShapes): Promise<void>;
   narrow(choices: InitialChoices): void;
@@ -132,8 +134,9 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const selected = report && (await this.view?.select(choices));
     const missing = buildWarnings(state, selected?.grouped, write);
     const summary = write.say(formatHeading(state, selected?.grouped));
+    const canRestore = this.host.canRestore(mark?.places ?? []);
     if (!report || !selected)
-      return { rows: [], facets: [], summary, missing, overview: buildIntroduction(state, write) };
+      return { rows: [], facets: [], summary, missing, overview: buildIntroduction(state, canRestore, write) };
     const { grouped, selection } = selected;
     this.rows = buildRows(selection, { ...report, grouped, write });
     this.load();
@@ -144,7 +147,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
       takenAt: report.comparedAt,
       summary,
       missing,
-      overview: { ...buildOverview(state, selected, write), footer },
+      overview: { ...buildOverview(state, selected, canRestore, write), footer },
     };
   }
 

@@ -19,6 +19,7 @@ import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../..
 import type { Mark } from "../../../observer/changes/mark";
 import { listMarkedPlaces, withoutNested } from "../../../observer/changes/marked-places";
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
+import { canSaveCheckpoint } from "../../../observer/checkpoints/offers";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
 import type { Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
@@ -96,6 +97,7 @@ export class EditorMark implements Disposable {
       refresh: () =>
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),
       narrow: (choices) => this.panels.show(PANEL, choices),
+      canRestore: (places) => canSaveCheckpoint(observer, places),
       runCommand: async (name) => commands.executeCommand(`${SECTION}.${name}`),
       saveBaseline: async (run) =>
         (await import("../../baselines/save-baseline")).saveBaseline(run, this.getRunName(this.current.state.mark)),

@@ -2,6 +2,7 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, connectionAddress } from "../../../core/address";
 import { text } from "../../../core/text";
+import { hasCheckpoints } from "../../../observer/checkpoints/offers";
 import type { Observer } from "../../../observer/observer";
 import { formatPlaceEntry } from "../../../observer/runs/run-places";
 import { pickConnection } from "../../commands/command";
@@ -17,7 +18,8 @@ export async function pickMarkedPlaces(
 ): Promise<readonly Address[] | undefined> {
   const connections = observer
     .connections()
-    .filter(({ profile }) => purpose === "mark" || !observer.profiles.byId(profile.id)?.production);
+    .filter(({ profile }) => purpose === "mark" || !observer.profiles.byId(profile.id)?.production)
+    .filter((connection) => purpose !== "checkpoint" || hasCheckpoints(connection));
   const ticked = new Set(chosen.map(formatPlaceEntry));
   const all = new Map([...chosen, ...connections.map(connectionAddress)].map((one) => [formatPlaceEntry(one), one]));
   const items = [...all].map(([entry, place]) => ({
