@@ -26,6 +26,7 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
         new LagMonitor({
           ...parts,
           sampleJobs: (signal) => (this.has(connection, "jobs") ? this.jobs.sample(connection, {}, signal) : undefined),
+          readJobs: (request, signal) => this.jobs.readJobs(connection, request, signal),
         }),
       unsupported: (name) => text("{0} does not report consumer lag.", name),
       report,
