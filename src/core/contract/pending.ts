@@ -21,7 +21,10 @@ export interface PendingRow {
   readonly consumer: Uint8Array;
   /** milliseconds since 1970; absent if the ID is no time */
   readonly addedAt?: number;
-  /** milliseconds since the last delivery */
+  /** milliseconds since the last delivery; -1 for a released entry */
   readonly idle: number;
   readonly deliveries: number;
 }
+
+/** Whether a consumer has given the entry back with XNACK. It then stays pending, without a consumer. */
+export const isReleased = ({ idle }: PendingRow): boolean => idle < 0;

@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
 import type { GroupSample, StreamFigures } from "../../../core/contract/lag";
-import type { PendingRow } from "../../../core/contract/pending";
+import { isReleased, type PendingRow } from "../../../core/contract/pending";
 import { formatReason } from "../../../core/failure";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import type { Row, Section } from "../../../webview/panel/protocol";
@@ -90,16 +90,17 @@ export function pendingSections(
   return [table];
 }
 
-function pendingRow({ id, consumer, addedAt, idle, deliveries }: PendingRow, write: TableWriter): Row {
+function pendingRow(entry: PendingRow, write: TableWriter): Row {
+  const { id, consumer, addedAt, idle, deliveries } = entry;
   const age = addedAt === undefined ? undefined : Math.max(0, write.reader.now - addedAt);
   return {
     id,
     link: PENDING_ACTIONS.select,
     cells: {
       id,
-      consumer: shown(consumer),
+      consumer: isReleased(entry) ? write.say(text("(released)")) : shown(consumer),
       age: write.figure(age === undefined ? text("unknown") : duration(age), age),
-      idle: write.figure(duration(idle), idle),
+      idle: isReleased(entry) ? write.figure(text("unknown"), undefined) : write.figure(duration(idle), idle),
       deliveries: write.figure(count(deliveries), deliveries),
     },
   };

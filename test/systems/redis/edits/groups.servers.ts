@@ -86,6 +86,63 @@ describe("the edits of stream groups and channels", () => {
     assert.deepEqual(await read("eve", 9, "0"), ["1-0", "3-0"]);
   });
 
+  it("claims no entry that has left the stream, since the server would forget that it is pending", async () => {
+    await client.xtrim("jobs/é", "MINID", "2-0");
+    await client.xdel("jobs/é", "4-0");
+    const plan = await editor.plan("claim", GROUP, { consumer: "eve" });
+    assert.match(planned(plan), /^Give 3 entries to eve.*2 entries are left out.*Entries 2-0 to 5-0/s);
+    await client.xdel("jobs/é", "5-0");
+    assert.match(told(await plan.apply(() => {}, NEVER)), /^Gave 2 entries to eve.\n1 entry had been/);
+    assert.deepEqual(await listPending(), ["1-0 ann 1", "2-0 eve 1", "3-0 eve 1", "4-0 bob 1", "5-0 bob 1"]);
+    const late = await editor.plan("claim", GROUP, { consumer: "ann" });
+    await client.xtrim("jobs/é", "MAXLEN", 0);
+    assert.match(told(await late.apply(() => {}, NEVER)), /^2 entries had been/);
+    await assert.rejects(editor.plan("claim", GROUP, { consumer: "eve" }), /No entry can be claimed/);
+    assert.equal((await listPending()).length, 5);
+  });
+
+  const readLag = async () => {
+    const [group = []] = (await client.xinfo("GROUPS", "jobs/é")) as unknown[][];
+    return group[group.indexOf("lag") + 1];
+  };
+
+  it("keeps the server's own lag right, also with a writer at work and after trimming", async () => {
+    await client.xtrim("jobs/é", "MINID", "2-0");
+    let last = 8;
+    for (const position of [7, 3, 0, "end"] as const) {
+      const answers = position === "end" ? { position } : { position: "id", id: `${position}-0` };
+      const plan = await editor.plan("setPosition", GROUP, answers);
+      assert.doesNotMatch(planned(plan), /no lag/);
+      const after = position === "end" ? last : Math.max(position, 1);
+      await client.xadd("jobs/é", `${++last}-0`, "n", last);
+      await plan.apply(() => {}, NEVER);
+      assert.equal(await readLag(), last - after, `at ${position}`);
+      await read("ann", 1);
+      assert.equal(await readLag(), last - after - 1, `after ${position}`);
+    }
+  });
+
+  it("counts a short move in a backlog that is too long to count, and says if the server loses its lag", async () => {
+    await client.eval("for n = 9, 30000 do redis.call('XADD', KEYS[1], n .. '-0', 'n', n) end", 1, "jobs/é");
+    const planMove = (id: string) => editor.plan("setPosition", GROUP, { position: "id", id });
+    for (const [id, sentence, lag] of [
+      ["6-0", /never gets 1 entry/, 29_994],
+      ["2-0", /4 entries are delivered again.\nA consumer that is waiting with BLOCK is not woken/, 29_998],
+      ["15000-0", /too many to count.*may report no lag/s, null],
+      ["30000-0", /too many to count/, 0],
+    ] as const) {
+      const plan = await planMove(id);
+      assert.match(planned(plan), sentence);
+      await plan.apply(() => {}, NEVER);
+      assert.equal(await readLag(), lag);
+    }
+    await client.xdel("jobs/é", "29999-0");
+    const rewind = await planMove("29990-0");
+    assert.match(planned(rewind), /9 entries are delivered again.*may report no lag/s);
+    await rewind.apply(() => {}, NEVER);
+    assert.equal(await readLag(), null);
+  });
+
   it("sets the position, says how many entries that skips or repeats, and skips no later one", async () => {
     await client.xdel("jobs/é", "7-0");
     const skip = await editor.plan("setPosition", GROUP, { position: "end" });

@@ -3,6 +3,7 @@ import { chunks } from "../../../../core/chunks";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { PendingRow } from "../../../../core/contract/pending";
 import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
+import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { required, Tally, unsure } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
@@ -10,19 +11,21 @@ import type { Command } from "../../allowed";
 import { arrayIn, numberIn, type Reply } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { type GroupTarget, isGroupGone, noGroup } from "../../lag/pending";
+import { entryIdIn } from "../../values/stream-ids";
 import { createReader, type RedisEditKind } from "../context";
-import { askEntries, readChosen, readConsumers, requireGroup } from "./edited-group";
+import { askEntries, describeChosen, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
 
 const AT_ONCE = 500;
 /** Milliseconds by which the server's idle time may trail ours, since it rounds and caches its clock. */
 const CLOCK_SLACK = 100;
 
 export const acknowledgment: RedisEditKind = {
-  form: async (context, targets) => askEntries(await readConsumers(context, requireGroup(targets)), targets),
+  form: async (context, targets) => askEntries(context, await readConsumers(context, requireGroup(targets)), targets),
 
   async draft(context, targets, answers) {
     const group = requireGroup(targets);
-    const { entries, detail } = await readChosen(context, targets, answers);
+    const chosen = await readChosen(context, targets, answers);
+    const { entries } = chosen;
     return {
       question: plural(entries.length, "Acknowledge 1 entry?", "Acknowledge {0} entries?"),
       destroys: knownLoss(
@@ -34,11 +37,11 @@ export const acknowledgment: RedisEditKind = {
       ),
       sideEffects: [],
       writes: [],
-      detail,
+      detail: describeChosen(group, chosen),
       button: text("Acknowledge"),
       run: (applying) =>
         changeEntries(applying, group, entries, {
-          build: (part) => [["XACK", group.name, ...part.map(({ id }) => id)]],
+          build: async (part) => [["XACK", group.name, ...part.map(({ id }) => id)]],
           countChanged: numberIn,
           describeDone: (changed) => plural(changed, "Acknowledged 1 entry.", "Acknowledged {0} entries."),
           describeOthers: (others) =>
@@ -55,7 +58,7 @@ export const claiming: RedisEditKind = {
     const [suggested] = consumers.toSorted((one, other) => (one.idle ?? 0) - (other.idle ?? 0));
     const help = text("The consumer that gets the entries. A new name creates one.");
     return [
-      ...askEntries(consumers, targets),
+      ...(await askEntries(context, consumers, targets)),
       { name: "consumer", type: "text", label: text("Consumer"), help, fallback: suggested?.clientId },
     ];
   },
@@ -64,8 +67,22 @@ export const claiming: RedisEditKind = {
     const group = requireGroup(targets);
     const consumer = required(answers, "consumer");
     const exists = (await readConsumers(context, group)).some(({ id }) => id === segment(Buffer.from(consumer)));
-    const { entries, detail } = await readChosen(context, targets, answers);
+    const chosen = await readChosen(context, targets, answers);
     const plannedAt = performance.now();
+    const entries = await selectClaimable(context, group, chosen.entries);
+    const gone = chosen.entries.length - entries.length;
+    const leftOut = plural(
+      gone,
+      "1 entry is left out, because it was trimmed or deleted from the stream. Claiming it would erase the record that it was never acknowledged.",
+      "{0} entries are left out, because they were trimmed or deleted from the stream. Claiming them would erase the record that they were never acknowledged.",
+    );
+    if (!entries.length)
+      throw new Failure({
+        code: "unsupported",
+        what: text("No entry can be claimed."),
+        why: leftOut,
+        fix: text("Use “Acknowledge…” to remove such entries from the pending ones."),
+      });
     // A delivery resets the idle time, so this leaves an entry alone that a worker has claimed since the plan.
     const findMinIdle = ({ idle }: PendingRow) =>
       Math.max(0, Math.floor(idle + performance.now() - plannedAt) - CLOCK_SLACK);
@@ -79,14 +96,22 @@ export const claiming: RedisEditKind = {
       writes: [],
       detail: [
         text("{0} gets them when it reads its pending entries, with the ID 0 instead of >.", consumer),
-        ...detail,
+        ...(gone ? [leftOut] : []),
+        ...describeChosen(group, { ...chosen, entries }),
       ],
       button: text("Claim"),
       run: (applying) =>
         changeEntries(applying, group, entries, {
           // JUSTID keeps the count of deliveries, by which workers give up on an entry.
-          build: (part) =>
-            part.map((entry) => ["XCLAIM", group.name, consumer, `${findMinIdle(entry)}`, entry.id, "JUSTID"]),
+          build: async (part) =>
+            (await selectClaimable(applying, group, part)).map((entry) => [
+              "XCLAIM",
+              group.name,
+              consumer,
+              `${findMinIdle(entry)}`,
+              entry.id,
+              "JUSTID",
+            ]),
           countChanged: (reply) => arrayIn(reply).length,
           describeDone: (changed) => plural(changed, "Gave 1 entry to {1}.", "Gave {0} entries to {1}.", consumer),
           describeOthers: (others) =>
@@ -100,9 +125,28 @@ export const claiming: RedisEditKind = {
   },
 };
 
+/** The entries that are still in the stream. Since Redis 7, XCLAIM deletes the others from the pending entries. */
+async function selectClaimable(
+  context: RedisEditContext,
+  group: GroupTarget,
+  entries: readonly PendingRow[],
+): Promise<readonly PendingRow[]> {
+  const { first, maxDeleted } = (await readGroup(context, group)).info;
+  // Older servers do not report it, and claim such an entry like any other.
+  if (maxDeleted === undefined) return entries;
+  const untrimmed = entries.filter(({ id }) => first !== undefined && entryIdIn(id) >= first);
+  const doubtful = untrimmed.filter(({ id }) => entryIdIn(id) <= maxDeleted);
+  const deleted = new Set<PendingRow>();
+  for (const part of chunks(doubtful, AT_ONCE)) {
+    const replies = await createReader(context, group).askAll(part.map(({ id }) => ["XRANGE", id, id]));
+    for (const [at, entry] of part.entries()) if (!arrayIn(replies[at]).length) deleted.add(entry);
+  }
+  return untrimmed.filter((entry) => !deleted.has(entry));
+}
+
 interface EntryChange {
   /** The commands for some entries, without the key. */
-  build(part: readonly PendingRow[]): readonly Command[];
+  build(part: readonly PendingRow[]): Promise<readonly Command[]>;
   countChanged(reply: Reply): number;
   describeDone(changed: number): Text;
   /** about the entries that the server has left as they were */
@@ -121,7 +165,7 @@ async function changeEntries(
     chunks(entries, AT_ONCE),
     context.signal,
     async (part) => {
-      const replies = await createReader(context, group).askAll(change.build(part));
+      const replies = await createReader(context, group).askAll(await change.build(part));
       const confirmed = replies.reduce<number>((sum, reply) => sum + change.countChanged(reply), 0);
       changed += confirmed;
       others += part.length - confirmed;

@@ -8,13 +8,13 @@ import { shownKey } from "../../../kit/keys/edited-key";
 import { ask } from "../../client/deployment";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { streamKey } from "../../keys/target";
-import { countUndelivered } from "../../lag/backlog";
+import { countUndelivered, type Undelivered } from "../../lag/backlog";
 import { type Backlog, EntryCounter } from "../../lag/count";
-import { type GroupTarget, noGroup, rejectGroupError } from "../../lag/pending";
+import type { GroupTarget } from "../../lag/pending";
 import { type EntryId, entryIdIn, formatEntryId } from "../../values/stream-ids";
-import { groupsIn, streamIn } from "../../values/xinfo";
-import { createReader, type RedisEditKind } from "../context";
-import { describeGroup, requireGroup } from "./edited-group";
+import type { StreamInfo } from "../../values/xinfo";
+import type { RedisEditKind } from "../context";
+import { describeGroup, type GroupState, readGroup, requireGroup } from "./edited-group";
 
 const ID = /^\d{1,19}-\d{1,19}$/;
 
@@ -39,14 +39,21 @@ const INPUTS: readonly EditInput[] = [
   },
 ];
 
+const NOT_WOKEN = text(
+  "A consumer that is waiting with BLOCK is not woken. It gets the entries when its wait ends, which with BLOCK 0 is only when an entry is added.",
+);
+const LAG_UNKNOWN = text(
+  "The server may report no lag for this group until the group has read to the end of the stream. An autoscaler such as KEDA depends on that figure.",
+);
+
 /** Sets the last delivered ID. The end is that of the plan, so no later entry is skipped. */
 export const positionChange: RedisEditKind = {
   form: async () => INPUTS,
 
   async draft(context, targets, answers) {
     const group = requireGroup(targets);
-    const backlog = await readBacklog(context, group);
-    const [from, end] = [backlog.group.lastDelivered, backlog.info.lastGenerated];
+    const state = await readGroup(context, group);
+    const [from, end] = [state.group.lastDelivered, state.info.lastGenerated];
     const position = required(answers, "position");
     const to = position === "id" ? entryIdIn(checked(answers, INPUTS, "id")) : position === "end" ? end : 0n;
     if (to === from) throw invalid(text("The group is already at this position."));
@@ -54,25 +61,29 @@ export const positionChange: RedisEditKind = {
       throw invalid(
         text("The stream ends at {0}, so entries that are added later would be skipped.", formatEntryId(end)),
       );
-    const between = await countBetween(context, backlog, to);
+    const { between, remaining } = await countMove(context, group, state, to);
     const isForward = to > from;
     return {
       question: text("Set the position of {0} to {1}?", shownKey(group.name), formatEntryId(to)),
       destroys: isForward ? describeSkipped(between) : NO_LOSS,
-      sideEffects: isForward ? [] : [describeRepeated(between)],
+      sideEffects: [
+        ...(isForward ? [] : [describeRepeated(between)]),
+        ...(isForward || between === 0n ? [] : [NOT_WOKEN]),
+        ...(losesLag(state, to, remaining) ? [LAG_UNKNOWN] : []),
+      ],
       writes: [],
       detail: [text("It is at {0} now. Pending entries stay pending.", formatEntryId(from)), describeGroup(group)],
       button: text("Set Position"),
       async run(applying) {
         // Redis cannot compare and set a position, so a consumer may still read between these two requests.
-        const { lastDelivered } = (await readBacklog(applying, group)).group;
+        const { lastDelivered } = (await readGroup(applying, group)).group;
         if (isForward ? lastDelivered > to || lastDelivered < from : lastDelivered < to) throw hasMoved(lastDelivered);
         const { db, key, name, database } = group;
         await ask(
           applying.opened.deployment,
           db,
           key,
-          ["XGROUP", "SETID", key, name, formatEntryId(to)],
+          ["XGROUP", "SETID", key, name, formatEntryId(to), ...listCounterOption(state.info, to, remaining)],
           applying.signal,
         ).catch((error: unknown) => Promise.reject(unsure(error, shownKey(name))));
         return allDone(text("{0} continues after {1}.", shownKey(name), formatEntryId(to)), [child(database, key)]);
@@ -81,31 +92,61 @@ export const positionChange: RedisEditKind = {
   },
 };
 
-async function readBacklog(context: RedisEditContext, target: GroupTarget): Promise<Backlog> {
-  const [about = null, listed = null] = await createReader(context, target)
-    .askAll([
-      ["XINFO", "STREAM"],
-      ["XINFO", "GROUPS"],
-    ])
-    .catch(rejectGroupError);
-  const info = streamIn(about);
-  const group = groupsIn(listed).find(({ name }) => name.equals(target.name));
-  if (!group) throw noGroup();
-  return { id: "", stream: streamKey(target.db, target.key), info, group, undelivered: countUndelivered(info, group) };
+/** Each count is undefined if there are too many entries to count. */
+interface MoveCounts {
+  /** The entries between the group's position and the new one. */
+  readonly between?: bigint;
+  /** The entries after the new position. */
+  readonly remaining?: bigint;
 }
 
-/** The entries between the group's position and another one. Undefined if there are too many to count. */
-async function countBetween(
+async function countMove(
   { opened, signal }: RedisEditContext,
-  now: Backlog,
+  { db, key }: GroupTarget,
+  { info, group }: GroupState,
   to: EntryId,
-): Promise<bigint | undefined> {
-  const group = { ...now.group, lastDelivered: to, lag: undefined };
-  const both = [now, { ...now, group, undelivered: countUndelivered(now.info, group) }];
-  await new EntryCounter(opened.deployment).count(now.stream.db, both, signal);
-  const [before, after] = both.map(({ undelivered }) => (undelivered.isExact ? undelivered.entries : undefined));
-  if (before === undefined || after === undefined) return undefined;
-  return before > after ? before - after : after - before;
+): Promise<MoveCounts> {
+  const from = group.lastDelivered;
+  const count = async (after: EntryId, upTo: EntryId, undelivered: Undelivered) => {
+    const range = { info: { ...info, lastGenerated: upTo }, group: { ...group, lastDelivered: after } };
+    const backlog: Backlog = { id: "", stream: streamKey(db, key), ...range, undelivered };
+    await new EntryCounter(opened.deployment).count(db, [backlog], signal);
+    return backlog.undelivered;
+  };
+  const [before, after] = await Promise.all([
+    count(from, info.lastGenerated, countUndelivered(info, group)),
+    count(to, info.lastGenerated, countUndelivered(info, { ...group, lastDelivered: to, lag: undefined })),
+  ]);
+  const [low, high, sign] = to > from ? [from, to, 1n] : [to, from, -1n];
+  const remaining = after.entries;
+  if (before.isExact && before.entries !== undefined && remaining !== undefined)
+    return { between: sign * (before.entries - remaining), remaining };
+  // A short move within a long backlog can still be counted, and changes the server's lag by that much.
+  const between = (await count(low, high, { isExact: false })).entries;
+  if (between === undefined || before.entries === undefined) return { between, remaining };
+  const derived = before.entries - sign * between;
+  // The server's lag can be too high, which shows if more entries would remain than the stream has.
+  return { between, remaining: remaining ?? (derived <= info.length ? derived : undefined) };
+}
+
+/**
+ * The option that keeps the `lag` of XINFO GROUPS known, since SETID discards the group's counter without it. Servers
+ * before Redis 7 have no counter. Before the first entry, the server needs none, and one would hide trimmed entries.
+ */
+function listCounterOption(
+  { added, first }: StreamInfo,
+  to: EntryId,
+  remaining: bigint | undefined,
+): readonly string[] {
+  if (added === undefined || remaining === undefined || (first !== undefined && to < first)) return [];
+  return ["ENTRIESREAD", `${added - remaining}`];
+}
+
+/** Whether the server stops reporting the group's lag. It reports none while a deleted entry is ahead of the group. */
+function losesLag({ info, group }: GroupState, to: EntryId, remaining: bigint | undefined): boolean {
+  const { first, maxDeleted = 0n } = info;
+  if (group.lag === undefined || first === undefined) return false;
+  return remaining === undefined || (remaining > 0n && maxDeleted >= to && maxDeleted >= first);
 }
 
 function describeSkipped(entries: bigint | undefined): Loss {
