@@ -107,6 +107,16 @@ describe("job queues for programs and agents", () => {
     assert.equal((await run("jobs", "/0", "--cursor", "typo")).code, 2);
   });
 
+  it("get a hint, and no error, if an ID names none", async () => {
+    const { code, stderr } = await run("jobs", "/0", "--queue", `${ID}-typo`);
+    assert.equal(code, 0);
+    assert.match(stderr.replace(/\s+/g, " "), /invoices-typo was not found.*queues: invoices\./);
+    await redisCli(server, ["-n", "7", "HSET", "bull:idle:meta", "version", "bullmq:6.7.0"]);
+    const idle = await run("jobs", "/7", "--queue", "7/bullmq/bull:/idle", "--json");
+    await redisCli(server, ["-n", "7", "FLUSHDB"]);
+    assert.deepEqual([idle.code, JSON.parse(idle.stdout).hint], [0, undefined]);
+  });
+
   it("do not have their log of events printed beside a failure", async () => {
     const program = `const { Queue, Worker } = require("bullmq");
       const settings = { connection: { host: "127.0.0.1", port: ${server.port}, db: 5 } };

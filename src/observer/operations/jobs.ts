@@ -1,11 +1,17 @@
 import type { ApiJob, ApiJobs, JobsOptions } from "../../api";
 import { shown } from "../../core/bytes";
-import type { Job, JobQueueSample, JobState } from "../../core/contract/job-queues";
+import {
+  JOB_STATES,
+  type Job,
+  type JobQueueRequest,
+  type JobQueueSample,
+  type JobState,
+} from "../../core/contract/job-queues";
 import type { Missing } from "../../core/contract/lag";
 import { coverageOf, gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
 import { parseQueueId } from "../../core/frameworks/job-queues/queue-ids";
-import { joinSentences, text } from "../../core/text";
+import { joinSentences, type Text, text } from "../../core/text";
 import { hasWithheldPart, PARTLY_WITHHELD } from "../../features/masking/mask-value";
 import { maskAt } from "../masking/mask-at";
 import { maskJob } from "../masking/mask-job";
@@ -43,9 +49,11 @@ export async function listJobs<Link>(
     ...(page.cursor !== undefined && { cursor: page.cursor }),
     ...apiCoverage(coverage, render),
   };
+  const absence = options.queue === queue.id && !jobs.length ? await describeAbsence(call, queue) : [];
   return addHints(
     render,
     result,
+    ...absence,
     !state && note,
     ...(cursor === undefined ? unread.map((one) => missingGap(one).why) : []),
   );
@@ -53,29 +61,14 @@ export async function listJobs<Link>(
 
 /** Rejects unless the address and the name leave exactly one queue. `unread` has the libraries whose queues may have been meant. */
 async function findQueue(
-  { observer, address, signal }: Call,
+  call: Call,
   name: string | undefined,
 ): Promise<{ queue: JobQueueSample; unread: readonly Missing[] }> {
-  const { lag } = await observer.monitors();
-  await lag.includeQueues(address, signal);
-  const request = name && parseQueueId(name) ? { queues: [name] } : {};
-  const { queues, missing: all } = await readWhileScanning(
-    () => lag.jobs.sample(address, request, signal),
-    (sample) => sample.missing,
-  );
-  const inside = await lag.jobs.select(address, queues, signal);
+  const { inside, missing: all } = await readQueues(call, name && parseQueueId(name) ? { queues: [name] } : {});
   const named = inside.filter((queue) => name === undefined || name === queue.name || name === queue.id);
-  const missing = selectMissing(all, address, { hasRows: named.length > 0, isNamed: name !== undefined });
+  const missing = selectMissing(all, call.address, { hasRows: named.length > 0, isNamed: name !== undefined });
   if (named[0] && named.length === 1) return { queue: named[0], unread: missing.filter(({ place }) => place) };
-  const offered = named.length ? named : inside;
-  const names = offered
-    .slice(0, MAX_NAMED)
-    .map((queue) =>
-      shown(offered.some((other) => other !== queue && other.name === queue.name) ? queue.id : queue.name),
-    );
-  const fix = names.length
-    ? text("Name one of these queues: {0}.", [...names, ...(offered.length > MAX_NAMED ? ["…"] : [])].join(", "))
-    : undefined;
+  const fix = offerQueues(named.length ? named : inside);
   if (named.length) throw new Failure({ code: "invalid", what: text("Several job queues match."), fix });
   const what =
     name === undefined ? text("No job queue was found.") : text("The job queue {0} was not found.", shown(name));
@@ -86,6 +79,45 @@ async function findQueue(
         .reduce(joinSentences)
     : undefined;
   throw new Failure({ code: "notFound", what, why, fix });
+}
+
+/** The queues that the address covers. */
+async function readQueues({ observer, address, signal }: Call, request: JobQueueRequest) {
+  const { lag } = await observer.monitors();
+  await lag.includeQueues(address, signal);
+  const { queues, missing } = await readWhileScanning(
+    () => lag.jobs.sample(address, request, signal),
+    (sample) => sample.missing,
+  );
+  return { inside: await lag.jobs.select(address, queues, signal), missing };
+}
+
+/**
+ * Hints for a queue that was named by its ID, which is read whether it exists or not. It is no error if it does not,
+ * since a library creates the keys of a queue with its first job.
+ */
+async function describeAbsence(call: Call, queue: JobQueueSample): Promise<readonly (Text | undefined)[]> {
+  if (queue.workers?.length || JOB_STATES.some((state) => queue[state])) return [];
+  const { inside } = await readQueues(call, {});
+  if (inside.some(({ id }) => id === queue.id)) return [];
+  return [
+    text(
+      "The job queue {0} was not found. Either the ID is wrong, or the queue has no keys until it gets a job.",
+      shown(queue.id),
+    ),
+    offerQueues(inside),
+  ];
+}
+
+function offerQueues(queues: readonly JobQueueSample[]): Text | undefined {
+  const names = queues
+    .slice(0, MAX_NAMED)
+    .map((queue) =>
+      shown(queues.some((other) => other !== queue && other.name === queue.name) ? queue.id : queue.name),
+    );
+  return names.length
+    ? text("Name one of these queues: {0}.", [...names, ...(queues.length > MAX_NAMED ? ["…"] : [])].join(", "))
+    : undefined;
 }
 
 function apiJob<Link>(job: Job, { frontEnd }: Call<Link>): ApiJob<Link> {
