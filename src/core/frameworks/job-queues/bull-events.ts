@@ -1,4 +1,5 @@
 // BullMQ's log of events. With `removeOnComplete` or `removeOnFail`, nothing else tells how a job ended.
+// It also has the only record of when a job was promoted or retried.
 import { groupBy } from "../../group-by";
 import { toKey } from "./bull-keys";
 import type { EndedState, QueueName, RemovedJobs, StoredJob } from "./library";
@@ -11,6 +12,14 @@ const MAX_EVENTS = 20_000;
 const DEFAULT_LOG_LENGTH = 10_000;
 /** The jobs whose options tell whether a queue removes failed jobs. */
 const MAX_EXAMPLES = 20;
+/** The newest events in which a refresh looks for the next job of a queue. */
+const RECENT_EVENTS = 200;
+
+/** When a job last joined the waiting ones. Undefined if that is too far back, or if the log cannot be read. */
+export async function findQueuedTime(store: JobStore, queue: QueueName, id: string): Promise<number | undefined> {
+  const events = await store.lastEvents(toKey(queue, "events"), RECENT_EVENTS).catch(() => []);
+  return events.find(({ fields }) => fields.get("event") === "waiting" && fields.get("jobId") === id)?.at;
+}
 
 export async function readRemovedJobs(
   store: JobStore,

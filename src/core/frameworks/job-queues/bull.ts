@@ -1,7 +1,7 @@
 // BullMQ and its predecessor Bull, which share most of their keys.
 import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues";
 import { getOrCreate } from "../../group-by";
-import { readRemovedJobs } from "./bull-events";
+import { findQueuedTime, readRemovedJobs } from "./bull-events";
 import { type BullPart, locate, toKey } from "./bull-keys";
 import { type BullVariant, isAbandoned, listWorkers } from "./bull-workers";
 import { type Dependency, hasFailedDependency, MAX_DEPENDENCIES, readBlocked } from "./dependencies";
@@ -43,6 +43,8 @@ interface Variant extends BullVariant {
   /** Matches the elements of a list that are no jobs. */
   readonly marker?: RegExp;
   isPaused(store: JobStore, queue: QueueName): Promise<boolean>;
+  /** When a job last joined the waiting ones, if the library logs that. */
+  findQueuedTime?(store: JobStore, queue: QueueName, id: string): Promise<number | undefined>;
 }
 
 const DEFAULT_KEYS = /^\{?bull\}?[:.]/;
@@ -78,6 +80,7 @@ export const bullmq: JobLibrary = {
     // Before version 5, such an element wakes the workers.
     marker: /^0:/,
     isPaused: async (store, queue) => (await store.fields(toKey(queue, "meta"), "paused")).paused !== undefined,
+    findQueuedTime,
   }),
   readRemovedJobs,
 };
@@ -182,24 +185,40 @@ async function readLimitEnd(store: JobStore, queue: QueueName): Promise<number |
   return ttl > 0 ? store.now + ttl : undefined;
 }
 
-async function readLines(store: JobStore, queue: QueueName, { marker }: Variant) {
+async function readLines(store: JobStore, queue: QueueName, variant: Variant) {
   const lines = locateState(queue, "waiting");
   const sizes = await store.countAll(lines);
   const filled = lines.map((line, at) => ({ line, size: sizes[at] ?? 0 })).filter(({ size }) => size);
-  return Promise.all(filled.map(({ line, size }) => readLine(store, queue, line, size, marker)));
+  return Promise.all(filled.map(({ line, size }) => readLine(store, queue, line, size, variant)));
 }
 
 /** The size of one key of waiting jobs, and its next job. */
-async function readLine(store: JobStore, queue: QueueName, line: Collection, size: number, marker?: RegExp) {
+async function readLine(store: JobStore, queue: QueueName, line: Collection, size: number, variant: Variant) {
   const ids = (await store.first(line, 2)).map(({ value }) => String(value));
-  const markers = marker?.test(ids[0] ?? "") ? 1 : 0;
+  const markers = variant.marker?.test(ids[0] ?? "") ? 1 : 0;
   const id = ids[markers];
   if (id === undefined) return { size: size - markers };
-  const job = await store.fields(toKey(queue, id), "timestamp", "processedOn", "opts");
-  // The field `delay` is reset when the job becomes due. When a retry became due is not stored.
-  const created = job.processedOn ? undefined : toTime(job.timestamp);
-  const due = created && created + (toNumber(parseRecord(job.opts).delay) ?? 0);
-  return { size: size - markers, id, since: due && Math.min(due, store.now) };
+  return { size: size - markers, id, since: await readWaitingSince(store, queue, id, variant) };
+}
+
+const AGE_FIELDS = ["timestamp", "opts", "processedOn", "retriedOn", "atm", "attemptsMade"] as const;
+
+/** A job's creation and delay tell since when it waits, unless it was promoted before its time or has run before. */
+async function readWaitingSince(
+  store: JobStore,
+  queue: QueueName,
+  id: string,
+  variant: Variant,
+): Promise<number | undefined> {
+  const job = await store.fields(toKey(queue, id), ...AGE_FIELDS);
+  const findLogged = () => variant.findQueuedTime?.(store, queue, id);
+  // A retry on request deletes `processedOn`, and only Bull stores its time.
+  if (job.processedOn) return findLogged();
+  if (toNumber(job.atm ?? job.attemptsMade)) return toTime(job.retriedOn) ?? findLogged();
+  // The field `delay` is reset when the job becomes due, but the option stays.
+  const [created, delay] = [toTime(job.timestamp), toNumber(parseRecord(job.opts).delay)];
+  if (!created || !delay) return created && Math.min(created, store.now);
+  return findEarliest([created + delay <= store.now ? created + delay : undefined, await findLogged()]);
 }
 
 const hasFailed = async (store: JobStore, key: string): Promise<boolean> =>

@@ -94,6 +94,14 @@ const isSuspended = (store: JobStore, prefix: string) => store.exists(`${prefix}
 async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigures> {
   // The score of an ended job is its expiry. It stays in the registry until the next cleanup.
   const countKept = (part: string) => store.countScores(toKey(queue, part), `${store.now / 1_000}`, "+inf");
+  // A failed job that never expires has a negative score, where other registries have infinity.
+  const countFailed = async () => {
+    const [expiring, lasting] = await Promise.all([
+      countKept("failed"),
+      store.countScores(toKey(queue, "failed"), "-inf", "(0"),
+    ]);
+    return expiring + lasting;
+  };
   const [waiting, next, active, { overdue, ...later }, blocked, failed, finished, workers, isPaused] =
     await Promise.all([
       store.count(locate(queue, "queue")),
@@ -103,7 +111,7 @@ async function readFigures(store: JobStore, queue: QueueName): Promise<JobFigure
         readSchedule(store, schedule, ({ value }) => isRetry(store, queue, `${value}`)),
       ),
       readBlocked(store, locate(queue, "deferred"), (id) => waitsForFailed(store, queue, id)),
-      countKept("failed"),
+      countFailed(),
       countKept("finished"),
       listServing(store, queue),
       store.share(isSuspended, queue.prefix),

@@ -78,7 +78,7 @@ async function draftChange(
   const { connection, context, place } = parts;
   return {
     ...describePlan(queue, changer, action, planned),
-    sideEffects: changer.caveat && action !== "remove" ? [changer.caveat] : [],
+    sideEffects: [...new Set(planned.flatMap(({ call }) => call.caveat ?? []))],
     writes: [],
     detail: [
       ...(change.jobs && planned.length > 1

@@ -1,11 +1,14 @@
 // @needs own:redis
 
 import assert from "node:assert/strict";
+import { Queue } from "bullmq";
 import type { Redis } from "ioredis";
 import type { JobAction, JobState } from "../../../../src/core/contract/job-queues";
 import type { Session } from "../../../../src/core/contract/system";
+import { planLines } from "../../../../src/core/edit-plan";
 import { formatReason, isFailure } from "../../../../src/core/failure";
-import { say } from "../../../support/session";
+import { eventually } from "../../../support/eventually";
+import { NEVER, say } from "../../../support/session";
 import { opened } from "../../../systems/redis/opened";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";
 import { applyPlan, CHANGES, compareLines, getQueueId, loadChanges, planChange } from "./changes";
@@ -64,7 +67,11 @@ describe("changes of the jobs that real libraries have left", () => {
           const { added, removed } = compareLines(before, await readValues());
           // RQ 2 leaves the results of a deleted job behind, and RQ 3 does not.
           const isCompared = (line: string) => program !== "rq-2" || !line.startsWith("rq:results:");
-          const difference = { added, removed: removed.filter(isCompared) };
+          // Unlike asynq's inspector, we record since when a task is pending.
+          const difference = {
+            added: added.map((line) => line.replace(" pending_since=<time 19>", "")),
+            removed: removed.filter(isCompared),
+          };
           assert.deepEqual({ [label]: difference }, { [label]: recording.differences[at] });
         }
     });
@@ -86,10 +93,93 @@ describe("changes of the jobs that real libraries have left", () => {
 
   it("refuses other versions of BullMQ", async () => {
     await replay("bullmq");
-    for (const version of ["", "bullmq:7.0.0", "bullmq-pro:7.1.0"]) {
+    // The port for Python records no version, and that for .NET its own.
+    for (const version of ["", "bullmq:1.1.0", "bullmq:7.0.0", "bullmq-pro:7.1.0"]) {
       await client.hset("bull:invoices:meta", "version", version);
-      await assertRefused("bullmq", "retry", "failed", /BullMQ 5 or 6/);
+      await assertRefused("bullmq", "retry", "failed", /BullMQ 5 or 6 for Node\.js.* Python and \.NET/);
     }
+  });
+
+  for (const [action, state] of CHANGES.filter(([one]) => one !== "remove"))
+    it(`loses no ${state} job of a paused BullMQ queue whose clients have different versions`, async () => {
+      const readList = (name: string) => client.lrange(`bull:invoices:${name}`, 0, -1);
+      const replayPaused = async (program: string) => {
+        await client.flushall();
+        await writeRecording(client, loadChanges(program).find(({ isPaused }) => isPaused) ?? assert.fail());
+      };
+      // Version 5 resumes by renaming `paused` over `wait`, so only one of them may have jobs.
+      for (const isEmpty of [false, true]) {
+        await replayPaused("bullmq-5");
+        if (isEmpty) await client.del("bull:invoices:paused");
+        const dashboard = new Queue("invoices", { connection: { host: "127.0.0.1", port: server.port } });
+        try {
+          await eventually(async () => assert.match(`${await dashboard.getVersion()}`, /^bullmq:6/));
+          const before = await readList("paused");
+          await applyPlan(await plan("bullmq", action, state));
+          const paused = await readList("paused");
+          assert.deepEqual([await readList("wait"), paused.length > before.length], [[], true]);
+          await dashboard.resume();
+          assert.deepEqual(await readList("wait"), paused);
+        } finally {
+          await dashboard.close();
+        }
+      }
+      await replayPaused("bullmq");
+      await client.hset("bull:invoices:meta", "version", "bullmq:5.81.6");
+      await applyPlan(await plan("bullmq", action, state));
+      assert.deepEqual(await readList("paused"), []);
+    });
+
+  for (const [program, list] of [
+    ["bullmq", "bull:invoices:wait"],
+    ["bullmq-5", "bull:invoices:wait"],
+    ["bull", "bull:invoices:wait"],
+    ["sidekiq", "queue:invoices"],
+    ["rq", "rq:queue:invoices"],
+    ["asynq", "asynq:{invoices}:pending"],
+  ] as const)
+    it(`counts the age of a job of ${program} from when it was queued on request`, async () => {
+      const readOldest = async () =>
+        (await session.jobQueues?.sample({ queues: [getQueueId(program)] }, NEVER))?.queues[0]?.oldestAt;
+      for (const [action, state] of CHANGES.filter(([one]) => one !== "remove")) {
+        await client.flushall();
+        // As if the jobs had been added an hour ago.
+        const recording = loadChanges(program)[0] ?? assert.fail(program);
+        await writeRecording(client, { ...recording, startedAt: recording.startedAt + 3_600_000 });
+        await client.del(list, "bull:invoices:prioritized", "bull:invoices:priority");
+        const start = Date.now();
+        await applyPlan(await plan(program, action, state));
+        const end = Date.now();
+        await eventually("a later time", () => Date.now() > end);
+        const oldestAt = await readOldest();
+        // Bull does not record when a job is promoted.
+        if (program === "bull" && action === "runNow") assert.equal(oldestAt, undefined);
+        else assert.ok(oldestAt && oldestAt >= start && oldestAt <= end, `${state}: ${oldestAt}`);
+      }
+    });
+
+  it("keeps the failed job that a schedule of rq-scheduler needs, but retries it", async () => {
+    const schedule = "rq:scheduler:scheduled_jobs";
+    await replayScenario(server.port, "rq", "recurring");
+    const [id = "", due = ""] = await client.zrange(schedule, "0", "-1", "WITHSCORES");
+    const removal = await plan("rq", "remove", "failed");
+    assert.match(planLines(removal).map(say).join(" "), /^Deletes 1 job .* 1 job is left out: .* repeating job/);
+    await applyPlan(removal);
+    // The scheduler takes a job out of its set for a moment at each run.
+    await client.zrem(schedule, id);
+    const early = await plan("rq", "remove", "failed");
+    await client.zadd(schedule, due, id);
+    assert.match(await applyPlan(early), /^Failed 1 job was not changed/);
+    assert.equal(await applyPlan(await plan("rq", "retry", "failed")), "Done 1 job was queued again.");
+    assert.deepEqual([await client.zscore(schedule, id), await client.lrange("rq:queue:invoices", 0, -1)], [due, [id]]);
+  });
+
+  it("keeps a job of RQ that has failed again since the plan, although its score is the same", async () => {
+    await replayScenario(server.port, "rq", "kept");
+    const removal = await plan("rq", "remove", "failed");
+    const [id] = await client.zrangebyscore("rq:failed:invoices", -1, -1);
+    await client.hset(`rq:job:${id}`, "ended_at", "2099-01-01T00:00:00.000000Z");
+    assert.match(await applyPlan(removal), /^Done 2 jobs were removed\. Failed 1 job was not changed/);
   });
 
   it("keeps a job of RQ that others wait for, but retries it", async () => {
@@ -132,6 +222,18 @@ describe("changes of the jobs that real libraries have left", () => {
       await client.zadd("dead", 1, JSON.stringify({ class: "Charge", args: [], queue: "invoices", [field]: "a1" }));
       await assertRefused("sidekiq", "retry", "failed", reason);
     }
+  });
+
+  it("says what Sidekiq's own calls would do besides", async () => {
+    const listCaveats = async (action: JobAction) => (await plan("sidekiq", action, "delayed")).sideEffects.map(say);
+    const add = (jid: string, more: object) =>
+      client.zadd("schedule", 9e9, JSON.stringify({ class: "Charge", args: [], queue: "invoices", jid, ...more }));
+    await add("1", {});
+    assert.deepEqual(await listCaveats("remove"), []);
+    for (const jid of "23")
+      await add(jid, { class: "ActiveJob::QueueAdapters::SidekiqAdapter::JobWrapper", wrapped: "Charge" });
+    assert.match((await listCaveats("remove")).join("\n"), /^If the application uses activejob-uniqueness.*$/);
+    assert.deepEqual(await listCaveats("runNow"), ["The application's client middleware does not run."]);
   });
 
   it("keeps the bytes of Sidekiq's arguments, its unit of time, and the jobs of other queues", async () => {

@@ -54,7 +54,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
   },
   bullmq: { install: () => installNode("bullmq", "bullmq@6.9.0", "ioredis@6.2.0") },
   bull: { install: () => installNode("bull", "bull@4.16.5") },
-  rq: { install: () => installPython("rq_jobs.py", "rq==3.1.0", "redis==8.2.1") },
+  rq: { install: () => installPython("rq_jobs.py", "rq==3.1.0", "redis==8.2.1", "rq-scheduler==0.14.0") },
   dramatiq: {
     install: () => installPython("dramatiq_jobs.py", "dramatiq==2.2.1", "redis==8.2.1"),
     lacks: ["priorities", "paused"],

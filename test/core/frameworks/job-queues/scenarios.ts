@@ -11,7 +11,8 @@ import type { JobState } from "../../../../src/core/contract/job-queues";
  * fail: raises "card declined", without a retry · retry: the same, with a retry in a day · flaky: succeeds at its second
  * attempt · flow: three jobs that depend on each other or are unique · pause: pauses the queue, and adds no job ·
  * soon: is due in a second · doomed: a job in `reports` that waits for one in `invoices`, which fails · excused: returns
- * an error that counts as no failure, with a retry in a day · urgent-fail, urgent-later, lifo-fail, unique-later: both
+ * an error that counts as no failure, with a retry in a day · urgent-fail, urgent-later, lifo-fail, unique-later: both ·
+ * kept-fail: fails, and is kept forever · nightly-fail: the first run of a recurring job, which fails
  */
 export type Mode =
   | "soon"
@@ -30,6 +31,8 @@ export type Mode =
   | "urgent-later"
   | "lifo-fail"
   | "unique-later"
+  | "kept-fail"
+  | "nightly-fail"
   | "pause";
 
 /**
@@ -89,6 +92,8 @@ const cases = {
     option: "no scheduler",
     ageMs: 60_000,
   },
+  kept: { libraries: ["rq"], send: ["kept-fail", "kept-fail", "fail"], attempts: 3 },
+  recurring: { libraries: ["rq"], send: ["nightly-fail", "fail"], attempts: 2 },
   compressed: { libraries: ["celery"], send: ["ok", "fail"], attempts: 2, option: "compressed results" },
   quiet: { libraries: ["sidekiq"], send: ["ok", "later"], attempts: 1, worker: "quiet" },
   excused: { libraries: ["asynq"], send: ["excused", "retry"], attempts: 2 },

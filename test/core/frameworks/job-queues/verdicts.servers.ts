@@ -219,6 +219,11 @@ describe("the verdict of a job queue", () => {
     assert.match(verdict.text, /^Rate-limited/);
   });
 
+  it("counts the failed jobs that RQ keeps forever", async () => {
+    const { invoices } = await replay("rq", "kept");
+    assert.deepEqual([(await readQueue()).failed, invoices?.failed], [3, 3]);
+  });
+
   it("has no worker in a quiet process of Sidekiq", async () => {
     await replay("sidekiq", "quiet");
     assert.equal((await readQueue()).workers, 0);

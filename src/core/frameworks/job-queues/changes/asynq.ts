@@ -4,6 +4,7 @@ import { toText } from "../values";
 import { type JobChanger, REFUSALS } from "./change";
 import { buildScript } from "./script";
 
+/** `RunTask` omits `pending_since`. It is set as for any other pending task, since the queue would have no age without it. */
 const PART = `
 if call('HGET', key.job, 'state') ~= given.state then return 'left' end
 if action == 'remove' then
@@ -11,7 +12,7 @@ if action == 'remove' then
   if key.unique and call('GET', key.unique) == id then write('DEL', key.unique) end
 else
   write('LPUSH', key.pending, id)
-  write('HSET', key.job, 'state', 'pending')
+  write('HSET', key.job, 'state', 'pending', 'pending_since', given.now)
 end
 `;
 
@@ -29,7 +30,7 @@ export const asynqChanger: JobChanger = {
     if (action === "runNow" && toText(fields.group)) return REFUSALS.group;
     return {
       keys: { job, pending: toKey(queue, "pending"), unique: toText(fields.unique_key) },
-      listArguments: () => ({ state }),
+      listArguments: (now) => ({ state, now: `${Math.round(now)}000000` }),
     };
   },
 };

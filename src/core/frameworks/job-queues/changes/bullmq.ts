@@ -7,20 +7,32 @@ import { BULL_RETRY_LOSS } from "./bull";
 import { type JobChanger, type Obstacles, REFUSALS, type Refusal, unlessObstructed } from "./change";
 import { buildScript } from "./script";
 
-/** Earlier versions record none, and wake their workers in another way. BullMQ Pro has groups. */
-const VERSION = /^bullmq:([56])\./;
+/**
+ * Versions before 5 wake their workers in another way, and BullMQ Pro has groups. The ports cannot be told from those:
+ * Python's records no version, and that for .NET records its own.
+ */
+const VERSION = /^bullmq:[56]\./;
 const OTHER_VERSION: Refusal = {
-  refused: text("The queue does not name BullMQ 5 or 6 as its version, and others store jobs differently."),
+  refused: text(
+    "The queue does not name BullMQ 5 or 6 for Node.js as its version, so it is unknown how its workers expect a job. The ports for Python and .NET and early releases of BullMQ 5 do not name it. Use the library's own tools.",
+  ),
 };
 const QUEUE_PARTS = ["meta", "events", "wait", "paused", "active", "marker", "prioritized", "pc"];
 /** The keys in which a parent has its children, apart from those that have succeeded. */
 const OPEN_CHILDREN = ["dependencies", "failed", "unsuccessful"];
 
-/** Version 5 has a list for a paused queue, and ignores the priority in a retry. A marker wakes a worker. */
+/**
+ * Version 5 ignores the priority in a retry. A marker wakes a worker.
+ *
+ * In a paused queue, version 5 keeps the jobs in the list `paused`, and resumes by renaming that over `wait`. Version 6
+ * keeps them in `wait`, and merges `paused` into it. The recorded version does not tell which of them will resume, since
+ * any client overwrites it, even a dashboard. So a job joins the list that is in use, or else `paused`, which both read.
+ */
 const PART = `
 local version, paused, concurrency, maxEvents =
   unpack(call('HMGET', key.meta, 'version', 'paused', 'concurrency', 'opts.maxLenEvents'))
-if not version or version:match('^bullmq:(%d+)') ~= given.major then return 'left' end
+local major = version and version:match('^bullmq:([56])%.')
+if not major then return 'left' end
 local exists = call('EXISTS', key.job) == 1
 local function log(event)
   if not maxEvents then write('HSET', key.meta, 'opts.maxLenEvents', 10000) end
@@ -33,8 +45,9 @@ if action == 'remove' then
 else
   if not exists or key.siblings and call('SISMEMBER', key.siblings, key.job) == 0 then return 'left' end
   local priority = tonumber(call('HGET', key.job, 'priority')) or 0
-  if priority == 0 or action == 'retry' and given.major == '5' then
-    write(given.push, paused and given.major == '5' and key.paused or key.wait, id)
+  if priority == 0 or action == 'retry' and major == '5' then
+    local usesPaused = paused and (call('EXISTS', key.paused) == 1 or call('EXISTS', key.wait) == 0)
+    write(given.push, usesPaused and key.paused or key.wait, id)
   else
     local order = (tonumber(call('GET', key.pc)) or 0) + 1
     write('ZADD', key.prioritized, priority * 2 ^ 32 + order % 2 ^ 32, id)
@@ -60,8 +73,7 @@ export const bullmqChanger: JobChanger = {
       store.share(readVersion, toKey(queue, "meta")),
       store.fields(job, "opts", "parentKey", "rjk", "deid"),
     ]);
-    const major = VERSION.exec(version)?.[1];
-    if (!major) return OTHER_VERSION;
+    if (!VERSION.test(version)) return OTHER_VERSION;
     const [isRemoval, state] = [action === "remove", entry.key === toKey(queue, "failed") ? "failed" : "delayed"];
     if (!opts && !isRemoval) return REFUSALS.noData;
     if (rjk || id.startsWith("repeat:")) {
@@ -90,7 +102,7 @@ export const bullmqChanger: JobChanger = {
         siblings,
         unique: isUnique ? toKey(queue, `de:${deid}`) : undefined,
       },
-      listArguments: () => ({ major, state, push }),
+      listArguments: () => ({ state, push }),
     });
   },
 };

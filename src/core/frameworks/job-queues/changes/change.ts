@@ -9,8 +9,6 @@ export interface JobChanger {
   readonly script: string;
   /** What a retry deletes, as a sentence. */
   readonly retryLoss?: Text;
-  /** How the change differs from the library's own call, as a sentence. */
-  readonly caveat?: Text;
   /** Reads what the script needs for a job, or why the job must be left alone. */
   prepare(store: JobStore, queue: QueueName, entry: JobEntry, action: JobAction): Promise<ScriptInput | Refusal>;
 }
@@ -20,6 +18,8 @@ export interface ScriptInput {
   readonly keys: Readonly<Record<string, string | undefined>>;
   /** Keys that did not exist during planning. The script changes nothing if one of them does. */
   readonly absent?: readonly string[];
+  /** How the change differs from the library's own call, as a sentence. A plan shows each constant once. */
+  readonly caveat?: Text;
   /** The script's table `given`. @param now when it is sent, in milliseconds since 1970 by the server's clock */
   listArguments(now: number): Readonly<Record<string, string | Buffer | undefined>>;
 }

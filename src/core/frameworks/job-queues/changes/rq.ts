@@ -12,10 +12,19 @@ import { buildScript } from "./script";
 const DUE_MARGIN_MS = 10_000;
 /** An empty text, compressed with zlib. */
 const NO_TRACEBACK = Buffer.from("789c030000000001", "hex");
+/**
+ * The schedule of the package rq-scheduler, which ignores RQ's prefix. All runs of a recurring job share one hash, and
+ * the scheduler silently drops a job whose hash is gone.
+ */
+const RECURRING_JOBS = "rq:scheduler:scheduled_jobs";
+/** The names in a job's pickled `meta` that make rq-scheduler repeat it. Other jobs need no access to its key. */
+const RECURRING_META = /interval|cron_string/;
 
+/** With `failure_ttl=-1`, each failure has the same score, so only `ended_at` shows a further attempt. */
 const PART = `
-local status, ttl = unpack(call('HMGET', key.job, 'status', 'ttl'))
-if status ~= given.status then return 'left' end
+local status, endedAt, ttl = unpack(call('HMGET', key.job, 'status', 'ended_at', 'ttl'))
+if status ~= given.status or (endedAt or '') ~= given.endedAt then return 'left' end
+if key.recurring and call('ZSCORE', key.recurring, id) then return 'left' end
 if given.dueBy and tonumber(score) <= tonumber(given.dueBy) then return 'due' end
 if action == 'remove' then
   write('DEL', key.job, key.dependencies, key.results)
@@ -29,6 +38,8 @@ else
 end
 `;
 
+const FIELDS = ["status", "origin", "ended_at", "rate_limit_key", "group_id", "repeats_left", "meta"] as const;
+
 export const rqChanger: JobChanger = {
   script: buildScript(PART),
   retryLoss: text("Deletes the times of the last attempt, and its traceback unless RQ keeps that as a result."),
@@ -36,9 +47,12 @@ export const rqChanger: JobChanger = {
   async prepare(store, queue, entry, action) {
     const [{ prefix }, id] = [queue, String(entry.member)];
     const job = `${prefix}job:${id}`;
-    const fields = await store.fields(job, "status", "origin", "rate_limit_key", "group_id", "repeats_left");
+    const fields = await store.fields(job, ...FIELDS);
     const [status, isScheduled] = [toText(fields.status), entry.key === toKey(queue, "scheduled")];
     if (!status) return REFUSALS.noData;
+    const recurring =
+      action === "remove" && RECURRING_META.test(toText(fields.meta) ?? "") ? RECURRING_JOBS : undefined;
+    if (recurring && (await store.score(recurring, id)) !== undefined) return REFUSALS.repeats;
     const statuses = isScheduled ? ["scheduled"] : ["failed", "stopped"];
     if (!statuses.includes(status) || toText(fields.origin) !== queue.name) return REFUSALS.left;
     if (toText(fields.rate_limit_key)) return REFUSALS.rateLimit;
@@ -56,12 +70,14 @@ export const rqChanger: JobChanger = {
         job,
         queue: toKey(queue, "queue"),
         dependents,
+        recurring,
         // RQ writes this name with two colons.
         dependencies: `${prefix}job::${id}:dependencies`,
         results: `${prefix}results:${id}`,
       },
       listArguments: (now) => ({
         status,
+        endedAt: fields.ended_at ?? "",
         now: new Date(now).toISOString().replace("Z", "000Z"),
         dueBy: isScheduled ? `${(now + DUE_MARGIN_MS) / 1_000}` : undefined,
         traceback: NO_TRACEBACK,

@@ -54,7 +54,7 @@ return 'done'
 export const buildScript = (part: string): string => CHECK + part + COMMIT;
 
 /** The keys and arguments of one call of a script. */
-export interface ScriptCall {
+export interface ScriptCall extends Pick<ScriptInput, "caveat"> {
   readonly script: string;
   readonly keys: readonly string[];
   /** @param now milliseconds since 1970 by our clock */
@@ -63,7 +63,7 @@ export interface ScriptCall {
 
 export function toScriptCall(
   script: string,
-  { keys, absent = [], listArguments }: ScriptInput,
+  { keys, absent = [], caveat, listArguments }: ScriptInput,
   { key: from, member, score }: JobEntry,
   action: JobAction,
   clockOffset: number,
@@ -71,6 +71,7 @@ export function toScriptCall(
   const named = [...listDefined({ from, ...keys }), ...absent.map((key) => ["absent", key] as const)];
   return {
     script,
+    caveat,
     keys: named.map(([, key]) => key),
     listArguments: (now) => [
       ...named.map(([name]) => name),

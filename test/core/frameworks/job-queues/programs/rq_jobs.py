@@ -27,6 +27,13 @@ def send(name, mode, job):
         queue.enqueue_in(timedelta(seconds=1), TASK, job)
     elif mode == "doomed":
         Queue("reports", connection=redis).enqueue(TASK, job, depends_on=queue.enqueue(TASK, {**job, "mode": "fail"}))
+    elif mode == "kept-fail":
+        queue.enqueue(TASK, {**job, "mode": "fail"}, failure_ttl=-1)
+    elif mode == "nightly-fail":
+        from rq_scheduler import Scheduler
+
+        scheduler = Scheduler(queue=queue, connection=redis)
+        scheduler.enqueue_job(scheduler.cron("0 3 * * *", TASK, args=[{**job, "mode": "fail"}]))
     elif mode == "flow":
         queue.enqueue(TASK, job, depends_on=[queue.enqueue(TASK, job), queue.enqueue(TASK, job)])
     else:
