@@ -35,8 +35,14 @@ type Identified = Pick<Finding, "rule" | "subject" | "symptom">;
 /** The members of a symptom that tell two findings about one subject apart. */
 const IDENTIFYING = ["kind", "odd", "format", "topic"] as const;
 
-/** Whether the findings of two runs have the same cause. */
-export const isSameFinding = (one: Identified, other: Identified): boolean =>
-  one.rule === other.rule &&
-  one.subject === other.subject &&
-  IDENTIFYING.every((member) => one.symptom?.[member] === other.symptom?.[member]);
+/** The members of a symptom that list what a finding is about: fields, exchanges or tasks. */
+const AFFECTED = ["paths", "exchanges", "tasks"] as const;
+
+const listAffected = ({ symptom }: Identified) => AFFECTED.flatMap((member) => symptom?.[member] ?? []);
+
+/** Whether a finding has the same cause as one of an earlier run, and is about nothing that is new. */
+export const repeatsFinding = (later: Identified, earlier: Identified): boolean =>
+  later.rule === earlier.rule &&
+  later.subject === earlier.subject &&
+  IDENTIFYING.every((member) => later.symptom?.[member] === earlier.symptom?.[member]) &&
+  listAffected(later).every((part) => listAffected(earlier).includes(part));

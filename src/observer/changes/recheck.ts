@@ -5,7 +5,7 @@ import type { Gap } from "../../core/contract/coverage";
 import { inSlices } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
 import type { Change } from "../../features/changes/change";
-import { type Finding, isSameFinding } from "../../features/changes/finding";
+import { type Finding, repeatsFinding } from "../../features/changes/finding";
 import type { PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
@@ -41,7 +41,7 @@ export async function recheckFindings(
   const results = [];
   for (const one of earlier) {
     const { finding } = one;
-    const isRepeated = found.some((other) => isSameFinding(other, finding));
+    const isRepeated = found.some((other) => repeatsFinding(other, finding));
     let status: PreviousFinding["status"] = isRepeated ? "stillThere" : "unknown";
     if (!isRepeated && !checked.hasFailed) {
       present ??= await inSlices(findPresent(checked, earlier), signal);

@@ -4,7 +4,7 @@ import { inSlices, throwIfAborted } from "../../core/deadline";
 import { errorMessage } from "../../core/failure";
 import { text } from "../../core/text";
 import type { Change } from "../../features/changes/change";
-import { isChange, isSameFinding } from "../../features/changes/finding";
+import { isChange, repeatsFinding } from "../../features/changes/finding";
 import type { CheckedReport, PreviousFinding } from "../../features/changes/judge";
 import { toSiblingKey } from "../../features/changes/rules/evidence";
 import type { Observer } from "../observer";
@@ -112,7 +112,7 @@ export class RunHistory {
 
 /** A repeated finding is gone only when the items of all its runs are in order. */
 function addEarlierItems(open: OpenFinding, earlier: readonly EarlierFinding[]): OpenFinding {
-  const old = earlier.find(({ finding }) => isSameFinding(finding, open))?.open;
+  const old = earlier.find(({ finding }) => repeatsFinding(open, finding))?.open;
   if (!old) return open;
   const known = new Set(open.items.map(([path]) => toItemId({ path })));
   const items = [...open.items, ...old.items.filter(([path]) => !known.has(toItemId({ path })))];

@@ -296,6 +296,18 @@ describe("the Changes panel", () => {
     assert.deepEqual(await read("gone"), ["1 change · 1 gone", "gone muted", "No findings"]);
   });
 
+  it("does not tag a finding about another field as still there", async () => {
+    const lacking = (...paths: string[]) => ({ ...finding, symptom: { kind: "type", odd: "null", paths } });
+    const { table } = openPanel([paid], {
+      found: [lacking("floor"), lacking("email"), lacking("floor", "phone")],
+      rechecked: [{ ...lacking("floor", "note"), status: "stillThere", isRepeated: true }],
+    });
+    assert.deepEqual(
+      (await table()).overview?.findings.map(({ tag }) => tag),
+      ["still there", undefined, undefined],
+    );
+  });
+
   it("lists hints without a click, and narrows to one", async () => {
     const { table, shows } = openPanel(run);
     const { overview } = await eventually(

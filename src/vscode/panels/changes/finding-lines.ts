@@ -1,6 +1,7 @@
 // The list above the table: findings, what became of earlier ones, and hints.
 import { count, type Text, text } from "../../../core/text";
 import { type EarlierStatus, listEarlier } from "../../../features/changes/earlier-findings";
+import { repeatsFinding } from "../../../features/changes/finding";
 import type { JudgedFinding, JudgedReport } from "../../../features/changes/judge";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
 import type { FindingLine } from "../../../webview/panel/protocol";
@@ -34,10 +35,11 @@ export const indexFindings = (report: JudgedReport, { grouped }: Selected): Read
 
 export function buildFindingLines(report: JudgedReport, selected: Selected, write: TableWriter): FindingLine[] {
   const findings = [...indexFindings(report, selected)].slice(0, MAX_FINDINGS).map(([value, finding]): FindingLine => {
-    const { rule, subject, searchText, severity } = finding;
-    const status = report.previous.find(
-      (one) => one === finding || (one.isRepeated && one.rule === rule && one.subject === subject),
-    )?.status;
+    const { rule, searchText, severity } = finding;
+    const earlier =
+      report.previous.find((one) => one === finding) ??
+      report.previous.find((one) => one.isRepeated && repeatsFinding(finding, one));
+    const status = earlier?.status;
     const help = [status && STATUS_HELP[status], status !== "gone" && CHANGE_RULES[rule].fix];
     return {
       facet: "finding",
