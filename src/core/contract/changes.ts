@@ -38,6 +38,8 @@ export interface ItemSource {
   readonly nameItem: (address: Address) => ItemName;
   /** Says in a few words what differs, for values that are metadata or counters. It quotes no stored value. Valid like `nameItem`. */
   readonly describeChange?: (before: ItemState | undefined, after: ItemState | undefined) => Text | undefined;
+  /** Present if a connection can have a chroot: the segments of that path, which its addresses lack. */
+  readonly root?: readonly string[];
   /** Present if the items of the type `file` have a content beside their value, which is their metadata. */
   readonly files?: FileSource;
 }
@@ -76,7 +78,7 @@ export interface ScanRequest {
   readonly cursor?: string;
   /** false: reading values would leave a trace, so items have only a type, an expiry and a size */
   readonly readsValues: boolean;
-  /** true: a launch waits for this scan, so the source reports a gap instead of waiting for delayed statistics */
+  /** true: a launch waits for this scan, so the source does not wait for delayed statistics */
   readonly isUrgent?: boolean;
 }
 
@@ -98,6 +100,8 @@ export interface ItemPage {
    * absent: having no keys is its normal state between runs.
    */
   readonly isAbsent?: boolean;
+  /** What limits the meaning of later changes, although the scan has no gap for it. */
+  readonly caveat?: Text;
   /** Files of this or an earlier page that a writer has not closed. */
   readonly openFiles?: readonly Address[];
 }

@@ -25,20 +25,15 @@ export class Exclusion {
 
   apply(whole: JudgedReport): { readonly report: JudgedReport; readonly excluded: ExcludedCounts | undefined } {
     if (this.places.length === 0) return { report: whole, excluded: undefined };
-    const keepsFinding = ({ items }: Finding) => !items.length || items.some(({ address }) => this.keeps(address));
     const changes = this.kept.get(whole.changes) ?? whole.changes.filter(({ address }) => this.keeps(address));
     this.kept.set(whole.changes, changes);
     const { shapes } = whole;
     const report: JudgedReport = {
-      ...whole,
+      ...filterProblems(whole, (address) => this.keeps(address)),
       changes,
-      findings: whole.findings.filter(keepsFinding),
-      previous: whole.previous.filter(keepsFinding),
       failedCommands: whole.failedCommands?.filter(({ address }) => this.keeps(address)),
       consumed: whole.consumed.filter(({ address }) => this.keeps(address)),
       queues: filterQueues(whole.queues, (address) => this.keeps(address)),
-      coverage: { ...whole.coverage, gaps: this.filterGaps(whole.coverage.gaps) },
-      unchecked: this.filterGaps(whole.unchecked),
       shapes: shapes && { ...shapes, excluded: this.places.flatMap((place) => shapes.toPlace(place) ?? []) },
     };
     const subtract = (measure: (one: JudgedReport) => number) => measure(whole) - measure(report);
@@ -52,12 +47,29 @@ export class Exclusion {
   }
 
   filterGaps(gaps: readonly Gap[]): readonly Gap[] {
-    return gaps.filter(({ place }) => !place || this.keeps(place));
+    return filterGaps(gaps, (place) => this.keeps(place));
   }
 
   private keeps(address: Address): boolean {
     return !this.places.some((place) => containsAddress(place, address));
   }
+}
+
+type KeepsPlace = (address: Address) => boolean;
+
+const filterGaps = (gaps: readonly Gap[], keeps: KeepsPlace): readonly Gap[] =>
+  gaps.filter(({ place }) => !place || keeps(place));
+
+/** A report without the findings and gaps that lie wholly in places that are not kept. */
+export function filterProblems(report: JudgedReport, keeps: KeepsPlace): JudgedReport {
+  const keepsFinding = ({ items }: Finding) => !items.length || items.some(({ address }) => keeps(address));
+  return {
+    ...report,
+    findings: report.findings.filter(keepsFinding),
+    previous: report.previous.filter(keepsFinding),
+    coverage: { ...report.coverage, gaps: filterGaps(report.coverage.gaps, keeps) },
+    unchecked: filterGaps(report.unchecked, keeps),
+  };
 }
 
 /** The topic, collection, table, prefix or directory of a change's group; undefined if that group is no place. */

@@ -20,6 +20,9 @@ export const TYPE_TITLES = {
 
 export type FieldType = keyof typeof TYPE_TITLES;
 
+/** A number of a decimal type has the type "number", since only few rules tell it from others. */
+export const DECIMAL_TITLE = text("a decimal");
+
 /** "text, but a number in 35 others" */
 export const describeContrast = (odd: Text, usual: Text, others: number): Text =>
   plural(others, "{1}, but {2} in 1 other", "{1}, but {2} in {0} others", odd, usual);

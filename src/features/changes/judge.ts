@@ -19,7 +19,7 @@ export interface JudgedFinding extends Finding {
 export interface PreviousFinding extends Finding {
   /** "unknown": this run did not write there, or its items could not be read. */
   readonly status: "stillThere" | "gone" | "unknown";
-  /** true: this run has a finding of the same rule and subject, so a list of both shows only that one. */
+  /** true: a finding of this run repeats it, so a list of both shows only that one. */
   readonly isRepeated: boolean;
 }
 
@@ -39,6 +39,8 @@ export interface CheckedReport extends ChangeReport {
   readonly checked: readonly RuleId[];
   /** What could not be checked for warnings. It is apart from the coverage, so that a new rule makes no result partial. */
   readonly unchecked: readonly Gap[];
+  /** What a reader should know about the changes, although nothing was skipped. */
+  readonly caveats?: readonly Text[];
   /** Present only if it was asked for, and once the rules are checked. A paused program has none. */
   readonly shapes?: RunShapes;
   /** The shapes of the previous run of the same launch or task, if there was one. */

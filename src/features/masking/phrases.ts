@@ -3,15 +3,20 @@ import { PRIVATE_KEY_START } from "../../core/secret-names";
 import type { Mask } from "./mask";
 import { listMatches, maskSpan, type Span, withholdSpan } from "./spans";
 
-/** The group `value` is masked: always, or if the group `names` has a masked name. `unnamed` is withheld. */
-const PHRASES: readonly RegExp[] = [
+/** Connection strings with a login, in which the group `value` is the password. Each has an `@`. */
+export const LOGIN_PHRASES: readonly RegExp[] = [
   // The password of a URL, whose user may have an @. Digits before a slash are a port, except in a database's URL.
   /:\/\/[^\s:/"[]{0,200}:(?!\d{2,5}[/?#])(?<value>(?:(?!:\/\/)[^\s"]){1,500})@/dg,
   /:\/\/[^\s:/@"]{0,200}:(?<value>[^\s/"]{1,500})@/dg,
   /\b(?:postgres|mysql|mariadb|mongodb|redis|amqp)[\w+]{0,20}:\/\/[^\s:/"[]{0,200}:(?<value>[\w+/]{1,500}=*)@/dg,
-  // Go's MySQL driver, Oracle's JDBC driver, and curl
+  // Go's MySQL driver, and Oracle's JDBC driver
   /@(?:tcp[46]?|unix|cloudsql)?\((?<=(?:^|[\s"'=])[\w.@-]{1,100}:(?<value>[^\s"]{1,500})@\w*\()/dg,
   /\bjdbc:oracle:\w{1,9}:\w{1,100}\/(?<value>\S{1,500})@/dg,
+];
+
+/** The group `value` is masked: always, or if the group `names` has a masked name. `unnamed` is withheld. */
+const PHRASES: readonly RegExp[] = [
+  ...LOGIN_PHRASES,
   /\bcurl .{0,500}?(?<= )(?:-u|--user) ["']?[^\s:]{0,200}:(?<value>\S+)/dg,
   // A private key in PEM, and a JSON Web Token
   new RegExp(`(?<value>${PRIVATE_KEY_START}[\\s\\S]*)`, "dg"),

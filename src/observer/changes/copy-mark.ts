@@ -35,6 +35,7 @@ const NARROW = text("Mark a smaller place, or list the places in the profile's â
 const TOO_MANY_ITEMS = gap(joinSentences(text("A mark holds at most {0} items.", count(MAX_MARKED_ITEMS)), NARROW));
 export const TOO_MANY_CHANGES = gap(joinSentences(text("At most {0} changes are listed.", count(MAX_CHANGES)), NARROW));
 const NAMES_ONLY = text("Only names, expiry and sizes are compared.");
+const MAY_BE_NEW = text("What the mark could not list may be new, but does not count as added.");
 const SET_ALLOW_TRACE = allowTraceTo(text("compare values"));
 
 /** The outcome of one scan, apart from its items. */
@@ -48,12 +49,14 @@ interface Scan {
   readonly isAbsent: boolean;
   /** IDs of the files that a writer has not closed. */
   readonly open: ReadonlySet<string>;
+  readonly caveat?: Text;
 }
 
 interface Place extends ItemPlace {
   readonly withItems: WithItems;
   readonly readsValues: boolean;
   readonly confirmsDeleted: boolean;
+  readonly root: ItemSource["root"];
   /** Absent if it has no files, or if they may not be read. */
   readonly texts?: FileTexts;
 }
@@ -71,6 +74,7 @@ export async function takeCopyMark(
     nameItem: items.nameItem,
     describeChange: items.describeChange,
     confirmsDeleted: items.confirmDeleted !== undefined,
+    root: items.root,
     files: items.files,
     trace: await items.trace?.(address, inner),
   }));
@@ -119,6 +123,8 @@ class CopyMark implements PlaceMark {
   readonly address: Address;
   readonly takenAt: number;
   readonly coverage: Coverage;
+  readonly root: ItemSource["root"];
+  readonly caveat?: Text;
   /** The source for the documents of each caller. A call through the session costs more than converting a value. */
   private readonly converters = new WeakMap<AbortSignal, Pick<ItemSource, "toDocument">>();
 
@@ -130,6 +136,8 @@ class CopyMark implements PlaceMark {
     this.address = place.address;
     this.takenAt = marked.startedAt;
     this.coverage = marked.coverage;
+    this.root = place.root;
+    this.caveat = marked.caveat;
   }
 
   *listMarked(type?: string): Iterable<MarkedItem> {
@@ -174,6 +182,8 @@ class CopyMark implements PlaceMark {
       comparedAt: Date.now(),
       endedAt: 0,
     };
+    /** The number of items that only this scan has, by the place that the mark could not list. */
+    const undecided = new Map<string, number>();
     const scan = await scanAll(place, reading, (item) => {
       const { address, deadLettersFrom } = item;
       const index = copy.indexOf(address.path);
@@ -181,7 +191,10 @@ class CopyMark implements PlaceMark {
         if (isSeen[index]) return undefined;
         isSeen[index] = 1;
         if (!compareStates(copy.readState(index), item, copies)) return undefined;
-      } else if (marked.unlisted.size && isUnlisted(toId(address), marked)) return undefined;
+      } else if (marked.unlisted.size) {
+        const id = findUnlisted(toId(address), marked);
+        if (id !== undefined) return void undecided.set(id, (undecided.get(id) ?? 0) + 1);
+      }
       if (budget.items === 0) return written.indexOf(address.path) === ABSENT ? TOO_MANY_CHANGES : undefined;
       const writtenIndex = written.add(address.path, item, budget);
       if (writtenIndex === ABSENT) return undefined;
@@ -201,7 +214,7 @@ class CopyMark implements PlaceMark {
     let cut: Gap | undefined;
     for (let index = 0; index < copy.size; index++) {
       if (index % 1_000 === 0 && slice.isOver) await slice.next(signal);
-      if (isSeen[index] || (isUnlisted(copy.readId(index), scan) && !confirmed.has(index))) continue;
+      if (isSeen[index] || (findUnlisted(copy.readId(index), scan) !== undefined && !confirmed.has(index))) continue;
       if (budget.items === 0) {
         cut = TOO_MANY_CHANGES;
         break;
@@ -215,7 +228,11 @@ class CopyMark implements PlaceMark {
     }
     await place.texts?.addTo(changes, reading);
     const absent = marked.isAbsent && scan.isAbsent ? this.describeAbsence() : undefined;
-    return { changes, coverage: coverageOf(scan.coverage.read, absent, cut, ...scan.coverage.gaps) };
+    const withheld = [...undecided].map(([id, items]) => ({
+      ...gap(MAY_BE_NEW, { count: items, unit: "items" }),
+      ...(id && { place: { ...this.address, path: id.split("/") } }),
+    }));
+    return { changes, coverage: coverageOf(scan.coverage.read, absent, cut, ...scan.coverage.gaps, ...withheld) };
   }
 
   async readDocument(change: Change, side: Side, signal: AbortSignal): Promise<DocumentPart | undefined> {
@@ -291,12 +308,13 @@ async function scanAll(
   const slice = new TimeSlice();
   let gaps: readonly Gap[] = [];
   let [read, isAbsent] = [0, false];
+  let caveat: Text | undefined;
   const end = (cut?: Gap): Scan => {
     if (cut) {
       unlisted.add("");
       listed.clear();
     }
-    return { startedAt, coverage: coverageOf(read, cut, ...gaps), unlisted, listed, isAbsent, open };
+    return { startedAt, coverage: coverageOf(read, cut, ...gaps), unlisted, listed, isAbsent, open, caveat };
   };
   const readPage = (cursor?: string) =>
     withItems(signal, (items, inner) => items.scan(address, { cursor, readsValues, isUrgent }, inner));
@@ -313,6 +331,7 @@ async function scanAll(
       for (const place of page.listed ?? []) listed.add(toId(place));
       for (const file of page.openFiles ?? []) open.add(toId(file));
       isAbsent ||= page.isAbsent === true;
+      caveat ??= page.caveat;
       for (const item of page.items) {
         const cut = take(item);
         if (cut) return end(cut);
@@ -330,12 +349,13 @@ async function scanAll(
 /** Segments never contain a slash. */
 const toId = ({ path }: Address): string => path.join("/");
 
-function isUnlisted(id: string, { unlisted, listed }: Scan): boolean {
-  if (unlisted.size === 0) return false;
+/** The ID of the place in which a scan may have missed an item; undefined if it cannot have missed it. */
+function findUnlisted(id: string, { unlisted, listed }: Scan): string | undefined {
+  if (unlisted.size === 0) return undefined;
   for (let end = id.length; end > 0; end = id.lastIndexOf("/", end - 1)) {
     const place = id.slice(0, end);
-    if (unlisted.has(place)) return true;
-    if (listed.has(place)) return false;
+    if (unlisted.has(place)) return place;
+    if (listed.has(place)) return undefined;
   }
-  return unlisted.has("");
+  return unlisted.has("") ? "" : undefined;
 }

@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import type { ItemSource } from "../../core/contract/changes";
+import type { ItemPage, ItemSource } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Change, MarkedItem, Side } from "../../features/changes/change";
@@ -20,6 +20,8 @@ export interface PlaceMark {
   readonly readsValues?: boolean;
   /** Only of a copy of items. */
   readonly nameItem?: ItemSource["nameItem"];
+  readonly root?: ItemSource["root"];
+  readonly caveat?: ItemPage["caveat"];
   /** The first marked items whose last name passes a test. It is much faster than `listMarked`. */
   findKeys?(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]>;
   /** Rejects with a `Failure` if nothing can be read. */

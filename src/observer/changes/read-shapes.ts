@@ -5,9 +5,16 @@
 import { type Address, containsAddress } from "../../core/address";
 import { inSlices, TimeSlice } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
-import { derivePattern, findNamedPattern, formatSegment } from "../../features/changes/baseline/patterns";
-import type { RunShapes, SeenShape } from "../../features/changes/baseline/run-shapes";
+import { getOrCreate, groupBy } from "../../core/group-by";
+import { FormerNames } from "../../features/changes/baseline/hidden-names";
+import {
+  derivePattern,
+  findNamedPattern,
+  formatSegment,
+  joinPattern,
+  type PatternSource,
+} from "../../features/changes/baseline/patterns";
+import type { RunRoot, RunShapes, SeenShape } from "../../features/changes/baseline/run-shapes";
 import type { ShapeGap } from "../../features/changes/baseline/shape";
 import { ShapeBuilder } from "../../features/changes/baseline/shape-builder";
 import { type Change, cacheByTopic } from "../../features/changes/change";
@@ -37,20 +44,25 @@ export async function readShapes(
   signal: AbortSignal,
 ): Promise<RunShapes> {
   const labels = labelConnections(observer, mark.places);
-  const getLabel = (address: Address) => labels.get(toConnectionId(address)) ?? "";
-  const toPlace = (address: Address) => formatPlace(getLabel(address), address);
+  const roots = new Map(compared.map(({ mark: { address, root } }) => [toConnectionId(address), root]));
+  const formerNames = new FormerNames();
+  const getSource = (address: Address): PatternSource => {
+    const id = toConnectionId(address);
+    return { label: labels.get(id) ?? "", root: roots.get(id), formerNames };
+  };
+  const toPlace = (address: Address) => formatPlace(getSource(address), address);
   const builders = new Map<string, ShapeBuilder>();
   const getBuilder = ({ container, name, namedPattern }: Pattern) =>
     getOrCreate(
       builders,
       container + name,
-      () => new ShapeBuilder({ container, name, namedPattern }, { markedAt: mark.takenAt, comparedAt }),
+      () => new ShapeBuilder({ container, name, namedPattern }, { markedAt: mark.takenAt, comparedAt }, formerNames),
     );
   const slice = new TimeSlice();
   for (const checked of compared) {
-    const label = getLabel(checked.mark.address);
+    const origin = getSource(checked.mark.address);
     const readValues = createShapeReader(observer, mark, checked.mark, mask, signal);
-    const groups = await groupByPattern(label, checked.changes, signal);
+    const groups = await groupByPattern(origin, checked.changes, signal);
     for (const group of await inSlices(limitPatterns(groups), signal)) {
       const builder = getBuilder(group);
       for (const change of group.changes) {
@@ -63,7 +75,7 @@ export async function readShapes(
     for (const consumption of checked.list("consumed")) {
       const { address, source } = consumption;
       const name = checked.mark.nameItem?.(address) ?? { path: source };
-      if (consumption.consumed) getBuilder(derivePattern(label, { address, name })).addConsumption(consumption);
+      if (consumption.consumed) getBuilder(derivePattern(origin, { address, name })).addConsumption(consumption);
     }
   }
   const findChecked = (address: Address) => compared.find(({ mark: own }) => containsAddress(own.address, address));
@@ -75,6 +87,8 @@ export async function readShapes(
         ? toPlace({ ...address, path: address.path.slice(0, 1) })
         : [],
     ),
+    roots: listRoots(compared, getSource),
+    formerNames,
     gaps: mark.places.flatMap((address) => listGaps(address, findChecked(address), toPlace)),
     toPlace: (address) => (labels.has(toConnectionId(address)) ? toPlace(address) : undefined),
   };
@@ -95,9 +109,21 @@ function labelConnections(observer: Observer, places: readonly Address[]): Reado
   );
 }
 
+/** At most one for each connection. */
+function listRoots(compared: readonly CheckedPlace[], getSource: (address: Address) => PatternSource): RunRoot[] {
+  return [...groupBy(compared, ({ mark }) => toConnectionId(mark.address)).values()].flatMap(([first, second]) => {
+    if (!first?.mark.root) return [];
+    const { address: marked, root, nameItem } = first.mark;
+    const isChroot = root.length > 0;
+    if (!nameItem || (!isChroot && (second || !marked.path.length))) return [];
+    const address = { ...marked, path: isChroot ? [] : marked.path };
+    return { pattern: joinPattern(derivePattern(getSource(address), { address, name: nameItem(address) })), isChroot };
+  });
+}
+
 /** The text with which the patterns in a place begin. The address of a prefix ends with an empty segment. */
-function formatPlace(label: string, { path }: Address): string {
-  const place = [label, ...path.map((segment) => segment && formatSegment(segment))].join("/");
+function formatPlace({ label, root = [] }: PatternSource, { path }: Address): string {
+  const place = [label, ...[...root, ...path].map((segment) => segment && formatSegment(segment))].join("/");
   return path.at(-1) === "" ? place.slice(0, -1) : `${place}/`;
 }
 
@@ -125,13 +151,13 @@ function listGaps(
 
 /** Leaves out what only time has changed, and records that may still be aborted. */
 async function groupByPattern(
-  label: string,
+  source: PatternSource,
   changes: readonly Change[],
   signal: AbortSignal,
 ): Promise<readonly PatternChanges[]> {
   const groups = new Map<string, PatternChanges>();
   const findGroup = cacheByTopic(({ address, name: own }) => {
-    const { container, name } = derivePattern(label, { address, name: own });
+    const { container, name } = derivePattern(source, { address, name: own });
     return getOrCreate(groups, container + name, () => ({
       container,
       name,

@@ -3,8 +3,11 @@ import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import { compareRun, type RunComparison } from "../../features/changes/baseline/compare-run";
+import { alignDatabases } from "../../features/changes/baseline/database";
+import { compileExcluded, type RunShapes } from "../../features/changes/baseline/run-shapes";
+import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Change } from "../../features/changes/change";
-import { findGroupPlace } from "../../features/changes/exclusion";
+import { filterProblems, findGroupPlace } from "../../features/changes/exclusion";
 import { describeFailure } from "../../features/changes/failed-commands";
 import type { Finding } from "../../features/changes/finding";
 import { type ChangeGroup, type GroupedReport, groupChanges } from "../../features/changes/groups";
@@ -36,8 +39,11 @@ export interface SummarizedReport extends JudgedReport {
 export async function summarizeReport(
   { observer, mask, signal, frontEnd }: Call,
   mark: Mark,
-  report: JudgedReport,
+  whole: JudgedReport,
 ): Promise<SummarizedReport> {
+  const { shapes, previousRun } = whole;
+  const baseline = shapes && (previousRun ?? frontEnd.chooseBaseline?.(shapes));
+  const report = baseline?.ignore.length && shapes ? applyExclusions(whole, baseline, shapes) : whole;
   const grouped = await inSlices(groupChanges(report), signal);
   const decoders = cacheDecoders(observer);
   const source: HintSource = {
@@ -56,8 +62,6 @@ export async function summarizeReport(
     const values = await Promise.all(quoted.map((change) => source.readValues(change, signal)));
     visible.set(finding, findVisibleQuotes(finding, values));
   }
-  const { shapes, previousRun } = report;
-  const baseline = shapes && (previousRun ?? frontEnd.chooseBaseline?.(shapes));
   // A finding says it better.
   return {
     ...report,
@@ -135,6 +139,13 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     ...(hint && { hint }),
     ...(report.comparison && { baseline: exportDifferences(call, report.comparison) }),
   };
+}
+
+/** Leaves out the findings and gaps in the places that a baseline excludes, as the panel did when it was saved. */
+function applyExclusions(whole: JudgedReport, baseline: Baseline, shapes: RunShapes): JudgedReport {
+  const [isExcluded, { toPlace }] = [compileExcluded(baseline), alignDatabases(baseline, shapes)];
+  const report = filterProblems(whole, (address) => !isExcluded(toPlace(address) ?? ""));
+  return { ...report, ignored: whole.ignored + whole.findings.length - report.findings.length };
 }
 
 function exportFinding<Link>(

@@ -3,7 +3,8 @@ import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { BaselineFile } from "../../features/changes/baseline/baseline-file";
 import { listGaps } from "../../features/changes/baseline/compare-run";
-import { isLeftOut, type RunShapes } from "../../features/changes/baseline/run-shapes";
+import { alignDatabases } from "../../features/changes/baseline/database";
+import { listExclusions, type RunShapes } from "../../features/changes/baseline/run-shapes";
 import { formatFile, suggestFile } from "../file-locations";
 
 /**
@@ -35,8 +36,8 @@ export async function saveBaseline(run: RunShapes, name = "run"): Promise<void> 
       why: text("Line {0}: {1}", problem.line, problem.why),
       fix: text("Correct it, or choose another file."),
     });
-  const excluded = [...run.shapes.keys()].filter((one) => isLeftOut(run, one) && !file.baseline.ignore.includes(one));
-  await workspace.fs.writeFile(target, Buffer.from(file.update(run, { ignore: excluded })));
+  const ignore = listExclusions(file.baseline, alignDatabases(file.baseline, run));
+  await workspace.fs.writeFile(target, Buffer.from(file.update(run, { ignore })));
   await window.showTextDocument(target, { preview: false, viewColumn: ViewColumn.One });
 }
 

@@ -181,7 +181,8 @@ describe("the changes since a mark", () => {
     const expected = { rows: ["deleted a/hidden2/old"], complete: false, why: "Denied." };
     assert.deepEqual(await list(whole.id), expected);
     store.alter = show;
-    assert.deepEqual(await list(partial.id), expected);
+    const withheld = "1 item was skipped. What the mark could not list may be new, but does not count as added.";
+    assert.deepEqual(await list(partial.id), { ...expected, why: `Denied.\n${withheld}` });
   });
 
   it("count an item once that both scans have skipped", async () => {

@@ -58,12 +58,22 @@ describe("the coverage of Memcached's key list", () => {
 });
 
 describe("changes in a Memcached whose key list omits keys", () => {
-  /** Compares two states of a server: its keys, and its successive lists, of which the last one is repeated. */
-  async function compare(...[atMark, later]: [keys: string, ...lists: string[]][]) {
-    let [keys = "", ...lists] = atMark ?? [];
+  /** The keys of a server, and its successive lists, of which the last one is repeated. */
+  type State = [keys: string, ...lists: string[]];
+  let moves = 0;
+  let why = "";
+
+  async function compare(atMark: State, later: State, countMoves = () => moves++) {
+    let [keys, ...lists] = atMark;
     const answer = (line: string) => {
       if (line === "version") return "VERSION 1.6.18\r\n";
-      if (line === "stats") return `STAT version 1.6.18\r\nSTAT curr_items ${keys.length}\r\nEND\r\n`;
+      if (line === "stats") {
+        const idle = { total_items: 0, cmd_get: 0, cmd_touch: 0, moves_to_warm: 0, moves_within_lru: 0 };
+        const stats = { ...idle, version: "1.6.18", curr_items: keys.length, moves_to_cold: countMoves() };
+        return `${Object.entries(stats)
+          .map(([name, value]) => `STAT ${name} ${value}\r\n`)
+          .join("")}END\r\n`;
+      }
       if (!line.startsWith("me ")) return listOf((lists.length > 1 ? lists.shift() : lists[0]) ?? "");
       return keys.includes(line.slice(3)) ? `ME ${line.slice(3)} exp=-1 la=1 cas=1 cls=1 size=60\r\n` : "EN\r\n";
     };
@@ -71,9 +81,10 @@ describe("changes in a Memcached whose key list omits keys", () => {
     await answering(answer, (server) =>
       withApi({ system: "memcached", server }, async (api) => {
         const { id } = await api.mark(BASE);
-        [keys = "", ...lists] = later ?? [];
+        [keys, ...lists] = later;
         const changes = await api.changes(id);
-        result = [listChanges(changes, BASE), /recently used/.test(changes.why ?? "")];
+        why = changes.why ?? "";
+        result = [listChanges(changes, BASE), /recently used/.test(why)];
       }),
     );
     return result;
@@ -86,6 +97,11 @@ describe("changes in a Memcached whose key list omits keys", () => {
   it("asks for each missing key before it reports it as deleted", async () =>
     assert.deepEqual(await compare(["abc", "abc"], ["abd", "ad"]), [["added d", "deleted c"], true]));
 
-  it("reports no key as added that the mark may have missed", async () =>
-    assert.deepEqual(await compare(["abc", "ab"], ["ac", "ac"]), [["deleted b"], true]));
+  it("reports no key as added that the mark may have missed, and says so", async () => {
+    assert.deepEqual(await compare(["abc", "ab"], ["acd", "acd"]), [["deleted b"], true]);
+    assert.match(why, /2 items were skipped\. What the mark could not list may be new/);
+  });
+
+  it("takes keys for expired that are missing while nothing moves", async () =>
+    assert.deepEqual(await compare(["abx", "a", "b"], ["acx", "ac"], () => 0), [["added c", "deleted b"], false]));
 });

@@ -3,6 +3,7 @@ import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { coverageOf, coverageWarning } from "../../../src/core/coverage";
 import { listChanges, listConsumed, listWarnings, withApi } from "../../support/change-lines";
+import { eventually } from "../../support/eventually";
 import { NEVER, say, using } from "../../support/session";
 import { connected } from "./connected";
 import { opened, queueAt } from "./opened";
@@ -116,12 +117,26 @@ export function comparesWithMark(server: () => OwnNeighbour): void {
       ]);
     }));
 
-  it("says that a mark which cannot wait may have old counters", () =>
+  it("has a gap in a mark that cannot wait only for a queue whose statistics are behind", () =>
     using(opened(server()), async ({ changes }) => {
       assert.ok(changes?.kind === "items");
       await manage("PUT", "queues/marked/urgent", { durable: true });
-      const page = await changes.scan(queueAt("urgent", "marked"), { readsValues: true, isUrgent: true }, NEVER);
-      assert.deepEqual([page.items.length, page.cursor], [1, undefined]);
-      assert.match(say(coverageWarning(coverageOf(0, ...(page.gaps ?? [])))), /from just before the mark/);
+      const scan = () => changes.scan(queueAt("urgent", "marked"), { readsValues: true, isUrgent: true }, NEVER);
+      const idle = await scan();
+      assert.deepEqual([idle.items.length, idle.cursor, idle.gaps], [1, undefined, []]);
+      assert.match(say(idle.caveat), /from just before the mark/);
+      // The server may happen to collect its statistics between a message and the scan.
+      const warning = await inVhost(server(), (channel) =>
+        eventually(
+          "a gap",
+          async () => {
+            channel.sendToQueue("urgent", Buffer.from("x"));
+            await channel.waitForConfirms();
+            return say(coverageWarning(coverageOf(0, ...((await scan()).gaps ?? []))));
+          },
+          Boolean,
+        ),
+      );
+      assert.match(warning, /The queue urgent was in use just before the mark/);
     }));
 }

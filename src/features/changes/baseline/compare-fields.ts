@@ -1,7 +1,7 @@
 import { groupBy } from "../../../core/group-by";
 import { same } from "../../../core/same";
 import { findBestMatch } from "./patterns";
-import { type FieldShape, type Shape, SIGNS, unite, type ValueType } from "./shape";
+import { type FieldShape, type Shape, unite, type ValueType } from "./shape";
 
 /** A side is undefined if it lacks the field. */
 export interface FieldDifference {
@@ -11,8 +11,17 @@ export interface FieldDifference {
   readonly actual: FieldShape | undefined;
 }
 
+/** The types that also allow a type. A decimal is a number, but another number is no decimal, since it may be rounded. */
+const WIDER_TYPES: Readonly<Partial<Record<ValueType, readonly ValueType[]>>> = {
+  "positive number": ["number"],
+  zero: ["number", "decimal"],
+  "negative number": ["number"],
+  "positive decimal": ["number", "decimal", "positive number"],
+  "negative decimal": ["number", "decimal", "negative number"],
+};
+
 export const allowsValueType = ({ types }: FieldShape, type: ValueType): boolean =>
-  types.includes(type) || types.includes("any") || (types.includes("number") && SIGNS.includes(type));
+  types.some((allowed) => allowed === type || allowed === "any" || WIDER_TYPES[type]?.includes(allowed));
 
 /**
  * If the run wrote no value, only its counts differ.
@@ -42,7 +51,11 @@ export function compareFields(shape: Shape, seen: Shape, isWhole: boolean): read
 const VALUE_COUNTS = ["written", "membersWritten"] as const;
 
 /** Two fields of the same values, which one wildcard matches. */
-const uniteFields = (one: FieldShape, other: FieldShape): FieldShape => ({
+export const uniteFields = (one: FieldShape, other: FieldShape): FieldShape => ({
   types: unite(one.types, other.types),
-  presence: one.presence === "all" || other.presence === "all" ? "all" : "some",
+  presence: [one, other].some(({ presence }) => presence === "all")
+    ? "all"
+    : one.presence === other.presence
+      ? one.presence
+      : "some",
 });

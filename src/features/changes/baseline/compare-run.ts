@@ -7,6 +7,7 @@ import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import { allowsValueType, compareFields, type FieldDifference } from "./compare-fields";
 import { alignDatabases } from "./database";
+import { renameFormerNames } from "./former-names";
 import { findBestMatch, overlapsPlace } from "./patterns";
 import { compileIgnored, hasTypesOf, type RunShapes, regroupShapes, type SeenShape, toExampleId } from "./run-shapes";
 import {
@@ -18,6 +19,7 @@ import {
   type CountName,
   EMPTY_SHAPE,
   includesRange,
+  isComparedCount,
   orMore,
   type Range,
   type Shape,
@@ -57,8 +59,9 @@ export interface RunComparison {
   readonly uncompared: readonly Text[];
 }
 
-export function compareRun(baseline: Baseline, own: RunShapes): RunComparison {
-  const run = alignDatabases(baseline, own);
+export function compareRun(written: Baseline, own: RunShapes): RunComparison {
+  const run = alignDatabases(written, own);
+  const baseline = renameFormerNames(written, run);
   const shapes = regroupShapes(baseline, run);
   const isIgnored = compileIgnored(baseline, run);
   const gaps = listGaps(baseline, run, run.gaps);
@@ -75,7 +78,7 @@ export function compareRun(baseline: Baseline, own: RunShapes): RunComparison {
       Affected,
       Affected,
     ];
-    const { differences, isUncertain } = compareShapes(expected ?? EMPTY_SHAPE, earlier, seen, now);
+    const { differences, isUncertain } = compareShapes(expected, earlier, seen, now);
     if (differences.length) patterns.push({ pattern, differences, expected, seen });
     // A file without `fields` does not ask for them, but an earlier run lacks them only because they were unknown.
     const lacksFields = baseline.gaps !== undefined && expected !== undefined && seen?.hasUnreadValues;
@@ -132,7 +135,8 @@ const isCut = (affected: Affected, name: CountName | "consumed"): boolean =>
   affected.has("all") ||
   (name === "consumed" ? affected.has("consumed") : name !== "deleted" && affected.has("written"));
 
-function compareShapes(expected: Shape, earlier: Affected, seen: SeenShape | undefined, own: Affected) {
+function compareShapes(known: Shape | undefined, earlier: Affected, seen: SeenShape | undefined, own: Affected) {
+  const expected = known ?? EMPTY_SHAPE;
   const differences: Difference[] = [];
   let isUncertain = false;
   const compareCounts = (name: CountName | "consumed", wanted: Range = ZERO, found: Range = ZERO) => {
@@ -144,7 +148,7 @@ function compareShapes(expected: Shape, earlier: Affected, seen: SeenShape | und
     isUncertain ||= !includesRange(sides.expected, sides.actual);
     return undefined;
   };
-  for (const name of COUNT_NAMES) {
+  for (const name of COUNT_NAMES.filter((one) => isComparedCount(known, one))) {
     const sides = compareCounts(name, expected.counts.get(name), seen?.counts.get(name));
     if (sides) differences.push({ kind: "count", name, ...sides });
   }

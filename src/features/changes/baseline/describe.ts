@@ -3,7 +3,7 @@ import { abbreviateNames } from "../../../core/abbreviate-names";
 import { clip } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
-import { TYPE_TITLES } from "../field-types";
+import { DECIMAL_TITLE, TYPE_TITLES } from "../field-types";
 import { allowsValueType } from "./compare-fields";
 import type { Difference, PatternDifferences } from "./compare-run";
 import { formatCount, formatField, formatTtl, formatTypes } from "./notation";
@@ -92,6 +92,7 @@ const COUNTS: Readonly<Record<CountName, CountPhrase>> = {
   tombstones: (amount, isOne) => (isOne ? text("1 tombstone") : text("{0} tombstones", amount)),
   membersWritten: (amount, isOne) => (isOne ? text("1 member written") : text("{0} members written", amount)),
   membersRemoved: (amount, isOne) => (isOne ? text("1 member removed") : text("{0} members removed", amount)),
+  messages: (amount, isOne) => (isOne ? text("1 message") : text("{0} messages", amount)),
 };
 
 function describeCounts({ expected, actual }: Record<"expected" | "actual", Range>, phrase: CountPhrase): Text {
@@ -119,6 +120,9 @@ const VALUE_TITLES: Readonly<Record<ValueType, Text>> = {
   zero: text("zero"),
   "negative number": text("a negative number"),
   number: TYPE_TITLES.number,
+  "positive decimal": text("a positive decimal"),
+  "negative decimal": text("a negative decimal"),
+  decimal: DECIMAL_TITLE,
   text: TYPE_TITLES.text,
   "empty text": TYPE_TITLES.empty,
   "ISO date": TYPE_TITLES.dateText,

@@ -4,9 +4,9 @@ import { segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName } from "../../../core/contract/changes";
 import { toWildcard } from "../../../core/name-patterns";
-import { isSecretName } from "../../../core/secret-names";
 import type { Change } from "../change";
 import { toNamedPattern, toOwnerPattern } from "../rules/named-siblings";
+import { type FormerNames, hideAfterSecretNames, hideLogins, hideSecrets } from "./hidden-names";
 
 /** A pattern, split where the name that the application chose begins. */
 export interface SplitPattern {
@@ -28,27 +28,48 @@ function generalizeLevel(level: string): string {
   return token === undefined ? toWildcard(level) : words + (/\d/.test(token) ? "*" : toWildcard(token));
 }
 
-function generalizeSegment(escaped: string, delimiter: string | undefined): string {
-  const name = readSegment(escaped);
+/** Stands for a secret in a name, until the level that has it becomes `*`. Text that was decoded cannot have it. */
+const SECRET = "\ud800";
+
+function generalizeSegment(name: string, delimiter: string | undefined): string {
   const levels = delimiter && delimiter !== "/" ? name.split(delimiter) : [name];
-  // What follows `apikey:` is the secret itself, even if it looks like a word.
-  const general = levels
-    .map(generalizeLevel)
-    .map((level, at) => (level !== "*" && at && isSecretName(levels[at - 1] ?? "") ? "*" : level));
-  return shown(general.join(delimiter));
+  const general = levels.map((level) => (level.includes(SECRET) ? "*" : generalizeLevel(level)));
+  return shown(hideAfterSecretNames(general).join(delimiter));
 }
 
-/** @param label names the connection */
-export function derivePattern(label: string, { address, name }: Pick<Change, "address" | "name">): SplitPattern {
-  const { delimiter, member } = name;
-  // In each system, the container of members is the second segment: `topics/orders`, `shop/carts`.
-  const path = member === undefined ? address.path : address.path.slice(0, 2);
-  // The segments of a file or znode are the levels of its name. Any other name is one segment.
-  const depth = delimiter === "/" && name.scope === undefined ? 0 : path.length - 1;
-  const container = path.slice(0, depth).map((segment) => `${formatSegment(segment)}/`);
-  const levels = path.slice(depth).map((segment) => generalizeSegment(segment, delimiter));
-  return { container: `${label}/${container.join("")}`, name: levels.join("/") };
+/** The connection of a change, as patterns name it. */
+export interface PatternSource {
+  readonly label: string;
+  /** The segments of its chroot. Patterns include them, so that they do not depend on how a profile connects. */
+  readonly root?: readonly string[];
+  readonly formerNames?: FormerNames;
 }
+
+export function derivePattern(
+  { label, root = [], formerNames }: PatternSource,
+  { address, name: { delimiter, member, scope } }: Pick<Change, "address" | "name">,
+): SplitPattern {
+  // In each system, the container of members is the second segment: `topics/orders`, `shop/carts`.
+  const path = [...root, ...(member === undefined ? address.path : address.path.slice(0, 2))].map(readSegment);
+  // The segments of a file or znode are the levels of its name. Any other name is one segment.
+  const depth = delimiter === "/" && scope === undefined ? 0 : path.length - 1;
+  const toPattern = (outer: readonly string[], inner: readonly string[]): SplitPattern => {
+    const parts = [label, ...outer.map((one) => shown(one)), ...inner.map((one) => generalizeSegment(one, delimiter))];
+    const start = Math.min(1 + Math.max(depth, root.length), Math.max(1, parts.length - 1));
+    return { container: `${parts.slice(0, start).join("/")}/`, name: parts.slice(start).join("/") };
+  };
+  const [outer, inner] = [path.slice(0, depth), path.slice(depth)];
+  // The levels of most keys are checked anyway, and there may be 500,000 of them.
+  const hide = delimiter === ":" ? hideLogins : hideSecrets;
+  const hiddenOuter = outer.map((one) => hideSecrets(one));
+  const hiddenInner = hideAfterSecretNames(inner.map((one) => hide(one, SECRET)));
+  const pattern = toPattern(hiddenOuter, hiddenInner);
+  if (formerNames && [...hiddenOuter, ...hiddenInner].some((one, at) => one !== path[at]))
+    formerNames.note(joinPattern(toPattern(outer, inner)), joinPattern(pattern));
+  return pattern;
+}
+
+export const joinPattern = ({ container, name }: SplitPattern): string => container + name;
 
 /** `cart:*` for `cart:ann`, and `user:*:cart` for `user:ann:cart`, whose word may be an ID. */
 export const findNamedPattern = (name: ItemName, pattern: string): string | undefined =>

@@ -4,6 +4,7 @@ import { textGlobber } from "../../../core/matcher";
 import type { Change } from "../change";
 import { findPlaceholder } from "../placeholders";
 import { MIN_NAMED_SIBLINGS } from "../rules/named-siblings";
+import { hidePath } from "./hidden-names";
 import { findBestMatch, overlapsPlace, type SplitPattern } from "./patterns";
 import {
   addShapes,
@@ -37,6 +38,13 @@ export interface SeenShape extends Shape, SplitPattern, SeenTtls {
 
 export const toExampleId = (path: string, type: ValueType): string => `${type} ${path}`;
 
+/** The chroot of a connection, or the marked place of one that could have it as its chroot. */
+export interface RunRoot {
+  /** `zookeeper/clinic` */
+  readonly pattern: string;
+  readonly isChroot: boolean;
+}
+
 export interface RunShapes {
   /** By the pattern that follows from each name alone. */
   readonly shapes: ReadonlyMap<string, SeenShape>;
@@ -44,7 +52,10 @@ export interface RunShapes {
   readonly marked: readonly string[];
   /** The databases that those places are in, such as `redis/2/`. */
   readonly databases: readonly string[];
+  readonly roots?: readonly RunRoot[];
   readonly gaps: readonly ShapeGap[];
+  /** See `FormerNames`. */
+  readonly formerNames?: ReadonlyMap<string, string>;
   /** Places that the user has left out of the report. */
   readonly excluded?: readonly string[];
   /** The one place that the report is narrowed to. */
@@ -53,13 +64,40 @@ export interface RunShapes {
   toPlace(address: Address): string | undefined;
 }
 
-export const isLeftOut = ({ excluded = [], within }: RunShapes, pattern: string): boolean =>
+const isLeftOut = ({ excluded = [], within }: RunShapes, pattern: string): boolean =>
   excluded.some((place) => overlapsPlace(pattern, place)) || (within !== undefined && !overlapsPlace(pattern, within));
 
-/** Returns the test for the patterns and places that are not compared. An entry may omit its system and database. */
-export function compileIgnored({ ignore }: Baseline, run: RunShapes): (pattern: string) => boolean {
-  const globs = ignore.flatMap((glob) => [glob, `*/${glob}`]).map(textGlobber);
-  return (pattern) => globs.some((matches) => matches(pattern)) || isLeftOut(run, pattern);
+/** An entry of `ignore` may omit its system and database. */
+function compileEntries(entries: readonly string[]): (name: string) => boolean {
+  const globs = entries.flatMap((glob) => [glob, `*/${glob}`]).map(textGlobber);
+  return (name) => globs.some((matches) => matches(name));
+}
+
+/** Returns the test for the patterns and places at or below the entries of `ignore` that end with a slash. */
+export function compileExcluded({ ignore }: Baseline): (name: string) => boolean {
+  const matches = compileEntries(ignore.flatMap((entry) => (entry.endsWith("/") ? `${entry}*` : [])));
+  return (name) => matches(`${name}/`);
+}
+
+/** Returns the test for the patterns and places that are not compared. */
+export function compileIgnored(baseline: Baseline, run: RunShapes): (pattern: string) => boolean {
+  const [matches, isExcluded] = [compileEntries(baseline.ignore), compileExcluded(baseline)];
+  return (pattern) => matches(pattern) || isExcluded(pattern) || isLeftOut(run, pattern);
+}
+
+/**
+ * The entries that `ignore` lacks for what the user has left out of a run, so that the command line leaves out the same.
+ * @param run aligned with the baseline
+ */
+export function listExclusions(baseline: Baseline, run: RunShapes): readonly string[] {
+  const isMarked = (place: string) => run.marked.some((one) => place.startsWith(one) || one.startsWith(place));
+  const toEntry = (place: string) =>
+    `${hidePath(place.replace(/\/$/, "").replace(/[?[\\]/g, "\\$&"))}${place.endsWith("/") ? "" : "*"}/`;
+  const places = (run.excluded ?? []).filter(isMarked).map(toEntry);
+  // A place with an ID does not match the pattern of its items.
+  const isExcluded = compileExcluded({ ...baseline, ignore: places });
+  const patterns = [...run.shapes.keys()].filter((pattern) => isLeftOut(run, pattern) && !isExcluded(pattern));
+  return unite(places, patterns).filter((entry) => !baseline.ignore.includes(entry));
 }
 
 /**
@@ -156,7 +194,7 @@ export function addBackground(run: RunShapes, background: RunShapes): RunShapes 
 
 /** Background work is caught at any moment, so a flag or counter that it keeps may be zero or not. */
 const allowZeroAndMore = (field: FieldShape): FieldShape =>
-  field.types.some((type) => type === "zero" || type === "positive number")
+  field.types.some((type) => type === "zero" || type === "positive number" || type === "positive decimal")
     ? { ...field, types: unite(field.types, ["zero", "positive number"]) }
     : field;
 

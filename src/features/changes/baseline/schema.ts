@@ -47,6 +47,10 @@ export function buildSchema(render: RenderText): Schema {
       count,
     ),
     membersRemoved: describe(text("How many members are removed from collections. Without this line, none."), count),
+    messages: describe(
+      text("How many messages a queue receives, or a virtual host cannot route. Without this line, any."),
+      count,
+    ),
     ttl: describe(
       text("The times to live that written items may have, within a factor of 1.5. Without this line, any."),
       {

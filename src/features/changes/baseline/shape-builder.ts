@@ -4,7 +4,9 @@ import type { Change } from "../change";
 import type { ScanTimes } from "../compare";
 import type { Consumption } from "../consumption";
 import type { FieldType } from "../field-types";
+import { countMessages } from "../queue-counters";
 import { type Cell, CLASS, type FlatValue, TIMESTAMP } from "../rules/wrong-values/flat-value";
+import { type FormerNames, hideSecrets } from "./hidden-names";
 import type { SplitPattern } from "./patterns";
 import { type SeenShape, toExampleId } from "./run-shapes";
 import {
@@ -42,8 +44,20 @@ const TYPES: Readonly<Record<Exclude<FieldType, "number" | "absent">, ValueType>
   object: "empty object",
 };
 
-const toSign = (amount: number): ValueType =>
-  amount > 0 ? "positive number" : amount < 0 ? "negative number" : "zero";
+function toSign(amount: number, isDecimal = false): ValueType {
+  const kind = isDecimal ? "decimal" : "number";
+  return amount > 0 ? `positive ${kind}` : amount < 0 ? `negative ${kind}` : "zero";
+}
+
+const generalizePath = (path: string): string => path.split(".").map(toWildcard).join(".");
+
+/** The path of a cell without secrets. An e-mail address has dots too, so only the parents tell where a name begins. */
+function hideInPath({ owner, path, parent }: Cell): string {
+  const outer = parent && parent !== path ? owner.fields.get(parent) : undefined;
+  if (!outer) return hideSecrets(path);
+  const [name, separator] = [path.slice(outer.path.length + 1), path.charAt(outer.path.length)];
+  return hideInPath(outer) + separator + hideSecrets(name);
+}
 
 interface SeenField {
   readonly path: string;
@@ -72,6 +86,7 @@ export class ShapeBuilder {
   constructor(
     private readonly pattern: SplitPattern & Pick<SeenShape, "namedPattern">,
     times: ScanTimes,
+    private readonly formerNames?: FormerNames,
   ) {
     this.ttls = new TtlCollector(times);
   }
@@ -82,6 +97,9 @@ export class ShapeBuilder {
     this.count(record?.isTombstone ? "tombstones" : after ? "written" : "deleted", exactly(1));
     this.types.add((after ?? before)?.type ?? "");
     this.ttls.add(change);
+    const messages = countMessages(change);
+    if (messages !== undefined)
+      this.counts.set("messages", addRanges(this.counts.get("messages") ?? ZERO, exactly(messages)));
     if (after?.type !== "file" || after.size === undefined) return;
     this.values++;
     this.addField(SIZE, toSign(after.size));
@@ -92,7 +110,8 @@ export class ShapeBuilder {
   }
 
   addConsumption({ group, consumed, isExact }: Consumption): void {
-    const name = group === undefined ? CONSUMERS : toWildcard(group);
+    const name = group === undefined ? CONSUMERS : toWildcard(hideSecrets(group));
+    if (group !== undefined) this.formerNames?.note(toWildcard(group), name);
     const amount = { min: isExact ? Number(consumed) : 0, max: Number(consumed) };
     if (amount.max) this.consumed.set(name, addRanges(this.consumed.get(name) ?? ZERO, amount));
   }
@@ -114,7 +133,11 @@ export class ShapeBuilder {
         parents ??= new Set(cells.map(({ parent }) => parent));
         if (parents.has(path)) continue;
       }
-      this.addField(path || VALUE, type === "number" ? toSign(Number(cell.content)) : TYPES[type], cell);
+      this.addField(
+        path || VALUE,
+        type === "number" ? toSign(Number(cell.content), cell.isDecimal) : TYPES[type],
+        cell,
+      );
     }
   }
 
@@ -139,7 +162,7 @@ export class ShapeBuilder {
   }
 
   private addField(path: string, type: ValueType, cell?: Cell): void {
-    const field = this.fieldsByCell.get(path) ?? this.findField(path);
+    const field = this.fieldsByCell.get(path) ?? this.findField(path, cell);
     if (!field) return;
     if (!field.types.has(type)) this.examples.set(toExampleId(field.path, type), this.changes.at(-1) as Change);
     field.types.add(type);
@@ -148,8 +171,9 @@ export class ShapeBuilder {
     field.lastValue = this.values;
   }
 
-  private findField(own: string): SeenField | undefined {
-    const path = own.split(".").map(toWildcard).join(".");
+  private findField(own: string, cell?: Cell): SeenField | undefined {
+    const path = generalizePath(cell?.path ? hideInPath(cell) : own);
+    this.formerNames?.note(generalizePath(own), path);
     if (this.fields.size === MAX_FIELDS && !this.fields.has(path)) {
       this.hasUnreadValues = true;
       return undefined;

@@ -21,16 +21,26 @@ export const spanRanges = (one: Range, other: Range): Range => ({
 });
 
 /** In the order of the file. "written" is added or changed, since what one run adds, the next one changes. */
-export const COUNT_NAMES = ["written", "deleted", "tombstones", "membersWritten", "membersRemoved"] as const;
+export const COUNT_NAMES = [
+  "written",
+  "deleted",
+  "tombstones",
+  "membersWritten",
+  "membersRemoved",
+  "messages",
+] as const;
 
 export type CountName = (typeof COUNT_NAMES)[number];
 
-/** Runs have the sign of a number, so "number" and "any" occur only where a user has written them. */
+/** Runs have the sign of a number, so "number", "decimal" and "any" occur only where a user has written them. */
 export const VALUE_TYPES = [
   "positive number",
   "zero",
   "negative number",
   "number",
+  "positive decimal",
+  "negative decimal",
+  "decimal",
   "text",
   "empty text",
   "ISO date",
@@ -48,7 +58,14 @@ export const VALUE_TYPES = [
 
 export type ValueType = (typeof VALUE_TYPES)[number];
 
-export const SIGNS: readonly ValueType[] = ["positive number", "zero", "negative number"];
+/** The types that runs have for numbers. */
+export const SIGNS: readonly ValueType[] = [
+  "positive number",
+  "zero",
+  "negative number",
+  "positive decimal",
+  "negative decimal",
+];
 
 export interface FieldShape {
   /** The types that are allowed. They need not all occur. */
@@ -85,6 +102,10 @@ export interface Shape {
   readonly fields?: Fields;
 }
 
+/** Files of version 0.5.0 have no `messages`, so a pattern without that count allows any number. A run states its zero. */
+export const isComparedCount = (expected: Shape | undefined, name: CountName): boolean =>
+  name !== "messages" || !expected || expected.counts.has(name);
+
 export const EMPTY_SHAPE: Shape = { counts: new Map(), consumed: new Map() };
 
 /** A place that was not read completely, and what may be too low in it. */
@@ -98,7 +119,7 @@ export interface ShapeGap {
 export interface Baseline {
   /** By pattern, such as `redis/2/cart:*`. */
   readonly shapes: ReadonlyMap<string, Shape>;
-  /** Globs of the patterns that are not compared. */
+  /** Globs of the patterns that are not compared. One that ends with a slash excludes a place; see `compileExcluded`. */
   readonly ignore: readonly string[];
   /** Only of an earlier run. A file has none, since a partial run is not saved. */
   readonly gaps?: readonly ShapeGap[];

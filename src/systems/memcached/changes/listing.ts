@@ -10,6 +10,14 @@ import { readStats, type Stats } from "../client/stats";
 /** Number of dumps after which a listing that may still lack keys ends with a gap. */
 const MAX_DUMPS = 4;
 
+/** The counters of all that moves an item in the LRU or holds it, which is when a dump passes it by. */
+const ACTIVITY = ["total_items", "cmd_get", "cmd_touch", "moves_to_cold", "moves_to_warm", "moves_within_lru"];
+/** The server's own LRU maintainer also locks an item for an instant, so one undisturbed dump is not enough. */
+const MIN_UNDISTURBED_DUMPS = 2;
+
+const isUndisturbed = (before: Stats, after: Stats): boolean =>
+  ACTIVITY.every((name) => before.has(name) && before.get(name) === after.get(name));
+
 /** Counts the distinct keys that were listed since the statistics were read. */
 class Tally {
   keys = 0;
@@ -25,13 +33,17 @@ class Tally {
   }
 }
 
-/** Lists keys in steps. A dump may omit keys that move in the LRU, so it is repeated until the server's counters agree. */
+/**
+ * Lists keys in steps. A dump may omit keys that move in the LRU, so it is repeated until it has as many keys as the
+ * server counts. That count includes expired keys, which no dump has, so dumps during which nothing moved suffice too.
+ */
 export class Listing {
   readonly items: DumpedItem[] = [];
   isDone = false;
   /** why keys may be missing */
   gap: Gap | undefined;
   private dumps = 0;
+  private undisturbedDumps = 0;
   private all: Tally | undefined;
   private current: { readonly dump: Dump; readonly all: Tally; readonly own: Tally } | undefined;
 
@@ -57,6 +69,8 @@ export class Listing {
     this.current = undefined;
     const findGap = ({ stats, keys }: Tally) => dumpGap(this.client, stats, keys, signal);
     this.gap = (await findGap(own)) && (await findGap(all));
+    if (this.gap && isUndisturbed(own.stats, await readStats(this.client, "", signal))) this.undisturbedDumps++;
+    if (this.undisturbedDumps === MIN_UNDISTURBED_DUMPS) this.gap = undefined;
     this.isDone = !this.gap || ++this.dumps >= MAX_DUMPS;
   }
 

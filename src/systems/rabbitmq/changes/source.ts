@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName, ItemPage, ItemSource, ScannedItem } from "../../../core/contract/changes";
+import type { Gap } from "../../../core/contract/coverage";
 import { gap, placeGap } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { text } from "../../../core/text";
@@ -20,15 +21,26 @@ const MAX_PAUSE_MS = 250;
 const NO_STATISTICS = gap(
   text("Message statistics are turned off, so only the numbers of ready and unacknowledged messages are compared."),
 );
-const NOT_AWAITED = gap(
-  text("RabbitMQ updates its counters every few seconds, so messages from just before the mark may count as changes."),
+/** Nothing shows a message that came and went since the server last collected its statistics. */
+const NOT_AWAITED = text(
+  "RabbitMQ updates its counters every few seconds, so messages from just before the mark may count as changes.",
 );
+
+const queueInUse = (address: Address, name: string): Gap =>
+  placeGap(
+    address,
+    text(
+      "The queue {0} was in use just before the mark, so its counts may include earlier messages. Wait 10 seconds before the next run.",
+      shown(name),
+    ),
+  );
 
 /** Compares counters, and which queues and exchanges exist. Reading a message would mark it as redelivered. */
 export function rabbitChanges(api: Api, visibility: Visibility, top: Address): ItemSource {
   const toAddress = (kind: string, row: Fields) => child(top, textIn(row, "vhost"), kind, textIn(row, "name"));
 
-  async function readItems(scope: Scope, hasCounters: boolean, signal: AbortSignal): Promise<ItemPage> {
+  /** @param mayLag true: the scan has not waited for the counters */
+  async function readItems(scope: Scope, hasCounters: boolean, signal: AbortSignal, mayLag = false): Promise<ItemPage> {
     const [queues, statistics, exchanges, vhosts] = await Promise.all([
       listScope(api, "queues", scope, [...LENGTHS, "arguments"], LIVE, signal),
       hasCounters
@@ -44,6 +56,7 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       signal,
     );
     const items: ScannedItem[] = [];
+    const gaps: Gap[] = [];
     let silent = 0;
     for (const row of queues ?? []) {
       const address = toAddress("queues", row);
@@ -52,6 +65,9 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       const [ready, unacknowledged] = LENGTHS.map((name) => countIn(row, name) ?? countIn(own, name));
       const counters = hasCounters && readCounters(own, QUEUE_COUNTERS);
       if (ready === undefined) silent++;
+      // If the statistics have another length than the queue itself, their counters are behind too.
+      const isBehind = (name: string) => (countIn(row, name) ?? countIn(own, name) ?? 0) !== (countIn(own, name) ?? 0);
+      if (mayLag && LENGTHS.some(isBehind)) gaps.push(queueInUse(address, textIn(row, "name")));
       const value = ready === undefined ? undefined : encodeMetadata({ ...counters, ready, unacknowledged });
       items.push({ address, type: "queue", value, deadLettersFrom: origins.get(toKey(row)) });
     }
@@ -67,9 +83,8 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
     }
     const withQueues = new Set(queues?.map((row) => textIn(row, "vhost")));
     const hidden = scope.vhost === undefined ? await visibility.hiddenVhosts(withQueues, signal) : [];
-    const gaps = hidden.map(({ name }) =>
-      placeGap(child(top, name), text("The user has no permissions for the virtual host {0}.", shown(name))),
-    );
+    for (const { name } of hidden)
+      gaps.push(placeGap(child(top, name), text("The user has no permissions for the virtual host {0}.", shown(name))));
     if (silent) gaps.push(gap(text("Some queues did not report their length."), { count: silent, unit: "items" }));
     const isAbsent = scope.name === undefined ? !queues && !exchanges : items.length === 0;
     return { items, gaps, unlisted: hidden.map(({ name }) => child(top, name)), isAbsent };
@@ -89,10 +104,10 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       }
       const isCounted = await keepsCounters(api, signal);
       if (isCounted && !isUrgent) return { items: [], cursor: `${performance.now() + STATISTICS_DELAY_MS}` };
-      const page = await readItems(scope, isCounted, signal);
+      const page = await readItems(scope, isCounted, signal, isCounted);
       // What did not exist at the mark has no earlier messages.
       if (page.isAbsent) return page;
-      return { ...page, gaps: [...(page.gaps ?? []), isCounted ? NOT_AWAITED : NO_STATISTICS] };
+      return isCounted ? { ...page, caveat: NOT_AWAITED } : { ...page, gaps: [...(page.gaps ?? []), NO_STATISTICS] };
     },
     toDocument: toMetadataDocument,
     nameItem,

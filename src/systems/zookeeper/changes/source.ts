@@ -24,6 +24,7 @@ export const zooKeeperChanges = (client: Client): ItemSource => ({
   },
   nameItem: nameByPath,
   describeChange,
+  root: addressAt(root("", ""), client.chroot).path,
 });
 
 class ZnodeWalk implements TreeWalk {

@@ -213,8 +213,8 @@ export function buildWarnings(state: ShownState, grouped: GroupedReport | undefi
       text: write.say(gapText(gap)),
       ...(gap.place && !isOwn(gap.place) && { link: toLink(gap.place) }),
     })),
-    ...[state.report?.settingProblems ?? [], state.report?.storeProblem ?? []]
+    ...[state.report?.caveats ?? [], state.report?.settingProblems ?? [], state.report?.storeProblem ?? []]
       .flat()
-      .map((problem) => ({ text: write.say(problem) })),
+      .map((sentence) => ({ text: write.say(sentence) })),
   ];
 }

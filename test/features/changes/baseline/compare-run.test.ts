@@ -2,7 +2,12 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
 import { chunks } from "../../../../src/core/chunks";
-import { derivePattern, matchesPattern, overlapsPlace } from "../../../../src/features/changes/baseline/patterns";
+import {
+  derivePattern,
+  joinPattern,
+  matchesPattern,
+  overlapsPlace,
+} from "../../../../src/features/changes/baseline/patterns";
 import type { ShapeGap } from "../../../../src/features/changes/baseline/shape";
 import { toBaseline } from "../../../../src/features/changes/baseline/update";
 import type { Change } from "../../../../src/features/changes/change";
@@ -134,10 +139,37 @@ describe("the comparison of two runs", () => {
   });
 });
 
+describe("fields of a baseline", () => {
+  const order = (value: unknown): Write[] => [{ key: "order:1", value }];
+
+  it("have no e-mail address or password, so another one is no difference", () => {
+    const team = (member: string) =>
+      order({
+        name: "x",
+        size: 1,
+        [`to:${member}`]: "x",
+        roles: { a: 1, b: 1, [member]: { since: 1 } },
+        "pwd:horse": 1,
+      });
+    const fields = buildRun(team("erin.ray@example.com")).shapes.get("redis/0/order:*")?.fields;
+    assert.deepEqual(
+      [...(fields?.keys() ?? [])],
+      ["name", "size", "to:*", "roles.a", "roles.b", "roles.*.since", "pwd:*"],
+    );
+    assert.deepEqual(compare(team("erin.ray@example.com"), team("bob88@163.com")), []);
+  });
+
+  it("show a decimal that became a double, but allow a decimal for any number", () => {
+    const [decimal, double] = [order({ fee: { $numberDecimal: "49.90" } }), order({ fee: 49.9 })];
+    assert.deepEqual(compare(decimal, double), ["order:* fee is now a positive number instead of a positive decimal"]);
+    assert.deepEqual([compare(decimal, decimal), compare(double, decimal)], [[], []]);
+  });
+});
+
 describe("patterns of a baseline", () => {
   it("keep databases and words, and drop IDs", () => {
     const derive = (name: Change["name"], ...path: (string | Uint8Array)[]) =>
-      Object.values(derivePattern("x", { address: child(root("p", "c"), ...path), name })).join(" ");
+      Object.values(derivePattern({ label: "x" }, { address: child(root("p", "c"), ...path), name })).join(" ");
     const key = { path: "", delimiter: ":", scope: "db2" };
     assert.deepEqual(
       [
@@ -148,6 +180,38 @@ describe("patterns of a baseline", () => {
         derive({ path: "", member: "1@5" }, "topics", "orders.v2", "1", "5"),
       ],
       ["x/2/ page:/users/*:*", "x/2/ apikey:*", "x/2/ *user:*", "x/ out/dt=*/part-*.csv", "x/topics/ orders.v2"],
+    );
+  });
+
+  it("have no e-mail address or password, in whichever part of a name it stands", () => {
+    const derive = (name: Change["name"], ...path: string[]) =>
+      joinPattern(derivePattern({ label: "x" }, { address: child(root("p", "c"), ...path), name }));
+    const [key, file, queue] = [
+      { path: "", delimiter: ":", scope: "" },
+      { path: "", delimiter: "/" },
+      { path: "", scope: "" },
+    ];
+    assert.deepEqual(
+      [
+        derive(key, "0", "cache:postgres://app:correcthorse@dbhost/shop"),
+        derive(key, "0", "cache:redis://:correct:horse@db.internal:used"),
+        derive(key, "0", "app:correcthorse@tcp(dbhost)"),
+        derive(key, "0", "login:erin.ray%40example.com"),
+        derive({ ...key, delimiter: "." }, "0", "login:erin.ray@example.com"),
+        derive(file, "passwords", "correcthorse", "owner"),
+        derive(queue, "erin@example.com", "queues", "password:correcthorse"),
+        derive(key, "0", "worker:celery@laptop"),
+      ],
+      [
+        "x/0/cache:postgres://app:*",
+        "x/0/cache:redis://:*:used",
+        "x/0/app:*",
+        "x/0/login:*",
+        "x/0/*",
+        "x/passwords/*/owner",
+        "x/*/queues/password:*",
+        "x/0/worker:celery@laptop",
+      ],
     );
   });
 

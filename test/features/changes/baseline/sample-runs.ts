@@ -3,6 +3,7 @@ import { inEnglish } from "../../../../src/core/text";
 import { parseJson } from "../../../../src/decoders/values/json";
 import { compareRun } from "../../../../src/features/changes/baseline/compare-run";
 import { describeDifferences } from "../../../../src/features/changes/baseline/describe";
+import { FormerNames } from "../../../../src/features/changes/baseline/hidden-names";
 import { derivePattern, findNamedPattern } from "../../../../src/features/changes/baseline/patterns";
 import type { RunShapes } from "../../../../src/features/changes/baseline/run-shapes";
 import type { Baseline, ShapeGap } from "../../../../src/features/changes/baseline/shape";
@@ -22,6 +23,7 @@ export interface Write {
 
 export function buildRun(writes: readonly Write[], gaps: readonly ShapeGap[] = []): RunShapes {
   const builders = new Map<string, ShapeBuilder>();
+  const formerNames = new FormerNames();
   for (const { key, value, type = "string", ttl, keepsTtl } of writes) {
     const state = { type, expiresAt: ttl === undefined ? null : ttl * 1_000 };
     const change: Change = {
@@ -31,15 +33,16 @@ export function buildRun(writes: readonly Write[], gaps: readonly ShapeGap[] = [
       before: value === undefined || keepsTtl ? state : undefined,
       after: value === undefined ? undefined : state,
     };
-    const { container, name } = derivePattern("redis", change);
+    const { container, name } = derivePattern({ label: "redis", formerNames }, change);
     const pattern = { container, name, namedPattern: findNamedPattern(change.name, name) };
-    const builder = builders.get(container + name) ?? new ShapeBuilder(pattern, { markedAt: -1_000, comparedAt: 0 });
+    const builder =
+      builders.get(container + name) ?? new ShapeBuilder(pattern, { markedAt: -1_000, comparedAt: 0 }, formerNames);
     builders.set(container + name, builder);
     builder.addChange(change);
     if (value !== undefined) builder.addValue(new FlatValue(change).add(parseJson(JSON.stringify(value))));
   }
   const shapes = new Map([...builders].map(([pattern, builder]) => [pattern, builder.finish()]));
-  return { shapes, marked: ["redis/"], databases: [], gaps, toPlace: () => undefined };
+  return { shapes, marked: ["redis/"], databases: [], gaps, formerNames, toPlace: () => undefined };
 }
 
 /** The differences of each pattern, and then what was not compared. */

@@ -1,4 +1,4 @@
-import { clip, shown, utf8 } from "../../../../core/bytes";
+import { clip, shown } from "../../../../core/bytes";
 import type { ItemState } from "../../../../core/contract/changes";
 import type { Decoded } from "../../../../core/decoded";
 import { decodedJson } from "../../../../core/decoded-json";
@@ -9,6 +9,7 @@ import { count, joinSentences, text } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";
 import { toPattern } from "../../names";
+import { countArrivals, countGrowth, readCounters } from "../../queue-counters";
 import { buildFinding, type Culprits, formatName } from "../evidence";
 import type { StoredError } from "./stored-error";
 
@@ -30,25 +31,16 @@ export function isDeadLetter(name: NameEvidence | undefined, type: string | unde
   return isReason ? name === "certain" || stored.hasOrigin === true : isEnvelope || !/^[\w.-]+$/.test(error);
 }
 
-const readCounters = (state: ItemState | undefined): Readonly<Partial<Record<string, number>>> =>
-  JSON.parse((state?.value && utf8(state.value)) ?? "{}");
-
-export function countWaiting(queue: ItemState | undefined): number {
-  const { ready = 0, unacknowledged = 0 } = readCounters(queue);
-  return ready + unacknowledged;
-}
-
 /** The number of messages that a dead-letter queue has received; 0 for any other change. */
 export function countDeadMessages({ name, before, after }: Change): number {
   if (after?.type !== "queue" || !after.value || (before && !before.value) || holdsRetries(name.path)) return 0;
   const evidence = classifyName(name);
-  const [old, now] = [readCounters(before), readCounters(after)];
-  const growth = (counter: string) => Math.max(0, (now[counter] ?? 0) - (old[counter] ?? 0));
-  const arrived = Math.max(0, countWaiting(after) - countWaiting(before) + growth("acknowledged"));
-  if (evidence === "certain") return Math.max(arrived, growth("published"));
+  const [arrived, published] = [countArrivals({ before, after }), countGrowth({ before, after }, "published")];
+  if (evidence === "certain") return Math.max(arrived, published);
   // What the server itself moves into a queue does not count as published.
-  const isTarget = after.deadLettersFrom?.length || (evidence === "likely" && now.published !== undefined);
-  return isTarget ? Math.max(0, arrived - growth("published")) : 0;
+  const isTarget =
+    after.deadLettersFrom?.length || (evidence === "likely" && readCounters(after).published !== undefined);
+  return isTarget ? Math.max(0, arrived - published) : 0;
 }
 
 /** The number of dead letters in a change whose entries were not read: NaN for some, undefined if that is unknown. */

@@ -1,6 +1,6 @@
 import { groupBy, largestGroup } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
-import { describeContrast, type FieldType, TYPE_TITLES } from "../../field-types";
+import { DECIMAL_TITLE, describeContrast, type FieldType, TYPE_TITLES } from "../../field-types";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
 import { type Cell, KEY } from "./flat-value";
 import { dropOtherKinds, isNewHabit, isOtherSchema } from "./kinds";
@@ -31,6 +31,7 @@ export function* findChangedTypes(siblings: Siblings): Iterable<Fault | undefine
     yield;
     const [first] = column.written;
     if (!first || (first.parent === undefined && path !== "" && path !== KEY)) continue;
+    yield yield* judgeDecimals(path, column);
     const isSame = ({ type }: Cell) => type === first.type;
     if (column.written.every(isSame) && column.older.every(isSame)) continue;
     yield yield* judgeTypes(siblings, path, column);
@@ -98,6 +99,32 @@ function* judgeTypes(
     odd.filter(({ owner }) => kept.has(owner)),
     usual,
   );
+}
+
+/** Whether a cell is a number that is not stored as a decimal. Zero is exact in every type. */
+export const isPlainNumber = ({ type, isDecimal, content }: Cell): boolean =>
+  type === "number" && !isDecimal && Number(content) !== 0;
+
+/** Finds an amount that has lost its decimal type, as when a program computes with it and writes the double. */
+function* judgeDecimals(path: string, { written, older }: Sides<Cell>): Generator<undefined, Fault | undefined> {
+  const usual = older.filter(({ isDecimal }) => isDecimal);
+  if (!usual.length || older.some(isPlainNumber)) return undefined;
+  const plain = written.filter(isPlainNumber);
+  const kept = new Set(yield* dropOtherKinds(listOwners(plain), listOwners(usual), [path]));
+  const odd = plain.filter(({ owner }) => kept.has(owner));
+  const wasDecimal = odd.every(({ owner }) => owner.previous?.fields.get(path)?.isDecimal);
+  const others = listOwners(usual).length;
+  if (!odd.length || (!wasDecimal && others < MIN_SIBLINGS)) return undefined;
+  const found = text("a double or an integer");
+  const reason = wasDecimal
+    ? text("{0}, but was {1}", found, DECIMAL_TITLE)
+    : describeContrast(found, DECIMAL_TITLE, others);
+  return {
+    rule: "changed-shape",
+    symptom: { kind: "type", paths: [path], odd: "number", usual: "decimal" },
+    changes: listChanges(odd),
+    describe: (items, fields) => text("In {0}, {1} is {2}.", items, fields, reason),
+  };
 }
 
 const isFormattedNumber = ({ type, content }: Cell): boolean =>

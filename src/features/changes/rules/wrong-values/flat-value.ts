@@ -1,6 +1,6 @@
 // A decoded value as typed fields, which is the form in which all rules of this folder read it.
 import { hash } from "node:crypto";
-import { Decimal, type Decoded, Tagged } from "../../../../core/decoded";
+import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../../../core/decoded";
 import { decodedLine } from "../../../../core/decoded-json";
 import { isIdentifier } from "../../../../core/name-patterns";
 import type { Change } from "../../change";
@@ -27,6 +27,8 @@ export interface Cell {
   /** true: the store has only text here, as in a Redis hash, so the type is what the text looks like. */
   readonly isUntyped: boolean;
   readonly placeholder: Placeholder | undefined;
+  /** true: a number of a type that keeps its decimal digits, such as Decimal128 or BigDecimal. */
+  readonly isDecimal: boolean;
 }
 
 /** Text in a place that has no types. */
@@ -101,7 +103,8 @@ export class FlatValue {
     else if (typeof value === "boolean") this.put(path, parent, "boolean", `${value}`);
     else if (value === null) this.put(path, parent, "null");
     else if (value instanceof UntypedText) this.addText(value.content, path, parent, true);
-    else if (value instanceof Decimal) this.put(path, parent, "number", this.detach(value.digits));
+    else if (value instanceof Decimal)
+      this.addNumber(this.detach(value.digits), path, parent, !(value instanceof NumberLiteral));
     else if (value instanceof Uint8Array) this.put(path, parent, "other", hash("sha1", value));
     else if (depth >= MAX_DEPTH) this.isCut = true;
     else if (value instanceof Tagged) this.addTagged(value.tag, value.value, path, parent, depth + 1);
@@ -122,8 +125,9 @@ export class FlatValue {
     content?: Cell["content"],
     isUntyped = false,
     placeholder?: Placeholder,
+    isDecimal = false,
   ): void {
-    const cell = { owner: this, path, parent, type, content, isUntyped, placeholder };
+    const cell = { owner: this, path, parent, type, content, isUntyped, placeholder, isDecimal };
     this.cells.push(cell);
     if (!this.fields.has(path)) this.fields.set(path, cell);
   }
@@ -133,9 +137,9 @@ export class FlatValue {
     return this.copiesTexts ? ` ${text}`.slice(1) : text;
   }
 
-  private addNumber(value: number | string, path: string, parent: string | undefined): void {
+  private addNumber(value: number | string, path: string, parent: string | undefined, isDecimal = false): void {
     if (Number.isNaN(Number(value))) this.addText("NaN", path, parent, false);
-    else this.put(path, parent, "number", value);
+    else this.put(path, parent, "number", value, false, undefined, isDecimal);
   }
 
   private addText(whole: string, path: string, parent: string | undefined, isUntyped: boolean): void {
@@ -183,7 +187,7 @@ export class FlatValue {
         "date",
         value instanceof Map ? Number(value.get("$numberLong")) : Date.parse(content ?? ""),
       );
-    else if (content && /^number[A-Z]/.test(tag)) this.addNumber(content, path, parent);
+    else if (content && /^number[A-Z]/.test(tag)) this.addNumber(content, path, parent, tag === "numberDecimal");
     else if (value instanceof Map && tag !== "binary" && !tag.includes("(")) {
       this.put(path + CLASS, undefined, "text", tag);
       this.add(value, path, parent, depth);

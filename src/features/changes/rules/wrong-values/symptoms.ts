@@ -1,6 +1,7 @@
 // Searches a later run for what a finding was about. Each answer is undefined for an item that cannot tell.
 import type { Change } from "../../change";
 import { isKeyedBy } from "./changed-key";
+import { isPlainNumber } from "./changed-type";
 import type { FlatValue } from "./flat-value";
 import { findInName } from "./missing-name";
 import { describePrinted } from "./missing-value";
@@ -43,6 +44,7 @@ export function showsInValue(symptom: Symptom, value: FlatValue, now: number): b
     case "printed":
       return cells.some(describePrinted);
     default:
+      if (cells.length && symptom.usual === "decimal") return cells.some(isPlainNumber);
       return cells.length
         ? cells.some((cell) => (kind === "unit" ? readUnit(cell, now) : cell.type) === odd)
         : undefined;

@@ -7,10 +7,10 @@ import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
 import { type Change, cacheByTopic } from "../../../../features/changes/change";
 import type { Finding } from "../../../../features/changes/finding";
+import { countWaiting } from "../../../../features/changes/queue-counters";
 import { hasAny, isKey, toSiblingKey } from "../../../../features/changes/rules/evidence";
 import {
   countUnread,
-  countWaiting,
   isDeadLetter,
   listNewEntries,
   reportDeadLetters,

@@ -1,4 +1,4 @@
-import { formatAddress } from "../../../../core/address";
+import { containsAddress, formatAddress } from "../../../../core/address";
 import type { TrafficSample } from "../../../../core/contract/queue-progress";
 import { isComplete, uniteGaps } from "../../../../core/coverage";
 import { inSlices } from "../../../../core/deadline";
@@ -59,7 +59,8 @@ function* judgeTraffic(
     findings.push(...findUnrouted(run));
     for (const [at, one] of run.queues.entries()) {
       if (at % 100 === 0) yield;
-      const consumption = describeQueueRun(one, !one.marked || isComplete(mark.coverage));
+      const hasGap = mark.coverage.gaps.some(({ place }) => !place || containsAddress(place, one.queue.address));
+      const consumption = describeQueueRun(one, !one.marked || !hasGap);
       if (consumption) consumed.push(consumption);
       const finding = isPaused ? undefined : judgeQueueRun(one, run);
       if (finding && !withDeadLetters.has(formatAddress(one.queue.address))) findings.push(finding);

@@ -44,6 +44,13 @@ const BUGS: Record<string, readonly [Case, RegExp]> = {
     used((n) => ({ total: `${n}` })),
     /^changed-shape 20: .*“total” is text, but a number in 20 others/,
   ],
+  "a decimal that became a double": [
+    used(
+      (n) => ({ fee: n ? { $numberDecimal: "12.00" } : 49.9 }),
+      () => ({ fee: { $numberDecimal: "49.90" } }),
+    ),
+    /^changed-shape 1: .*“fee” is a double or an integer, but a decimal in 20 others/,
+  ],
   "text from one code path": [
     empty((n) => (n < 5 ? { total: `${n}5`, channel: "web" } : { channel: "app" })),
     /^changed-shape 5: .*text, but a number in 15 others/,
