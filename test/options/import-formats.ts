@@ -73,10 +73,25 @@ export function describeImportFormats(getWorld: () => World): void {
     assert.deepEqual(rows, [{ values: ["ada", "shop"], count: 1 }]);
   });
 
+  it("warns if one item of a file would become several", async () => {
+    for (const [path, content, message] of [
+      [KAFKA, 'id,note\n1,"first\nsecond"\n', /Line 3 seems to continue line 2/],
+      [KAFKA, "[12.5,48.1]\n", /only line of the file is a JSON array/],
+      [REDIS, "RPUSH names “Ada Lovelace”\n", /Line 1 seems to have a value with spaces/],
+    ] as const)
+      assert.match((await importFile(path, content)).said, message);
+  });
+
   it("names CSV and invisible characters", async () => {
     for (const [path, content, message] of [
       [MONGODB, "_id,at\n1,2020-01-01T00:00:00.000Z\n", /It is CSV.* mongoimport --type=csv/],
-      [REDIS, "key,value\na,1\n", /format CSV/],
+      [MONGODB, "id;name;total\n1;Ann;12,5\n", /It is CSV.* read FILE --jsonl/],
+      [MONGODB, "# Exported today\nid,name\n1,Ann\n", /It is CSV.* read FILE --jsonl/],
+      [MONGODB, "Orders of May\n\nOrder ID,Total\n1,5\n", /It is CSV.* read FILE --jsonl/],
+      [MONGODB, '# Exported today\n{"a":1,"b":2}\n{"a":3,"b":4}\n', /Line 1 /],
+      [REDIS, "key,value\na,1\n", /format CSV\. Redis takes only an export/],
+      [REDIS, "6b31,0001610a00,0\n6b32,0001620a00,60\n", /format CSV\. Redis takes only an export/],
+      [REDIS, "SET a,b\nSET c,d\n", /Line 1 .* read as commands/],
       [REDIS, "SET a 1\nHSET\u00a0user:1 name Ada\n", /Line 2 .* Column 5 has a no-break space \(U\+00A0\)/],
       [REDIS, "SET user:1\u200b Ada\n", /key in line 1 has a zero-width space \(U\+200B\)/],
       [MONGODB, '{"a\u00a0b":\u00a01}\n', /Column 8 has a no-break space/],

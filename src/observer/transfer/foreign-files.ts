@@ -1,6 +1,6 @@
 // Files that people try to import, but that only another tool can load.
 import { Failure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { joinSentences, type Text, text } from "../../core/text";
 import { binaryTable, decodeHead, detectFileCompression, detectUnsupportedCompression } from "../../decoders/file-kind";
 
 interface ForeignFormat {
@@ -65,22 +65,29 @@ const FORMATS: readonly ForeignFormat[] = [
 export const cannotImport = (name: string, why: Text, fix?: Text): Failure =>
   new Failure({ code: "invalid", what: text("{0} cannot be imported.", name), why, fix });
 
-/** Says that a file has rows, which `read` can turn into JSON. */
-export const refuseTable = (name: string, title: string): Failure =>
-  cannotImport(
-    name,
-    text("It is a data file in the format {0}.", title),
-    text(
-      "Convert its rows to JSON with {0}. A topic or a collection can import those.",
-      "cluster-observer read FILE --jsonl",
-    ),
-  );
+/** What to do with a file that has rows, in a target that takes JSON. */
+export const CONVERT_ROWS = text(
+  "Convert its rows to JSON with {0}. A topic or a collection can import those.",
+  "cluster-observer read FILE --jsonl",
+);
+
+/** What to do with such a file in Redis. */
+export const WRITE_COMMANDS = text(
+  "Redis takes only an export of Cluster Observer, or one command for each line, such as {0}.",
+  'SET key "value" EX 60',
+);
 
 /** The refusal of a file whose first bytes show that no import can read it. */
 export function refuseForeignFile(name: string, start: Uint8Array): Failure | undefined {
   const head = decodeHead(start);
   const table = binaryTable(head);
-  if (table) return refuseTable(name, table.title);
+  // A file is opened before its target is known.
+  if (table)
+    return cannotImport(
+      name,
+      text("It is a data file in the format {0}.", table.title),
+      joinSentences(CONVERT_ROWS, WRITE_COMMANDS),
+    );
   if (detectFileCompression(head, "") ?? detectUnsupportedCompression(head))
     return cannotImport(name, text("It is compressed. Extract it first."));
   const format = FORMATS.find(({ matches }) => matches(head));

@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { size, type Text, text } from "../../../core/text";
 import { badLine } from "../../kit/transfer/lines";
-import { type ByteString, COMMENT, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
+import { type ByteString, COMMENT, type LineSpan, MAX_WORDS, splitLine, TOO_MANY_WORDS } from "./split-line";
 
 /** A command is in memory several times: as it was read, as words, and as a request. */
 const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
@@ -11,6 +11,7 @@ const PAGE_BYTES = 16 * 1024;
 const BATCH_WORDS = 2_000;
 const [LINE_FEED, RETURN, DOLLAR, STAR, ZERO] = [0x0a, 0x0d, 0x24, 0x2a, 0x30];
 const JSON_START = /^[ \t]*[[{]/;
+const MIXED_LINE_ENDS = text("The file mixes CR and LF as line ends.");
 const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
 
 /** The words keep their whole page of the file in memory. */
@@ -47,6 +48,16 @@ export async function readCommands(
   }
   reader.end();
   return { bytes, nonUtf8Line: reader.nonUtf8Line };
+}
+
+/** Whether a CR outside quotes has text after it. It would divide a value, or turn the next command into values. */
+function hasBareReturn(line: ByteString, words: readonly ByteString[]): boolean {
+  const first = line.indexOf("\r");
+  if (first < 0 || first === line.length - 1) return false;
+  if (!words.length) return line.trim().includes("\r");
+  const spans: LineSpan[] = [];
+  splitLine(line, spans);
+  return spans.some(({ start }, at) => at > 0 && line.slice(spans[at - 1]?.end, start).includes("\r"));
 }
 
 /** A command in RESP whose words have not all arrived. */
@@ -126,8 +137,7 @@ class CommandReader {
     if (end < 0) return -1;
     const content = source.slice(start, end);
     this.assertSize(end - start);
-    if (this.separator === RETURN && content.includes("\n"))
-      throw this.refuse(text("The file mixes CR and LF as line ends."));
+    if (this.separator === RETURN && content.includes("\n")) throw this.refuse(MIXED_LINE_ENDS);
     if (JSON_START.test(content))
       throw this.refuse(text("It is JSON, but the file is no export of Cluster Observer. Other files need commands."));
     const words = COMMENT.test(content) ? [] : splitLine(content);
@@ -135,6 +145,7 @@ class CommandReader {
       const column = this.buffer.toString("utf8", start, start + words.start).length + 1;
       throw this.refuse(text("Column {0}: {1}", `${column}`, words.why));
     }
+    if (hasBareReturn(content, words)) throw this.refuse(MIXED_LINE_ENDS);
     if (words.length > 0 && !this.isPageUtf8 && !isUtf8(this.buffer.subarray(start, end)))
       this.nonUtf8Line ??= this.line;
     if (words.length > 0) this.onCommand(words, this.line);

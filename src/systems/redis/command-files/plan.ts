@@ -105,7 +105,7 @@ async function decideKeys(
 }
 
 function listWarnings(
-  { keys, firstLines, commentLine, damagedLine, invisible, nonUtf8Line }: CheckedCommands,
+  { keys, firstLines, commentLine, splitValueLine, damagedLine, invisible, nonUtf8Line }: CheckedCommands,
   plan: KeyPlan,
 ): Text[] {
   const empty = keys.size - plan.total;
@@ -119,6 +119,11 @@ function listWarnings(
       ),
     commentLine !== undefined &&
       text("Line {0} seems to end with a comment, which is written as data, as redis-cli would.", `${commentLine}`),
+    splitValueLine !== undefined &&
+      text(
+        "Line {0} seems to have a value with spaces, which becomes several, as in redis-cli. Put it in straight quotes.",
+        `${splitValueLine}`,
+      ),
     damagedLine !== undefined &&
       text("Line {0} has the character U+FFFD. The program that wrote it may have lost bytes.", `${damagedLine}`),
     invisible !== undefined && text("The name of the key in line {0} has {1}.", `${invisible.line}`, invisible.name),

@@ -74,6 +74,15 @@ describe("a file of Redis commands", () => {
     assert.equal((await checkFile(toInput(file), 0, NEVER)).nonUtf8Line, 8);
   });
 
+  it("finds a value that a space divides, since it lacks the quotes of redis-cli", async () => {
+    const find = async (values: string) =>
+      (await checkFile(toInput(`PING\nRPUSH l ${values}\r\r\n`), 0, NEVER)).splitValueLine;
+    for (const values of ["“Ada Lovelace”", "a ‘b c d’", "[1, 2]", "{a: 1}", "Ada\\ Lovelace"])
+      assert.equal(await find(values), 2, values);
+    for (const values of ['"“Ada Lovelace”" “Bo”', "'[1, 2]' [3]", "{user}:1 {user}", "€ 5", '"a\rb" c'])
+      assert.equal(await find(values), undefined, values);
+  });
+
   const REFUSED: readonly (readonly [string, RegExp])[] = [
     ["SET a 1\n\nflushall", /Line 3 .*FLUSHALL would remove/],
     ['EVAL "return 1" 0', /scripts/],
@@ -96,6 +105,8 @@ describe("a file of Redis commands", () => {
     ["MULTI\nSET a 1", /Line 1 .*no EXEC/],
     ["*250001\r\n", /more than 250,000 words/],
     ["SADD a 1\rSADD a 2\nSADD a 3", /mixes CR and LF/],
+    ["PING\nRPUSH l one\rvalue\n", /Line 2 .*mixes CR and LF/],
+    ["PING\n# note\rSET a 1\n", /Line 2 .*mixes CR and LF/],
     ["SET a b # note", /comment needs its own line/],
     ["EXEC", /alternate/],
     ["QUIT\nSET a 1", /Line 2 .*QUIT/],

@@ -1,5 +1,5 @@
 import type { ImportInput, InputLine } from "../../../../core/contract/transfer";
-import { text } from "../../../../core/text";
+import { type Text, text } from "../../../../core/text";
 import { readJsonValues } from "../../../kit/transfer/json-values";
 import { badLine, tryParse } from "../../../kit/transfer/lines";
 
@@ -8,6 +8,8 @@ export interface FileLayout {
   /** true: one JSON array, or JSON values that span lines; false: one item a line */
   readonly isJson: boolean;
   readonly first: InputLine | undefined;
+  /** Set if the division may cut an item in pieces. */
+  readonly warning: Text | undefined;
   read(signal: AbortSignal): AsyncIterable<readonly InputLine[]>;
 }
 
@@ -44,7 +46,23 @@ export async function detectLayout(
     following.some((next) => JSON_START.test(next))
   )
     throw badLine(input, first.number, text("It is not JSON, unlike the lines after it."));
-  return { isJson, read, first };
+  const isOneLineArray = wantsJson === undefined && isJson && Array.isArray(value) && value.length > 1;
+  const warning = isOneLineArray
+    ? text("The only line of the file is a JSON array. Each of its items becomes a record, not the line as a whole.")
+    : isJson
+      ? undefined
+      : warnOfLineEnds(head);
+  return { isJson, read, first, warning };
+}
+
+function warnOfLineEnds(head: string): Text | undefined {
+  // The second byte of such a line end would begin the next value, or be the last one.
+  if (/\0\n|\n\0/.test(head))
+    return text("The file seems to be UTF-16 without a byte order mark, but is divided as UTF-8. Save it as UTF-8.");
+  // A file whose lines end with CR has one after its last line too.
+  return !head.includes("\n") && /\r[^\r]+$/.test(head)
+    ? text("The file has no line feed, so each carriage return (CR) ends a value.")
+    : undefined;
 }
 
 async function readFirst<T extends ArrayLike<unknown>>(pages: AsyncIterable<T>): Promise<T | undefined> {

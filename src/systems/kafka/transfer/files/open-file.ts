@@ -61,7 +61,7 @@ export async function openRecordFile(
       ? await openKcatFile(input, layout, target?.topic.partitions.length, signal)
       : target && (await (await import("./value-file")).openValueFile(input, layout, target, as));
   if (!file) throw needsTopic();
-  const warnings: Text[] = [];
+  const warnings: Text[] = layout.warning ? [layout.warning] : [];
   if (!as && isWholeRecord(first))
     warnings.push(
       text(

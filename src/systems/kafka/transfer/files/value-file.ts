@@ -17,6 +17,7 @@ import { topicFormat } from "../../edits/compose/topic-format";
 import { type FileRecord, NO_HEADERS } from "../lines";
 import type { FileLayout } from "./layout";
 import type { RecordFile } from "./record-file";
+import { SplitItemFinder } from "./split-items";
 
 /** Values without keys, which get the format of their topic. */
 export async function openValueFile(
@@ -66,19 +67,25 @@ export async function openValueFile(
 }
 
 /** @param isJson true: every line must be JSON, which also reveals a file that is cut off */
-const openPlainLines = (input: ImportInput, isJson: boolean): RecordFile => ({
-  isEncoded: true,
-  describe: () => [text("Each line is one value, and is sent as it is.")],
-  async *read(signal, isChecked) {
-    for await (const page of input.readLines(signal))
-      yield page.map(({ number, bytes }) => {
-        if (!isChecked && !isUtf8(bytes)) throw badLine(input, number, text("It is not UTF-8."));
-        if (!isChecked && isJson && !isJsonValue(bytes))
-          throw badLine(input, number, findJsonError(bytes) ?? text("Invalid JSON."));
-        return toRecord(number, bytes);
-      });
-  },
-});
+function openPlainLines(input: ImportInput, isJson: boolean): RecordFile {
+  const split = new SplitItemFinder();
+  const check = (line: InputLine): void => {
+    const { number, bytes } = line;
+    if (!isUtf8(bytes)) throw badLine(input, number, text("It is not UTF-8."));
+    if (!isJson) split.add(line);
+    else if (!isJsonValue(bytes)) throw badLine(input, number, findJsonError(bytes) ?? text("Invalid JSON."));
+  };
+  return {
+    isEncoded: true,
+    describe: () => [split.warning ?? [], text("Each line is one value, and is sent as it is.")].flat(),
+    async *read(signal, isChecked) {
+      for await (const page of input.readLines(signal)) {
+        if (!isChecked) page.forEach(check);
+        yield page.map(({ number, bytes }) => toRecord(number, bytes));
+      }
+    },
+  };
+}
 
 const NO_MEMBERS = compilePlan(new JsonMember(""), 1);
 
