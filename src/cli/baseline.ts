@@ -1,16 +1,19 @@
-// `--baseline`: the file is read before the command runs, and compared or updated after it.
+// `--baseline`: the file is read before the command runs, and compared after it. An update reads it again.
 
+import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
-import { access, constants, mkdir, realpath, stat } from "node:fs/promises";
+import { access, constants, mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { ApiBaselineComparison } from "../api";
 import { expandHome } from "../connections/expand-home";
-import { replaceFile } from "../connections/replace-file";
+import { updateFile } from "../connections/update-file";
 import { errorMessage } from "../core/failure";
+import { same } from "../core/same";
 import { inEnglish } from "../core/text";
-import { BaselineFile, MAX_FILE_BYTES } from "../features/changes/baseline/baseline-file";
+import { BaselineFile, type FileProblem, MAX_FILE_BYTES } from "../features/changes/baseline/baseline-file";
 import { listGaps } from "../features/changes/baseline/compare-run";
+import { toPlain } from "../features/changes/baseline/plain";
 import type { RunShapes } from "../features/changes/baseline/run-shapes";
 import type { Baseline } from "../features/changes/baseline/shape";
 import type { BaselineArguments, Invocation } from "./arguments";
@@ -27,6 +30,7 @@ const MAX_PROBLEMS = 5;
 const OUTCOMES = {
   created: (file: string) => `Created ${file}. It has the words of keys and fields, so read it before you commit it.`,
   updated: (file: string) => `Updated ${file}.`,
+  merged: (file: string) => `Updated ${file} by a merge, since its patterns were changed while the command ran.`,
   unchanged: (file: string) => `${file} is up to date.`,
   failed: (file: string) => `${file} was not written, since the command failed.`,
   partial: (file: string) => `${file} was not written, since the run is only partly known.`,
@@ -38,6 +42,29 @@ export interface BaselineVerdict {
   readonly isComplete: boolean;
 }
 
+/** A file that is valid. */
+interface OpenedFile {
+  readonly file: BaselineFile;
+  /** Undefined if the file does not exist yet, or is blank. */
+  readonly content: string | undefined;
+}
+
+const refuse = ({ file }: BaselineArguments, why: string) => new UsageError(`Cannot use the baseline ${file}. ${why}`);
+
+const formatProblems = (problems: readonly FileProblem[]): readonly string[] =>
+  problems.slice(0, MAX_PROBLEMS).map(({ line, why }) => `Line ${line}: ${inEnglish(why)}`);
+
+function parseFile(given: BaselineArguments, bytes: Buffer | undefined): OpenedFile {
+  if (bytes && bytes.length > MAX_FILE_BYTES) throw refuse(given, "The file is larger than 1 MB.");
+  const decoded = bytes && decodeFileText(bytes);
+  // A name can have this character itself.
+  if (bytes && decoded?.includes("\ufffd") && !isUtf8(bytes)) throw refuse(given, "Save the file as UTF-8.");
+  const content = given.update && !decoded?.trim() ? undefined : decoded;
+  const file = new BaselineFile(content);
+  if (file.problems.length) throw refuse(given, formatProblems(file.problems).join(" "));
+  return { file, content };
+}
+
 export class BaselineTarget {
   /** Set by the comparison. */
   private run?: RunShapes;
@@ -47,46 +74,34 @@ export class BaselineTarget {
   private constructor(
     private readonly given: BaselineArguments,
     private readonly path: string,
-    /** Undefined if the file does not exist yet. */
-    private readonly content: string | undefined,
-    private readonly file: BaselineFile,
-    private readonly byteOrderMark: string,
+    private readonly opened: OpenedFile,
   ) {}
 
   /** Throws a `UsageError` for a file that cannot be used, so that the command does not run in vain. */
   static async open(given: BaselineArguments): Promise<BaselineTarget> {
     const path = resolve(expandHome(given.file));
-    const invalid = (why: string) => new UsageError(`Cannot use the baseline ${given.file}. ${why}`);
+    const invalid = (why: string) => refuse(given, why);
     const bytes = await buffer(createReadStream(path, { end: MAX_FILE_BYTES })).catch(
       (error: NodeJS.ErrnoException) => {
         if (error.code !== "ENOENT") throw invalid(describeReadProblem(error, "run.baseline.yaml"));
         if (!given.update) throw invalid("There is no such file. Add --update-baseline once to create it.");
       },
     );
-    if (bytes && bytes.length > MAX_FILE_BYTES) throw invalid("The file is larger than 1 MB.");
-    const content = bytes ? decodeFileText(bytes) : undefined;
-    if (content?.includes("\ufffd")) throw invalid("Save the file as UTF-8.");
-    const file = new BaselineFile(given.update && !content?.trim() ? undefined : content);
-    const problems = file.problems.slice(0, MAX_PROBLEMS).map(({ line, why }) => `Line ${line}: ${inEnglish(why)}`);
-    if (problems.length) throw invalid(problems.join(" "));
+    const opened = parseFile(given, bytes || undefined);
     if (given.update)
       await mkdir(dirname(path), { recursive: true })
         .then(() => access(bytes ? path : dirname(path), constants.W_OK))
         .catch((error: unknown) => {
           throw invalid(`It cannot be written: ${errorMessage(error)}.`);
         });
-    return new BaselineTarget(given, path, content, file, bytes?.[0] === 0xef ? "\ufeff" : "");
+    return new BaselineTarget(given, path, opened);
   }
 
   /** For the comparison. A new file has nothing to compare with. */
   readonly choose = (run: RunShapes): Baseline | undefined => {
     this.run = run;
-    return this.isNew ? undefined : this.file.baseline;
+    return this.opened.content === undefined ? undefined : this.opened.file.baseline;
   };
-
-  private get isNew(): boolean {
-    return !this.content?.trim();
-  }
 
   /**
    * Prints the differences, and updates the file if that was asked for.
@@ -95,7 +110,7 @@ export class BaselineTarget {
   async conclude(
     comparison: ApiBaselineComparison<string> | undefined,
     hasFailed: boolean,
-    { format, options }: Invocation,
+    { format, options, isStrict }: Invocation,
     terminal: Terminal,
   ): Promise<BaselineVerdict> {
     const { file, update } = this.given;
@@ -104,17 +119,20 @@ export class BaselineTarget {
     if (format !== "json")
       channel.writeLines(formatDiff(differences, file, options.limit === Number.POSITIVE_INFINITY, channel));
     for (const why of uncompared) printWarning(update ? "note" : "partial", why, terminal);
+    const ignored = formatProblems(this.opened.file.listIgnored());
+    for (const why of ignored) printWarning(isStrict && !update ? "partial" : "warning", why, terminal);
     const summary = `${formatAmount(differences.length, "difference")} from ${file}.`;
     if (!update) {
       if (!differences.length)
         printNote(
-          uncompared.length
+          uncompared.length || ignored.length
             ? `No difference from ${file} was found, but not all could be compared.`
             : `The run matches ${file}.`,
           terminal,
         );
       const fix = "Accept the run with --update-baseline, or allow both with --update-baseline=merge.";
-      return { reasons: differences.length ? [`${summary} ${fix}`] : [], isComplete: !uncompared.length };
+      const isComplete = !uncompared.length && !(isStrict && ignored.length);
+      return { reasons: differences.length ? [`${summary} ${fix}`] : [], isComplete };
     }
     const outcome = hasFailed ? "failed" : await this.update();
     if (outcome === "failed" || outcome === "partial") printWarning("warning", OUTCOMES[outcome](file), terminal);
@@ -124,12 +142,21 @@ export class BaselineTarget {
 
   /** Saves the run. A partial one is not saved, since what it has missed would later count as a difference. */
   private async update(): Promise<keyof typeof OUTCOMES> {
-    const { run, background, path, file } = this;
-    if (!run || listGaps(file.baseline, run, [...run.gaps, ...(background?.gaps ?? [])]).length) return "partial";
-    const content = file.update(run, { isMerge: this.given.update === "merge", background });
-    if (content === this.content) return "unchanged";
-    const target = await realpath(path).catch(() => path);
-    await replaceFile(target, this.byteOrderMark + content, (await stat(target).catch(() => undefined))?.mode ?? 0o666);
-    return this.isNew ? "created" : "updated";
+    const { run, background, given, opened } = this;
+    if (!run) return "partial";
+    let outcome: keyof typeof OUTCOMES = "unchanged";
+    await updateFile(this.path, (bytes) => {
+      const { file, content } = parseFile(given, bytes);
+      outcome = "partial";
+      if (listGaps(file.baseline, run, [...run.gaps, ...(background?.gaps ?? [])]).length) return undefined;
+      // Replacing what differs from this run would undo the patterns that were saved meanwhile.
+      const mustMerge =
+        content !== undefined && !same(toPlain(file.baseline).changes, toPlain(opened.file.baseline).changes);
+      const updated = file.update(run, { isMerge: mustMerge || given.update === "merge", background });
+      outcome =
+        updated === content ? "unchanged" : content === undefined ? "created" : mustMerge ? "merged" : "updated";
+      return updated === content ? undefined : (bytes?.[0] === 0xef ? "\ufeff" : "") + updated;
+    });
+    return outcome;
   }
 }

@@ -158,6 +158,29 @@ describe("changes with a baseline", () => {
       assert.equal((await run(["--check"], [...CHECKOUT.slice(2), "set user:eve x"])).code, EXIT.complete);
     });
 
+    /** Saves the file while the command runs, as an editor or the update of another test shard does. */
+    async function runAndSave(flag: string, saved: string) {
+      await redis.flushall();
+      const save = `require("fs").writeFileSync(${JSON.stringify(file)}, ${JSON.stringify(saved)});`;
+      return runProgram(
+        `${server.url}/0`,
+        ["--allow-trace", flag],
+        [save + REDIS_PROGRAM, server.url, "set a\ufffd 1"],
+      );
+    }
+
+    it("keeps what was saved while the command ran, and reads what it wrote", async () => {
+      writeFileSync(file, "version: 1\n");
+      await runAndSave("--update-baseline", "version: 1\nignore:\n  - tmp:* # other tests\n");
+      assert.match(read(), /tmp:\* # other tests\n.*redis\/0\/a\ufffd:\n +type: string\n +written: 1\n/s);
+      const { stderr } = await runAndSave("--update-baseline", RECORDED);
+      assert.match(stderr, /by a merge, since its patterns were changed/);
+      assert.match(read(), /redis\/0\/a\ufffd:/);
+      assert.equal((await run(["--check"])).code, EXIT.complete);
+      const broken = await runAndSave("--update-baseline=merge", "version:1\n");
+      assert.deepEqual([broken.code, read()], [EXIT.usage, "version:1\n"]);
+    });
+
     it("allows for a worker that writes after the command has ended", async () => {
       const timer = setInterval(() => void redis.incr("beats"), 20);
       await run(["--update-baseline", "--for", "1s"]).finally(() => clearInterval(timer));

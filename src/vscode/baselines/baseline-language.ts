@@ -3,6 +3,7 @@ import {
   CompletionItem,
   CompletionItemKind,
   Diagnostic,
+  DiagnosticSeverity,
   Disposable,
   extensions,
   languages,
@@ -11,7 +12,7 @@ import {
   type TextDocument,
   workspace,
 } from "vscode";
-import { BaselineFile, MAX_FILE_BYTES } from "../../features/changes/baseline/baseline-file";
+import { BaselineFile, type FileProblem, MAX_FILE_BYTES } from "../../features/changes/baseline/baseline-file";
 import { complete } from "../../features/changes/baseline/completion";
 import { BASELINE_FILES, buildSchema } from "../../features/changes/baseline/schema";
 import { localize } from "../localize";
@@ -20,6 +21,8 @@ import { localize } from "../localize";
 const YAML_EXTENSION = "redhat.vscode-yaml";
 /** Milliseconds after the last key. */
 const CHECK_DELAY = 300;
+/** Each entry of `ignore` is tried on each pattern. More pairs would block the extension host. */
+const MAX_IGNORE_PAIRS = 50_000;
 
 export function startBaselineLanguage(isBaseline: (document: TextDocument) => boolean): Disposable | undefined {
   if (extensions.getExtension(YAML_EXTENSION)) return undefined;
@@ -57,10 +60,20 @@ export function startBaselineLanguage(isBaseline: (document: TextDocument) => bo
 function listDiagnostics(document: TextDocument): Diagnostic[] {
   const content = document.getText();
   if (content.length > MAX_FILE_BYTES) return [];
-  return new BaselineFile(content).problems.map(
-    ({ start, end, why }) =>
-      new Diagnostic(new Range(document.positionAt(start), document.positionAt(end)), localize(why)),
-  );
+  const file = new BaselineFile(content);
+  const { shapes, ignore } = file.baseline;
+  const toDiagnostics = (problems: readonly FileProblem[], severity: DiagnosticSeverity) =>
+    problems.map(
+      ({ start, end, why }) =>
+        new Diagnostic(new Range(document.positionAt(start), document.positionAt(end)), localize(why), severity),
+    );
+  return [
+    ...toDiagnostics(file.problems, DiagnosticSeverity.Error),
+    ...toDiagnostics(
+      shapes.size * ignore.length > MAX_IGNORE_PAIRS ? [] : file.listIgnored(),
+      DiagnosticSeverity.Warning,
+    ),
+  ];
 }
 
 function provideCompletionItems(document: TextDocument, position: Position): CompletionItem[] {

@@ -1,34 +1,30 @@
 // The YAML of a baseline. An update edits the parsed document, so comments, order and spelling stay.
 
-import {
-  type Document,
-  isCollection,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  Pair,
-  parseDocument,
-  Scalar,
-  visit,
-  YAMLMap,
-} from "yaml";
+import { type Document, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, Pair, Scalar, YAMLMap } from "yaml";
+import { Failure } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
 import { isRecord } from "../../../core/is-record";
 import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
 import { alignDatabases } from "./database";
-import { FILE_KEYS, type Path, type Plain, readPlain, SHAPE_KEYS, toPlain, VERSION } from "./plain";
-import { addBackground, type RunShapes } from "./run-shapes";
+import { type ParsedYaml, parseYaml } from "./parse-yaml";
+import { FILE_KEYS, type Path, type Plain, type ReportProblem, readPlain, SHAPE_KEYS, toPlain, VERSION } from "./plain";
+import { addBackground, compileIgnored, type RunShapes } from "./run-shapes";
 import type { Baseline } from "./shape";
+import { CONFLICT, findConflict, findSlip } from "./slips";
+import { reportImpossibleLines } from "./unused-lines";
 import { EMPTY_BASELINE, type UpdateOptions, updateBaseline } from "./update";
 
 /** A file for review is far smaller, and the parser blocks for about a second at this size. */
 export const MAX_FILE_BYTES = 1024 * 1024;
+/** Another kind of YAML has a problem in each line. */
+const MAX_PROBLEMS = 100;
 
 const NEW_FILE = `# What a run writes, without any value. Compare a run with it: cluster-observer changes --baseline FILE --check
 version: ${VERSION}
 `;
+
+const NO_RUN: RunShapes = { shapes: new Map(), marked: [], databases: [], gaps: [], toPlace: () => undefined };
 
 export interface FileProblem {
   /** The first line is 1. */
@@ -50,29 +46,47 @@ export class BaselineFile {
   readonly baseline: Baseline = EMPTY_BASELINE;
   /** In the order of the file. If there are any, `baseline` is incomplete. */
   readonly problems: FileProblem[] = [];
-  private readonly document: Document;
+  private readonly parsed?: ParsedYaml;
   private readonly lines = new LineCounter();
+  /** The content with LF for each CR that ends a line by itself, which the library would take for text. */
+  private readonly source: string;
+  /** The items of each mapping that was searched, by name. */
+  private readonly indexes = new Map<YAMLMap, ReadonlyMap<string, Pair>>();
 
   /** @param content absent: the file is new */
   constructor(private readonly content: string = NEW_FILE) {
-    // In this schema all scalars are text, so that the type `null` and the field `1.0` stay as they are written.
-    const options = { schema: "failsafe", prettyErrors: false, logLevel: "silent", lineCounter: this.lines } as const;
-    this.document = parseDocument(content, options);
-    for (const { pos, message } of this.document.errors.slice(0, 1))
-      this.report(pos, text("This is invalid YAML: {0}.", message));
-    if (!this.problems.length)
-      visit(this.document, {
-        Alias: (_, { range }) =>
-          this.report(range, text("Aliases are not supported. Put text that begins with * in quotes.")),
-      });
-    if (this.problems.length) return;
-    this.baseline = readPlain(this.document.toJS(), (path, why, isName) => this.report(this.locate(path, isName), why));
-    this.problems.sort((one, other) => one.start - other.start);
+    this.source = content.replaceAll(/\r(?!\n)/g, "\n");
+    const conflict = findConflict(this.source);
+    if (conflict >= 0) {
+      const line = this.source.slice(0, conflict).split("\n").length;
+      this.problems.push({ line, start: conflict, end: conflict + 7, why: CONFLICT });
+      return;
+    }
+    this.parsed = parseYaml(this.source, this.lines, (range, why) => this.report(range, why));
+    if (this.parsed && !this.problems.length) {
+      const report: ReportProblem = (path, why, isName) => this.report(this.locate(path, isName), why);
+      this.baseline = readPlain(this.parsed.document.toJS(), report);
+      reportImpossibleLines(this.baseline, report);
+    }
+    this.problems = this.nameSlips().sort((one, other) => one.start - other.start);
   }
 
-  /** The content with which the run passes. It is the old content if nothing had to change. */
+  /** The patterns that `ignore` keeps from being compared. That can be meant, so the file stays valid. */
+  listIgnored(): readonly FileProblem[] {
+    const isIgnored = compileIgnored(this.baseline, NO_RUN);
+    return [...this.baseline.shapes.keys()]
+      .filter(isIgnored)
+      .map((pattern) =>
+        this.toProblem(
+          this.locate(["changes", pattern], true),
+          text("{0} is not compared, since “ignore” covers it. Remove the pattern, or narrow “ignore”.", pattern),
+        ),
+      );
+  }
+
+  /** The content with which the run passes. It is the old content if nothing had to change. Throws if it is too large. */
   update(own: RunShapes, { isMerge, ignore = [], background }: FileUpdate = {}): string {
-    const { baseline, content } = this;
+    const { baseline, content, parsed } = this;
     const hasComment = (pattern: string, field?: string) =>
       containsComment(this.findPair(["changes", pattern, ...(field === undefined ? [] : ["fields", field])]));
     const run = alignDatabases(baseline, own);
@@ -84,34 +98,67 @@ export class BaselineFile {
         hasComment,
       });
     const [old, now] = [toPlain(baseline), toPlain(updated)];
-    if (same(old, now)) return content;
-    const document = this.document.clone();
+    if (same(old, now) || !parsed) return content;
+    const document = parsed.document.clone();
     if (isMap(document.contents)) editMap(document, document.contents, old, now, 0);
-    const written = document.toString({ lineWidth: 0 });
-    return content.includes("\r\n") ? written.replaceAll(/\r?\n/g, "\r\n") : written;
+    const lineEnd = /\r\n?/.exec(content)?.[0] ?? "\n";
+    const written = (document.toString({ lineWidth: 0 }) + parsed.rest).replaceAll(/\r?\n/g, lineEnd);
+    if (Buffer.byteLength(written) > MAX_FILE_BYTES)
+      throw new Failure({
+        code: "invalid",
+        what: text("The baseline was not written, since it would be larger than 1 MB."),
+        fix: text("Mark fewer places, or add the patterns that do not matter to “ignore”."),
+      });
+    return written;
   }
 
   private report(range: readonly number[] | null | undefined, why: Text): void {
+    if (this.problems.length < MAX_PROBLEMS) this.problems.push(this.toProblem(range, why));
+  }
+
+  private toProblem(range: readonly number[] | null | undefined, why: Text): FileProblem {
     const [start = 0, end = start] = range ?? [];
-    this.problems.push({ line: Math.max(1, this.lines.linePos(start).line), start, end, why });
+    return { line: Math.max(1, this.lines.linePos(start).line), start, end, why };
+  }
+
+  /** The problems, of which those that a slip has caused are replaced by it. */
+  private nameSlips(): FileProblem[] {
+    const lines = this.problems.length ? this.source.split("\n") : [];
+    const slips = new Map<number, FileProblem>();
+    const others = this.problems.filter(({ line, end }) => {
+      // After a slip, the parser often fails a line earlier or later.
+      const reach = this.parsed ? 0 : 1;
+      const last = Math.min(this.lines.linePos(Math.max(0, end - 1)).line, line + MAX_PROBLEMS);
+      for (let at = Math.max(1, line - reach); at <= Math.max(line, last) + reach; at++) {
+        const [typed = "", start = 0] = [lines[at - 1], this.lines.lineStarts[at - 1]];
+        const why = slips.get(at)?.why ?? findSlip(typed);
+        if (why) return !slips.set(at, { line: at, start, end: start + typed.length, why });
+      }
+      return true;
+    });
+    return [...others, ...slips.values()];
   }
 
   private findPair(path: Path): Pair | undefined {
-    const parent = path.length > 1 ? this.document.getIn(path.slice(0, -1), true) : this.document.contents;
-    if (!isMap(parent)) return undefined;
-    adoptFirstComment(parent);
-    return findItem(parent, path.at(-1));
+    const parent = path.length > 1 ? this.findPair(path.slice(0, -1))?.value : this.parsed?.document.contents;
+    return isMap(parent)
+      ? getOrCreate(this.indexes, parent, () => indexItems(parent)).get(`${path.at(-1)}`)
+      : undefined;
   }
 
   private locate(path: Path, isName = false): readonly number[] | null | undefined {
-    const [name, value] = [this.findPair(path)?.key, this.document.getIn(path, true)];
+    const [pair, list] = [this.findPair(path), this.findPair(path.slice(0, -1))?.value];
+    const value = isSeq(list) ? list.get(path.at(-1), true) : pair?.value;
     const isWritten = isScalar(value) && value.value;
-    const node = isNode(name) && (isName || !isWritten) ? name : value;
-    return isNode(node) && path.length ? node.range : undefined;
+    const node = pair && (isName || !isWritten) ? pair.key : value;
+    return isNode(node) ? node.range : undefined;
   }
 }
 
-const findItem = (map: YAMLMap, name: unknown): Pair | undefined => map.items.find((item) => getName(item) === name);
+function indexItems(map: YAMLMap): ReadonlyMap<string, Pair> {
+  adoptFirstComment(map);
+  return new Map(map.items.map((item) => [getName(item), item]));
+}
 
 const getName = ({ key }: Pair): string => `${isScalar(key) ? key.value : key}`;
 
@@ -137,15 +184,15 @@ function editMap(document: Document, map: YAMLMap, old: Plain, now: Plain, depth
   const order = ORDERS[depth];
   const isBefore = (one: string, other: string) => (order ? order.indexOf(one) < order.indexOf(other) : one < other);
   const [olds, news] = [new Map(Object.entries(old)), new Map(Object.entries(now))];
-  adoptFirstComment(map);
+  const [items, removed] = [indexItems(map), new Set<Pair | undefined>()];
   if (!map.items.length) map.flow = false;
   for (const name of new Set([...olds.keys(), ...news.keys()])) {
-    let [was, value, item] = [olds.get(name), news.get(name), findItem(map, name)];
+    let [was, value, item] = [olds.get(name), news.get(name), items.get(name)];
     if (same(was, value)) continue;
     // An update removes nothing else that has a comment. A count that is absent is zero.
     if (value === undefined && containsComment(item)) value = isRecord(was) ? {} : "0";
     if (value === undefined) {
-      map.items = map.items.filter((other) => other !== item);
+      removed.add(item);
       continue;
     }
     if (!item) {
@@ -162,6 +209,7 @@ function editMap(document: Document, map: YAMLMap, old: Plain, now: Plain, depth
       for (const added of value.slice(item.value.items.length)) item.value.add(document.createNode(added));
     else item.value = document.createNode(value);
   }
+  map.items = map.items.filter((item) => !removed.has(item));
 }
 
 const copyComment = (node: unknown) => ({ commentBefore: isNode(node) ? node.comment : undefined });

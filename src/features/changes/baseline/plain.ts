@@ -60,10 +60,12 @@ const FIELD = text(
 /** Reads what is valid, and reports all the rest. */
 export function readPlain(content: unknown, report: ReportProblem): Baseline {
   const reader = new PlainReader(report);
+  // This comes first, since it explains all other problems of a file that is no baseline.
+  if (!isRecord(content) || content.version === undefined)
+    report([], text("A baseline begins with “{0}”.", `version: ${VERSION}`));
   const file = new Map(reader.listEntries(content, [], FILE_KEYS));
   const [version, ignore] = [file.get("version"), file.get("ignore") || []];
-  if (version === undefined) report([], text("A baseline begins with “{0}”.", `version: ${VERSION}`));
-  else if (version !== `${VERSION}`)
+  if (version !== undefined && version !== `${VERSION}`)
     report(["version"], text("Only version {0} is known. A later one needs a newer Cluster Observer.", VERSION));
   if (!Array.isArray(ignore)) report(["ignore"], text("This must be a list of patterns."));
   const readPattern = (written: string) => written || undefined;
@@ -123,15 +125,17 @@ class PlainReader {
       return [];
     }
     const entries = Object.entries(content).filter(([, value]) => value !== undefined);
-    for (const [name] of known ? entries.filter(([name]) => !known.includes(name)) : []) {
-      const nearest = findNearestName(name, known ?? []);
-      const fix = nearest
-        ? text("Did you mean “{0}”?", nearest)
-        : text("Use one of these: {0}.", `${known?.join(", ")}`);
-      this.report([...path, name], joinSentences(text("“{0}” is unknown here.", name), fix), true);
-    }
+    for (const [name] of entries)
+      if (known && !known.includes(name)) this.report([...path, name], suggestName(name, known), true);
     return entries;
   }
+}
+
+/** Says that a name is none of the known ones, and which of them was probably meant. */
+export function suggestName(name: string, known: readonly string[]): Text {
+  const nearest = findNearestName(name, known);
+  const fix = nearest ? text("Did you mean “{0}”?", nearest) : text("Use one of these: {0}.", known.join(", "));
+  return joinSentences(text("“{0}” is unknown here.", name), fix);
 }
 
 const parseBoolean = (written: string): boolean | undefined =>

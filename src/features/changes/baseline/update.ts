@@ -143,7 +143,8 @@ class ShapeUpdate {
 
   private updateTtl(ttl: TtlShape, seen: SeenShape): TtlShape {
     if (!seen.ttl || allowsTtls(ttl, seen)) return ttl;
-    return this.options.isMerge ? uniteTtls(ttl, seen.ttl) : seen.ttl;
+    const isRange = ttl.range !== undefined && ttl.range.min < ttl.range.max;
+    return this.options.isMerge || isRange ? uniteTtls(ttl, seen.ttl) : seen.ttl;
   }
 
   /** Undefined: it is zero. */

@@ -5,9 +5,11 @@ import fc from "fast-check";
 import { parse } from "yaml";
 import { BASELINE_SCHEMA, baselineSchema } from "../../../../scripts/manifest";
 import { inEnglish } from "../../../../src/core/text";
-import { BaselineFile } from "../../../../src/features/changes/baseline/baseline-file";
+import { BaselineFile, MAX_FILE_BYTES } from "../../../../src/features/changes/baseline/baseline-file";
 import { complete } from "../../../../src/features/changes/baseline/completion";
+import { toPlain } from "../../../../src/features/changes/baseline/plain";
 import { buildSchema } from "../../../../src/features/changes/baseline/schema";
+import { toBaseline } from "../../../../src/features/changes/baseline/update";
 import { buildRun, listDifferences, type Write } from "./sample-runs";
 
 const listProblems = (content: string) =>
@@ -124,7 +126,8 @@ changes:
       .replace("deleted: 1 #", "deleted: 0 #")
       .replace("      # Only for firms\n      vat: text", "      city: text\n$& (optional)");
     assert.equal(update(EDITED, run), expected);
-    assert.equal(update(EDITED.replaceAll("\n", "\r\n"), run), expected.replaceAll("\n", "\r\n"));
+    for (const end of ["\r\n", "\r"])
+      assert.equal(update(EDITED.replaceAll("\n", end), run), expected.replaceAll("\n", end));
     assert.deepEqual(check(expected, run), []);
   });
 
@@ -148,8 +151,87 @@ changes:
       assert.equal(fitsSchema(content), false, wrong);
     }
     assert.match(listProblems(EDITED.replace("1..3", "3..1")).join(), /^5: A count/);
-    assert.match(listProblems(`${EDITED}  redis/0/c:\n`).join(), /^18: This is invalid YAML: Map keys must be unique/);
+    assert.match(listProblems(`${EDITED}  redis/0/c:\n`).join(), /^18: “redis\/0\/c” is already in line 6/);
     assert.match(listProblems(`${EDITED}ignore:\n  - *lock\n`).join(), /^19: .*in quotes/);
+  });
+
+  it("reads whatever names it has written", () => {
+    const unit = fc.constantFrom(
+      ..."a7 \t\r\n\0:#-.*&!|>?'\"%@`[]{},<=\\：\u0085\u00a0\u2028\ufeff\ufffd😀",
+      "---",
+      "<<<<<<< ",
+    );
+    const name = fc.oneof(fc.string({ unit, maxLength: 5 }), fc.constantFrom("<<", "...", "é \n".repeat(400)));
+    fc.assert(
+      fc.property(name, fc.array(name, { maxLength: 4 }), fc.constantFrom("\n", "\r\n", "\r"), (key, names, end) => {
+        const run = buildRun([{ key: `a${key}`, value: 1 }]);
+        const fields = new Map(names.map((one) => [one, { types: ["text"], presence: "all" } as const]));
+        const shapes = new Map([...run.shapes].map(([pattern, shape]) => [pattern, { ...shape, fields }]));
+        const content = new BaselineFile(`version: 1${end}`).update({ ...run, shapes });
+        const { problems, baseline } = new BaselineFile(Buffer.from(content).toString());
+        assert.deepEqual(problems, [], content);
+        assert.deepEqual(toPlain(baseline), toPlain(toBaseline({ ...run, shapes })), content);
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it("is not written if it would be too large to read", () => {
+    const full = `version: 1\n#${"x".repeat(MAX_FILE_BYTES - 20)}\n`;
+    assert.throws(() => update(full, [{ key: "a" }]), /would be larger than 1 MB/);
+  });
+
+  it("extends a range of times to live, and replaces a single one", () => {
+    const updateTtl = (ttl: string) =>
+      update(`version: 1\nchanges:\n  redis/0/a:\n    ttl: ${ttl}\n`, [{ key: "a", value: 1, ttl: 36_000 }]);
+    assert.match(updateTtl("10m..2h"), /ttl: 10m\.\.10h\n/);
+    assert.match(updateTtl("2h"), /ttl: 10h\n/);
+  });
+
+  it("refuses what it would not compare", () => {
+    const second = "version: 1\nchanges:\n  redis/0/receipt:*:\n    written: 2\n";
+    for (const [more, problem] of [
+      [`---\n${second}`, /^18: A second YAML document/],
+      [`...\n${second}`, /^19: A second YAML document/],
+      [`---\n---\n${second}`, /^19: A second YAML document/],
+      [second, /^18: “version” is already in line 2.*19: “changes” is already in line 3/],
+      ["    <<: { deleted: 1 }\n", /^18: Merges with << are not supported/],
+      ["    fields: !!set { a }\n", /^18: Tags are not supported/],
+      ["    fields:\n      [a]: text\n", /^19: Put a name that begins with \[/],
+    ] as const)
+      assert.match(listProblems(EDITED + more).join(), problem);
+    const marked = `---\n${EDITED}---\n# The end\n`;
+    assert.deepEqual(listProblems(marked), []);
+    assert.match(update(marked, [{ key: "a" }]), /^---\n# Checkout\n.*redis\/0\/a:.*\n---\n# The end\n$/s);
+  });
+
+  it("says what to change in a line that looks correct", () => {
+    for (const [old, wrong, problem] of [
+      ["written: 2", "written:2", /^17: A space must follow the colon: “written: 2”/],
+      ["optional: true", "optional:true", /^16: A space must follow the colon/],
+      ["deleted: 1", "deleted:1", /^7: A space must follow the colon: “deleted: 1”/],
+      ["version: 1", "version:1", /^2: A space must follow the colon/],
+      ["# Checkout", "```yaml", /^1: This is a code fence/],
+      ["written: 2", "written 2", /^17: A colon must follow the name/],
+      ["redis/0/d:*:", "redis/0/d:*", /^8: A colon must follow the name/],
+      ["written: 2", "written： 2", /^17: “：” is a full-width character\. Type “:”/],
+      ["written: 2", "written: ２", /^17: “２” is a full-width/],
+      ["    optional", "<<<<<<< HEAD\n    optional", /^16: .* merge conflict/],
+      ["    optional", "\u00a0\u00a0\u00a0\u00a0optional", /^16: Column 1 has a no-break space/],
+      ["    written: 2", "  \u00a0\u00a0written: 2", /^17: Column 3 has a no-break space/],
+      ["written: 2", "written:\u00a02", /^17: Column 13 has a no-break space/],
+    ] as const)
+      assert.match(listProblems(EDITED.replace(old, wrong)).join("\n"), problem, wrong);
+    const pasted = EDITED.replace(/^ +/gm, ({ length }) => "\u00a0".repeat(length));
+    assert.match(listProblems(pasted)[0] ?? "", /no-break space/);
+  });
+
+  it("refuses deep nesting, and names few problems of other YAML", () => {
+    const mappings = Array.from({ length: 1_400 }, (_, depth) => `${" ".repeat(depth)}a:\n`).join("");
+    for (const content of ["[".repeat(400_000), mappings, "- ".repeat(5_000)])
+      assert.match(listProblems(content).join(), /^\d+: This is nested too deeply for a baseline\.$/);
+    const problems = listProblems(Array.from({ length: 500 }, (_, at) => `key${at}: 1\n`).join(""));
+    assert.deepEqual([problems.length, problems[0]], [100, "1: A baseline begins with “version: 1”."]);
   });
 
   it("reports damage instead of throwing", () => {
