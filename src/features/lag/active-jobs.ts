@@ -46,8 +46,8 @@ export class ActiveJobs {
   private isDue(queue: string, now: number): boolean {
     const reading = this.readings.get(queue);
     if (!reading || Math.abs(now - reading.takenAt) >= this.limits.evidence) return true;
-    const { abandoned, activeSince = now } = reading.figures;
-    return Boolean(abandoned) || now - activeSince >= this.limits.stallTimeout;
+    const { abandoned, activeFor = 0 } = reading.figures;
+    return Boolean(abandoned) || activeFor + now - reading.takenAt >= this.limits.stallTimeout;
   }
 }
 
@@ -58,7 +58,7 @@ function toReading(page: JobPage | undefined, takenAt: number, earlier: Reading 
   if (!page) return { takenAt, starts: earlier?.starts ?? new Map(), figures: UNREAD };
   const starts = new Map(page.jobs.map(({ id, startedAt }) => [id, startedAt ?? earlier?.starts.get(id) ?? takenAt]));
   const figures = {
-    activeSince: Math.min(takenAt, ...starts.values()),
+    activeFor: takenAt - Math.min(takenAt, ...starts.values()),
     abandoned: page.jobs.filter(({ isAbandoned }) => isAbandoned).length,
     isActiveUnread: page.cursor !== undefined,
   };

@@ -244,7 +244,7 @@ export interface Rule {
   /** milliseconds until the lag is 0 */
   eta?(facts: Facts): number | undefined;
   /** milliseconds without a commit, where that is the verdict */
-  silentFor?(facts: Facts): number;
+  silentFor?(facts: Facts): number | undefined;
 }
 
 /** The end of most verdicts: "41 records waiting". */

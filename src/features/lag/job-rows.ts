@@ -6,8 +6,8 @@ import { text } from "../../core/text";
 
 /** What the list of a queue's active jobs shows beyond their number. */
 export interface ActiveJobFigures {
-  /** When the job that has been active for longest was started, or else first seen. */
-  readonly activeSince?: number;
+  /** The longest time in milliseconds that one of them had been active when they were read. */
+  readonly activeFor?: number;
   /** The active jobs whose worker is known to be gone. */
   readonly abandoned?: number;
   /** True: some active jobs were not read. */

@@ -6,7 +6,7 @@ import type { Connection, Session } from "../../../src/core/contract/system";
 import { text } from "../../../src/core/text";
 import { LagService } from "../../../src/observer/monitors/lag-service";
 import { kafka } from "../../../src/systems/kafka/system";
-import { group, MINUTE, partition, START } from "../../features/lag/scenario";
+import { group, MINUTE, partition } from "../../features/lag/scenario";
 import { build } from "../../features/lag/simulated";
 import { NEVER } from "../../support/session";
 import { testHost } from "../test-host";
@@ -42,17 +42,13 @@ describe("the history of lag after a change of the profile", () => {
   ];
   for (const [what, change, isKept] of cases)
     it(`${isKept ? "stays" : "is dropped"} with another ${what}`, async () => {
-      const { source } = build(() => [group([partition([1, 2])])]);
-      let takenAt = START;
-      const pool = createPool({
-        ...source,
-        async sample(...request) {
-          takenAt += MINUTE;
-          return { ...(await source.sample(...request)), takenAt };
-        },
-      });
+      const { source, clock } = build(() => [group([partition([1, 2])])]);
+      const pool = createPool(source);
       const service = new LagService(pool, assert.ifError);
-      const read = async () => (await service.monitor(root("local", "kafka")).once(NEVER)).groups[0]?.verdict.state;
+      const read = async () => {
+        clock.jump(MINUTE);
+        return (await service.monitor(root("local", "kafka")).once(NEVER)).groups[0]?.verdict.state;
+      };
       try {
         assert.deepEqual([await read(), await read()], ["UNKNOWN", "SILENT"]);
         pool.configure([{ ...CONNECTION, ...change }]);

@@ -191,7 +191,7 @@ const TOO_EARLY: Rule = {
 
 const isFresh = ({ seen }: Facts): boolean => seen?.timeLag !== undefined && seen.timeLag.ms <= MAX_FRESH_MS;
 
-const activeFor = (facts: Facts): number => facts.group.takenAt - (figures(facts).activeSince ?? facts.group.takenAt);
+const activeFor = (facts: Facts): number => figures(facts).activeFor ?? 0;
 
 /** A long job looks like a hang, and libraries hand the jobs of a dead worker to others in time, so this is no alarm. */
 const HELD: Rule = {
@@ -202,14 +202,14 @@ const HELD: Rule = {
       "A job has lost its worker, or has been active for {0} or more. A worker that hangs looks like one that runs a long job.",
       duration(stallTimeout(facts)),
     ),
-  inputs: (facts) => ({ activeSince: iso(figures(facts).activeSince), abandoned: figures(facts).abandoned ?? null }),
+  inputs: (facts) => ({ activeMs: activeFor(facts), abandoned: figures(facts).abandoned ?? null }),
   text(facts) {
     const { abandoned } = figures(facts);
     return abandoned
       ? plural(abandoned, "1 active job has lost its worker.", "{0} active jobs have lost their workers.")
       : text("A job has been active for at least {0}.", duration(activeFor(facts)));
   },
-  silentFor: activeFor,
+  silentFor: (facts) => activeFor(facts) || undefined,
 };
 
 export const jobCaveat = (facts: Facts): Text | undefined =>

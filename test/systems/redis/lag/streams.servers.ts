@@ -308,6 +308,27 @@ describe("stream groups", () => {
     assert.equal(verdicts[5], "0/s/silent STALLED, 0/s/g FALLING_BEHIND");
   });
 
+  it("say that they cannot see a dead consumer if XPENDING is refused, and ask only once", async () => {
+    const server = await start();
+    const client = writer(server);
+    await fill(client, "s", 2);
+    await client.xreadgroup("GROUP", "g", "ada", "STREAMS", "s", ">");
+    await client.acl("SETUSER", "dev", "on", ">secret", "~*", "+@all", "-xpending");
+    const judge = new LagJudge();
+    await withSession({ url: server.url, user: "dev" }, { secrets: { password: "secret" } }, async (session) => {
+      let taken = await sample(session);
+      for (const takenAt of [0, 40_000]) {
+        await client.xadd("s", "*", "n", 1);
+        await client.xreadgroup("GROUP", "g", "bob", "NOACK", "STREAMS", "s", ">");
+        taken = { ...(await sample(session)), takenAt };
+        await judge.take(taken, new Set(), NEVER);
+      }
+      const { verdict } = apiLag(await judge.snapshot(taken, [], NEVER)).groups[0] ?? assert.fail();
+      assert.match(`${verdict.state} ${verdict.caveat}`, /^OK XPENDING failed/);
+      assert.match(await client.info("commandstats"), /cmdstat_xpending:.*rejected_calls=1,/);
+    }).finally(() => client.disconnect());
+  });
+
   it("are read from every master of a cluster, which may lack one", async () => {
     const args = ["--cluster-enabled", "yes", "--cluster-require-full-coverage", "no"];
     const [first, , last] = await Promise.all([start(args), start(args), start(args)]);
