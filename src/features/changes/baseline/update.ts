@@ -17,6 +17,7 @@ import {
   type FieldShape,
   type Fields,
   includesRange,
+  isComparedCount,
   mapFields,
   type Range,
   type Shape,
@@ -113,7 +114,11 @@ class ShapeUpdate {
 
   apply(old: Shape | undefined, seen: SeenShape | undefined, knowsGroups: boolean): Shape {
     const [expected, actual] = [old ?? EMPTY_SHAPE, seen ?? EMPTY_SHAPE];
-    const counts = combineMaps(expected.counts, actual.counts, this.updateCount);
+    const counts = combineMaps(expected.counts, actual.counts, (was, now, name) => {
+      // The earlier runs of a merge may have had any number.
+      if (this.options.isMerge && !isComparedCount(old, name)) return undefined;
+      return this.updateCount(was, now) ?? (name === "messages" ? now : undefined);
+    });
     const consumed = knowsGroups
       ? combineMaps(expected.consumed, regroupConsumed(expected, actual), this.updateCount)
       : (old?.consumed ?? (seen?.types?.some(mayBeConsumed) ? UNKNOWN_GROUPS : actual.consumed));
