@@ -43,6 +43,7 @@ describe("the history of lag after a change of the profile", () => {
   for (const [what, change, isKept] of cases)
     it(`${isKept ? "stays" : "is dropped"} with another ${what}`, async () => {
       const { source, clock } = build(() => [group([partition([1, 2])])]);
+      source.times = () => ({ timestamp: clock.now() });
       const pool = createPool(source);
       const service = new LagService(pool, assert.ifError);
       const read = async () => {
