@@ -181,6 +181,16 @@ describe("changes with a baseline", () => {
       assert.deepEqual([broken.code, read()], [EXIT.usage, "version:1\n"]);
     });
 
+    it("does not pass a line that it has not compared", async () => {
+      writeFileSync(file, "version: 1\nchanges:\n  redis/0/**: { written: any }\n  redis/0/user:17: { written: 0 }\n");
+      const hidden = await run(["--check"], ["set user:17 x"]);
+      assert.deepEqual([hidden.code, /user:17 was not compared/.test(hidden.stderr)], [EXIT.partial, true]);
+      writeFileSync(file, RECORDED.replace("changes:", "ignore: [cart:*]\n$&"));
+      const ignored = await run(["--check"]);
+      assert.equal(ignored.code, EXIT.complete);
+      assert.match(ignored.stderr, /Line 7: redis\/0\/cart:\* is not compared, since “ignore” covers it/);
+    });
+
     it("allows for a worker that writes after the command has ended", async () => {
       const timer = setInterval(() => void redis.incr("beats"), 20);
       await run(["--update-baseline", "--for", "1s"]).finally(() => clearInterval(timer));

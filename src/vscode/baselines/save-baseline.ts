@@ -1,4 +1,5 @@
-import { FileSystemError, l10n, type Uri, ViewColumn, window, workspace } from "vscode";
+import { FileSystemError, l10n, Uri, ViewColumn, window, workspace } from "vscode";
+import { updateFile } from "../../connections/update-file";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { BaselineFile } from "../../features/changes/baseline/baseline-file";
@@ -27,7 +28,17 @@ export async function saveBaseline(run: RunShapes, name = "run"): Promise<void> 
   const open = workspace.textDocuments.find(({ uri }) => uri.toString() === target.toString());
   // Edits that are not saved yet must be kept too.
   if (open?.isDirty) await open.save();
-  const file = new BaselineFile(await readExisting(target));
+  const update = (bytes: Uint8Array | undefined) => updateContent(target, bytes, run);
+  if (target.scheme === "file") {
+    await workspace.fs.createDirectory(Uri.joinPath(target, ".."));
+    await updateFile(target.fsPath, update);
+  } else await workspace.fs.writeFile(target, Buffer.from(await update(await readExisting(target))));
+  await window.showTextDocument(target, { preview: false, viewColumn: ViewColumn.One });
+}
+
+async function updateContent(target: Uri, bytes: Uint8Array | undefined, run: RunShapes): Promise<string> {
+  const content = bytes && (await workspace.decode(bytes, { uri: target }));
+  const file = new BaselineFile(content?.trim() ? content : undefined);
   const [problem] = file.problems;
   if (problem)
     throw new Failure({
@@ -37,8 +48,7 @@ export async function saveBaseline(run: RunShapes, name = "run"): Promise<void> 
       fix: text("Correct it, or choose another file."),
     });
   const ignore = listExclusions(file.baseline, alignDatabases(file.baseline, run));
-  await workspace.fs.writeFile(target, Buffer.from(file.update(run, { ignore })));
-  await window.showTextDocument(target, { preview: false, viewColumn: ViewColumn.One });
+  return file.update(run, { ignore });
 }
 
 function assertComplete({ baseline }: BaselineFile, run: RunShapes): void {
@@ -50,11 +60,10 @@ function assertComplete({ baseline }: BaselineFile, run: RunShapes): void {
     });
 }
 
-/** Undefined if there is no such file, or if it is empty. */
-async function readExisting(uri: Uri): Promise<string | undefined> {
+/** Undefined if there is no such file. */
+async function readExisting(uri: Uri): Promise<Uint8Array | undefined> {
   try {
-    const content = await workspace.decode(await workspace.fs.readFile(uri), { uri });
-    return content.trim() ? content : undefined;
+    return await workspace.fs.readFile(uri);
   } catch (error) {
     if (error instanceof FileSystemError && error.code === "FileNotFound") return undefined;
     throw error;

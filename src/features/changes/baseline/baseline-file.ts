@@ -24,8 +24,6 @@ const NEW_FILE = `# What a run writes, without any value. Compare a run with it:
 version: ${VERSION}
 `;
 
-const NO_RUN: RunShapes = { shapes: new Map(), marked: [], databases: [], gaps: [], toPlace: () => undefined };
-
 export interface FileProblem {
   /** The first line is 1. */
   readonly line: number;
@@ -73,7 +71,7 @@ export class BaselineFile {
 
   /** The patterns that `ignore` keeps from being compared. That can be meant, so the file stays valid. */
   listIgnored(): readonly FileProblem[] {
-    const isIgnored = compileIgnored(this.baseline, NO_RUN);
+    const isIgnored = compileIgnored(this.baseline, {});
     return [...this.baseline.shapes.keys()]
       .filter(isIgnored)
       .map((pattern) =>

@@ -29,6 +29,7 @@ import {
   ZERO,
 } from "./shape";
 import { allowsTtls } from "./ttl";
+import { listUnusedLines } from "./unused-lines";
 
 interface Sides<Kind, Value> {
   readonly kind: Kind;
@@ -69,11 +70,12 @@ export function compareRun(written: Baseline, own: RunShapes): RunComparison {
   const [unmarked, unread]: [string[], string[]] = [[], []];
   for (const pattern of unite(baseline.shapes.keys(), shapes.keys()).sort()) {
     const [expected, seen] = [baseline.shapes.get(pattern), shapes.get(pattern)];
-    if (!seen && (isIgnored(pattern) || expected?.isOptional)) continue;
+    if (!seen && isIgnored(pattern)) continue;
     if (!seen && !isMarked(run, pattern)) {
       unmarked.push(pattern);
       continue;
     }
+    if (!seen && expected?.isOptional) continue;
     const [earlier, now] = [baseline.gaps ?? [], run.gaps].map((all) => findAffected(all, pattern)) as [
       Affected,
       Affected,
@@ -95,6 +97,8 @@ export function compareRun(written: Baseline, own: RunShapes): RunComparison {
       ...describe(listPlaces(earlierGaps), (names) => text("The previous run is only partly known in {0}.", names)),
       ...describe(unread, (names) => text("Not all values or counts of {0} could be read.", names)),
       ...describe(unmarked, (names) => text("The baseline has {0}, which the address does not cover.", names)),
+      // An earlier run has no lines that a user could correct.
+      ...(baseline.gaps ? [] : listUnusedLines(baseline, run, shapes)),
     ],
   };
 }

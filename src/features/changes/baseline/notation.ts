@@ -8,7 +8,7 @@ const DURATION = `\\d{1,12}(?:${Object.keys(TTL_UNITS).join("|")})`;
 
 export const SYNTAX = {
   count: /^(?:any|\d{1,15}|\d{1,15} *\.\.(?: *\d{1,15})?)$/,
-  type: new RegExp(`^${listOf("[\\w-]+")}$`),
+  type: new RegExp(`^${listOf("[\\w-]+(?: [\\w-]+)?")}$`),
   ttl: new RegExp(`^${listOf(`none|kept|${DURATION}(?: *\\.\\. *${DURATION})?`)}$`),
   field: new RegExp(`^${listOf(VALUE_TYPES.join("|"))}(?: *\\((?:in some|in [1-9]\\d{0,14}|optional)\\))?$`),
 } as const;

@@ -64,7 +64,9 @@ export interface RunShapes {
   toPlace(address: Address): string | undefined;
 }
 
-const isLeftOut = ({ excluded = [], within }: RunShapes, pattern: string): boolean =>
+type LeftOut = Pick<RunShapes, "excluded" | "within">;
+
+const isLeftOut = ({ excluded = [], within }: LeftOut, pattern: string): boolean =>
   excluded.some((place) => overlapsPlace(pattern, place)) || (within !== undefined && !overlapsPlace(pattern, within));
 
 /** An entry of `ignore` may omit its system and database. */
@@ -80,7 +82,7 @@ export function compileExcluded({ ignore }: Baseline): (name: string) => boolean
 }
 
 /** Returns the test for the patterns and places that are not compared. */
-export function compileIgnored(baseline: Baseline, run: RunShapes): (pattern: string) => boolean {
+export function compileIgnored(baseline: Baseline, run: LeftOut): (pattern: string) => boolean {
   const [matches, isExcluded] = [compileEntries(baseline.ignore), compileExcluded(baseline)];
   return (pattern) => matches(pattern) || isExcluded(pattern) || isLeftOut(run, pattern);
 }

@@ -49,7 +49,7 @@ function toSign(amount: number, isDecimal = false): ValueType {
   return amount > 0 ? `positive ${kind}` : amount < 0 ? `negative ${kind}` : "zero";
 }
 
-const generalizePath = (path: string): string => path.split(".").map(toWildcard).join(".");
+export const generalizePath = (path: string): string => path.split(".").map(toWildcard).join(".");
 
 /** The path of a cell without secrets. An e-mail address has dots too, so only the parents tell where a name begins. */
 function hideInPath({ owner, path, parent }: Cell): string {

@@ -8,6 +8,7 @@ import { matchesPattern } from "./patterns";
 import { type ReportProblem, suggestName } from "./plain";
 import { compileIgnored, type RunShapes, type SeenShape } from "./run-shapes";
 import type { Baseline, Shape } from "./shape";
+import { generalizePath } from "./shape-builder";
 
 /** What the runs of a system can have. */
 interface SystemShapes {
@@ -50,7 +51,7 @@ const WITHOUT_FIELDS: readonly string[] = ["directory", "symlink", "queue", "exc
 
 /** Reports what the system of a pattern never has. One that begins with the name of a connection may be of any system. */
 export function reportImpossibleLines({ shapes }: Baseline, report: ReportProblem): void {
-  for (const [pattern, { types, ttl, fields }] of shapes) {
+  for (const [pattern, { types, counts, ttl, fields }] of shapes) {
     const [label = "", rest = ""] = pattern.split(/\/(.*)/s);
     const path = ["changes", pattern];
     if (label.endsWith(":") && rest.startsWith("/"))
@@ -62,6 +63,8 @@ export function reportImpossibleLines({ shapes }: Baseline, report: ReportProble
       report(path, text("No item can match this pattern. Write it as in {0}.", `${label}/${place.example}`), true);
     const unknown = types?.find((type) => !system.types.includes(type) && !moduleType?.test(type));
     if (unknown !== undefined) report([...path, "type"], suggestName(unknown, system.types));
+    if (counts.has("messages") && (label !== "rabbitmq" || /^(?:\/|[^/]*)\/exchanges\//.test(rest)))
+      report([...path, "messages"], text("Only the queues and virtual hosts of RabbitMQ count messages."), true);
     if (ttl && !ttl.none && !system.hasTtls)
       report([...path, "ttl"], text("Items of {0} have no time to live. Remove this line.", label), true);
     if (fields?.size && (types ?? system.types).every((type) => WITHOUT_FIELDS.includes(type)))
@@ -125,18 +128,18 @@ function takesItems(
   return all.some(([own, { changes }]) => matchesPattern(pattern, own) && taken?.changes.includes(changes[0] ?? []));
 }
 
-function listUnusedFacts(pattern: string, { ttl, fields, consumed }: Shape, seen: SeenShape): readonly Text[] {
-  const listHidden = (expected: Iterable<string>, found: ReadonlyMap<string, unknown> | undefined, prefix: string) =>
-    [...expected].flatMap((name) => {
-      const wider = prefix === "fields." ? name.split(".").map(toWildcard).join(".") : toWildcard(name);
-      return found?.has(wider) && !found.has(name) ? describeTooNarrow(`${pattern} ${prefix}${name}`, wider) : [];
+function listUnusedFacts(pattern: string, expected: Shape, seen: SeenShape): readonly Text[] {
+  const listHidden = (fact: "fields" | "consumed", generalize: (name: string) => string) =>
+    [...(expected[fact]?.keys() ?? [])].flatMap((name) => {
+      const [wider, found] = [generalize(name), seen[fact]];
+      return found?.has(wider) && !found.has(name) ? describeTooNarrow(`${pattern} ${fact}.${name}`, wider) : [];
     });
-  const lacksTtl = ttl && !ttl.none && !seen.ttl && seen.counts.has("written");
+  const lacksTtl = expected.ttl?.none === false && !seen.ttl && seen.counts.has("written");
   return [
     ...(lacksTtl
       ? [text("The ttl of {0} was not compared, since its items have no known time to live.", pattern)]
       : []),
-    ...listHidden(fields?.keys() ?? [], seen.fields, "fields."),
-    ...listHidden(consumed.keys(), seen.consumed, "consumed."),
+    ...listHidden("fields", generalizePath),
+    ...listHidden("consumed", toWildcard),
   ];
 }
