@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { child, formatAddress, root } from "../../../src/core/address";
-import { type CheckpointContent, listPlaces } from "../../../src/observer/checkpoints/checkpoint";
+import { type Checkpoint, type CheckpointContent, listPlaces } from "../../../src/observer/checkpoints/checkpoint";
 import { CheckpointStore } from "../../../src/observer/checkpoints/checkpoint-store";
 
 const PLACE = { ...child(root("dev", "redis"), "0", Uint8Array.of(0xff, 0x2f)), part: undefined };
@@ -50,6 +50,26 @@ describe("the store of checkpoints", () => {
     await open("a").prune(checkpoint);
     const kinds = (await open("a").list()).checkpoints.map(({ workspace, isUndo }) => `${workspace.id} ${isUndo}`);
     assert.deepEqual(kinds.sort(), ["a false", ...Array(5).fill("a true"), "b true"]);
+  });
+
+  it("reads the choices of version 0.5.0, which stored only the groups that the user had changed", async () => {
+    const store = open("a");
+    const addCopy = (kind: object, ...names: string[]) =>
+      store.add({ ...UNDO, ...kind }, async () => {
+        const chosen = names.map((name) => ({ database: "db0", name, isExcluded: false, isLeftOut: true }));
+        const { parts, omitted } = await write();
+        return { parts: parts.map((part) => ({ ...part, chosen })), omitted };
+      });
+    const listLeftOut = async (restored: Checkpoint) =>
+      (await store.findChoices(restored))[0]?.chosen?.flatMap(({ name, isLeftOut }) => (isLeftOut ? name : []));
+    const checkpoint = await store.add(CHECKPOINT, write);
+    const first = await addCopy({ restored: checkpoint.id }, "user:*", "cart:*");
+    assert.deepEqual(await listLeftOut(checkpoint), ["user:*", "cart:*"]);
+    assert.deepEqual(await listLeftOut(first), ["user:*", "cart:*"]);
+    await addCopy({ restored: checkpoint.id, firstCopy: first.id }, "cart:*", "otp:*");
+    assert.deepEqual(await listLeftOut(first), ["cart:*"]);
+    await store.finish(checkpoint, first);
+    assert.deepEqual(await listLeftOut(checkpoint), []);
   });
 
   it("reads version 1, and sets apart what it cannot read", async () => {
