@@ -22,6 +22,7 @@ import { registerDocuments } from "./vscode/documents/register";
 import { DraftLoader } from "./vscode/drafts/draft-loader";
 import { EditRunner } from "./vscode/edits/edit-runner";
 import { Reports } from "./vscode/edits/reports";
+import { RunningEdits } from "./vscode/edits/running-edits";
 import { createExports } from "./vscode/extension-api";
 import { favoriteCommands } from "./vscode/favorites/favorite-commands";
 import { Favorites } from "./vscode/favorites/favorites";
@@ -60,9 +61,11 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     if (view) await show(view, address);
   };
   const reports = new Reports();
+  const runningEdits = new RunningEdits(context.workspaceState, log);
   const editor = new EditRunner(
     services,
     reports,
+    runningEdits,
     (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
   );
@@ -91,6 +94,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     schemas,
     sent,
     reports,
+    runningEdits,
     ...drafts.start(),
     ...views,
     registerBadges(services.badges),
@@ -153,6 +157,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   const setContexts = () => setProfileContexts(services);
   context.subscriptions.push({ dispose: profiles.onDidChange(setContexts) });
   setContexts();
+  runningEdits.reportUnfinished(showAddress);
   return createExports(observer);
 }
 

@@ -71,6 +71,19 @@ export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
 /** In `workspaceState`: the shapes of the last runs, as `observer/changes/previous-runs.ts` declares them. */
 export const PREVIOUS_RUNS_KEY = "previousRuns";
 
+/** In `workspaceState`: a `StoredEdit[]` of the edits that are being applied. Those that a start finds did not finish. */
+export const RUNNING_EDITS_KEY = "runningEdits";
+
+/** It has neither input nor plan: those may hold secrets, and an edit never continues without a new confirmation. */
+export interface StoredEdit {
+  /** as its progress notification shows it */
+  readonly title: string;
+  /** the name of its first target, or of the profile if it changes several connections */
+  readonly place: string;
+  /** of that place */
+  readonly address: string;
+}
+
 /** In `globalState`: a `StoredFavorite[]`. */
 export const FAVORITES_KEY = "favorites";
 

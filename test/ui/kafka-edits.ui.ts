@@ -12,7 +12,7 @@ import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-windo
 import type { TreeView } from "../workbench/tree-view";
 
 const [ORDERS, NEW, GROUP] = ["edits.ui-orders", "edits.ui-new", "edits.ui-group"];
-const AVRO = "edits.ui-avro";
+const [AVRO, WAITING_GROUP] = ["edits.ui-avro", "edits.ui-waiting"];
 const SUBJECT = `${ORDERS}-value`;
 const PAYMENT = avroRecord("Payment", { id: "long", payer: "string" });
 const FRAMED = Buffer.concat([Buffer.of(0, 0, 0, 0, 2), Buffer.from('{"id":1}')]);
@@ -63,7 +63,7 @@ describe("edits of Kafka in the workbench", () => {
   after(async () => {
     await workbench?.close();
     registry?.close();
-    await admin.deleteGroups([GROUP]).catch(() => {});
+    await admin.deleteGroups([GROUP, WAITING_GROUP]).catch(() => {});
     const left = await admin.listTopics();
     await admin.deleteTopics({ topics: [ORDERS, NEW, AVRO].filter((topic) => left.includes(topic)) });
     await admin.disconnect();
@@ -298,7 +298,32 @@ describe("edits of Kafka in the workbench", () => {
       assert.deepEqual(await values(), ["*\0", ",\0"]);
     });
 
-    it("is kept when it is closed, and validated again after a reload", async () => {
+    /** Reloads the window while a skip waits for a consumer, which then leaves. One reload serves both checks. */
+    async function reloadDuringSkip(): Promise<void> {
+      await tools.commit(WAITING_GROUP, AVRO, [0]);
+      const consumer = tools.client.consumer({ groupId: WAITING_GROUP, maxWaitTimeInMs: 100, sessionTimeout: 600_000 });
+      try {
+        await consumer.subscribe({ topic: AVRO });
+        await consumer.run({ autoCommit: false, eachBatch: async () => {} });
+        await workbench.runCommand("Kafka: Group: Skip Next Record…");
+        await workbench.quickInput.asks("Skip Next Record: shop › kafka");
+        await workbench.quickInput.answer(WAITING_GROUP);
+        await workbench.page.locator(".monaco-dialog-box").waitFor();
+        await workbench.picture("kafka-skip-plan");
+        await workbench.dialog("Wait and Skip");
+        await workbench.quickInput.answer("shop");
+        await workbench.notification("Waiting for you to stop");
+        await workbench.reload();
+        await workbench.notification(`“Skip Next Record” did not finish in shop › kafka/groups/${WAITING_GROUP}.`);
+        await workbench.picture("kafka-skip-reloaded");
+        assert.equal((await workbench.notifications()).filter((one) => one.includes("did not finish")).length, 1);
+        await workbench.dismiss("did not finish");
+      } finally {
+        await consumer.disconnect();
+      }
+    }
+
+    it("is kept when it is closed, and validated again after a reload, which reports the skip that it ends", async () => {
       await workbench.runCommand("View: Close All Editors");
       await view.menu(["shop", "Topics", AVRO], "Produce Record…");
       await workbench.editorText('"id": 22');
@@ -307,7 +332,7 @@ describe("edits of Kafka in the workbench", () => {
       await workbench.page.locator(".tab.active.dirty").waitFor();
       await workbench.page.keyboard.press("ControlOrMeta+S");
       await workbench.page.locator(".tab.active:not(.dirty)").waitFor();
-      await workbench.reload();
+      await reloadDuringSkip();
       await workbench.editorText('"id": true');
       await errors().waitFor();
       await replace("true", "23");
@@ -315,6 +340,8 @@ describe("edits of Kafka in the workbench", () => {
       assert.deepEqual((await values()).slice(2), [".\0"]);
       await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Reset Draft" }).click();
       await workbench.editorText('"id": 0');
+      const [unmoved] = await admin.fetchOffsets({ groupId: WAITING_GROUP, topics: [AVRO] });
+      assert.equal(unmoved?.partitions[0]?.offset, "0");
     });
 
     it("starts from a record, and says when an earlier draft of it opens", async () => {

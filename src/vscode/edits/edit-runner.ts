@@ -33,6 +33,7 @@ import type { ClusterView } from "../tree/cluster-view";
 import { ensureEditable } from "./allow-editing";
 import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";
+import type { RunningEdits } from "./running-edits";
 import { withSteps, withStepsIfSlow } from "./step-progress";
 import { WindowAsker } from "./window-asker";
 
@@ -52,6 +53,7 @@ export class EditRunner {
   constructor(
     private readonly services: Services,
     private readonly reports: Reports,
+    private readonly running: RunningEdits,
     private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
   ) {}
@@ -182,7 +184,8 @@ export class EditRunner {
     apply: LongTask<T>,
     showSteps = withSteps,
   ): Promise<T> {
-    const outcome = await showSteps(formatTitle(edit), apply);
+    const title = formatTitle(edit);
+    const outcome = await this.running.track(title, at, () => showSteps(title, apply));
     const { done, failed, left, result } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
