@@ -34,6 +34,7 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
   private final CompletableFuture<Void> assigned = new CompletableFuture<>();
   private final List<String> topics;
   private final Duration pollTimeout;
+  private final boolean assign;
   private final boolean wait;
   private final boolean restart;
   private final long revoke;
@@ -51,6 +52,7 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
         "max.poll.records", wanted > 0 ? String.valueOf((int) Math.ceil(wanted)) : "500"));
     topics = StreamSupport.stream(command.get("topics").spliterator(), false).map(JsonNode::asText).toList();
     pollTimeout = Duration.ofMillis(command.path("poll").asLong(500));
+    assign = command.path("assign").asBoolean(false);
     wait = command.path("wait").asBoolean(true);
     restart = command.path("restart").asBoolean(false);
     revoke = command.path("revoke").asLong(0);
@@ -66,7 +68,7 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
   @Override
   public void begin() throws Exception {
     Actors.daemon(this).start();
-    if (wait) assigned.get(60, TimeUnit.SECONDS);
+    if (wait && !assign) assigned.get(60, TimeUnit.SECONDS);
   }
 
   /**
@@ -117,7 +119,8 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
   @Override
   public void run() {
     try {
-      consumer.subscribe(topics, this);
+      if (assign) consumer.assign(topics.stream().map(topic -> new TopicPartition(topic, 0)).toList());
+      else consumer.subscribe(topics, this);
       while (running) turn();
     } catch (Exception problem) {
       assigned.completeExceptionally(problem);

@@ -36,6 +36,8 @@ export interface Place {
 export interface Consume extends Named, Configured {
   readonly do: "consume";
   readonly topics: readonly string[];
+  /** true: assigns itself partition 0 of each topic, and commits without joining the group */
+  readonly assign?: boolean;
   /** records per second; default: unlimited */
   readonly rate?: number;
   /** number of polls after which it stops committing; default: never */

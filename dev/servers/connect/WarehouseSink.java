@@ -1,3 +1,5 @@
+import java.io.IOException;
+import java.nio.file.*;
 import java.sql.SQLException;
 import java.util.*;
 import org.apache.kafka.common.config.ConfigDef;
@@ -5,7 +7,10 @@ import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.*;
 
-/** A sink that stores nothing. It fails on a record whose `required.field` is null, and quotes its URL as drivers do. */
+/**
+ * A sink that appends each batch to its `file`, if it has one. Like a database, it refuses the whole batch if a record's
+ * `required.field` is null, and quotes its URL as drivers do.
+ */
 public class WarehouseSink extends SinkConnector {
   private Map<String, String> settings;
 
@@ -29,6 +34,13 @@ public class WarehouseSink extends SinkConnector {
         if (!String.valueOf(record.value()).contains("\"" + field + "\":null")) continue;
         SQLException cause = new SQLException("Column " + field + " is null in " + record.value());
         throw new ConnectException("Cannot write to " + settings.get("connection.url"), cause);
+      }
+      if (!settings.containsKey("file")) return;
+      List<String> lines = records.stream().map(record -> String.valueOf(record.value())).toList();
+      try {
+        Files.write(Path.of(settings.get("file")), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      } catch (IOException problem) {
+        throw new ConnectException(problem);
       }
     }
   }

@@ -11,7 +11,10 @@ const SINK = "WarehouseSink";
 
 export const connectUrl = (port: number): string => `http://127.0.0.1:${port}`;
 
-/** Starts a standalone worker from Kafka's jars, or finds the one in `dir`. Its connectors end with it. */
+/**
+ * Starts a standalone worker from Kafka's jars, or finds the one in `dir`. Its connectors end with it. They poll and
+ * commit with Connect's defaults, on which the advice for a failed sink depends.
+ */
 export async function startConnect(kafka: KafkaServer, { libs, dir, port }: Place): Promise<void> {
   const classes = await compileJava(libs, {
     name: "connect-sink",
@@ -27,11 +30,8 @@ export async function startConnect(kafka: KafkaServer, { libs, dir, port }: Plac
     "key.converter=org.apache.kafka.connect.storage.StringConverter",
     "value.converter=org.apache.kafka.connect.storage.StringConverter",
     "offset.storage.file.filename=offsets",
-    "offset.flush.interval.ms=1000",
     // The default scans every class of every jar.
     "plugin.discovery=service_load",
-    // A task then commits all records before the one on which it fails.
-    "consumer.max.poll.records=1",
   ];
   writeFileSync(join(dir, "worker.properties"), properties.join("\n"));
   const withSink = { ...kafka, classPath: [kafka.classPath, classes, dir].join(delimiter) };

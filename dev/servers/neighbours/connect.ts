@@ -4,6 +4,7 @@ import type { KafkaServer } from "../shared";
 import type { Neighbour, Place } from "./neighbour";
 
 const TOPIC = "parcels";
+const FAILING_SINK = "parcels-warehouse";
 
 function awaitKafka({ kafka }: Place): Promise<KafkaServer> {
   if (!kafka) throw new Error("It needs Kafka.");
@@ -20,7 +21,7 @@ export const connect: Neighbour = {
   async fill(place) {
     await writeParcels(await awaitKafka(place));
     await putSink(place.port, "parcels-archive", { topics: TOPIC });
-    await putSink(place.port, "parcels-warehouse", {
+    await putSink(place.port, FAILING_SINK, {
       topics: TOPIC,
       "required.field": "address",
       "connection.url": "jdbc:postgresql://warehouse/shop?user=shop&password=example-password",
@@ -37,7 +38,11 @@ async function writeParcels({ brokers }: KafkaServer): Promise<void> {
   }));
   try {
     await Promise.all([admin.connect(), producer.connect()]);
-    if (await isEmpty(admin, TOPIC, 1)) await producer.send({ topic: TOPIC, messages });
+    if (!(await isEmpty(admin, TOPIC, 1))) return;
+    await producer.send({ topic: TOPIC, messages });
+    // A sink that fails on its first batch commits nothing, and so has no lag to show.
+    const partitions = [{ partition: 0, offset: "10" }];
+    await admin.setOffsets({ groupId: `connect-${FAILING_SINK}`, topic: TOPIC, partitions });
   } finally {
     await Promise.all([admin.disconnect(), producer.disconnect()]);
   }

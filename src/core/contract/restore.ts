@@ -26,6 +26,8 @@ export interface RestoreComparison {
   readonly warnings: readonly RestoreWarning[];
   /** true: `skipsNewRecords` makes a difference */
   readonly hasNewRecords?: boolean;
+  /** Why the data suggests another server than the saved one, even if its identity is the same. */
+  readonly doubt?: Text;
 }
 
 export interface RestoreWarning {

@@ -25,8 +25,21 @@ export const isObservingGroup = (id: string): boolean =>
 export const hasStreamsMember = ({ type, members = [] }: GroupSample): boolean =>
   members.some(({ clientId }) => type === "streams" || /-StreamThread-\d/.test(clientId));
 
+const SINK_GROUP_PREFIX = "connect-";
+
+/** The default group of a sink of Kafka Connect. */
+export const toSinkGroup = (connector: string): string => `${SINK_GROUP_PREFIX}${connector}`;
+
+/** The name of the sink connector whose default group this would be. */
+export const findSinkOfGroup = (id: string): string | undefined =>
+  id.startsWith(SINK_GROUP_PREFIX) ? id.slice(SINK_GROUP_PREFIX.length) : undefined;
+
+/** The name of the sink connector whose task has this client ID, which ends with the task's number. */
+export const findSinkOfClient = (clientId: string): string | undefined =>
+  /^connector-consumer-(.*?)(?:-\d+)?$/s.exec(clientId)?.[1];
+
 export const hasConnectMember = ({ members = [] }: GroupSample): boolean =>
-  members.some(({ clientId }) => clientId.startsWith("connector-consumer-"));
+  members.some(({ clientId }) => findSinkOfClient(clientId) !== undefined);
 
 /** By default, Kafka Streams commits every 30 s, and a sink of Kafka Connect every 60 s. */
 export const commitsSeldom = (group: GroupSample): boolean => hasStreamsMember(group) || hasConnectMember(group);

@@ -45,6 +45,15 @@ export function pairLogs(before: Partitions, now: Partitions, isSavedComplete: b
   return { pairs: pairs.filter(({ current }) => !lost.has(current.topic)), lost: [...lost] };
 }
 
+/**
+ * Whether the checkpoint has topic IDs, and none of them exists now. A cluster ID is no proof of the same cluster: the
+ * image `apache/kafka` gives all its clusters the same one by default. Topic IDs are random.
+ */
+export function hasLostAllTopics(before: Partitions, now: Partitions): boolean {
+  const saved = new Set([...before.values()].flatMap(({ topicId }) => topicId ?? []));
+  return saved.size > 0 && ![...now.values()].some(({ topicId }) => topicId !== undefined && saved.has(topicId));
+}
+
 export async function planPositions(
   pairs: readonly LogPair[],
   options: MoveOptions,

@@ -3,15 +3,7 @@ import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { joinOutcomes, NO_OUTCOME, toWarnings } from "../../../core/edit-plan";
-import {
-  type Failure,
-  formatReason,
-  hasCode,
-  isFailure,
-  isUnanswered,
-  orFailure,
-  orUnknown,
-} from "../../../core/failure";
+import { type Failure, formatReason, isFailure, isUnanswered, orFailure, orUnknown } from "../../../core/failure";
 import { groupBy } from "../../../core/group-by";
 import { Differences, type DifferingItem } from "../../../core/restore-groups";
 import { plural, type Text, text, verbatim } from "../../../core/text";
@@ -21,11 +13,12 @@ import { readPage } from "../changes/read-page";
 import { fetchMetadata } from "../client/metadata";
 import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
-import { idleGroup } from "../edits/offsets/commit-offsets";
+import { type GroupState, isEmpty, readGroup } from "../edits/offsets/commit-offsets";
+import { adviseSinkStop, warnOfHiddenConsumers } from "../edits/offsets/consumer-advice";
 import { applyMoves } from "../edits/offsets/reset-offsets";
 import { describeStreamsState } from "../edits/topic-owner";
 import { formatPartition, readPartitions, type SavedPartition } from "./offset-lines";
-import { type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
+import { hasLostAllTopics, type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
 
 /** The largest lag that is read to see whether it has only transaction markers. */
 const MAX_MARKER_LAG = 16n;
@@ -46,7 +39,8 @@ export async function draftRestore(
     isComplete,
     skips: (log, offset) => wasCaughtUp(context, log, offset),
   });
-  const obstacles = await findObstacles(context, [...rewinding, ...skipping]);
+  const states = await readGroups(context, [...rewinding, ...skipping]);
+  const obstacles = new Map([...states].filter(([, state]) => isFailure(state) || !isEmpty(state)));
   const findGroup = ({ group, topic }: RestoredPosition) =>
     groups.find("", shown(group), () => [addressIn(context, "groups", group), addressIn(context, "topics", topic)]);
 
@@ -57,6 +51,7 @@ export async function draftRestore(
   const included = planned.filter((position) => !findGroup(position).isLeftOut);
   const positions = included.filter(({ group }) => !obstacles.has(group));
   const moves = positions.filter(isMove);
+  const moved = groupBy(moves, ({ group }) => group);
   const rewound = moves.filter(({ now, then }) => now !== undefined && then < now);
   const isIncluded = (topic: string) => !groups.findExcluded([addressIn(context, "topics", topic)]);
   const logs = pairs.filter(({ current }) => isIncluded(current.topic));
@@ -69,6 +64,9 @@ export async function draftRestore(
       : [text("Because of a gap, offsets that exist only at the checkpoint or only now are not restored.")]),
     ...sayOf(lost.filter(isIncluded), (names) =>
       text("Not restored: {0}. The topic was deleted or replaced, or could not be read.", names),
+    ),
+    ...warnOfHiddenConsumers(
+      [...states].flatMap(([id, state]) => (isFailure(state) || !moved.has(id) ? [] : state.listing)),
     ),
     ...describeInput(positions),
     ...(await describeStreamsState(context, [...new Set(listGroups(rewound))])),
@@ -83,8 +81,13 @@ export async function draftRestore(
   return {
     differences,
     warnings: [...toWarnings("warning", warnings), ...toWarnings("note", notes)],
+    doubt: hasLostAllTopics(before, now)
+      ? text(
+          "None of the saved topics was found under its topic ID. They were deleted, or this is another cluster with the same cluster ID.",
+        )
+      : undefined,
     hasNewRecords: skipping.some(({ group, newBehind }) => newBehind > 0n && !obstacles.has(group)),
-    run: (fresh, progress) => moveGroups(fresh, [...groupBy(moves, ({ group }) => group)], progress),
+    run: (fresh, progress) => moveGroups(fresh, [...moved], progress),
   };
 }
 
@@ -111,23 +114,23 @@ async function wasCaughtUp(context: KafkaEditContext, log: SavedPartition, from:
   return page?.next === log.end && page.records.length === 0 && page.gaps.length === 0;
 }
 
-/**
- * Why groups cannot be moved, by their IDs. Other programs may read the same topics all the time, so their groups do not
- * prevent the restore.
- */
-async function findObstacles(context: KafkaEditContext, planned: Positions): Promise<ReadonlyMap<string, Failure>> {
-  const obstacles = new Map<string, Failure>();
+/** Groups by their IDs, or why they could not be read. */
+type GroupStates = ReadonlyMap<string, GroupState | Failure>;
+
+/** Other programs may read the same topics all the time, so a group that cannot be moved does not prevent the restore. */
+async function readGroups(context: KafkaEditContext, planned: Positions): Promise<GroupStates> {
+  const states = new Map<string, GroupState | Failure>();
   for (const id of new Set(listGroups(planned))) {
-    const found = await idleGroup(context, id, "changed").catch(orFailure(context.signal));
+    const found = await readGroup(context, id).catch(orFailure(context.signal));
     if (isUnanswered(found)) throw found;
-    if (isFailure(found)) obstacles.set(id, found);
+    states.set(id, found);
   }
-  return obstacles;
+  return states;
 }
 
-function describeObstacles(obstacles: ReadonlyMap<string, Failure>, moves: Positions): readonly Text[] {
+function describeObstacles(obstacles: GroupStates, moves: Positions): readonly Text[] {
   const blocked = [...obstacles].filter(([id]) => moves.some(({ group }) => group === id));
-  const active = blocked.filter(([, failure]) => hasCode(failure, "changed")).map(([id]) => id);
+  const active = blocked.filter(([, state]) => !isFailure(state)).map(([id]) => id);
   return [
     ...sayOf(active, (names) =>
       text(
@@ -135,8 +138,10 @@ function describeObstacles(obstacles: ReadonlyMap<string, Failure>, moves: Posit
         names,
       ),
     ),
-    ...blocked.flatMap(([id, failure]) =>
-      active.includes(id) ? [] : text("Not restored: {0}. {1}", shown(id), formatReason(failure)),
+    ...blocked.flatMap(([id, state]) =>
+      isFailure(state)
+        ? text("Not restored: {0}. {1}", shown(id), formatReason(state))
+        : (adviseSinkStop(state.members) ?? []),
     ),
   ];
 }

@@ -3,11 +3,12 @@ import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure, isFailure } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import type { ConnectorChange } from "./changes";
 import type { ConnectClient } from "./client";
 import type { Connector } from "./connector";
 import { explainConnectorFailure, formatState } from "./nodes";
+import { adviseOnFailure } from "./sink-advice";
 
 const POLL_MS = 250;
 /** Reads for which a state must last: 5 seconds. By default, a sink's empty group takes 3 to assign its partitions. */
@@ -38,8 +39,9 @@ export async function confirmChange(
     } else {
       if (now.failed.some(({ task }) => !known.some((old) => old.task === task))) {
         const what = text("Connect accepted the request, but {0} has failed since.", name);
-        const why = await readCause(client, now, signal);
-        return { done: [], failed: [new Failure({ code: "unavailable", what, why, fix: FIX_CAUSE })] };
+        const listed = await readListed(client, now, signal);
+        const [why, fix] = [explainConnectorFailure(listed), adviseOnFailure(listed)];
+        return { done: [], failed: [new Failure({ code: "unavailable", what, why, fix })] };
       }
       known = now.failed;
       last = formatState(now);
@@ -65,16 +67,17 @@ export async function confirmChange(
   return { done: [], failed: [failure] };
 }
 
-const FIX_CAUSE = text("Fix the cause, or skip the record in Consumer Lag, and then restart the failed tasks.");
-
 function keepFailure(error: unknown): Failure {
   if (isFailure(error)) return error;
   throw error;
 }
 
-/** Only the list has the configuration, without which the secrets in a stack trace cannot be masked. */
-async function readCause(client: ConnectClient, status: Connector, signal: AbortSignal): Promise<Text | undefined> {
+/**
+ * A failed connector with its cause and configuration, if the list still shows it as failed. A status has neither,
+ * because the secrets in a stack trace cannot be masked without the configuration.
+ */
+async function readListed(client: ConnectClient, status: Connector, signal: AbortSignal): Promise<Connector> {
   const all = await client.listConnectors(signal).catch(keepFailure);
   const listed = isFailure(all) ? undefined : all.find(({ name }) => name === status.name);
-  return (listed && explainConnectorFailure(listed)) ?? explainConnectorFailure(status);
+  return listed?.failed.length ? listed : status;
 }

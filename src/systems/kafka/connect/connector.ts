@@ -1,3 +1,4 @@
+import { toSinkGroup } from "../../../core/frameworks/consumer-groups";
 import { findRootCause } from "../../../core/frameworks/stack-traces";
 import { isRecord } from "../../../core/is-record";
 import { type ConnectorConfig, ConnectorSecrets } from "./secrets";
@@ -61,7 +62,7 @@ export function parseConnector(name: string, entry: unknown): Connector | undefi
   if (tasks.some(({ task }) => task === undefined)) return undefined;
   const failed = [instance, ...tasks].filter(({ state }) => state === "FAILED");
   const type = toWord(status.type) ?? toWord(toRecord(info).type);
-  const group = toWord(toRecord(settings)["consumer.override.group.id"])?.trim() ?? `connect-${name}`;
+  const group = toWord(toRecord(settings)["consumer.override.group.id"])?.trim() ?? toSinkGroup(name);
   return {
     name,
     type,

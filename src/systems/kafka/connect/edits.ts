@@ -7,8 +7,9 @@ import { shown } from "../../../core/bytes";
 import type { Answers, EditOutcome } from "../../../core/contract/edit";
 import type { ConnectorEditId } from "../../../core/contract/lag";
 import type { Connection, SessionContext } from "../../../core/contract/system";
+import { withDeadline } from "../../../core/deadline";
 import { NO_LOSS } from "../../../core/edit-plan";
-import { Failure, isBroken, isFailure } from "../../../core/failure";
+import { Failure, isBroken, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { notAllowed } from "../../kit/allowed";
 import { type EditKind, invalid, required, unsure } from "../../kit/edits";
@@ -50,6 +51,15 @@ async function withClient<T>(
   } finally {
     client.close();
   }
+}
+
+/** The sink connector that reads with a group. Undefined also if the connection has no Connect, or it does not respond. */
+export async function findSink(parts: EditParts, group: string, signal: AbortSignal): Promise<Connector | undefined> {
+  const list = (client: ConnectClient) =>
+    withDeadline(client.name, parts.context.timeout() / 2, signal, (inner) => client.listConnectors(inner));
+  const all = await withClient(parts, list).catch(orFailure(signal));
+  const sinks = isFailure(all) ? [] : all.filter((connector) => connector.group === group);
+  return sinks.find(({ failed }) => failed.length > 0) ?? sinks[0];
 }
 
 /** The palette gives the connection as the target. The connector is then an answer. */

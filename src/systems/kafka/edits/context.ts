@@ -11,6 +11,8 @@ import type { Cluster } from "../client/cluster";
 import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
 import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../client/protocol/errors";
 import type { Fields, Struct } from "../client/protocol/schema";
+import type { Connector } from "../connect/connector";
+import { findSink } from "../connect/edits";
 import { type KafkaTarget, parseTarget } from "../tree/target";
 import { type EditApi, type Permit, permitFor } from "./list";
 
@@ -32,6 +34,8 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
    * @param minVersion the lowest version of the API that can be used
    */
   send<T>(broker: number, api: EditApi, fields: Struct, read: (response: Fields) => T, minVersion?: number): Promise<T>;
+  /** The sink connector that reads with a group, if Kafka Connect tells. */
+  findSink(group: string): Promise<Connector | undefined>;
   /** milliseconds that the broker may take, less than our own timeout, so that its answer arrives in time */
   readonly brokerTimeout: number;
 }
@@ -55,6 +59,7 @@ export async function withEditContext<T>(
       signal,
       brokerTimeout: Math.round(context.timeout() * BROKER_SHARE),
       look: (call) => runCall(signal, ({ cluster }) => call(cluster)),
+      findSink: (group) => findSink({ connection, context }, group, signal),
       async send(broker, api, fields, read, minVersion) {
         const sending = getCluster(api);
         // Once the broker has answered on this connection, only the change itself can still fail.

@@ -28,6 +28,7 @@ import {
   type Verdict,
 } from "./context";
 import { isIdle } from "./offsets/commit-offsets";
+import { adviseSinkStop, warnOfHiddenConsumers } from "./offsets/consumer-advice";
 import { indexCommits } from "./offsets/reset-plan";
 import { outdatedPlan } from "./planned-topic";
 import { isRestricted, readCommits } from "./topic-groups";
@@ -59,6 +60,7 @@ export const groupDeletion: KafkaEditKind = {
       destroys: describeLoss(commits, topics, mayHaveMore),
       sideEffects: commits.length
         ? [
+            ...warnOfHiddenConsumers(groups.map(({ listing }) => listing)),
             text(
               "A consumer that uses the group ID again starts at its auto.offset.reset: it skips or rereads records.",
             ),
@@ -109,7 +111,12 @@ function emptyGroup({ listing, described, commits }: GroupResponses, code: "inva
       "It has {0} members, and its state is {1}.",
       state,
     );
-    throw hasMembers(id, code, clients ? joinSentences(why, text("Clients: {0}.", clients)) : why);
+    throw hasMembers(
+      id,
+      code,
+      clients ? joinSentences(why, text("Clients: {0}.", clients)) : why,
+      adviseSinkStop(members),
+    );
   }
   if (!commits || !("commits" in commits)) throw unreadable(id, commits);
   const [error] = commits.commits.flatMap(({ errors }) => [...(errors?.values() ?? [])]);
@@ -127,12 +134,12 @@ function unreadable(id: string, response: Verdict | { readonly failure: Failure 
   );
 }
 
-const hasMembers = (id: string, code: "invalid" | "changed", why: Text | undefined): Failure =>
+const hasMembers = (id: string, code: "invalid" | "changed", why: Text | undefined, fix?: Text): Failure =>
   new Failure({
     code,
     what: text("The group {0} was not deleted: it has members.", shown(id)),
     why,
-    fix: text("Stop its consumers first. One that was killed remains a member until its session times out."),
+    fix: fix ?? text("Stop its consumers first. One that was killed remains a member until its session times out."),
   });
 
 const groupResource = (id: string): Text => text("the group {0}", shown(id));

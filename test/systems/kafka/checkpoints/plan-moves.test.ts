@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { SavedPartition } from "../../../../src/systems/kafka/checkpoints/offset-lines";
-import { pairLogs, planPositions } from "../../../../src/systems/kafka/checkpoints/plan-moves";
+import { hasLostAllTopics, pairLogs, planPositions } from "../../../../src/systems/kafka/checkpoints/plan-moves";
 
 const log = (start: bigint, commit: bigint | undefined, end: bigint, topicId = "a"): SavedPartition => ({
   topic: "t",
@@ -35,5 +35,21 @@ describe("the offsets after a restore", () => {
     const saved = log(0n, 3n, 10n);
     for (const [before, now] of [[saved, log(0n, 9n, 20n, "b")], [saved, log(0n, 4n, 5n)], [saved], [undefined, saved]])
       assert.deepEqual(pairLogs(index(before), index(now), false), { pairs: [], lost: ["t"] });
+  });
+});
+
+describe("a cluster with the saved cluster ID", () => {
+  const withIds = (...ids: (string | undefined)[]) =>
+    new Map(ids.map((topicId, index) => [`${index}`, { ...log(0n, 0n, 0n), topicId }]));
+
+  it("is doubted if it has none of the saved topic IDs", () => {
+    assert.ok(hasLostAllTopics(withIds("a", "b"), withIds("c")));
+    assert.ok(hasLostAllTopics(withIds("a"), withIds()));
+  });
+
+  it("is not doubted if one of them is left, or none was saved", () => {
+    assert.ok(!hasLostAllTopics(withIds("a", "b"), withIds("b", "c")));
+    assert.ok(!hasLostAllTopics(withIds(), withIds("c")));
+    assert.ok(!hasLostAllTopics(withIds(undefined), withIds(undefined)));
   });
 });

@@ -21,6 +21,8 @@ interface Script {
   /** The task's state at each read of the status after the change. The last one stays; "cancel" cancels the edit. */
   readonly states?: string[];
   readonly access?: Access;
+  readonly type?: "sink" | "source";
+  readonly config?: Readonly<Record<string, string>>;
 }
 
 describe("restarting a failed task", () => {
@@ -41,8 +43,8 @@ describe("restarting a failed task", () => {
     else if (next === "rebalance") return response.writeHead(404).end();
     else state = next ?? state;
     const trace = `java.sql.SQLException: Wrong password ${PASSWORD}`;
-    const status = { connector: { state: "RUNNING" }, tasks: [{ id: 0, state, trace }] };
-    const list = { a: { status, info: { config: { password: PASSWORD } } } };
+    const status = { type: script.type, connector: { state: "RUNNING" }, tasks: [{ id: 0, state, trace }] };
+    const list = { a: { status, info: { config: { password: PASSWORD, ...script.config } } } };
     return response.end(JSON.stringify(url.endsWith("/status") ? status : url.includes("?") ? list : ["a"]));
   });
 
@@ -101,6 +103,16 @@ describe("restarting a failed task", () => {
       told(outcome).join(),
       /a has failed since\. Task 0 of connector a failed: SQLException: Wrong password •••/,
     );
+  });
+
+  const adviceFor = async (connector: Pick<Script, "type" | "config">) =>
+    told(await restart({ response: [202, "{}"], states: ["RUNNING", "FAILED"], ...connector })).join();
+
+  it("advises a skip only for a sink that reads one record at a time", async () => {
+    assert.match(await adviceFor({ type: "sink" }), /Before you skip a record, set consumer\.override\.max\.poll/);
+    const config = { "consumer.override.max.poll.records": "1" };
+    assert.match(await adviceFor({ type: "sink", config }), /or skip the record that the error is about/);
+    assert.doesNotMatch(await adviceFor({ type: "source" }), /skip/);
   });
 
   it("does not take the acceptance for a success", async () => {

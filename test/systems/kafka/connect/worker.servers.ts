@@ -1,5 +1,7 @@
 // @needs kafka
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { connectUrl, putSink, startConnect } from "../../../../dev/servers/connect/worker";
 import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { newTopics } from "../../../../dev/servers/new-topics";
@@ -25,6 +27,21 @@ const GROUP = `connect-${FAILING}`;
 const PASSWORD = "w4rehouse-Zq81";
 const RECORD = '{"address":null,"email":"ana@example.com"}';
 const CAUSE = `SQLException: Column address is null in ${RECORD}`;
+const [CONVERTING, TOLERANT] = [`${TOPIC}-json`, `${TOPIC}-tolerant`];
+const [JSON_TOPIC, DEAD_LETTERS] = [`${TOPIC}-numbers`, `${TOPIC}-dead`];
+const TOPICS = [TOPIC, JSON_TOPIC, DEAD_LETTERS];
+const NUMBERS = ["0", "1", "2", "3", "5"];
+const CONVERTING_SETTINGS = {
+  topics: JSON_TOPIC,
+  "value.converter": "org.apache.kafka.connect.json.JsonConverter",
+  "value.converter.schemas.enable": "false",
+};
+
+/** One sink fails as it writes a batch, and the other as it converts one. */
+const SINKS = [
+  { name: FAILING, topic: TOPIC, good: NUMBERS.map((id) => `{"id":${id}}`), bad: RECORD, cause: CAUSE },
+  { name: CONVERTING, topic: JSON_TOPIC, good: NUMBERS, bad: "{broken", cause: "JsonParseException" },
+].map((sink) => ({ ...sink, group: `connect-${sink.name}` }));
 
 describe("a Kafka Connect worker with a failing sink", () => {
   const { kafka } = servers();
@@ -37,32 +54,42 @@ describe("a Kafka Connect worker with a failing sink", () => {
   const ask = async (path: string, method = "GET") =>
     (await fetch(`${connectUrl(worker.port)}/connectors/${path}`, { method })).text();
 
+  const states = async (name: string): Promise<readonly string[]> => {
+    const { connector, tasks } = JSON.parse(await ask(`${name}/status`));
+    return [connector, ...tasks].map(({ state }) => state);
+  };
+
+  const hasFailed = (name: string) => eventually(async () => assert.equal((await states(name))[1], "FAILED"));
+  const committed = async (groupId: string) => (await admin.fetchOffsets({ groupId }))[0]?.partitions[0]?.offset;
+  const delivered = (name: string) => readFileSync(join(worker.dir, name), "utf8").split("\n").filter(Boolean);
+
   before(async () => {
     await Promise.all([admin.connect(), producer.connect()]);
-    await newTopics(admin, { topic: TOPIC, numPartitions: 1 });
-    await producer.send({ topic: TOPIC, messages: [{ value: "{}" }] });
+    await newTopics(admin, ...TOPICS.map((topic) => ({ topic, numPartitions: 1 })));
+    const send = (topic: string, values: readonly string[]) =>
+      producer.send({ topic, messages: values.map((value) => ({ value })) });
+    for (const { topic, good } of SINKS) await send(topic, good.slice(0, 1));
     worker = await startOwn({ id: "connect", start: (place) => startConnect(kafka, place) });
     const url = connectUrl(worker.port);
     await putSink(worker.port, WORKING, { topics: TOPIC, "consumer.override.group.id": TOPIC });
+    await putSink(worker.port, CONVERTING, { ...CONVERTING_SETTINGS, file: join(worker.dir, CONVERTING) });
     await putSink(worker.port, FAILING, {
       topics: TOPIC,
+      file: join(worker.dir, FAILING),
       "required.field": "address",
       "connection.password": PASSWORD,
       "connection.url": `jdbc:postgresql://db/shop?password=${PASSWORD}&ssl=true`,
     });
-    await eventually(async () => {
-      const [committed] = await admin.fetchOffsets({ groupId: GROUP, topics: [TOPIC] });
-      assert.equal(committed?.partitions[0]?.offset, "1");
-    });
-    await producer.send({ topic: TOPIC, messages: [{ value: RECORD }, { value: "{}" }] });
-    await eventually(async () => {
-      const { connector, tasks } = JSON.parse(await ask(`${FAILING}/status`));
-      assert.deepEqual(
-        [connector.state, tasks[0].state, tasks[0].trace.includes(PASSWORD)],
-        ["RUNNING", "FAILED", true],
-      );
-      assert.equal(JSON.parse(await ask(`${WORKING}/status`)).tasks[0].state, "RUNNING");
-    });
+    // Each sink stores one record. Then three good ones, the bad one and another good one arrive in one batch.
+    for (const { name, group, topic, good, bad } of SINKS) {
+      await eventually(async () => assert.deepEqual(delivered(name), good.slice(0, 1)));
+      await send(topic, good.slice(1).toSpliced(3, 0, bad));
+      await hasFailed(name);
+      assert.equal(await committed(group), "1");
+    }
+    const { connector, tasks } = JSON.parse(await ask(`${FAILING}/status`));
+    assert.deepEqual([connector.state, tasks[0].trace.includes(PASSWORD)], ["RUNNING", true]);
+    await eventually(async () => assert.deepEqual(await states(WORKING), ["RUNNING", "RUNNING"]));
     session = await opened({ brokers: kafka.brokers, "connect.url": url }, { timeout: TIMEOUT_MS });
     editor = await Editor.open({ brokers: kafka.brokers, "connect.url": url }, { timeout: TIMEOUT_MS });
     const connections = Object.entries({ kafka: url, dead: connectUrl(await freePort()) }).map(([name, url]) => ({
@@ -80,9 +107,12 @@ describe("a Kafka Connect worker with a failing sink", () => {
   after(async () => {
     await Promise.all([session?.close(), editor?.close(), observer?.dispose(), producer.disconnect()]);
     try {
-      for (const name of [FAILING, WORKING]) await ask(name, "DELETE");
-      await admin.deleteTopics({ topics: [TOPIC] });
-      await Promise.allSettled([GROUP, TOPIC].map((group) => admin.deleteGroups([group])));
+      const names = [FAILING, WORKING, CONVERTING, TOLERANT];
+      for (const name of names) await ask(name, "DELETE");
+      await admin.deleteTopics({ topics: TOPICS });
+      await Promise.allSettled(
+        [TOPIC, ...names.map((name) => `connect-${name}`)].map((group) => admin.deleteGroups([group])),
+      );
     } finally {
       await Promise.all([worker?.stop(), admin.disconnect()]);
     }
@@ -93,7 +123,9 @@ describe("a Kafka Connect worker with a failing sink", () => {
   it("shows the connector as failed, with the root cause first", async () => {
     assert.ok((await allNodes(session, at(), 10)).some(({ label }) => label === "Connectors"));
     assert.deepEqual(
-      (await allNodes(session, at("connectors"), 1)).map((node) => [node.label, node.tone, detail(node)]),
+      (await allNodes(session, at("connectors"), 1))
+        .filter(({ label }) => label !== CONVERTING)
+        .map((node) => [node.label, node.tone, detail(node)]),
       [
         [FAILING, "error", `FAILED · ${CAUSE} · sink · 0/1 tasks running`],
         [WORKING, undefined, "RUNNING · sink · 1/1 tasks running"],
@@ -118,7 +150,7 @@ describe("a Kafka Connect worker with a failing sink", () => {
       const {
         groups: [group],
       } = await runOperation(observer, TEXT_ADDRESSES, "lag", `cluster://p/kafka/groups/${GROUP}`, {});
-      assert.deepEqual([group?.verdict.state, group?.lag], ["STOPPED", "2"]);
+      assert.deepEqual([group?.verdict.state, group?.lag], ["STOPPED", "5"]);
       assert.ok(group?.verdict.text.startsWith(`Task 0 of connector ${FAILING} failed: ${CAUSE}.`));
     }));
 
@@ -153,14 +185,9 @@ describe("a Kafka Connect worker with a failing sink", () => {
       `cluster://p/dead/groups/${GROUP}`,
       {},
     );
-    assert.equal(groups[0]?.lag, "2");
+    assert.equal(groups[0]?.lag, "5");
     assert.match(unchecked.join(), /Kafka Connect at/);
   });
-
-  const states = async (name: string): Promise<readonly string[]> => {
-    const { connector, tasks } = JSON.parse(await ask(`${name}/status`));
-    return [connector, ...tasks].map(({ state }) => state);
-  };
 
   /** What Consumer Lag shows for a group: its verdict, its sentence and its buttons. */
   async function shownInLag(group: string): Promise<string> {
@@ -170,6 +197,56 @@ describe("a Kafka Connect worker with a failing sink", () => {
     return [say(rowWords(row)), say(headline(row)), ...listFixes(row)].join(" | ");
   }
 
+  it("warns of a good record also without Connect's URL, by the name of the group", async () => {
+    const plain = await Editor.open({ brokers: kafka.brokers }, { timeout: TIMEOUT_MS });
+    try {
+      const plan = planned(await plain.plan("skipRecord", at("groups", GROUP)));
+      assert.match(plan, /This may be a good record\..* consumer\.override\.max\.poll\.records=1 /);
+    } finally {
+      await plain.close();
+    }
+  });
+
+  for (const { name, group, good, bad, cause } of SINKS)
+    it(`delivers every good record of ${name} if the advice is followed`, async () => {
+      const skip = () => editor.plan("skipRecord", at("groups", group));
+      await eventually(async () =>
+        assert.match(await shownInLag(group), /restartConnector \| pauseConnector \| skipRecord$/),
+      );
+      const early = await skip();
+      assert.ok(planned(early).includes(`Value: ${good[1]}`) && planned(early).includes(cause), planned(early));
+      assert.match(planned(early), /^Skip the record at offset 1 .* This may be a good record\./);
+      const [, setting = "", value = ""] = /Before you skip a record, set (\S+)=(\S+) /.exec(planned(early)) ?? [];
+
+      const settings = JSON.parse(await ask(`${name}/config`));
+      await putSink(worker.port, name, { ...settings, [setting]: value });
+      await eventually(async () => assert.equal(await committed(group), "4"));
+      await hasFailed(name);
+      const late = await skip();
+      assert.ok(planned(late).includes(`Value: ${bad}`), planned(late));
+      assert.match(planned(late), /Check that the error is about this record\./);
+      assert.doesNotMatch(planned(late), /Before you skip/);
+      await apply(late);
+
+      const restart = await editor.plan("restartConnector", at("connectors", name));
+      assert.ok(planned(restart).startsWith(`Restart 1 failed task of ${name}?`) && planned(restart).includes(cause));
+      assert.deepEqual(told(await apply(restart)), [`Connect reports ${name} as RUNNING · 1/1 tasks running.`]);
+      await eventually(async () => assert.deepEqual(delivered(name), good));
+    });
+
+  it("sets aside only the record that cannot be converted, with the other advice", async () => {
+    await putSink(worker.port, TOLERANT, {
+      ...CONVERTING_SETTINGS,
+      file: join(worker.dir, TOLERANT),
+      "errors.tolerance": "all",
+      "errors.deadletterqueue.topic.name": DEAD_LETTERS,
+    });
+    await eventually(async () => {
+      assert.deepEqual(delivered(TOLERANT), NUMBERS);
+      assert.equal((await admin.fetchTopicOffsets(DEAD_LETTERS))[0]?.high, "1");
+    });
+  });
+
   it("pauses and resumes a sink, which the lag calls paused without another result", async () => {
     const connector = at("connectors", WORKING);
     const check = async () => {
@@ -177,6 +254,8 @@ describe("a Kafka Connect worker with a failing sink", () => {
       assert.equal(groups[0]?.verdict.state, "OK");
       assert.doesNotMatch(JSON.stringify(groups), /paused/i);
     };
+    // Connect commits once a minute.
+    await eventually(async () => assert.equal(await committed(TOPIC), "6"));
     await eventually(check);
     await assert.rejects(editor.plan("resumeConnector", connector), /neither paused nor stopped/);
     await assert.rejects(editor.plan("restartConnector", connector), /has no failed task/);
@@ -202,8 +281,18 @@ describe("a Kafka Connect worker with a failing sink", () => {
     assert.deepEqual(await states(WORKING), ["RUNNING", "RUNNING"]);
   });
 
-  it("resumes a stopped sink with its tasks", async () => {
-    await ask(`${WORKING}/stop`, "PUT");
+  it("names Connect's stop in each edit of a paused sink's group, and resumes the stopped sink with its tasks", async () => {
+    const group = at("groups", TOPIC);
+    await editor.do("pauseConnector", at("connectors", WORKING));
+    await producer.send({ topic: TOPIC, messages: [{ value: "{}" }] });
+    const advice = /Stop the connector .* with PUT \/connectors\/(\S+) /;
+    await assert.rejects(editor.form("resetOffsets", group), advice);
+    await assert.rejects(editor.form("resetOffset", group, at("topics", TOPIC, "0")), advice);
+    await assert.rejects(editor.plan("deleteGroup", group), advice);
+    const skip = await editor.plan("skipRecord", group);
+    const skipping = apply(skip);
+    await ask(advice.exec(planned(skip))?.[1] ?? assert.fail(planned(skip)), "PUT");
+    assert.deepEqual(told(await skipping), [`${TOPIC} continues at offset 7 of ${TOPIC}/0.`]);
     await eventually(async () => assert.deepEqual(await states(WORKING), ["STOPPED"]));
     await eventually(async () =>
       assert.match(await shownInLag(TOPIC), /^paused · .* \| .* is stopped\..* \| resumeConnector$/),
@@ -212,20 +301,5 @@ describe("a Kafka Connect worker with a failing sink", () => {
       `Connect reports ${WORKING} as RUNNING · 1/1 tasks running.`,
     ]);
     assert.deepEqual(await states(WORKING), ["RUNNING", "RUNNING"]);
-  });
-
-  it("runs the failed task again after its record was skipped", async () => {
-    await eventually(async () =>
-      assert.match(await shownInLag(GROUP), /restartConnector \| pauseConnector \| skipRecord$/),
-    );
-    await editor.do("skipRecord", at("groups", GROUP));
-    const plan = await editor.plan("restartConnector", at("connectors", FAILING));
-    assert.ok(planned(plan).startsWith(`Restart 1 failed task of ${FAILING}?`) && planned(plan).includes(CAUSE));
-    assert.deepEqual(told(await apply(plan)), [`Connect reports ${FAILING} as RUNNING · 1/1 tasks running.`]);
-    assert.deepEqual(await states(FAILING), ["RUNNING", "RUNNING"]);
-    await eventually(async () => {
-      const [committed] = await admin.fetchOffsets({ groupId: GROUP, topics: [TOPIC] });
-      assert.equal(committed?.partitions[0]?.offset, "3");
-    });
   });
 });

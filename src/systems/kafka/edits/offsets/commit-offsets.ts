@@ -12,6 +12,7 @@ import { fetchExtents, listOffsets } from "../../client/offsets";
 import { responseFailure } from "../../client/protocol/errors";
 import type { Fields, Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
+import { adviseSinkStop } from "./consumer-advice";
 import { indexCommits, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
 /** number of partitions per request, because a coordinator stores them in one message, whose size is limited */
@@ -211,7 +212,7 @@ export async function idleGroup(
   context: KafkaEditContext,
   id: string,
   code: "invalid" | "changed",
-): Promise<IdleGroup> {
+): Promise<GroupState> {
   const group = await readGroup(context, id);
   if (isEmpty(group)) return group;
   throw new Failure({
@@ -223,9 +224,9 @@ export async function idleGroup(
       "It has {0} members, and its state is {1}.",
       verbatim(shown(group.state)),
     ),
-    fix: text(
-      "Stop its consumers first: they would continue from their current positions and overwrite the new offsets.",
-    ),
+    fix:
+      adviseSinkStop(group.members) ??
+      text("Stop its consumers first: they would continue from their current positions and overwrite the new offsets."),
   });
 }
 

@@ -9,6 +9,7 @@ import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
 import { commitOffsets, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
+import { adviseSinkStop } from "./consumer-advice";
 import type { Move } from "./reset-plan";
 
 /** Milliseconds between two reads of the group. A supervisor may leave it empty only for a moment. */
@@ -32,13 +33,18 @@ export const describeWait = ({ members }: GroupState): readonly Text[] =>
           "This waits until you have stopped all consumers of the group: {0}. You can cancel the wait.",
           formatMembers(members),
         ),
-        text("A consumer that is killed, hangs or is a static member stays in the group until its timeout."),
+        adviseSinkStop(members) ??
+          text("A consumer that is killed, hangs or is a static member stays in the group until its timeout."),
       ]
     : [];
 
+const WAITING = text("Waiting for the group to become empty.");
+
 /** @param planned the group as the user saw it in the plan */
 function describeStep({ members }: GroupState, planned: GroupState): Text {
-  if (!members.length) return text("Waiting for the group to become empty.");
+  if (!members.length) return WAITING;
+  const sinkStop = adviseSinkStop(members);
+  if (sinkStop) return text("{0} {1}", WAITING, sinkStop);
   const known = new Set(planned.members.map(({ id }) => id));
   const joined = members.filter(({ id }) => !known.has(id));
   return joined.length

@@ -12,9 +12,10 @@ import type { RecordEntry } from "../../client/records/log";
 import { type FirstRecord, findFirstRecord } from "../../records/first-record";
 import { excerpt } from "../../records/record-texts";
 import { type KafkaEditContext, type KafkaEditKind, singleTarget } from "../context";
-import { fetchPartitionOffsets, type IdleGroup, idleGroup, readGroup } from "./commit-offsets";
+import { fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup, readGroup } from "./commit-offsets";
+import { hidesConsumers, warnOfGoodRecord, warnOfHiddenConsumers } from "./consumer-advice";
 import { describeWait, moveWhenEmpty } from "./move-when-empty";
-import { applyMoves, describeRewind, parseResetTo, resetInputs } from "./reset-offsets";
+import { applyMoves, describeSideEffects, parseResetTo, resetInputs } from "./reset-offsets";
 import { type Move, nothingToDo, type PartitionOffsets, planReset, type ResetTo } from "./reset-plan";
 
 interface GroupPartition {
@@ -59,8 +60,12 @@ function describePosition(target: GroupPartition, { now, start, end }: Partition
 
 const OVERWRITES = text("The committed offset is overwritten, with its metadata.");
 
-const confirmMove = (target: GroupPartition, { then }: Move): Text =>
-  text("{0} continues at offset {1} of {2}.", shown(target.group), count(then), formatName(target));
+function confirmMove({ id, listing }: GroupState, move: Move): Text {
+  const position = [shown(id), count(move.then), formatName(move)] as const;
+  return hidesConsumers(listing)
+    ? text("Offset {1} of {2} is committed for {0}. A consumer that is still running will overwrite it.", ...position)
+    : text("{0} continues at offset {1} of {2}.", ...position);
+}
 
 export const partitionReset: KafkaEditKind = {
   async form(context, addresses) {
@@ -87,7 +92,7 @@ export const partitionReset: KafkaEditKind = {
         ...(skipped ? [plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records.")] : []),
         ...(now === undefined ? [] : [OVERWRITES]),
       ),
-      sideEffects: await describeRewind(context, target.group, [move]),
+      sideEffects: await describeSideEffects(context, group, [move]),
       writes: [],
       detail: [
         describeMove(move),
@@ -97,7 +102,7 @@ export const partitionReset: KafkaEditKind = {
         ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
       ],
       button: text("Reset Offset"),
-      run: (current, progress) => applyMoves(current, target.group, [move], progress, confirmMove(target, move)),
+      run: (current, progress) => applyMoves(current, target.group, [move], progress, confirmMove(group, move)),
     };
   },
 };
@@ -206,7 +211,7 @@ export const recordSkip: KafkaEditKind = {
     if (!skipped) throw nothingToSkip(target);
     const then = skipped.offset + 1n;
     const move: Move = { topic, partition, now, then, bounded: false, skipped: 1n };
-    const success = confirmMove(target, move);
+    const success = confirmMove(planned, move);
     const refused = text("The record at offset {0} of {1} was not skipped.", count(skipped.offset), formatName(target));
     return {
       question: text(
@@ -217,12 +222,13 @@ export const recordSkip: KafkaEditKind = {
       ),
       destroys: knownLoss(
         text("The group will not process this record. It stays in the topic."),
+        ...(await warnOfGoodRecord(context, group)),
         ...(firstAborted && skipped !== firstAborted
           ? [plural(aborted, "Also skips 1 aborted record before it.", "Also skips {0} aborted records before it.")]
           : []),
         OVERWRITES,
       ),
-      sideEffects: [],
+      sideEffects: warnOfHiddenConsumers([planned.listing]),
       writes: [],
       detail: [
         ...(await previewRecord(context, topic, skipped)),

@@ -7,7 +7,8 @@ import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditKind, notDone, singleTarget } from "../context";
 import { describeStreamsState } from "../topic-owner";
 import { topicNameProblem } from "../typed";
-import { commitOffsets, fetchPartitionOffsets, type IdleGroup, idleGroup } from "./commit-offsets";
+import { commitOffsets, fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup } from "./commit-offsets";
+import { warnOfHiddenConsumers } from "./consumer-advice";
 import { parseTime, timeInput } from "./parse-time";
 import {
   aimText,
@@ -45,7 +46,7 @@ export const offsetReset: KafkaEditKind = {
           ? text("Reset the offset of {0} in 1 partition?", shown(id))
           : text("Reset the offsets of {0} in {1} partitions?", shown(id), count(moves.length)),
       destroys: resetLoss(plan),
-      sideEffects: await describeRewind(context, id, moves),
+      sideEffects: await describeSideEffects(context, group, moves),
       writes: [],
       detail: [aimText(aim), ...formatDetail(plan)],
       button: text("Reset Offsets"),
@@ -55,13 +56,15 @@ export const offsetReset: KafkaEditKind = {
   },
 };
 
-/** Warnings for a group that will read records again. */
-export const describeRewind = async (
+/** Warnings for a group whose consumers may still run, or that will read records again. */
+export async function describeSideEffects(
   context: KafkaEditContext,
-  id: string,
+  { id, listing }: GroupState,
   moves: readonly Move[],
-): Promise<readonly Text[]> =>
-  moves.some(({ now, then }) => now !== undefined && then < now) ? describeStreamsState(context, [id]) : [];
+): Promise<readonly Text[]> {
+  const rewinds = moves.some(({ now, then }) => now !== undefined && then < now);
+  return [...warnOfHiddenConsumers([listing]), ...(rewinds ? await describeStreamsState(context, [id]) : [])];
+}
 
 /**
  * Commits the planned offsets, unless the group has members again or one of its offsets has moved since the plan.

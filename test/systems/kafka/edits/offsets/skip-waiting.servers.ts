@@ -8,9 +8,10 @@ import { eventually } from "../../../../support/eventually";
 import { say } from "../../../../support/session";
 import { at } from "../../opened";
 import { Tools } from "../../tools";
-import { Editor } from "../editor";
+import { apply, Editor } from "../editor";
 
 const TOPIC = "edits.skip-waiting";
+const HIDDEN = /Stop the consumers of \S+ first, or their next commit undoes this change\./;
 
 describe("skipping a record of a group with members", () => {
   const { kafka } = servers();
@@ -60,6 +61,8 @@ describe("skipping a record of a group with members", () => {
     await commitAs(name, 1);
     const plan = await own.plan("skipRecord", [at("groups", group), at("topics", TOPIC, "0")]);
     assert.match(planned(plan), new RegExp(`Value: poison .* stopped all consumers of the group: ${name} \\(`));
+    assert.match(planned(plan), /This may be a good record\. A consumer that commits in batches/);
+    assert.doesNotMatch(planned(plan), HIDDEN);
     const stop = new AbortController();
     let step = "";
     const report = plan
@@ -105,6 +108,32 @@ describe("skipping a record of a group with members", () => {
     assert.match(await report, /^Canceled\. The record at offset 1 of .* was not skipped\.$/);
     await actors.tell({ do: "end", name: "replacement" });
     assert.equal(await committed(group), "1");
+  });
+
+  it("says in each edit that a consumer with assign() cannot be seen, and does not claim that it continues", async () => {
+    const [name, group] = ["assigning", `${TOPIC}-assigning`];
+    groups.push(group);
+    await actors.tell({
+      do: "consume",
+      name,
+      topics: [TOPIC],
+      assign: true,
+      commits: 0,
+      config: { "group.id": group },
+    });
+    await commitAs(name, 1);
+    const targets = [at("groups", group), at("topics", TOPIC, "0")];
+    const skip = await editor.plan("skipRecord", targets);
+    const others = [
+      await editor.plan("resetOffset", targets, { to: "latest" }),
+      await editor.plan("resetOffsets", at("groups", group), { topic: "", to: "latest" }),
+      await editor.plan("deleteGroup", at("groups", group)),
+    ];
+    for (const plan of [skip, ...others]) assert.match(planned(plan), HIDDEN);
+    assert.match(told(await apply(skip)).join(), /^Offset 2 of .* still running will overwrite it\.$/);
+    await commitAs(name, 1);
+    assert.equal(await committed(group), "1");
+    await actors.tell({ do: "end", name });
   });
 
   it("ends with its session, as when the profile becomes read-only", async () => {
