@@ -51,7 +51,7 @@ export const CHANGE_RULES = {
     severity: "warning",
     summary: text("unread messages"),
     fix: text(
-      "Check that a consumer reads from there, and whether it fails at the first unread message or exits before it commits.",
+      "Check that a consumer reads from there, and whether it fails on one of the unread messages or exits before it commits.",
     ),
     quotesData: false,
   },

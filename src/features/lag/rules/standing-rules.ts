@@ -172,11 +172,11 @@ export const STUCK: Rule = {
     const figures = [duration(facts.group.limits.stallTimeout), duration(stuckTimeout(facts))] as const;
     return facts.elsewhere?.of === "group"
       ? text(
-          "The next record is older than {0} and was not committed in {1}, although other members have caught up. The consumer fails on it, hangs, or has paused the partition.",
+          "The next record is older than {0} and was not committed in {1}, although other members have caught up. The consumer fails on it or on a later record of its batch, hangs, or has paused the partition.",
           ...figures,
         )
       : text(
-          "The next record is older than {0} and was not committed in {1}, although its consumer has caught up on other partitions. The consumer fails on it, hangs, or has paused the partition.",
+          "The next record is older than {0} and was not committed in {1}, although its consumer has caught up on other partitions. The consumer fails on it or on a later record of its batch, hangs, or has paused the partition.",
           ...figures,
         );
   },

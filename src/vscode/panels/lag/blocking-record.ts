@@ -61,8 +61,7 @@ export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: 
     if (!isFirstOfTopic && verdict.state !== "STALLED" && !record?.faults.length) return [];
     const row = partitionRowId(group.sample.id, sample);
     const name = `${topic}/${partition}@${record?.offset ?? offset}`;
-    const title =
-      verdict.state === "STALLED" && !behind ? text("Blocking Record {0}", name) : text("Next Record {0}", name);
+    const title = text("Next Record {0}", name);
     const id = `record ${topic} ${partition}`;
     if (record)
       return recordSections(record, { id, title, row, behind, maySkip: hasEditableOffsets(group.sample) }, write);
@@ -73,6 +72,8 @@ export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: 
     ];
   });
 }
+
+const MAY_BE_GOOD = text("This may be a good record: a consumer that commits in batches can fail on a later one.");
 
 interface RecordPlace {
   readonly id: string;
@@ -112,6 +113,7 @@ function recordSections(
       ...(aborted
         ? [line(plural(aborted, "1 aborted record comes before it.", "{0} aborted records come before it."), "info")]
         : []),
+      ...(faults.length ? [] : [line(MAY_BE_GOOD, "muted")]),
       link(PARTITION_ACTIONS.open.id, text("Open This Record")),
       ...(maySkip ? [link(PARTITION_ACTIONS.skip.id, text("Skip This Record…"))] : []),
     ]),

@@ -190,7 +190,7 @@ describe("an open group", () => {
   });
 });
 
-describe("the blocking record of an open group", () => {
+describe("the next record of an open group", () => {
   const address = { profile: "p", connection: "kafka", path: [] };
   const valid: NextRecord = { address, offset: 109n, value: "{}", faults: [], obstacles: [], aborted: 0 };
   const malformed = { ...valid, value: '{"card":NaN}', faults: [verbatim("Not valid JSON at character 9")] };
@@ -221,7 +221,7 @@ describe("the blocking record of an open group", () => {
     const { state, show } = setUp(() => malformed);
     assert.match(
       await show("STALLED"),
-      /Blocking Record orders\/0@109.*"Malformed: Not valid JSON at character 9","tone":"error".*NaN/,
+      /Next Record orders\/0@109.*"Malformed: Not valid JSON at character 9","tone":"error".*NaN/,
     );
     state.now += 3_600_000;
     await show("STALLED");
@@ -229,17 +229,17 @@ describe("the blocking record of an open group", () => {
     assert.deepEqual([state.reads, state.changes], [[108n, 110n], 2]);
   });
 
-  it("is not called blocking if its consumer is also stalled in an earlier partition", () => {
+  it("is never called blocking, and says if its consumer is also stalled in an earlier partition", () => {
     const stalled = ["ann", "ann", "bob"].map((member, number) =>
       partition({ partition: number, member, committed: 108n, end: 149n, lag: 41n }, { verdict: verdict("STALLED") }),
     );
     const getRecord = () => ({ is: "read", record: valid }) as const;
     const shown = JSON.stringify(groupDetails(snapshot([group("g", stalled)]), "g", english(), [], { getRecord }));
     assert.deepEqual(shown.match(/\w+ Record orders\/\d|still in orders\/\d/g), [
-      "Blocking Record orders/0",
+      "Next Record orders/0",
       "Next Record orders/1",
       "still in orders/0",
-      "Blocking Record orders/2",
+      "Next Record orders/2",
     ]);
   });
 
@@ -247,7 +247,7 @@ describe("the blocking record of an open group", () => {
     const { state, show } = setUp(() => valid);
     assert.deepEqual([await show("OK"), await show("REBALANCING"), state.reads], ["[]", "[]", []]);
     for (const held of ["SILENT", "STALLED", "STOPPED"] as const)
-      assert.match(await show(held), /Record orders\/0@109(?!.*Malformed).*Skip This Record…/);
+      assert.match(await show(held), /Record orders\/0@109(?!.*Malformed).*may be a good record.*Skip This Record…/);
     assert.deepEqual(state.reads, [108n]);
   });
 
