@@ -64,18 +64,27 @@ export async function planRestore(
 ): Promise<PlannedRestore> {
   assertWritable(call.observer, checkpoint);
   const choices = await call.store.findChoices(checkpoint);
+  const accepted = new Set<DoubtedServer["places"]>();
+  const accept = async (server: DoubtedServer) => {
+    if (!accepted.has(server.places) && !(await acceptServer?.(server)))
+      throw new Failure({ code: "cancelled", what: text("Nothing was restored."), why: server.why });
+    accepted.add(server.places);
+  };
   const parts: RestorePart[] = [];
   for (const [index, stored] of checkpoint.parts.entries()) {
     const { places } = stored;
     const saved = await openPartFile(call, getPartFile(checkpoint.folder, index));
     const identity = await identifyServer(call, places[0]);
     const why = doubtServer(stored, identity);
-    if (why && !(await acceptServer?.({ places, identity, why })))
-      throw new Failure({ code: "cancelled", what: text("Nothing was restored."), why });
+    if (why) await accept({ places, identity, why });
     const own = excluded.filter((place) => findCommonPlace(place, places[0]));
     parts.push({ places, saved, identity, groups: new RestoreGroups(own, choices[index]) });
   }
-  return compareParts(call, checkpoint, parts, skipsNewRecords);
+  const planned = await compareParts(call, checkpoint, parts, skipsNewRecords);
+  // Here the identity may be that of several servers, so an answer must not be remembered for it.
+  for (const { part, doubt } of planned.parts)
+    if (doubt) await accept({ places: part.places, identity: undefined, why: doubt });
+  return planned;
 }
 
 /** Plans again with what the servers hold now. The groups that are left out stay so. */

@@ -134,6 +134,17 @@ describe("checkpoints", () => {
     assert.deepEqual(await readOffsets(topic), [1, 3]);
   });
 
+  // To a restore, this looks like another cluster that was given the same ID.
+  it("asks about the server if none of the saved topic IDs is left", async () => {
+    const topic = await createTopic("replaced");
+    const checkpoint = await saves.save(toPlace(topic));
+    await saves.plan(checkpoint);
+    await createTopic("replaced");
+    await assert.rejects(saves.plan(checkpoint), { code: "cancelled", message: /another cluster with the same/ });
+    const accepted = await saves.plan(checkpoint, { acceptServer: async () => true });
+    assert.match(warningsOf(accepted), /Not restored: checkpoints-replaced/);
+  });
+
   it("names a group with members if it would be moved, and says nothing of one that has read the new records", async () => {
     const topic = await createTopic("busy");
     await produce(topic, 0, 3);
