@@ -1,7 +1,7 @@
 // How a program writes orders to each system, with that system's usual client.
 import { connect } from "amqplib";
 import { Redis } from "ioredis";
-import { MongoClient } from "mongodb";
+import { Decimal128, MongoClient } from "mongodb";
 import { LIBS } from "../../dev/servers/folders";
 import { kafkaClient } from "../../dev/servers/kafka-client";
 import { withCql } from "../../dev/servers/neighbours/cassandra";
@@ -105,7 +105,7 @@ export const SUBJECTS: Readonly<Record<string, (values: Values) => Promise<Subje
         await client
           .db(NAME)
           .collection("orders")
-          .insertMany(ids.map(buildOrder))
+          .insertMany(ids.map((id) => ({ ...buildOrder(id), total: new Decimal128("12.50") })))
           .finally(() => client.close());
       },
     };

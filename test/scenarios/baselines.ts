@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -12,12 +12,13 @@ import { child, root } from "../../src/core/address";
 import type { Values } from "../../src/core/contract/system";
 import { coverageWarning } from "../../src/core/coverage";
 import { BaselineFile } from "../../src/features/changes/baseline/baseline-file";
-import { listExclusions } from "../../src/features/changes/baseline/run-shapes";
+import { listExclusions, type RunShapes } from "../../src/features/changes/baseline/run-shapes";
 import { CurrentMark } from "../../src/observer/changes/current-mark";
 import { takeMark } from "../../src/observer/changes/take-mark";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";
 import { runMain } from "../cli/run-main";
+import { listDifferences } from "../features/changes/baseline/sample-runs";
 import type { World } from "../options/world";
 import { say } from "../support/session";
 import { SECRETS, SUBJECTS, type Subject } from "./baseline-subjects";
@@ -27,8 +28,11 @@ const TIMEOUT_MS = 300_000;
 
 const createIds = (length: number): string[] => Array.from({ length }, () => randomUUID());
 
-/** Marks as a launch does, runs the program, and returns the file that “Save as Baseline” writes. */
-async function saveAtLaunch(connection: Values, { values, marked, excluded, write }: Subject): Promise<string> {
+/** The files that the command line of version 0.5.0 wrote for the same runs. Their names begin with the system. */
+const RELEASED = join(__dirname, "baselines-0.5.0");
+
+/** Marks as a launch does, and runs the program. */
+async function launch(connection: Values, { values, marked, excluded, write }: Subject): Promise<RunShapes> {
   const profiles = [{ name: "p", connections: [{ ...connection, ...values }] }];
   const observer = createPlainObserver({ profiles, timeoutMs: TIMEOUT_MS });
   const top = root("p", `${connection.system}`);
@@ -44,8 +48,7 @@ async function saveAtLaunch(connection: Values, { values, marked, excluded, writ
   }
   const { coverage, shapes = assert.fail("The run has no shapes.") } = current.state.report ?? assert.fail();
   assert.equal(say(coverageWarning(coverage)), "");
-  const file = new BaselineFile();
-  return file.update(shapes, { ignore: listExclusions(file.baseline, shapes) });
+  return shapes;
 }
 
 /** Runs `changes --check` around a command that makes this process write, and ends when it has. */
@@ -75,7 +78,14 @@ export function describeBaselines(getWorld: () => Pick<World, "profiles" | "fold
       const connection = connections.find(({ system }) => system === id) ?? assert.fail(`Start a server of ${id}.`);
       const subject = await (SUBJECTS[id] ?? assert.fail(`Add ${id} to SUBJECTS.`))(connection);
 
-      const [file, content] = [join(folder, `${id}.baseline.yaml`), await saveAtLaunch(connection, subject)];
+      const run = await launch(connection, subject);
+      for (const name of readdirSync(RELEASED).filter((one) => one.startsWith(id))) {
+        const { baseline, problems } = new BaselineFile(readFileSync(join(RELEASED, name), "utf8"));
+        assert.deepEqual([problems, listDifferences(baseline, run)], [[], []], name);
+      }
+
+      const [file, empty] = [join(folder, `${id}.baseline.yaml`), new BaselineFile()];
+      const content = empty.update(run, { ignore: listExclusions(empty.baseline, run) });
       assert.doesNotMatch(content, SECRETS);
       writeFileSync(file, content);
 
