@@ -93,6 +93,8 @@ export interface ItemPage {
    * only the other scan has counts as neither added nor deleted.
    */
   readonly unlisted?: readonly Address[];
+  /** The highest `sequence` that the scan has met. An unlisted item with a higher one counts as written since. */
+  readonly lastSequence?: bigint;
   /** Places below an unlisted one whose own items are all in the scan, unless they are unlisted themselves. */
   readonly listed?: readonly Address[];
   /**
@@ -110,6 +112,8 @@ export interface ScannedItem extends ItemState {
   readonly address: Address;
   /** When a file was last written, in milliseconds since 1970. */
   readonly modifiedAt?: number;
+  /** The number of its last write, if the server numbers the writes of all items. It is not compared. */
+  readonly sequence?: bigint;
 }
 
 /** The state of an item at one moment. With neither `value` nor `digest`, its content is unknown. */

@@ -36,6 +36,7 @@ const TOO_MANY_ITEMS = gap(joinSentences(text("A mark holds at most {0} items.",
 export const TOO_MANY_CHANGES = gap(joinSentences(text("At most {0} changes are listed.", count(MAX_CHANGES)), NARROW));
 const NAMES_ONLY = text("Only names, expiry and sizes are compared.");
 const MAY_BE_NEW = text("What the mark could not list may be new, but does not count as added.");
+const MAY_HAVE_EXISTED = text("It may have existed before: the mark could not list everything.");
 const SET_ALLOW_TRACE = allowTraceTo(text("compare values"));
 
 /** The outcome of one scan, apart from its items. */
@@ -50,6 +51,7 @@ interface Scan {
   /** IDs of the files that a writer has not closed. */
   readonly open: ReadonlySet<string>;
   readonly caveat?: Text;
+  readonly lastSequence?: bigint;
 }
 
 interface Place extends ItemPlace {
@@ -187,24 +189,21 @@ class CopyMark implements PlaceMark {
     const scan = await scanAll(place, reading, (item) => {
       const { address, deadLettersFrom } = item;
       const index = copy.indexOf(address.path);
+      const unlisted = index === ABSENT && marked.unlisted.size ? findUnlisted(toId(address), marked) : undefined;
       if (index !== ABSENT) {
         if (isSeen[index]) return undefined;
         isSeen[index] = 1;
         if (!compareStates(copy.readState(index), item, copies)) return undefined;
-      } else if (marked.unlisted.size) {
-        const id = findUnlisted(toId(address), marked);
-        if (id !== undefined) return void undecided.set(id, (undecided.get(id) ?? 0) + 1);
-      }
+      } else if (unlisted !== undefined && !isWrittenSince(item, marked))
+        return void undecided.set(unlisted, (undecided.get(unlisted) ?? 0) + 1);
       if (budget.items === 0) return written.indexOf(address.path) === ABSENT ? TOO_MANY_CHANGES : undefined;
       const writtenIndex = written.add(address.path, item, budget);
       if (writtenIndex === ABSENT) return undefined;
       budget.items--;
-      const change = new ItemChange(copies, index, writtenIndex);
-      changes.push(
-        deadLettersFrom
-          ? copyChange(change, { after: { ...written.readState(writtenIndex), deadLettersFrom } })
-          : change,
-      );
+      let change: FileChange = new ItemChange(copies, index, writtenIndex);
+      if (deadLettersFrom)
+        change = copyChange(change, { after: { ...written.readState(writtenIndex), deadLettersFrom } });
+      changes.push(unlisted === undefined ? change : copyChange(change, { note: MAY_HAVE_EXISTED }));
       return undefined;
     });
 
@@ -309,12 +308,22 @@ async function scanAll(
   let gaps: readonly Gap[] = [];
   let [read, isAbsent] = [0, false];
   let caveat: Text | undefined;
+  let lastSequence: bigint | undefined;
   const end = (cut?: Gap): Scan => {
     if (cut) {
       unlisted.add("");
       listed.clear();
     }
-    return { startedAt, coverage: coverageOf(read, cut, ...gaps), unlisted, listed, isAbsent, open, caveat };
+    return {
+      startedAt,
+      coverage: coverageOf(read, cut, ...gaps),
+      unlisted,
+      listed,
+      isAbsent,
+      open,
+      caveat,
+      lastSequence,
+    };
   };
   const readPage = (cursor?: string) =>
     withItems(signal, (items, inner) => items.scan(address, { cursor, readsValues, isUrgent }, inner));
@@ -332,6 +341,7 @@ async function scanAll(
       for (const file of page.openFiles ?? []) open.add(toId(file));
       isAbsent ||= page.isAbsent === true;
       caveat ??= page.caveat;
+      lastSequence ??= page.lastSequence;
       for (const item of page.items) {
         const cut = take(item);
         if (cut) return end(cut);
@@ -348,6 +358,9 @@ async function scanAll(
 
 /** Segments never contain a slash. */
 const toId = ({ path }: Address): string => path.join("/");
+
+const isWrittenSince = ({ sequence = 0n }: ScannedItem, { lastSequence }: Scan): boolean =>
+  lastSequence !== undefined && sequence > lastSequence;
 
 /** The ID of the place in which a scan may have missed an item; undefined if it cannot have missed it. */
 function findUnlisted(id: string, { unlisted, listed }: Scan): string | undefined {

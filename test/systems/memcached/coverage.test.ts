@@ -8,7 +8,9 @@ import { searchAll } from "../kit/search/search-all";
 import { answering } from "./fake-server";
 
 const ROOT = root("p", "memcached");
-const listOf = (keys: string) => `${[...keys].map((key) => `key=${key} exp=-1 la=1 cls=1 size=60\n`).join("")}END\r\n`;
+/** The keys were written in the order of the alphabet. */
+const formatKey = (key: string) => `key=${key} exp=-1 la=1 cas=${key.charCodeAt(0)} cls=1 size=60\n`;
+const listOf = (keys: string) => `${[...keys].map(formatKey).join("")}END\r\n`;
 
 /** Checks the tree, a search and the analysis of a server with three keys. */
 async function assertWarning(expected: RegExp, version: string, dump: (mode: string) => string, stored = () => 3) {
@@ -98,9 +100,15 @@ describe("changes in a Memcached whose key list omits keys", () => {
     assert.deepEqual(await compare(["abc", "abc"], ["abd", "ad"]), [["added d", "deleted c"], true]));
 
   it("reports no key as added that the mark may have missed, and says so", async () => {
-    assert.deepEqual(await compare(["abc", "ab"], ["acd", "acd"]), [["deleted b"], true]);
+    assert.deepEqual(await compare(["abcd", "cd"], ["abc", "abc"]), [["deleted d"], true]);
     assert.match(why, /2 items were skipped\. What the mark could not list may be new/);
   });
+
+  it("reports a key that was written after all that the mark has listed", async () =>
+    assert.deepEqual(await compare(["abc", "bc"], ["abcd", "abcd"]), [
+      ["added d: It may have existed before: the mark could not list everything."],
+      true,
+    ]));
 
   it("takes keys for expired that are missing while nothing moves", async () =>
     assert.deepEqual(await compare(["abx", "a", "b"], ["acx", "ac"], () => 0), [["added c", "deleted b"], false]));

@@ -42,6 +42,8 @@ export class Listing {
   isDone = false;
   /** why keys may be missing */
   gap: Gap | undefined;
+  /** The highest CAS value of all keys that were listed, wanted or not. */
+  lastCas = 0n;
   private dumps = 0;
   private undisturbedDumps = 0;
   private all: Tally | undefined;
@@ -61,6 +63,8 @@ export class Listing {
     if (lines) {
       for (const item of itemsIn(lines)) {
         if (own !== all) own.add(item);
+        const cas = BigInt(item.cas ?? 0);
+        if (cas > this.lastCas) this.lastCas = cas;
         // The name is copied, since it would keep all lines in memory.
         if (all.add(item) && this.isWanted(item.name)) this.items.push({ ...item, name: Buffer.from(item.name) });
       }

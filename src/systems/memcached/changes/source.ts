@@ -84,7 +84,8 @@ export class MemcachedChanges implements ItemSource {
     if (next < listing.items.length) return { ...page, cursor: `${id} ${next}` };
     this.listings.set(id, undefined);
     const isFound = target.kind === "name" && listed.length > 0;
-    if (listing.gap && !isFound) return { ...page, gaps: [...(page.gaps ?? []), listing.gap], unlisted: [top] };
+    if (listing.gap && !isFound)
+      return { ...page, gaps: [...(page.gaps ?? []), listing.gap], unlisted: [top], lastSequence: listing.lastCas };
     return { ...page, isAbsent: target.kind === "name" && !isFound };
   }
 
@@ -121,8 +122,9 @@ export class MemcachedChanges implements ItemSource {
     const keys = readsValues ? listed.filter((_, at) => !reasons[at]).map(({ name }) => name) : [];
     const values = (await items.readAll(keys, signal)).values();
     const ahead = now() - Date.now();
-    const scanned = listed.flatMap(({ name, expires, memory }, at): ScannedItem | [] => {
-      const item = { address: child(top, name), type: TYPE, expiresAt: expires < 0 ? null : expires * 1_000 - ahead };
+    const scanned = listed.flatMap(({ name, expires, cas = 0, memory }, at): ScannedItem | [] => {
+      const expiresAt = expires < 0 ? null : expires * 1_000 - ahead;
+      const item = { address: child(top, name), type: TYPE, expiresAt, sequence: BigInt(cas) };
       if (!readsValues || reasons[at]) return { ...item, size: memory };
       const { value } = values.next();
       return value ? { ...item, ...toContent(value) } : [];

@@ -7,6 +7,8 @@ export interface DumpedItem {
   readonly expires: number;
   /** seconds since 1970 */
   readonly used: number;
+  /** The digits of its CAS value, which the server counts up with each write of any key. */
+  readonly cas?: string;
   /** in memory, in bytes, including the name and the server's overhead; absent before 1.5.4 */
   readonly memory?: number;
 }
@@ -50,9 +52,9 @@ export function namesIn(lines: Buffer, each?: (name: Buffer, rest: string) => vo
 export function itemsIn(lines: Buffer): readonly DumpedItem[] {
   const items: DumpedItem[] = [];
   namesIn(lines, (name, rest) => {
-    const [, expires, used, memory] = /^ exp=(-?\d+) la=(\d+)(?:.* size=(\d+))?/.exec(rest) ?? [];
+    const [, expires, used, cas, memory] = /^ exp=(-?\d+) la=(\d+)(?: cas=(\d+))?(?:.* size=(\d+))?/.exec(rest) ?? [];
     if (expires === undefined) return;
-    const item = { name, expires: Number(expires), used: Number(used) };
+    const item = { name, expires: Number(expires), used: Number(used), cas };
     items.push(memory === undefined ? item : { ...item, memory: Number(memory) });
   });
   return items;
