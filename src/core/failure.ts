@@ -53,6 +53,8 @@ export interface FailureParts {
   readonly unconfirmed?: boolean;
   /** true: the system itself says that it cannot serve, unlike a proxy, a gateway or a login service */
   readonly outage?: boolean;
+  /** true: it is "unsupported" because an option or the address does not fit the call, and not because of the server */
+  readonly misuse?: boolean;
   /** the field of the connection to correct, which Test Connection offers to edit */
   readonly field?: string;
   readonly link?: FailureLink;
@@ -67,10 +69,20 @@ export class Failure extends Error implements FailureParts {
   readonly fix?: Text;
   readonly unconfirmed: boolean;
   readonly outage: boolean;
+  readonly misuse: boolean;
   readonly field?: string;
   readonly link?: FailureLink;
 
-  constructor({ code, cause, field, link, unconfirmed = false, outage = false, ...parts }: FailureParts) {
+  constructor({
+    code,
+    cause,
+    field,
+    link,
+    unconfirmed = false,
+    outage = false,
+    misuse = false,
+    ...parts
+  }: FailureParts) {
     const reader = english();
     const what = textWithoutSecrets(parts.what);
     const why = parts.why && textWithoutSecrets(parts.why);
@@ -88,6 +100,7 @@ export class Failure extends Error implements FailureParts {
     this.link = link;
     this.unconfirmed = unconfirmed;
     this.outage = outage;
+    this.misuse = misuse;
     if (why && !BEFORE_DATA.has(code)) rememberQuotes(why);
   }
 }
@@ -159,9 +172,9 @@ export function paragraph(
 /** The same failure, with its `message` in the words of a renderer. */
 export function renderFailure(failure: Failure, renderText: RenderText): Failure {
   const finish = (part: Text) => verbatim(renderText(part));
-  const { code, what, why, fix, unconfirmed, outage, field, cause } = failure;
+  const { code, what, why, fix, unconfirmed, outage, misuse, field, cause } = failure;
   const parts = { what: finish(what), why: why && finish(why), fix: fix && finish(fix) };
-  return new Failure({ code, unconfirmed, outage, field, cause, ...parts });
+  return new Failure({ code, unconfirmed, outage, misuse, field, cause, ...parts });
 }
 
 /** What happened and why, without the fix. */

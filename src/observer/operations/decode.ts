@@ -78,6 +78,7 @@ async function decodeAddress(given: Call, input: DecodeInput): Promise<ApiDecode
   if (given.paths && !node.tabular)
     throw new Failure({
       code: "unsupported",
+      misuse: true,
       what: text("Only data files can be read together."),
       fix: VALUES_OF_MATCHES,
     });

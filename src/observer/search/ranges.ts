@@ -52,6 +52,7 @@ export function checkCountedRange(connection: Connection | undefined, range: Ran
   const mayBeStream = !range.entries && findSystem(connection?.system ?? "")?.offers?.search?.hasEntries;
   throw new Failure({
     code: "unsupported",
+    misuse: true,
     what: text("These items cannot be counted in this range."),
     why,
     fix: mayBeStream

@@ -67,6 +67,7 @@ export async function openSession(connection: Connection, context: SessionContex
       if (!request.sink) return walk.search(address, request, signal);
       throw new Failure({
         code: "unsupported",
+        misuse: true,
         what: text("Messages of RabbitMQ cannot be counted by their fields."),
         why: text("Reading them would mark them as redelivered."),
         fix: text("Consumer Lag shows the number of messages in each queue."),

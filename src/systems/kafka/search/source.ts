@@ -45,7 +45,7 @@ export class KafkaSearch implements SearchSource {
     const { cluster } = call;
     const target = requireTarget(address);
     if (target.is === "brokers" || target.is === "broker" || target.is === "groups" || isSchemaTarget(target))
-      throw new Failure({ code: "unsupported", what: text("Only topics can be searched.") });
+      throw new Failure({ code: "unsupported", misuse: true, what: text("Only topics can be searched.") });
     const state =
       request.cursor === undefined ? await planSearch(cluster, target, request) : readCursor(request.cursor);
     if (request.cursor !== undefined) await resume(cluster, state, target, request);

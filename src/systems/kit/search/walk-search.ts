@@ -52,6 +52,7 @@ export class WalkSearch implements SearchSource {
     if (format && options.bulk)
       throw new Failure({
         code: "unsupported",
+        misuse: true,
         what: text("The format of documents and rows cannot be chosen."),
         fix: text("Use a decoding rule for their binary fields."),
       });
