@@ -133,6 +133,25 @@ describe("the items of lists", () => {
     }
   });
 
+  it("give the results of the plain path beside a line that is not JSON, apart from the wording of its gap", async () => {
+    const usual = '{"a":[{"n":1},{"n":2}]}\n'.repeat(20);
+    const lines = `${usual}{"a":[{"n":7}\n${usual}{"a":[{"n":7},]}\n${usual}`;
+    const expression = "not a.n = 7 or a.n > 2";
+    const run = async () => {
+      const { reasons, ...counted } = await count(
+        await open(lines, "a.jsonl"),
+        { by: ["a.n"], measure: "a.n" },
+        expression,
+      );
+      // By column it is “A row”, and row by row “The value”.
+      const gaps = reasons.map((reason) => reason.replace(/^.* (?=is not valid JSON)/, "")).sort();
+      return { ...counted, gaps, found: await find(await open(lines, "a.jsonl"), expression) };
+    };
+    const fast = await run();
+    assert.deepEqual([fast.total, fast.found.undecided], [60, 2]);
+    assert.deepEqual(fast, await withoutShortcuts(run));
+  });
+
   it("give the results of the plain path in the public corpus, which has the lists of older writers", async () => {
     const listPaths = (value: Decoded | undefined, path: string, isInList = false): string[] => {
       if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, path, true));
