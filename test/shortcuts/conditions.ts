@@ -1,4 +1,5 @@
 import type { Random } from "../support/random";
+import { PADDED_NUMBER } from "./values";
 
 /** A line of `search --values --jsonl`. */
 export interface Hit {
@@ -55,7 +56,7 @@ const KINDS: readonly ((leaf: Leaf, other: Leaf, random: Random) => Omit<Conditi
         typeof value === type &&
         isTypedAsText(value) && {
           flags: ["--where", `${path}=${value}`],
-          synonym: ["--expression", `${path} = ${quote(value)}`],
+          synonym: value === PADDED_NUMBER ? undefined : ["--expression", `${path} = ${quote(value)}`],
           witness: hit,
         },
   ),
@@ -72,6 +73,16 @@ const KINDS: readonly ((leaf: Leaf, other: Leaf, random: Random) => Omit<Conditi
     const joint = random.pick(["and", "or", "and not"]);
     return { flags: ["--expression", `${path} ${test} ${joint} ${other.path} = ${quote(other.value)}`] };
   },
+];
+
+/** Conditions that match values whose bytes lack the typed text: it has escapes, or is a time in another form. */
+export const RESPELLED_CONDITIONS: readonly (readonly string[])[] = [
+  ['--text="Z\\xc3\\xbcrich"'],
+  ["--text='Oslo'"],
+  ["--text=1968-09"],
+  ["--text=[ 'gift', 'rush' ]"],
+  ["--where", "value.took=90m"],
+  ["--expression", "value.took > 9:00"],
 ];
 
 export const KIND_COUNT = KINDS.length;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { withoutShortcuts } from "../../src/core/shortcuts";
 import { runMain } from "../cli/run-main";
 import { Random } from "../support/random";
-import { type Condition, drawConditions, type Hit, KIND_COUNT } from "./conditions";
+import { type Condition, drawConditions, type Hit, KIND_COUNT, RESPELLED_CONDITIONS } from "./conditions";
 
 export const SEED = Number(process.env.CLUSTER_OBSERVER_TEST_SEED ?? 1);
 /** `CLUSTER_OBSERVER_SEEDS=10` tries ten times as many conditions. */
@@ -62,6 +62,8 @@ class Judge {
     const conditions = drawConditions(hits, new Random(SEED), ROUNDS);
     assert.ok(conditions.length >= KIND_COUNT / 2, "The items suit too few kinds of conditions.");
     for (const condition of conditions) await this.judgeCondition(condition);
+    // Only the random orders have the values that these ask for.
+    if (this.source.items) for (const flags of RESPELLED_CONDITIONS) await this.runBothWays("search", flags);
   }
 
   private async judgeCondition({ flags, synonym, witness, by }: Condition): Promise<void> {

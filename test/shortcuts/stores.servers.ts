@@ -97,7 +97,12 @@ describeMongodb("searches of MongoDB with and without shortcuts", () => {
         {},
       ]);
     try {
-      const documents = Array.from({ length: ITEMS }, (_, _id) => ({ _id, ...drawOrder(random), ...drawTyped() }));
+      const documents = Array.from({ length: ITEMS }, (_, _id) => ({
+        _id,
+        ...drawOrder(random),
+        born: new Date(random.pick(["1968-09-10", "1990-08-24"])),
+        ...drawTyped(),
+      }));
       await driver.db("shop").collection<{ _id: number }>("orders").insertMany(documents);
       await judgeShortcuts({
         connection: { system: "mongodb", url },

@@ -11,10 +11,12 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 export type Order = Readonly<Record<string, Json>>;
 
 const CITIES = ["Oslo", "oslo", "Zürich", "北京", 'a"b', "x/y z", "line\nbreak", "del\x7f", "", "null", "true", "1500"];
+/** A number that also occurs with leading zeros, which only an expression takes as equal to it. */
+export const PADDED_NUMBER = 7;
 const IDS = [
-  7,
-  "7",
-  "007",
+  PADDED_NUMBER,
+  `${PADDED_NUMBER}`,
+  `00${PADDED_NUMBER}`,
   "O-1042",
   "7b1f3c52-9d4e-4a61-8c2b-5e0f1a2b3c4d",
   `0x${"ab".repeat(19)}01`,
@@ -28,6 +30,8 @@ export function drawOrder(random: Random): Order {
     ["n", random.pick([1500, 4711, 4711, 12.5, 0, -3, 1_700_000_000_000])],
     ["city", random.pick(CITIES)],
     ["at", random.pick(["2026-03-04T10:30:00Z", "2026-03-05T08:00:00.250Z"])],
+    ["took", random.pick(["45m", "1h30m", "90m", "PT5400S", "01:30:00", "9:30", "09:30:32.500"])],
+    ["born", random.pick([{ $date: { $numberLong: "-41299200000" } }, { $date: "1990-08-24T00:00:00.000Z" }])],
     ["tags", random.sample(["gift", "rush", 7, true], random.below(3))],
     [
       "items",

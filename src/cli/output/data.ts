@@ -1,6 +1,7 @@
 import type { ApiContent, ApiCount, ApiCountGroup, ApiDecoded, ApiHit, ApiPage, ApiSearch } from "../../api";
 import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
 import { decodedJson } from "../../core/decoded-json";
+import { withIsoDates } from "../../core/extended-dates";
 import { timestamp } from "../../core/text";
 import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
@@ -33,7 +34,7 @@ export function printList({ nodes, complete }: ApiPage<string>, terminal: Termin
   const isObvious = out.isTerminal && nodes.every(({ uri, label }) => uri.split(/[/\\]/).at(-1) === label);
   const columns: Column<(typeof nodes)[number]>[] = [
     { title: "NAME", cell: ({ label }) => label, style: ({ expandable }) => (expandable ? "cyan" : undefined) },
-    { title: "DETAILS", cell: ({ detail }) => detail, isOptional: true },
+    { title: "DETAILS", cell: ({ detail }) => detail && withIsoDates(detail, (iso) => iso), isOptional: true },
     {
       title: "ADDRESS",
       cell: ({ uri }) => (isObvious ? "" : uri),
@@ -100,7 +101,8 @@ function listValueColumns<Row>(
     );
     const cell = (row: Row) => {
       const value = getValues(row)[index];
-      return typeof value === "string" && others.has(value) ? exactJson(value) : formatCell(value);
+      if (typeof value !== "string") return withIsoDates(formatCell(value));
+      return others.has(value) ? exactJson(value) : formatCell(value);
     };
     const isNumeric = rows.every((row) => /^(-?\d{1,40}(\.\d{1,40})?(e[+-]\d+)?|null|)$/.test(cell(row)));
     const style = (row: Row) => (getValues(row)[index] === null ? "dim" : undefined);

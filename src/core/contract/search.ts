@@ -262,6 +262,8 @@ export interface SearchedItem {
   readonly shape?: ValueShape;
   /** Set on a generated document: the members that it has as Base64. A text is also searched in their bytes. */
   readonly binaryMembers?: readonly SearchedItem[];
+  /** true: it is a generated document that shows a binary field decoded, and so lacks the bytes of that field */
+  readonly hasDecodedBytes?: boolean;
   /** Set on a row: the remarks on its file so far. */
   readonly remarks?: readonly TableRemark[];
   readonly headers: readonly { readonly key: Uint8Array; readonly value: Uint8Array | null }[];
@@ -380,6 +382,8 @@ export interface SearchLiteral {
   readonly parts: readonly ("key" | "value" | "headers")[];
   /** true: it occurs in every matching item, even if the bytes are not text */
   readonly inAnyBytes?: boolean;
+  /** true: a document or a row with typed values may match without it, because the text is a value as a shell prints it */
+  readonly missesTypedValues?: boolean;
 }
 
 /** A search as a user or another extension states it. All conditions must hold. */

@@ -135,10 +135,13 @@ export class Groups {
     this.total += items;
   }
 
-  /** Adds a value to the measure of a group. Null and blank text are missing values, and a list stands for its items. */
+  /**
+   * Adds a value to the measure of a group. Null and blank text are missing values, and a list stands for its items.
+   * @param decimal set for a cell of delimited text, which has no other way to write null than `null`
+   */
   measure(handle: GroupHandle, value: Decoded, decimal?: DecimalMark): void {
     for (const one of Array.isArray(value) ? value : [value]) {
-      if (one === null) continue;
+      if (one === null || (decimal && typeof one === "string" && one.trim() === "null")) continue;
       const why = this.measures.add(handle, toPlainNumber(one, decimal));
       if (why === "notNumber") this.measureOther(handle, one);
       else this.hasNumbers = true;

@@ -11,12 +11,18 @@ import { isSerialized, readScalar } from "./serialized-scalar";
  * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names that the
  * document of a collection adds.
  * @param operand what the values are compared with. If it is padded itself, the exact cells are meant.
- * @param byValue true: the cells of delimited text are read as numbers in their file's format, or as null, if the operand is one
+ * @param byValue true: the cells of delimited text are read as numbers in their file's format if the operand is one
+ * @param readsNull see `Field.readsNull`
  */
-export function toComparedField(field: Field, operand = "", byValue = false): Field {
+export function toComparedField(
+  field: Field,
+  operand = "",
+  byValue = false,
+  readsNull = byValue && operand === "null",
+): Field {
   const isTrimmed = operand === operand.trim();
   const asNumber = byValue && isTrimmed && isNumber(halfWidth(operand)) ? operand : undefined;
-  const traits = { isTrimmed, asNumber, readsNull: byValue && operand === "null" };
+  const traits = { isTrimmed, asNumber, readsNull };
   const isWholeValue = field.isWhole === true && field.part === "value";
   const hidesLayout = isWholeValue && isInLayout(operand);
 

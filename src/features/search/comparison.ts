@@ -1,6 +1,7 @@
 import type { Decoded } from "../../core/decoded";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
+import { compareDurations, readDuration } from "./compare-durations";
 import { compareNumbers, compareTexts, isNumber } from "./compare-numbers";
 import { completeTime, timeIn, timeOperand } from "./compare-times";
 import { allOf, anyValue, type Condition, not, type Outline, type Truth } from "./condition";
@@ -55,13 +56,14 @@ const contains: Comparison = (field, operand) => {
   return toCondition({ field, findIn: (value) => findInValue(value, find, forms), findInName: forms.inName, next });
 };
 
-/** Builds an ordering comparison. Numbers are compared by value, times as times, and other text by its characters. */
+/** Builds an ordering comparison. Numbers, times and durations are compared by value, and other text by its characters. */
 const ordered =
   (accepts: (order: number) => boolean): Comparison =>
   (field, operand, zone) => {
     const wanted = halfWidth(operand.text);
     const number = isNumber(wanted) ? Number(wanted) : undefined;
     const time = timeOperand(completeTime(wanted), zone);
+    const duration = readDuration(wanted);
     const incomparable = incomparableWith(operand);
     const test = (wrapped: Decoded): Truth => {
       const value = unwrap(wrapped);
@@ -72,11 +74,16 @@ const ordered =
       if (number !== undefined && isNumber(actual)) return accepts(compareNumbers(actual, wanted));
       const actualTime = time && timeIn(completeTime(actual));
       if (actualTime) return accepts(time.compare(actualTime));
+      const actualDuration = duration && readDuration(actual);
+      const order = actualDuration && compareDurations(actualDuration, duration);
+      if (order !== undefined) return accepts(order);
       if (typeOf(value) === "number" || value instanceof Uint8Array || readTime(actual)) return incomparable;
       // A word does not come before or after a number, but `1,50` may be one in another notation.
       if (number !== undefined)
         return /^(?:[\p{Sc}+−-]*\p{Nd}|[\p{Sc}+−(-]+\s?\p{Nd}\P{L}*$)/u.test(actual) && incomparable;
-      if (time) return actual !== "" && incomparable;
+      if (time || duration) return actual !== "" && incomparable;
+      // `9am` is meant as a time of day, in a notation that is not read.
+      if (/^\d/.test(wanted) && readDuration(actual)) return incomparable;
       return accepts(compareTexts(actual, operand.text));
     };
     return anyValue(field, test, undefined, { ...outlineOrder(wanted, time, accepts), passesList: false });
@@ -104,4 +111,4 @@ function isSet(wrapped: Decoded): boolean {
 export const hasType = (field: Field, type: ValueType): Condition =>
   type === "null"
     ? not(anyValue(field, (value) => value !== null, undefined, ALWAYS))
-    : anyValue(field, (value) => typeOf(value) === type, undefined, { passesList: false });
+    : anyValue({ ...field, testedType: type }, (value) => typeOf(value) === type, undefined, { passesList: false });

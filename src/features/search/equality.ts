@@ -7,18 +7,23 @@ import { halfWidth } from "../../core/input/punctuation";
 import type { TimeZone } from "../../core/input/time";
 import { splitAtUuid } from "../../core/stored-forms";
 import { type Text, text } from "../../core/text";
+import { isWithin, readDuration } from "./compare-durations";
 import { compareNumbers, isNumber, listSpellings } from "./compare-numbers";
 import { type TimeOperand, timeIn, timeOperand } from "./compare-times";
 import type { Outline } from "./condition";
 import { type Field, isWholeKey } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
+import { compilePrintedEquality, formatRegex } from "./forms/printed-value";
 import type { Token } from "./tokens";
-import { typeOf, unwrap } from "./unwrap";
+import { typeOf, unwrap, type ValueType } from "./unwrap";
 import { excerpt, writtenValue } from "./words";
 
 /** What a value is compared with. A "text" was quoted, and a "word" was not. */
-export type Operand = Pick<Token, "is" | "text" | "alternative">;
+export interface Operand extends Pick<Token, "is" | "text" | "alternative"> {
+  /** true: text with a leading zero or plus sign is a code, such as `01234`, and not equal to a number */
+  readonly sparesCodes?: boolean;
+}
 
 /** Tests the values of a field. Each test returns an excerpt if it holds. */
 export interface ValueFinder {
@@ -42,6 +47,7 @@ const CONSTANTS: ReadonlyMap<string, Decoded> = new Map([
 /** Evidently meant as a time or a number, in a notation that is not read: `03/04/2026`, `2026-03`, `$5`, `1..9`. */
 const TIME_LIKE = /^(?:\d{4}[-/年]\d\d?\b|\d{4}\.\d\d?\.\d|\d\d?[-/.]\d\d?[-/.]\d{4}|(?:20\d{6}|today|yesterday)$)/;
 const NUMBER_LIKE = /^(?:\p{Sc}[\d.]+|\d+(?:\.\d+)?(?:\.\.[\d.]+|[k%万元]))$/u;
+const CODE = /^\s*(?:\+|-?0[\dbeox])/i;
 
 export const listReadings = ({ text: typed, alternative = typed }: Operand): readonly string[] => [
   ...new Set([typed, alternative]),
@@ -74,6 +80,8 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
   // Cells of a CSV file are text, but a postal code is no number: quotes or a leading zero ask for these characters.
   const readsTextAsNumber = !isQuoted && !/^0[\de]/i.test(wanted);
   const time = timeOperand(wanted, zone);
+  const duration = readDuration(wanted);
+  const testPrinted = compilePrintedEquality(operand.text);
   const isTimeLike = !time && TIME_LIKE.test(wanted);
   const isNumberLike = !isQuoted && NUMBER_LIKE.test(wanted);
   const incomparable = incomparableWith(operand);
@@ -92,34 +100,39 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
       return met.note(wrapped, ownExcerpt);
     const form = forms.ofValue(value);
     if (form) return met.note(wrapped, markForm(form, ownExcerpt));
+    const asPrinted = testPrinted?.(wrapped) || (value !== wrapped && formatRegex(value) === operand.text);
+    if (asPrinted) return asPrinted === true ? ownExcerpt : asPrinted;
     if (value instanceof Uint8Array) return readings.includes(shown(value)) ? met.note(wrapped, ownExcerpt) : undefined;
     const isNumeric = typeOf(value) === "number" || typeOf(wrapped) === "number";
     if (isWantedNumber && isNumber(actual)) {
-      const isEqual = (readsTextAsNumber || isNumeric) && compareNumbers(actual, wanted) === 0;
+      const isByValue = isNumeric || (readsTextAsNumber && !(operand.sparesCodes && CODE.test(actual)));
+      const isEqual = isByValue && compareNumbers(actual, wanted) === 0;
       return isEqual ? met.note(wrapped, excerpt(actual)) : undefined;
     }
     if (value === constant) return met.note(wrapped, actual);
     if (!isQuoted && typeof constant === "boolean")
       return actual.toLowerCase() === `${constant}` ? met.note(wrapped, actual) : undefined;
-    if ((isTimeLike && timeIn(actual)) || (isNumberLike && isNumeric)) return incomparable;
+    if (((isTimeLike || duration) && timeIn(actual)) || ((isNumberLike || duration) && isNumeric)) return incomparable;
+    if (duration) return isWithin(duration, actual) ? excerpt(actual) : undefined;
     const actualTime = time && timeIn(actual);
     return actualTime && time.includes(actualTime) ? excerpt(actual) : undefined;
   }
 
-  // Numbers, times and constants equal values that are written differently.
-  const hasToOccur =
-    readings.length === 1 && constant === undefined && !(isWantedNumber || isNumberLike || time || isTimeLike);
-  const spellings = readings.length === 1 && isWantedNumber && !time && !isTimeLike ? listSpellings(wanted) : undefined;
-  const hasOneForm = readings.length === 1 && !splitAtUuid(operand.text) && operand.text.isWellFormed();
+  // Numbers, times, durations and constants equal values that are written differently.
+  const hasOneReading = readings.length === 1 && !testPrinted;
+  const isTime = Boolean(time || isTimeLike || duration);
+  const hasToOccur = hasOneReading && constant === undefined && !(isWantedNumber || isNumberLike || isTime);
+  const spellings = hasOneReading && isWantedNumber && !isTime ? listSpellings(wanted) : undefined;
+  const hasOneForm = hasOneReading && !splitAtUuid(operand.text) && operand.text.isWellFormed();
   return {
-    field: { ...field, explain: () => met.explain() },
+    field: { ...field, explain: (testedType) => met.explain(testedType) },
     findIn,
     findInName: (name) => markForm(forms.ofName(name), ownExcerpt),
     next: hasToOccur || spellings ? forms.compileLiteral(isWholeKey(field), spellings) : undefined,
     outline: {
       ...(hasOneForm && { ...outlineOrder(wanted, time, () => false), text: hasToOccur ? operand.text : undefined }),
       passesNull: constant === null,
-      passesList: readings.some((reading) => reading.startsWith("[")) ? undefined : false,
+      passesList: testPrinted || readings.some((reading) => reading.startsWith("[")) ? undefined : false,
     },
   };
 }
@@ -131,6 +144,8 @@ const MAX_EXAMPLE_LENGTH = 80;
 class MetValues {
   private first: Decoded | undefined;
   private other: Decoded | undefined;
+  /** the first two different texts */
+  private readonly texts = new Set<string>();
   private hasOtherNull = false;
 
   constructor(private readonly fieldName: string) {}
@@ -138,6 +153,7 @@ class MetValues {
   /** Notes an equal value, and returns its excerpt. */
   note(value: Decoded, found: string | undefined): string | undefined {
     const { first } = this;
+    if (typeof value === "string" && this.texts.size < 2) this.texts.add(value);
     if (first === undefined) this.first = value;
     else if (value !== first && (typeof value === "string" || typeOf(value) !== typeOf(first))) this.other ??= value;
     return found;
@@ -148,8 +164,10 @@ class MetValues {
     this.hasOtherNull = true;
   }
 
-  explain(): Text | undefined {
-    const { first, other, fieldName } = this;
+  /** @param testedType set if the query tells types apart itself. Only texts can then still differ. */
+  explain(testedType: ValueType | undefined): Text | undefined {
+    const { fieldName } = this;
+    const [first, other] = !testedType ? [this.first, this.other] : testedType === "text" ? this.texts : [];
     if (this.hasOtherNull)
       return text(
         'In an expression, null and "null" are different values, and “{0}” also has the other one.',

@@ -92,11 +92,12 @@ class Parser {
       )
         throw this.failure(text("the field must come before the value"), name);
       this.checkOperand(name.text, sign, operand);
-      const byValue =
-        /[<>]/.test(sign) || (sign !== "contains" && operand.is === "word" && equalsByValue(operand.text));
-      return compare(toComparedField(this.resolve(name.text), operand.text, byValue), operand, this.zone);
+      const resolved = this.resolve(name.text);
+      if (/[<>]/.test(sign)) return compare(toComparedField(resolved, operand.text, true, true), operand, this.zone);
+      const byValue = sign !== "contains" && operand.is === "word" && equalsByValue(operand.text);
+      return compare(toComparedField(resolved, operand.text, byValue), operand, this.zone);
     }
-    const field = toComparedField(this.resolve(name.text));
+    const field = toComparedField(this.resolve(name.text), "", false, true);
     if (this.takes("is")) return this.takes("not") ? not(this.typeTest(field)) : this.typeTest(field);
     const colon = name.is === "word" ? name.text.indexOf(":") : -1;
     if (colon < 1) return exists(field);

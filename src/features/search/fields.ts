@@ -12,7 +12,7 @@ import { isNotJsonRow } from "../../core/not-json";
 import { isTextRow } from "../../core/number-format";
 import { advise, count, type Text, text } from "../../core/text";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
-import { unwrap } from "./unwrap";
+import { unwrap, type ValueType } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 
 /** Max values that are visited for one field of one record, since a value may contain itself. */
@@ -96,8 +96,13 @@ export interface Field {
   readonly asNumber?: string;
   /** true: the cell `null` is read as null, since delimited text has no other way to write it */
   readonly readsNull?: boolean;
-  /** A hint about the values that a condition on it has met so far. */
-  readonly explain?: () => Text | undefined;
+  /** Set in the condition `is number` and its like. */
+  readonly testedType?: ValueType;
+  /**
+   * A hint about the values that a condition on it has met so far.
+   * @param testedType set if the query also tests the type of this field
+   */
+  readonly explain?: (testedType?: ValueType) => Text | undefined;
   read(item: SearchedItem): Promise<FieldValues>;
 }
 

@@ -18,6 +18,8 @@ import { compileEquality, type Operand, type ValueFinder } from "./equality";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
+import { readPrintedString } from "./forms/printed-string";
+import { compilePrintedFinder, DECODED_BYTES } from "./forms/printed-value";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
 import { isInLayout, withoutLayout } from "./members";
@@ -121,7 +123,28 @@ function excerptBeginning(item: SearchedItem): string {
 
 const ROLES = ["value", "key"] as const;
 
+/** A text as it is stored or shown, or else as a shell prints a value. */
 function textPart(wanted: string, matchCase: boolean): Part {
+  const asShown = shownTextPart(wanted, matchCase);
+  const printed = compilePrintedFinder(wanted);
+  const isBytes = printed?.isBytes || readPrintedString(wanted)?.isBinary;
+  if (!printed && !isBytes) return asShown;
+  return {
+    literal: asShown.literal && { ...asShown.literal, missesTypedValues: printed !== undefined },
+    async matches(item) {
+      const result = await asShown.matches(item);
+      if (typeof result === "string") return result;
+      const found = printed && hasTypedValues(item) ? printed.findIn(await item.decoded("value")) : undefined;
+      if (typeof found === "string") return found;
+      return result ?? found ?? (isBytes && item.hasDecodedBytes ? DECODED_BYTES : undefined);
+    },
+  };
+}
+
+/** Whether an item is a document or a typed row. It is not stored as text, so each shell prints it in its own way. */
+const hasTypedValues = (item: SearchedItem): boolean => !item.shape && !item.isPart && !item.classify?.("value");
+
+function shownTextPart(wanted: string, matchCase: boolean): Part {
   const { find, forms } = compileFinders(wanted, matchCase);
   const { next } = forms;
   const mayMatchLayout = isInLayout(wanted);
@@ -221,7 +244,10 @@ async function findInPart(
   return typeof result === "string" || !undecided ? result : (find(looseText(bytes)) ?? undecided);
 }
 
-/** A condition of `where`. A string is compared like quoted text in an expression, and any other value like a word. */
+/**
+ * A condition of `where`. A string is compared like quoted text in an expression, and any other value like a word,
+ * except that a number does not equal a code such as "01234".
+ */
 export function compileFieldCondition(
   condition: FieldCondition,
   { matchCase = false, timeZone }: SearchQuery,
@@ -231,6 +257,8 @@ export function compileFieldCondition(
     const operand: Operand = {
       is: typeof condition.equals === "string" ? "text" : "word",
       text: `${condition.equals}`,
+      alternative: readPrintedString(`${condition.equals}`)?.text,
+      sparesCodes: true,
     };
     const byValue = condition.equals !== "null" && equalsByValue(operand.text);
     const field = toComparedField(resolve(condition.field), operand.text, byValue);

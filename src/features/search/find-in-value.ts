@@ -20,7 +20,8 @@ export function findInValue(value: Decoded, find: FindWords, forms: TextForms): 
   if (found !== undefined || typeof value !== "object") return found ?? forms.inText(line);
   if (value instanceof Uint8Array) return findInLegacyText(value, find) ?? forms.inBytes(value) ?? forms.inText(line);
   if (line.includes('{"base64":')) {
-    for (const bytes of bytesIn(value)) {
+    for (const bytes of listParts(value)) {
+      if (!(bytes instanceof Uint8Array)) continue;
       const inBytes = find(looseText(bytes)) ?? forms.inBytes(bytes);
       if (inBytes !== undefined) return inBytes;
     }
@@ -34,16 +35,14 @@ function findInLegacyText(bytes: Uint8Array, find: FindWords): string | undefine
   return find(decodeBytes(bytes, "gb18030")) ?? find(decodeBytes(bytes, "windows-1252"));
 }
 
-function* bytesIn(top: Decoded): Iterable<Uint8Array> {
+/** A value, and all keys and values within it. */
+export function listParts(top: Decoded): ReadonlySet<Decoded> {
   // A set, because values can share parts and contain themselves.
   const parts = new Set([top]);
-  const add = (values: Iterable<Decoded>): void => {
-    for (const value of values) if (typeof value === "object") parts.add(value);
-  };
   for (const part of parts) {
-    if (part instanceof Uint8Array) yield part;
-    else if (part instanceof Tagged) parts.add(part.value);
-    else if (part instanceof Map) for (const entry of part) add(entry);
-    else if (Array.isArray(part)) add(part);
+    if (part instanceof Tagged) parts.add(part.value);
+    else if (part instanceof Map) for (const [key, value] of part) parts.add(key).add(value);
+    else if (Array.isArray(part)) for (const item of part) parts.add(item);
   }
+  return parts;
 }

@@ -6,6 +6,8 @@ import type { Truth } from "./condition";
 import { undecoded } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
+import { parsePrinted } from "./forms/parse-printed";
+import { readPrintedString } from "./forms/printed-string";
 import { excerpt, writtenValue } from "./words";
 
 /** A row shows at least this many characters of a key before it cuts it off. */
@@ -22,8 +24,30 @@ export interface KeyCondition {
   describeForm(item: SearchedItem): Promise<string | undefined>;
 }
 
-/** Bytes match exactly. A text also matches a key whose row shows that text, and one that encodes it. */
+/** Bytes match exactly. A text also matches a key whose row shows it, that encodes it, or that a shell prints like it. */
 export function keyCondition(key: string | Uint8Array): KeyCondition {
+  const typed = compileKey(key);
+  const inner = typeof key === "string" ? readPrintedKey(key) : undefined;
+  if (!inner?.length) return typed;
+  const printed = compileKey(inner);
+  return {
+    ...typed,
+    // Without escapes, the typed key contains the printed one.
+    literal: typed.literal && printed.literal && { ...printed.literal, inAnyBytes: false },
+    matchName: (name) => typed.matchName(name) ?? printed.matchName(name),
+    holds: async (item) => (await printed.holds(item)) === true || typed.holds(item),
+  };
+}
+
+/** The key in `"caf\xc3\xa9"` or `ObjectId('…')`. */
+function readPrintedKey(typed: string): string | Uint8Array | undefined {
+  const string = readPrintedString(typed);
+  if (string) return string.isBinary ? string.bytes : string.text;
+  const call = typed.endsWith(")") ? parsePrinted(typed) : undefined;
+  return call?.is === "word" ? call.text : undefined;
+}
+
+function compileKey(key: string | Uint8Array): KeyCondition {
   const bytes = typeof key === "string" ? encodeUtf8(key) : key;
   // A row marks a guessed format.
   const label = typeof key === "string" ? key.replace(/^≈ ?/, "") : undefined;

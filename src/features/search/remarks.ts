@@ -20,8 +20,12 @@ export function joinHints(hints: readonly (Text | undefined)[]): Text | undefine
   return distinct.length > 0 ? distinct.reduce(joinSentences) : undefined;
 }
 
-export const explainFields = (fields: readonly Field[]): Text | undefined =>
-  joinHints(fields.map(({ explain }) => explain?.()));
+export function explainFields(fields: readonly Field[]): Text | undefined {
+  const identify = ({ inValue, name, part }: Field) => inValue?.id ?? name ?? part;
+  const findTestedType = (field: Field) =>
+    fields.find((other) => other.testedType && identify(other) === identify(field))?.testedType;
+  return joinHints(fields.map((field) => field.explain?.(findTestedType(field))));
+}
 
 /** The remarks that matter to a query. */
 export function selectRemarks(

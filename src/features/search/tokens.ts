@@ -1,6 +1,7 @@
 import { Failure } from "../../core/failure";
 import { closingQuotes, halfWidth } from "../../core/input/punctuation";
 import { type Text, text } from "../../core/text";
+import { readPrintedString } from "./forms/printed-string";
 import { unescaped } from "./words";
 
 export interface Token {
@@ -58,7 +59,8 @@ function readString(content: string, quotes: string): Pick<Token, "text" | "alte
   const escapes = /\\(.)/gs;
   const isEscaped = [...content.matchAll(escapes)].every(([, next = ""]) => `\\"${quotes}`.includes(next));
   if (isEscaped) return { text: content.replace(escapes, "$1") };
-  return { text: content.replaceAll('\\"', '"'), alternative: unescaped(content) };
+  const alternative = readPrintedString(content)?.text ?? unescaped(content);
+  return { text: content.replaceAll('\\"', '"'), alternative };
 }
 
 export const EXPECTED_OPERATOR = text("expected one of {0}", "=, !=, <, <=, >, >=, contains, is, and, or");

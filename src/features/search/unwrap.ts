@@ -1,4 +1,5 @@
 import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { formatLongDate } from "../../core/extended-dates";
 
 /** wrappers around a scalar, such as `{ "$date": { "$numberLong": … } }` */
 const MAX_WRAPPERS = 3;
@@ -17,7 +18,7 @@ export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
 /** Extended JSON has milliseconds for a date before 1970, and in its canonical form for all. Returns it in ISO 8601. */
 function readLongDate(content: Decoded): string | undefined {
   const digits = content instanceof Map ? content.get("$numberLong") : undefined;
-  return (typeof digits === "string" && new Date(Number(digits)).toJSON()) || undefined;
+  return typeof digits === "string" ? formatLongDate(digits) : undefined;
 }
 
 /** A decimal, or a number in MongoDB's Extended JSON, such as `{ "$numberLong": "5" }`. */

@@ -151,17 +151,28 @@ export function compileRowItems(
 ): (row: Row, hasGaps: boolean) => SearchedItem {
   const names = listColumnNames(table);
   const shape = findRowShape(table);
+  const classify = isTextTable(table) ? () => "text" as const : undefined;
   return (row, hasGaps) => {
     const isUnread = hasGaps && (columns?.map((column) => row[column]) ?? row).includes(undefined);
     const named = columns
       ? new Map(columns.flatMap((column) => (row[column] === undefined ? [] : [[names[column] ?? "", row[column]]])))
       : toNamedRow(table, row);
-    return toRowItem(named, shape, isUnread ? explainUnreadCell(table) : undefined);
+    return toRowItem(named, shape, isUnread ? explainUnreadCell(table) : undefined, classify);
   };
 }
 
-export const toRowItem = (cells: Decoded, shape: SearchedItem["shape"], problem: Text | undefined): SearchedItem => ({
+/** Whether a table is stored as text, so that its cells are searched as they are written. */
+export const isTextTable = ({ format }: Pick<Table, "format">): boolean =>
+  format.some((name) => name === "csv" || name.startsWith("json"));
+
+export const toRowItem = (
+  cells: Decoded,
+  shape: SearchedItem["shape"],
+  problem: Text | undefined,
+  classify?: SearchedItem["classify"],
+): SearchedItem => ({
   isRow: true,
+  classify,
   shape,
   key: null,
   value: NO_BYTES,

@@ -6,12 +6,14 @@ import { toCondition } from "../../features/search/comparison";
 import { allOf } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { compileFieldCondition, compileFinders, compileQuery, mayCrossCells } from "../../features/search/filter";
+import { readPrintedString } from "../../features/search/forms/printed-string";
+import { compilePrintedFinder } from "../../features/search/forms/printed-value";
 import { type ColumnPath, listColumnNames, locateCounted, parseRowField } from "./column-names";
 import { ASK, replaceOpen, YES } from "./columns/batch-filter";
 import { compileBatchText } from "./columns/batch-text";
 import { findBytes } from "./columns/text-bytes";
 import { preferLeaves } from "./leaf-filter";
-import { ALL_ROWS, bothFilters, compileRowItems, conditionFilter, type RowFilter } from "./row-filter";
+import { ALL_ROWS, bothFilters, compileRowItems, conditionFilter, isTextTable, type RowFilter } from "./row-filter";
 
 export interface RowQuery {
   readonly filter: RowFilter;
@@ -86,6 +88,7 @@ export function compileTextFilter(table: Table, { text, matchCase = false }: Sea
   const fixed = wanted.toLowerCase();
   const { find, forms } = compileFinders(wanted, matchCase);
   if (mayCrossCells(wanted) || wanted.includes("\\") || find("null") || !forms.next) return undefined;
+  if (readPrintedString(wanted) || (!isTextTable(table) && compilePrintedFinder(wanted))) return undefined;
   const mayMatch = (cell: string) => /\\|"base64"/.test(cell) || (find(cell) ?? forms.inText(cell)) !== undefined;
   const filterBatch = compileBatchText(fixed, mayMatch, [forms.next, findBytes("\\"), findBytes("%")]);
   return {

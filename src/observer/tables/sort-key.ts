@@ -3,6 +3,7 @@ import { DAY_MS, readTime } from "../../core/input/time";
 import { toPlainNumber } from "../../core/number-format";
 import type { Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
+import { approximateDuration } from "../../features/search/compare-durations";
 import { compareNumbers, compareTexts } from "../../features/search/compare-numbers";
 import { unwrap } from "../../features/search/unwrap";
 import { formatValue } from "./rows";
@@ -57,12 +58,16 @@ export function describeSortColumn({ format, columns }: Pick<Table, "format" | "
   return { isCsv, hasNumbers, hasTimes };
 }
 
+/** Whether a column's type is Parquet's or Avro's duration, which is shown in ISO 8601. */
+const holdsDurations = (type = ""): boolean => /^(?:interval|duration)\b/.test(type);
+
 /** Makes the keys of one column. */
 export function sortKeys(
   table: Pick<Table, "format" | "columns" | "decimal">,
   column: number,
 ): (value: Decoded | undefined) => SortKey {
   const { isCsv, hasNumbers, hasTimes } = describeSortColumn(table, column);
+  const hasDurations = holdsDurations(table.columns[column]?.type);
   return (wrapped) => {
     const value =
       isCsv && typeof wrapped === "string" ? toPlainNumber(wrapped.trim(), table.decimal) : unwrap(wrapped ?? null);
@@ -73,6 +78,8 @@ export function sortKeys(
       return { rank: RANK.bytes, rough: 0, exact: Buffer.from(value).toString("latin1") };
     if (typeof value !== "string") return textKey(formatValue(value));
     if (hasNumbers && value.length <= MAX_NUMBER_LENGTH && NUMBER.test(value.trim())) return numberKey(value.trim());
+    const seconds = hasDurations ? approximateDuration(value) : undefined;
+    if (seconds !== undefined) return numberKey(`${seconds}`);
     return (hasTimes && timeKey(value)) || textKey(value);
   };
 }

@@ -4,17 +4,16 @@ import { Failure, orNothing } from "../../core/failure";
 import { text, verbatim } from "../../core/text";
 import { secretSource } from "../kit/connection/secret-source";
 import { fieldText } from "../kit/fields";
-import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
 import { cassandraChanges } from "./changes/source";
 import { Coordinators } from "./client/coordinators";
 import { Schema } from "./client/schema";
 import { isShort } from "./client/values";
-import { readBulkRows } from "./documents/bulk-rows";
 import { readCql, readRows } from "./documents/document";
 import { declaredServers, serverNames } from "./fields";
 import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
+import { createSearch } from "./search";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
 import { cassandraProbe } from "./tree/probe";
 import { findRow, requireColumns, rowPage, timeFacts } from "./tree/rows";
@@ -120,15 +119,7 @@ export async function openSession(connection: Connection, context: SessionContex
       health.close();
     },
   } satisfies Session;
-  const search = new WalkSearch(session, {
-    together: 4,
-    counted: "cassandra.row",
-    bulk(folder) {
-      const target = parseTarget(folder);
-      return target?.is === "table" || target?.is === "partition" ? readBulkRows(view, target, decoder) : undefined;
-    },
-    repeats: ({ kind }) => kind === "cassandra.partition",
-  });
+  const search = createSearch(session, view, decoder);
   return verified({ ...session, search }, session.check(opening));
 }
 

@@ -1,15 +1,14 @@
-import type { SearchedItem, SearchFilter } from "../../core/contract/search";
+import type { SearchFilter } from "../../core/contract/search";
+import { withIsoDates } from "../../core/extended-dates";
 import { isFailure } from "../../core/failure";
 import { formatUuid } from "../../core/uuid";
+import { type Respell, withRespelling } from "../kit/search/respell";
 import { parseIsoDate } from "./bson/dates";
 import type { BsonValue } from "./bson/elements";
 import { jsonOfValue } from "./bson/json";
 import { parseValue } from "./bson/parse";
 import { LEGACY_FORMS } from "./bson/uuids";
 import { listForms } from "./listing/other-forms";
-
-/** Returns a document's JSON with the searched text in place of the value that it stands for. */
-type Respell = (json: string) => string;
 
 /**
  * Lets a text search find values by what programs log and rows show, where Extended JSON has another text:
@@ -21,20 +20,8 @@ export function withLoggedForms(filter: SearchFilter): SearchFilter {
   const logged = compileCall(wanted) ?? compileTime(wanted);
   const respell = logged ?? compileUuidPart(wanted);
   if (!respell) return filter;
-  return {
-    ...filter,
-    // A document with a legacy UUID is not plain, so the literal never rules it out.
-    literal: logged ? undefined : filter.literal,
-    async matches(stored) {
-      const item = filter.mask ? await filter.mask.maskItem(stored) : stored;
-      const result = await filter.matches(item);
-      const json = item.text("value");
-      if (typeof result === "string" || json === undefined) return result;
-      const respelled = respell(json);
-      const text: SearchedItem["text"] = (role) => (role === "value" ? respelled : item.text(role));
-      return respelled === json ? result : filter.matches(Object.assign(Object.create(item), { text }));
-    },
-  };
+  // A document with a legacy UUID is not plain, so the literal never rules it out.
+  return { ...withRespelling(filter, respell), literal: logged ? undefined : filter.literal };
 }
 
 function replaceAny(patterns: readonly string[], wanted: string): Respell | undefined {
@@ -52,12 +39,17 @@ const toPattern = (value: BsonValue): string =>
 
 /** A value as MongoDB's shell and drivers print it: `Decimal128('1234.50')`, `DBRef('users', ObjectId('…'))`. */
 function compileCall(wanted: string): Respell | undefined {
-  const [, name, inner] = /^(?:new )?([A-Z][\w.]*)\((.+)\)$/.exec(wanted) ?? [];
-  if (!name || !inner) return undefined;
+  const [, name, inner] = /^(?:new )?([A-Z][\w.]*)\((.*)\)$/s.exec(wanted) ?? [];
+  if (!name || inner === undefined) return /^\/.+\/[imsux]*$/.test(wanted) ? compileValues(wanted, []) : undefined;
   const argument = inner.replace(/^(["'])(.*)\1$/, "$2");
   if (name.endsWith("Date")) return compileTime(argument, wanted);
   // A program logs `UUID(…)` however its driver stores it.
   const forms = /^(ObjectId|\w*UUID)$/i.test(name) ? listForms(argument).map(({ value }) => value) : [];
+  return compileValues(wanted, forms);
+}
+
+/** @param forms the values that the text stands for; empty: the one that it is parsed to */
+function compileValues(wanted: string, forms: readonly BsonValue[]): Respell | undefined {
   try {
     return replaceAny((forms.length ? forms : [parseValue(wanted)]).map(toPattern), wanted);
   } catch (error) {
@@ -71,14 +63,20 @@ function compileTime(time: string, wanted = time): Respell | undefined {
   const isEpoch = /^\d{13}$/.test(time);
   const [, seconds, fraction] = /[T ]\d\d?:\d\d(:\d\d([.,]\d+)?)?/.exec(time) ?? [];
   if (!isEpoch && wanted === time && !/\d:\d\d/.test(time)) return undefined;
-  const instants = isEpoch ? [Number(time)] : [parseIsoDate(time, "utc"), parseIsoDate(time, "local")];
+  // Only JavaScript's own parser reads the six digits of a year after 9999.
+  const instants = /^[+-]\d{6}-/.test(time)
+    ? [Date.parse(time) || undefined]
+    : isEpoch
+      ? [Number(time)]
+      : [parseIsoDate(time, "utc"), parseIsoDate(time, "local")];
   // A time without its smaller units stands for the whole second or minute.
   const length = isEpoch || fraction ? 23 : seconds ? 19 : 16;
   const prefixes = instants.flatMap((at) => (at === undefined ? [] : new Date(at).toISOString().slice(0, length)));
-  return replaceAny(
+  const respell = replaceAny(
     prefixes.map((prefix) => `\\{\\s*"\\$date":\\s*"${prefix.replace(/[.+]/g, "\\$&")}[^"]*"\\s*\\}`),
     wanted,
   );
+  return respell && ((json) => respell(withIsoDates(json)));
 }
 
 const LEGACY_UUID_JSON = /\{\s*"\$binary":\s*\{\s*"base64":\s*"([\w+/]{22}==)",\s*"subType":\s*"03"\s*\}\s*\}/g;

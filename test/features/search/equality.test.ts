@@ -24,12 +24,23 @@ describe("equality", () => {
       assert.deepEqual((await select(query, [...equal, "1500.01", "150"])).hits, equal);
   });
 
+  it("takes a code such as 01234 for a number only in an expression", async () => {
+    const [plain, codes] = [
+      ["1234", '"1234"'],
+      ['"01234"', '"+1234"', '"0x4d2"'],
+    ];
+    for (const query of [where("x=1234"), { where: [{ field: "x", equals: 1234 }] }])
+      assert.deepEqual((await select(query, [...plain, ...codes])).hits, plain);
+    assert.deepEqual((await select("x = 1234", [...plain, ...codes])).hits, [...plain, ...codes]);
+    assert.deepEqual((await select(where("x=0.5"), ['"0.5"'])).hits, ['"0.5"']);
+  });
+
   it("has a literal that occurs in every spelling of a longer number", async () => {
-    const { literal, matches } = compileFilter(where("x=471100"));
+    const { literal, matches } = compileFilter({ expression: "x = 471100" });
     // The literal rules nothing out until an item has had the field.
     await matches(itemOf({ value: '{"x":1}' }));
     const equal = ["471100", "471100.0", "4.711e5", "47.11E+4", "4711e2", "0.4711e6", '"0471100"', '"0X7303C"'];
-    assert.deepEqual((await select(where("x=471100"), equal)).hits, equal);
+    assert.deepEqual((await select("x = 471100", equal)).hits, equal);
     for (const value of equal) assert.ok((literal?.next(Buffer.from(value), 0) ?? -1) >= 0, value);
     assert.equal(literal?.next(Buffer.from('{"x":471200}'), 0), -1);
   });
@@ -61,6 +72,9 @@ describe("equality", () => {
     for (const query of [
       { expression: "x = null" },
       { expression: 'x = "null"' },
+      { expression: "x is null" },
+      { expression: "not x" },
+      { expression: "not x > 2026-03-04" },
       where("x=null"),
       { where: [{ field: "x", equals: "null" }] },
     ])
@@ -95,6 +109,14 @@ describe("equality", () => {
       assert.ok((await select(query, [one, one, other])).hint.includes(`takes ${one} and ${other} as equal`), query);
     assert.equal((await select("x = 7", ["7", "7.0", '{"$numberLong":"7"}', '"8"'])).hint, "");
     assert.equal((await select("x = 2026-03-04", ['"2026-03-04T10:00:00"', '"2026-03-04T11:00:00"'])).hint, "");
+  });
+
+  it("has no such hint if the query tells the types apart itself", async () => {
+    const values = ["1234", '"1234"', '"01234"'];
+    assert.equal((await select("x = 1234 and value.x is number", values)).hint, "");
+    assert.equal((await select("x = 1234 and x is text", values.slice(0, 2))).hint, "");
+    assert.match((await select("x = 1234 and x is text", values)).hint, /takes "01234" and "1234" as equal/);
+    assert.match((await select("x = 1234 and not y is number", values)).hint, /as equal/);
   });
 
   it("selects each group of a count by its type", async () => {

@@ -303,6 +303,15 @@ describe("work on the columns of a table", () => {
     assert.ok(scanned > 50, `${scanned}`);
   });
 
+  it("sorts intervals by their length", () => {
+    const key = sortKeys({ format: ["parquet"], columns: [{ name: "d", type: "interval" }] }, 0);
+    const sorted = ["P0M0DT900S", "P0M0DT36000S", "P0M2DT0S", "P2M0DT0S", "P12M0DT0S"];
+    assert.deepEqual(
+      sorted.toReversed().sort((one, other) => compareKeys(key(one), key(other), false)),
+      sorted,
+    );
+  });
+
   it("reads a double with the digits that it is shown with", () => {
     const random = createRandom(1);
     const digits = new Digits();

@@ -137,7 +137,19 @@ describe("a real Cassandra", () => {
         assert.deepEqual(listGroups(await count("cassandra/Zoo/sorted", { by: ["name"] })), [
           ["", 3],
           ["x,y", 3],
+          [null, 1],
         ]);
+        assert.deepEqual(listGroups(await count("cassandra/Zoo/sorted", { by: ["key", "shared"], text: "static" })), [
+          ["only\\, static,1", "s", 1],
+        ]);
+        // Its name and its content both match, and it is one hit.
+        const [only, ...others] = (await api.search("cluster://p/cassandra/Zoo/sorted", { text: "static" })).hits;
+        assert.deepEqual(others, []);
+        const { hits } = await api.search(only?.uri ?? "", { values: true });
+        assert.deepEqual(
+          hits.map(({ uri, value }) => [uri, Object(value).shared]),
+          [[only?.uri, "s"]],
+        );
         assert.deepEqual(listGroups(await count("cassandra/Zoo/leased", { by: ["key", "document.name"] })), [
           ["report", "tea", 1],
         ]);
@@ -155,7 +167,7 @@ describe("a real Cassandra", () => {
           total += Number(
             (await tell((client) => client.execute(`SELECT COUNT(*) FROM "Zoo"."${label}"`))).rows[0]?.count,
           );
-        assert.deepEqual(listGroups(await count("cassandra/Zoo")), [[total - 1]]);
+        assert.deepEqual(listGroups(await count("cassandra/Zoo")), [[total]]);
       },
       { environment: { PASSWORD: "cassandra" } },
     );

@@ -1,5 +1,6 @@
 import { encodeUtf8, isReadable } from "../../../core/bytes";
 import type { SearchLiteral } from "../../../core/contract/search";
+import { withIsoDates } from "../../../core/extended-dates";
 import { escapeUnits } from "../../../core/json-escapes";
 import {
   decodeName,
@@ -17,6 +18,7 @@ import { choosePiece, compilePatterns, listCases, type Pattern, toPattern } from
 import { excerpt, type FindWords, looseText } from "../words";
 import { compileBase64Finder, isBytesField, listBase64Patterns, MIN_BASE64_BYTES } from "./base64";
 import { markForm } from "./mark";
+import { readPrintedString } from "./printed-string";
 
 /** Min bytes of a text that is looked for behind percent escapes, and of one whose spaces may be plus signs alone. */
 const MIN_ESCAPED_BYTES = 3;
@@ -25,6 +27,9 @@ const MIN_PLUS_BYTES = 8;
 const MIN_EMBEDDED_UNITS = 3;
 /** bytes around a match in UTF-16 that are decoded for its excerpt */
 const AROUND = 80;
+/** A part of a time in ISO 8601, and bytes that occur in the Extended JSON of every date before 1970. */
+const DATE_PART = /^[\d:.TZ-]{4,24}$/i;
+const OLD_DATE_MARKS = ['$numberLong":"-', '$numberLong": "-'];
 
 /** Finds a text where it is stored in another form. Each method returns an excerpt that is marked with that form. */
 export interface TextForms {
@@ -33,7 +38,7 @@ export interface TextForms {
   inText(text: string): string | undefined;
   /** in bytes of no known format, apart from the text in them */
   inBytes(bytes: Uint8Array): string | undefined;
-  /** only the bytes of an ID, which a decoder may have read as something else */
+  /** only the bytes of an ID or of a text with escapes, which a decoder may have read as something else */
   asId(bytes: Uint8Array): string | undefined;
   /** in the bytes of a name, apart from the text in them */
   inName(name: Uint8Array): string | undefined;
@@ -61,9 +66,17 @@ export function compileTextForms(
   const findUtf16 =
     size >= MIN_UTF16_TEXT && wanted.length >= MIN_EMBEDDED_UNITS ? compileUtf16(cases, find) : undefined;
 
+  const printed = readPrintedString(wanted);
+  // Quotes alone ask for a whole string, and not for a part of one.
+  const findPrinted: FindWords | undefined = printed?.hasEscapes
+    ? compileFind(printed.text)
+    : printed && ((text) => (text === printed.text ? excerpt(text) : undefined));
+  const mayBeDate = DATE_PART.test(wanted);
+
   const markEncoding = (encoding: Encoding | undefined) => encoding && markForm(encoding.form, excerpt(wanted));
   const asId = (stored: Uint8Array) =>
-    markEncoding(ids.find(({ bytes }) => stored.length >= bytes.length && toBuffer(stored).includes(bytes)));
+    markEncoding(ids.find(({ bytes }) => stored.length >= bytes.length && toBuffer(stored).includes(bytes))) ??
+    (printed?.hasEscapes && toBuffer(stored).includes(printed.bytes) ? excerpt(wanted) : undefined);
   const inBytes = (bytes: Uint8Array) => asId(bytes) ?? findUtf16?.(bytes);
 
   function inEscaped(text: string): string | undefined {
@@ -82,7 +95,12 @@ export function compileTextForms(
     return undefined;
   }
 
+  const inOldDate = (text: string) =>
+    mayBeDate && OLD_DATE_MARKS.some((mark) => text.includes(mark)) ? find(withIsoDates(text)) : undefined;
+
   const inText = (text: string) =>
+    findPrinted?.(text) ??
+    inOldDate(text) ??
     markForm("uuid-text", inSpelling(text)) ??
     (mayBeEscaped ? inEscaped(text) : undefined) ??
     findBase64?.(text, (bytes, at) => {
@@ -92,12 +110,13 @@ export function compileTextForms(
 
   return {
     next: compilePatterns([
-      ...[wanted, ...spellings].flatMap((text) => {
+      ...[wanted, ...spellings, ...(printed ? [printed.text] : [])].flatMap((text) => {
         const piece = listCases(choosePiece(text, matchCase), matchCase);
         return [toPattern(piece), ...(mayBeEscaped ? listEscapedPatterns(piece) : [])];
       }),
       ...base64.map(({ pattern }) => pattern),
       ...listReadablePatterns(wholes),
+      ...(mayBeDate ? OLD_DATE_MARKS.map((mark) => toPattern([mark])) : []),
     ]),
     inText,
     inBytes,

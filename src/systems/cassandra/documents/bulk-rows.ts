@@ -30,9 +30,6 @@ export function readBulkRows(
     const all = listColumns(columns);
     const where = partition === undefined ? [] : buildWhere(columns, partition);
     const query = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
-    const [key, keyAt] = columns.clustering.length
-      ? [columns.clustering, columns.partition.length]
-      : [columns.partition, 0];
 
     function pick(cells: readonly Cell[], names: ReadonlySet<string>): Decoded | undefined {
       const fields = new Map<Decoded, Decoded>();
@@ -51,6 +48,10 @@ export function readBulkRows(
     }
 
     function toItem(cells: readonly Cell[]): BulkItem {
+      // A row without a clustering key is a whole partition, which may have only static columns.
+      const clusteringAt = columns.partition.length;
+      const isPartition = !columns.clustering.length || cells[clusteringAt] === null;
+      const [key, keyAt] = isPartition ? [columns.partition, 0] : [columns.clustering, clusteringAt];
       // COMPACT STORAGE allows a clustering key without its last columns.
       const values = cells.slice(keyAt, keyAt + key.length).filter((cell) => cell !== null);
       return {
@@ -65,9 +66,7 @@ export function readBulkRows(
     }
 
     async function readPage(after: Uint8Array | undefined, inner: AbortSignal): Promise<BulkPage> {
-      const { rows: read, bytes, next } = await select(view.client, query, BULK_ROWS, inner, after);
-      // A result without a clustering key stands for the static columns of a partition that has no rows.
-      const rows = read.filter((cells) => cells[keyAt] !== null);
+      const { rows, bytes, next } = await select(view.client, query, BULK_ROWS, inner, after);
       return {
         length: rows.length,
         bytes,

@@ -70,20 +70,28 @@ async function describe(
   return statements;
 }
 
+interface RowsTarget extends InTable {
+  readonly partition: string;
+  readonly row?: string;
+  /** true: the partition is known to be a single row */
+  readonly isRow?: boolean;
+}
+
 /** A row as JSON, or the rows of a partition in pieces, in their order. */
 export async function readRows(
   view: View,
   address: Address,
-  { keyspace, table, partition, row }: InTable & { readonly partition: string; readonly row?: string },
+  target: RowsTarget,
   range: Range,
   signal: AbortSignal,
   decoder: ValueDecoder | undefined,
 ): Promise<DocumentPart> {
-  const columns = await requireColumns(view, { keyspace, table }, signal);
+  const { keyspace, table, partition, row } = target;
+  const columns = await requireColumns(view, target, signal);
   const all = listColumns(columns);
   const where = buildWhere(columns, partition, row);
   const selected = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
-  const isRow = row !== undefined || !columns.clustering.length;
+  const isRow = target.isRow || row !== undefined || !columns.clustering.length;
   const blobs = range.decoded && decoder ? new DocumentDecoder(decoder, signal) : undefined;
   let hasBytes = false;
   let length: Text | undefined;

@@ -1,4 +1,4 @@
-import { child } from "../../../core/address";
+import { type Address, child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
@@ -74,12 +74,16 @@ function parseKeyConditions(key: readonly Column[], written: string) {
   });
 }
 
-/** @param partition absent: the partitions of the table */
+/**
+ * The rows of a partition, or without one the partitions of the table.
+ * @param staticRow if given, a partition that has only static columns is listed as a row with this address
+ */
 export async function rowPage(
   view: View,
   target: InTable & { readonly partition?: string },
   { cursor, limit }: PageRequest,
   signal: AbortSignal,
+  staticRow?: Address,
 ): Promise<Page> {
   const level = await readLevel(view, target, target.partition, signal);
   const where = level.partition === undefined ? [] : buildWhere(level.columns, level.partition);
@@ -95,6 +99,17 @@ export async function rowPage(
   // A row without any key stands for the static columns of an empty partition.
   const partial = rows.filter(([first]) => first !== null).length - nodes.length;
   const skipped = partial ? gap(PARTIAL_KEY, { count: partial, unit: "rows" }) : undefined;
+  if (staticRow && rows[0]?.[0] === null) {
+    const label = target.partition ?? "";
+    nodes.push({
+      address: staticRow,
+      kind: "cassandra.row",
+      label,
+      icon: "symbol-field",
+      expandable: false,
+      readable: true,
+    });
+  }
   return { nodes, ...(next ? { next } : {}), coverage: coverageOf(nodes.length, skipped) };
 }
 

@@ -4,6 +4,7 @@ import type { ValueClass } from "../../../core/contract/decoding";
 import type { LazyValue, SearchedItem, SearchFilter, SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
+import { FORMAT_NAMES } from "../../../decoders/format-names";
 import { javaString } from "../../../decoders/values/java-string";
 
 export interface DecodedContent {
@@ -51,6 +52,13 @@ export const textContent = (text: string): Content => ({
 });
 
 export const textPartContent = (text: string): Content => ({ ...textContent(text), isPart: true });
+
+/** The formats of a decoded field that still show its bytes, as text or as hex digits. */
+const TRANSPARENT_FORMATS = ["json", "text", "uuid"];
+/** A field under the name of another format, as `decodedField` writes it. */
+const DECODED_FIELD = new RegExp(
+  `\\{\\s*"\\$(?:${FORMAT_NAMES.filter((name) => !TRANSPARENT_FORMATS.includes(name)).join("|")})[" ]`,
+);
 
 const NO_HEADERS: SearchedItem["headers"] = [];
 const NO_FACTS: SearchedItem["facts"] = new Map();
@@ -114,6 +122,10 @@ export class NamedItem implements SearchedItem {
 
   get binaryMembers(): SearchedItem["binaryMembers"] {
     return this.content.binaryMembers?.map((member) => new NamedItem(this.named, member, this.signal));
+  }
+
+  get hasDecodedBytes(): boolean {
+    return this.content.binaryMembers !== undefined && DECODED_FIELD.test(this.content.text ?? "");
   }
 
   get remarks(): SearchedItem["remarks"] {

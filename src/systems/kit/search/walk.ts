@@ -57,6 +57,8 @@ type MaskName = (name: Uint8Array) => Uint8Array;
 interface ListedItems extends Page, Partial<Omit<ItemPage, keyof Page>> {
   readonly bulk?: BulkCount;
   readonly maskName?: MaskName;
+  /** The folder that was listed, unless the search began there. An item may have this address, and so this name. */
+  readonly folder?: Address;
 }
 
 type Listed = ListedItems | ListedKeys;
@@ -243,7 +245,8 @@ export class Walk {
     const filter = this.screen || this.selection.filter?.mask ? undefined : this.selection.filter;
     const items = await this.options.items?.(address, { cursor, pass: this.reads, filter }, signal);
     if (items) return { ...items, maskName };
-    return { ...(await session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal)), maskName };
+    const children = await session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal);
+    return { ...children, maskName, folder: address === this.top ? undefined : address };
   }
 
   /**
@@ -281,7 +284,7 @@ export class Walk {
 
   /** In the names pass, records the rows whose names match. In the contents pass, queues the other rows for reading. */
   private takeRows(
-    { nodes, maskName, contents, ruledOut }: ListedItems,
+    { nodes, maskName, contents, ruledOut, folder }: ListedItems,
     { filter, from, sink }: SearchRequest,
     signal: AbortSignal,
   ): void {
@@ -317,8 +320,9 @@ export class Walk {
       this.names++;
       if (this.options.keys && !node.readable) this.keyFolders++;
       if (found !== undefined && node.readable && !this.options.repeats?.(node)) this.matchedByName++;
-      if (found !== undefined) this.hits.push(hitAt(node, found, namedItem(name, NO_CONTENT, signal)));
-      else if (isContent) {
+      if (found !== undefined && node.address !== folder)
+        this.hits.push(hitAt(node, found, namedItem(name, NO_CONTENT, signal)));
+      if (isContent) {
         this.readable.count++;
         this.readable.bytes += node.size ?? 0;
       }

@@ -22,7 +22,7 @@ export function prefilterDocuments(documents: readonly Buffer[], filter: SearchF
       return fields !== undefined && projection.excludes(fields) && isPlain(document);
     };
   }
-  if (!literal) return () => false;
+  if (!literal || literal.missesTypedValues) return () => false;
   const names = listNames(documents);
   const texts = writeEach(documents, (document, out) => isPlain(document) && writeDocument(document, out));
   const nameLacks = namesWithout(names, literal);

@@ -1,6 +1,7 @@
 import { type Address, child, segmentBytes } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { Node } from "../../../core/contract/system";
+import { withIsoDates } from "../../../core/extended-dates";
 import { size, type Text, text, verbatim } from "../../../core/text";
 import { type BsonValue, eachElement, TYPE, valueAt } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
@@ -32,7 +33,11 @@ export function documentNode(
   const formatUuid = (value: BsonValue, field: string) => uuids.format(value, `${collection}.${field}`);
   const { detail, display } = summarizeDocument(document, formatUuid, time);
   const legacyId = id && uuidIn(id, LEGACY_UUID);
-  const title = time ? formatTime(time) : id && legacyId ? formatUuid(id, "_id") : undefined;
+  const title = time
+    ? ((id && formatOldDate(time)) ?? formatTime(time))
+    : id && legacyId
+      ? formatUuid(id, "_id")
+      : undefined;
   const bytes = legacyId ? [verbatim(`BinData(3, "${legacyId.toString("base64")}")`)] : [];
   return {
     address: child(parent, name),
@@ -66,7 +71,7 @@ export function searchedName({ address, label, name = label, title }: Node): Uin
 
 /**
  * The first fields after `_id`. `display` is set if the tree shows them otherwise than the API: with the text of UUIDs
- * instead of their size, and without the `time` that is the row's title.
+ * instead of their size, with dates before 1970 as text, and without the `time` that is the row's title.
  */
 function summarizeDocument(
   document: Buffer,
@@ -80,11 +85,19 @@ function summarizeDocument(
     if (label === "_id") return false;
     const isBinary = value.type === TYPE.binary;
     const part = text("{0}: {1}", label, isBinary ? size(value.bytes.length - 5) : shortText(value));
-    const uuid = isBinary && formatUuid(value, name.toString());
-    if (!isSame(value, time)) display.push(uuid ? text("{0}: {1}", label, uuid) : part);
+    const readable = isBinary ? formatUuid(value, name.toString()) : formatOldDate(value);
+    if (!isSame(value, time)) display.push(readable ? text("{0}: {1}", label, readable) : part);
     return detail.push(part) === FIELDS;
   });
   return { detail, display: detail.some((part, at) => part !== display[at]) ? display : undefined };
+}
+
+/** A date that Extended JSON has as a number, in ISO 8601. Undefined for any other value. */
+function formatOldDate(value: BsonValue): string | undefined {
+  if (value.type !== TYPE.date) return undefined;
+  const json = jsonOfValue(value);
+  const readable = withIsoDates(json, (iso) => iso);
+  return readable === json ? undefined : readable;
 }
 
 function shortText({ type, bytes }: BsonValue): string {
@@ -93,5 +106,6 @@ function shortText({ type, bytes }: BsonValue): string {
   if (type === TYPE.string) return clip(shown(bytes.subarray(4, Math.min(bytes.length - 1, 4 + 4 * VALUE))), VALUE);
   if (bytes.length > 4 * VALUE) return "…";
   // The value itself: {"$date":"2026-01-02T03:04:05.000Z"}
-  return clip(jsonOfValue({ type, bytes }).replace(/^\{"\$\w+":"(.*)"\}$/, "$1"), VALUE);
+  const written = jsonOfValue({ type, bytes }).replace(/^\{"\$\w+":"(.*)"\}$/, "$1");
+  return type === TYPE.date ? written : clip(written, VALUE);
 }

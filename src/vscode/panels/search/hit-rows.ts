@@ -5,6 +5,7 @@ import { ENTRY_FACTS, type SearchedItem, type SearchHit } from "../../../core/co
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
+import { withIsoDates } from "../../../core/extended-dates";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
 import { hitId, inOrder } from "../../../features/search/kept-hits";
@@ -325,7 +326,7 @@ const withMatch = (value: string, found: string): string =>
 export const formatCell = (value: Decoded): string =>
   shown(
     clip(
-      (typeof value === "string" ? clip(value, MAX_CELL_LENGTH * 2) : decodedLine(value, MAX_CELL_LENGTH))
+      (typeof value === "string" ? clip(value, MAX_CELL_LENGTH * 2) : withIsoDates(decodedLine(value, MAX_CELL_LENGTH)))
         .replace(/\s*[\n\t]\s*/g, " ")
         .trim(),
       MAX_CELL_LENGTH,

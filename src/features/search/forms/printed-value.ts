@@ -1,0 +1,186 @@
+// Compares the values of documents and typed rows with a value that was copied from a shell.
+import type { MatchResult, Undecided } from "../../../core/contract/search";
+import { type Decoded, Tagged } from "../../../core/decoded";
+import { readTime } from "../../../core/input/time";
+import { text } from "../../../core/text";
+import { isWithin, readDuration } from "../compare-durations";
+import { compareNumbers, isNumber } from "../compare-numbers";
+import { timeOperand } from "../compare-times";
+import type { Truth } from "../condition";
+import { listParts } from "../find-in-value";
+import { typeOf, unwrap } from "../unwrap";
+import { excerpt, writtenValue } from "../words";
+import { type Printed, parsePrinted } from "./parse-printed";
+import { readPrintedString } from "./printed-string";
+
+export const DECODED_BYTES: Undecided = {
+  why: text("A binary field is searched as it is decoded, and not by its bytes. Search for a part of its content."),
+};
+const UNKNOWN_TYPE: Undecided = {
+  why: text("A value of this type cannot be compared as a shell prints it. Compare one of its fields instead."),
+};
+
+/** No shell rounds to more decimals than this, so a longer fraction is exact. */
+const MAX_ROUNDED_DECIMALS = 12;
+
+type Test = (value: Decoded) => Truth;
+
+/** Words that documents may spell differently: a time with a space or with seconds, and a padded or rounded number. */
+const RESPELLED_WORD = /^-?\d[\d-]* \w|^-?\d+:\d\d:\d\d|^-?\d+(?:\.\d*0|\.\d{5,}|(?:\.\d+)?e[+-]\d+)$|\\/i;
+
+export interface PrintedFinder {
+  /** true: the text stands for bytes */
+  readonly isBytes: boolean;
+  findIn(value: Decoded): MatchResult;
+}
+
+/** Finds a printed value anywhere in a value. Undefined if a search for the text itself finds all that this would. */
+export function compilePrintedFinder(wanted: string): PrintedFinder | undefined {
+  // JSON has a plain string in the same quotes.
+  const printed = /^"[^\\]*"$/.test(wanted) ? undefined : parsePrinted(wanted);
+  if (!printed || (printed.is === "word" && !wanted.includes("(") && !isRespelled(wanted))) return undefined;
+  const test = compileTest(printed, true);
+  return {
+    isBytes: printed.is === "bytes",
+    findIn(value) {
+      let undecided: Undecided | undefined;
+      for (const part of listParts(value)) {
+        const truth = test(part);
+        if (truth === true) return excerpt(wanted);
+        // Bytes or an unknown type alone would leave every object undecided.
+        if (truth && printed.is !== "bytes" && printed.is !== "unknown") undecided ??= truth;
+      }
+      return undecided;
+    },
+  };
+}
+
+const isRespelled = (word: string): boolean =>
+  RESPELLED_WORD.test(word) && Boolean(isNumber(word) || readTime(word) || readDuration(word) || word.includes("\\x"));
+
+/** The test of `=` for a collection, a call or bytes. Undefined for other operands, which equality reads itself. */
+export function compilePrintedEquality(operand: string): Test | undefined {
+  const string = readPrintedString(operand);
+  if (string?.isBinary) return compileBytes(string.bytes, true);
+  const printed = /^(?:[[({]|0x|[A-Z][\w.]*\()/.test(operand) ? parsePrinted(operand) : undefined;
+  return printed && compileTest(printed, false);
+}
+
+/** @param isRounded true: a fraction also stands for the numbers that a shell rounds to it */
+function compileTest(printed: Printed, isRounded: boolean): Test {
+  const compile = (inner: Printed) => compileTest(inner, isRounded);
+  switch (printed.is) {
+    case "unknown":
+      return (value) => (value instanceof Map || value instanceof Tagged) && UNKNOWN_TYPE;
+    case "bytes":
+      return compileBytes(printed.bytes);
+    case "text":
+    case "word":
+      return compileScalar(printed, isRounded);
+    case "map": {
+      const tests = printed.entries.map(([key, value]) => compile({ is: "list", items: [key, value] }));
+      return (value) => matchUnordered(tests, listEntries(unwrap(value)));
+    }
+    default: {
+      const tests = printed.items.map(compile);
+      return (wrapped) => {
+        const value = unwrap(wrapped);
+        if (!Array.isArray(value)) return printed.is === "set" && !tests.length && value instanceof Map && !value.size;
+        if (printed.is === "set") return matchUnordered(tests, value);
+        return value.length === tests.length && all(tests, (test, at) => test(value[at]));
+      };
+    }
+  }
+}
+
+function all(tests: readonly Test[], run: (test: Test, at: number) => Truth): Truth {
+  let result: Truth = true;
+  for (const [at, test] of tests.entries()) {
+    const truth = run(test, at);
+    if (truth === false) return false;
+    if (truth !== true) result = truth;
+  }
+  return result;
+}
+
+/** Shells sort sets and maps in their own way. */
+const matchUnordered = (tests: readonly Test[], items: readonly Decoded[] | undefined): Truth =>
+  items?.length === tests.length &&
+  all(tests, (test) => {
+    const truths = items.map(test);
+    return truths.includes(true) || (truths.find(Boolean) ?? false);
+  });
+
+/** The entries of a map. A document has a map whose keys are not text as a list of `{ key, value }`. */
+function listEntries(value: Decoded): readonly Decoded[] | undefined {
+  if (value instanceof Map) return [...value];
+  const isPair = (item: Decoded) => item instanceof Map && item.size === 2 && item.has("key") && item.has("value");
+  return Array.isArray(value) && value.every(isPair) ? value.map((pair) => [...pair.values()]) : undefined;
+}
+
+/** A regular expression of MongoDB as its shell prints it. Undefined for any other value. */
+export function formatRegex(value: Decoded): string | undefined {
+  if (!(value instanceof Map) || value.size !== 2 || !value.has("options")) return undefined;
+  const pattern = value.get("pattern");
+  return typeof pattern === "string" ? `/${pattern.replace(/(?<!\\)\//g, "\\/")}/${value.get("options")}` : undefined;
+}
+
+/** The bytes of a binary value, which documents write as `{ "base64": … }`. */
+function readBytes(value: Decoded): Uint8Array | undefined {
+  const base64 = value instanceof Map && value.size <= 2 ? value.get("base64") : undefined;
+  return typeof base64 === "string" ? Buffer.from(base64, "base64") : value instanceof Uint8Array ? value : undefined;
+}
+
+/** @param mayBeWhole true: the bytes may be a whole stored value, which is decoded without the name of its format */
+function compileBytes(bytes: Buffer, mayBeWhole = false): Test {
+  const asText = bytes.toString();
+  const asJson = asText.replace(/\s/g, "");
+  return (wrapped) => {
+    const value = unwrap(wrapped);
+    const stored = readBytes(value);
+    if (stored) return bytes.equals(stored);
+    // A document has a decoded field under the name of its format.
+    const isDecoded = value !== wrapped;
+    if (typeof value === "string") return isDecoded && value === asText;
+    if (!(value instanceof Map || Array.isArray(value)) || !(isDecoded || mayBeWhole)) return false;
+    return (isDecoded && /^[[{]/.test(asJson) && writtenValue(value).replace(/\s/g, "") === asJson) || DECODED_BYTES;
+  };
+}
+
+function compileScalar(printed: Extract<Printed, { readonly text: string }>, isRounded: boolean): Test {
+  const { text: written } = printed;
+  const isWord = printed.is === "word";
+  const bytes = isWord ? readPrintedString(written)?.bytes : printed.bytes;
+  const constant = isWord ? written.toLowerCase().replace("none", "null") : undefined;
+  const number = isWord && isNumber(written) ? Number(written) : undefined;
+  const tolerance = isRounded ? findTolerance(written) : 0;
+  // Shells print instants in UTC unless they name the offset.
+  const time = readTime(written) ? timeOperand(written, "UTC") : undefined;
+  const duration = isWord ? readDuration(written) : undefined;
+  return (wrapped) => {
+    const value = unwrap(wrapped);
+    const stored = readBytes(value);
+    if (stored) return bytes?.equals(stored) ?? false;
+    if (value === null || typeof value === "boolean") return constant === `${value}`;
+    if (value instanceof Map || Array.isArray(value)) return isWord && formatRegex(value) === written;
+    const actual = writtenValue(value);
+    if (typeOf(value) === "number" || typeOf(wrapped) === "number") {
+      if (number === undefined || !isNumber(actual)) return isWord && actual === written;
+      // A float is shown by its shortest digits, while shells round its exact value.
+      const isNear = (exact: number) => Math.abs(exact - number) < tolerance;
+      return compareNumbers(actual, written) === 0 || isNear(Number(actual)) || isNear(Math.fround(Number(actual)));
+    }
+    if (actual === written) return true;
+    const actualTime = time && readTime(actual);
+    return typeof actualTime === "object"
+      ? time?.includes(actualTime) === true
+      : !!duration && isWithin(duration, actual);
+  };
+}
+
+/** Half a unit of the last digit of a rounded number. cqlsh keeps at least five decimals, or five digits before an exponent. */
+function findTolerance(written: string): number {
+  const [isPlain, fraction = "", exponent] = /^-?\d+(?:\.(\d+))?(?:e([+-]\d+))?$/i.exec(written) ?? [];
+  const decimals = Math.max(fraction.length, exponent ? 4 : 5);
+  return isPlain && decimals <= MAX_ROUNDED_DECIMALS ? 0.500001 * 10 ** (Number(exponent ?? 0) - decimals) : 0;
+}
