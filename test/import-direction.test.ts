@@ -38,7 +38,7 @@ describe("the direction of imports", () => {
 const REDIS = join("systems", "redis");
 
 /** The lower levels of Redis, from the bottom. Every other folder is a feature, and the top files assemble those. */
-const REDIS_LEVELS = [["allowed", "client", "permits", "replicas"], ["keys"], ["values"]];
+const REDIS_LEVELS = [["commands"], ["allowed", "client", "permits", "replicas"], ["keys"], ["values"]];
 
 /** The features that build on others. Each comes after those that it imports, so they form no cycle. */
 const REDIS_FEATURES_BUILD_ON: Record<string, string[]> = {

@@ -61,7 +61,7 @@ export interface ConsoleSource {
 export type ConsoleResponder = (line: ConsoleLine, result: ConsoleResponse | Failure) => void;
 
 export interface ConsolePlan extends EditPlan {
-  /** false: the lines only add data or change parts of it */
+  /** false: the lines are known to only add data or change parts of it */
   readonly destroysKeys: boolean;
 }
 

@@ -140,7 +140,9 @@ class ScriptRun {
   }
 }
 
-const COVERS_LATER_LINES = text("From now on, this console asks only before it deletes or overwrites a whole key.");
+const COVERS_LATER_LINES = text(
+  "From now on, this console asks only if a line can destroy a whole key or a group's backlog.",
+);
 
 const toFailed = (error: unknown): StepResult => ({
   kind: "failed",

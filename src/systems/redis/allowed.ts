@@ -1,5 +1,6 @@
 import type { Failure } from "../../core/failure";
 import { notAllowed } from "../kit/allowed";
+import { countNameWords } from "./commands/table";
 
 /** A command: its name and its arguments. Names of keys are bytes. */
 export type Command = readonly [name: string, ...args: (string | Buffer)[]];
@@ -54,18 +55,6 @@ const SIMPLE: ReadonlySet<string> = new Set([...ALLOWED].filter((name) => !name.
 /** The commands that ioredis sends by itself when it connects. */
 export const HANDSHAKE: ReadonlySet<string> = new Set(["AUTH"]);
 
-/** Commands with subcommands. */
-const FAMILIES: ReadonlySet<string> = new Set([
-  "CLIENT",
-  "CLUSTER",
-  "MEMORY",
-  "OBJECT",
-  "PUBSUB",
-  "SENTINEL",
-  "SLOWLOG",
-  "XINFO",
-]);
-
 /** Checks commands that are about to be sent together. Throws a "forbidden" failure if one of them is not allowed. */
 export type Permit = (commands: readonly Command[]) => void;
 
@@ -73,7 +62,7 @@ export function assertAllowed(command: Command): void {
   // Most commands need no more than this, which counts in pipelines of thousands.
   if (SIMPLE.has(command[0])) return;
   const name = fullName(command);
-  if (!ALLOWED.has(name === "CONFIG" ? command.join(" ") : name)) throw refusal(name);
+  if (!ALLOWED.has(name === "CONFIG GET" ? command.join(" ") : name)) throw refusal(name);
 }
 
 export const refusal = (name: string): Failure => notAllowed("Redis", name);
@@ -83,12 +72,12 @@ export const allowLooking: Permit = (commands) => commands.forEach(assertAllowed
 
 /** Inserts the key after the command's name and subcommand. */
 export function aboutKey(key: string | Buffer, [name, ...args]: Command): Command {
-  const named = FAMILIES.has(name) ? 1 : 0;
+  const named = countNameWords(name) - 1;
   return [name, ...args.slice(0, named), key, ...args.slice(named)];
 }
 
 /** The name with its subcommand, as in the list of allowed commands: `TYPE`, `MEMORY USAGE`. */
-export function fullName([name, ...args]: Command): string {
-  const first = name.toUpperCase();
-  return FAMILIES.has(first) ? `${first} ${String(args[0] ?? "").toUpperCase()}` : first;
+export function fullName([name = "", second]: readonly (string | Buffer)[]): string {
+  const first = `${name}`.toUpperCase();
+  return second !== undefined && countNameWords(first) > 1 ? `${first} ${`${second}`.toUpperCase()}` : first;
 }

@@ -5,21 +5,19 @@ import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareKeyNames } from "../kit/names/code-names";
 import { declareKeys } from "../kit/names/name-address";
 import { listenShortcut, parseChannel } from "./channels/target";
-import { SENT_READS } from "./console/reads";
-import { WRITES } from "./console/writes";
 import { EDITS_OF_REDIS } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { parseTarget, parseTyped } from "./keys/target";
 import { lagOffer } from "./lag/names";
 import { lockRows } from "./locks/offer";
-import { listAllowed } from "./permits/edits";
+import { ALLOWED_REQUESTS } from "./permits/edits";
 import { isProfiler, PROFILER, profilerOffer, profilerShortcut } from "./profiler/offer";
 
 export const redis: System = {
   id: "redis",
   title: "Redis",
   ...connectionSchema,
-  allowed: listAllowed(SENT_READS, WRITES.keys()),
+  allowed: ALLOWED_REQUESTS,
   offers: {
     health: HEALTH_OFFER,
     entries: {

@@ -3,11 +3,11 @@ import { hasCode, isUnanswered } from "../../../core/failure";
 import { SharedTask } from "../../kit/recent-cache";
 import { allowLooking, type Permit } from "../allowed";
 import { type Opened, openDeployment } from "../client/connect";
-import { findName } from "./command-name";
-import { SENT_READS } from "./reads";
+import { CONSOLE_READS } from "../commands/table";
+import { findName } from "./call";
 
 export const allowConsole: Permit = (commands) =>
-  allowLooking(commands.filter((command) => !SENT_READS.has(findName(command))));
+  allowLooking(commands.filter((command) => !CONSOLE_READS.has(findName(command))));
 
 /** The console's own connections. They alone may send its reads, and a large response delays no view. */
 export class ConsoleConnection {

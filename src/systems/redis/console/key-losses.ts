@@ -1,162 +1,44 @@
-// Finds the existing keys that the console's writes would destroy as a whole, and the groups of streams.
-// Members that a line names are not a loss.
+// Finds the existing keys that the console's writes would destroy as a whole, and the work that they take from a stream's group.
+// Each line is checked against the keys as they are now, and what several lines remove from one key is added up.
 
 import { clip, isReadable, shown } from "../../../core/bytes";
 import { chunks } from "../../../core/chunks";
 import { hasCode } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
-import { type Text, text } from "../../../core/text";
+import { inEnglish, type Text, text } from "../../../core/text";
 import { withoutCutCharacter } from "../../../core/utf8-character";
 import { shownKey } from "../../kit/keys/edited-key";
-import { arrayIn, bytesIn, ifUnavailable, numberIn } from "../client/replies";
+import { bytesIn, ifUnavailable, numberIn } from "../client/replies";
 import type { ByteString } from "../command-files/split-line";
-import { readStored, storedText } from "../edits/stored";
+import { readStored, type Stored, storedText } from "../edits/stored";
 import { fromLatin1 } from "../values/entries";
 import type { KeyReader } from "../values/key-reader";
-import { countRange } from "./size-check";
-import type { WriteCall } from "./write-call";
+import type { ConsoleCall } from "./call";
+import { type Describe, listThreats, MAY_EMPTY, type Threat } from "./loss-rules";
 
-const KEYS_AT_ONCE = 500;
+const READS_AT_ONCE = 500;
 /** Characters of a string that the confirmation shows. */
 const PREVIEW_LENGTH = 60;
 
-type Describe = (key: string, content: Text) => Text;
+/** The commands that count the elements of a module's value. JSON.ARRLEN fails if the document is no array. */
+const MODULE_LENGTHS: Readonly<Record<string, string>> = { "ReJSON-RL": "JSON.ARRLEN", vectorset: "VCARD" };
 
-const DELETES: Describe = (key, content) => text("Deletes {0} ({1}).", key, content);
-const OVERWRITES: Describe = (key, content) => text("Overwrites {0} ({1}).", key, content);
-const EMPTIES: Describe = (key, content) => text("Removes all that {0} has now ({1}).", key, content);
-const EXPIRES: Describe = (key, content) => text("{0} ({1}) has no time to live now, and will expire.", key, content);
-
-/** What a command can do to one key. */
-interface Threat {
-  readonly key: Buffer;
-  readonly describe: Describe;
-  /** Absent: it applies to any existing key. @param length unknown if the user may not read it */
-  applies?(reader: KeyReader, length: number | undefined): boolean | Promise<boolean>;
-}
+const UNCHECKED: Describe = (key, content) =>
+  text("Can destroy data in {0} ({1}). The console could not check that.", key, content);
 
 export interface KeyLoss {
   readonly key: ByteString;
   readonly what: Text;
 }
 
-type LossRule = (call: WriteCall) => readonly Threat[];
-
-const toBytes = (word: ByteString = ""): Buffer => fromLatin1(word);
-
-const forKeys = (describe: Describe, keys: readonly Buffer[]): Threat[] => keys.map((key) => ({ key, describe }));
-const deletesAll: LossRule = ({ keys }) => forKeys(DELETES, keys);
-const overwritesFirst: LossRule = ({ keys }) => forKeys(OVERWRITES, keys.slice(0, 1));
-const overwritesSecond: LossRule = ({ keys: [source, destination] }) =>
-  source && destination && !destination.equals(source) ? forKeys(OVERWRITES, [destination]) : [];
-
-/** For a command that removes a range or a number of elements. */
-const empties = (keys: readonly Buffer[], isAll: (length: number, reader: KeyReader) => boolean | Promise<boolean>) =>
-  keys.map(
-    (key): Threat => ({
-      key,
-      describe: EMPTIES,
-      applies: (reader, length) => length === undefined || (length > 0 && isAll(length, reader)),
-    }),
-  );
-
-/** @param amount absent: one element */
-const pops = (keys: readonly Buffer[], amount: ByteString | undefined): readonly Threat[] =>
-  amount === undefined ? [] : empties(keys, (length) => Number(amount) >= length);
-
-const removesRange =
-  (counting: string): LossRule =>
-  ({ keys, args: [, min, max] }) =>
-    empties(
-      keys,
-      async (length, reader) => numberIn(await reader.ask(counting, toBytes(min), toBytes(max))) === length,
-    );
-
-/** XTRIM, and XADD with its options. */
-const trimsStream: LossRule = ({ keys, args }) => {
-  const options = args.slice(1).filter((word) => !/^(?:NOMKSTREAM|KEEPREF|DELREF|ACKED|[=~])$/i.test(word));
-  const [strategy = "", threshold] = options;
-  if (/^MINID$/i.test(strategy))
-    return empties(
-      keys,
-      async (_, reader) => !arrayIn(await reader.ask("XRANGE", toBytes(threshold), "+", "COUNT", "1")).length,
-    );
-  return /^MAXLEN$/i.test(strategy) && Number(threshold) === 0 ? empties(keys, () => true) : [];
-};
-
-/** A shorter time to live is no loss by itself, since the key was going to expire. @param unit as an option of SET */
-function expires(keys: readonly Buffer[], unit: string, time: ByteString | undefined): readonly Threat[] {
-  const ms = Number(time) * (unit.startsWith("E") ? 1_000 : 1);
-  if (ms <= (unit.endsWith("AT") ? Date.now() : 0)) return forKeys(DELETES, keys);
-  return keys.map((key) => ({
-    key,
-    describe: EXPIRES,
-    applies: async (reader) => numberIn(await reader.ask("PTTL")) < 0,
-  }));
-}
-
-const expiresIn =
-  (unit: string): LossRule =>
-  ({ keys, args }) =>
-    expires(keys, unit, args[1]);
-
-/** A group or consumer takes its pending entries with it, which no line names. */
-function forgetsPending({ keys, args: [, group, consumer] }: WriteCall): readonly Threat[] {
-  const [name, holder] = [toBytes(group), consumer === undefined ? undefined : toBytes(consumer)];
-  const describe: Describe = (key) =>
-    holder
-      ? text("Deletes the consumer {0} of {1} with its pending entries.", shownKey(holder), key)
-      : text("Deletes the group {0} of {1} with its position and pending entries.", shownKey(name), key);
-  // XPENDING fails if there is no such group.
-  const applies = async (reader: KeyReader) =>
-    arrayIn(await reader.ask("XPENDING", name, "-", "+", "1", ...(holder ? [holder] : []))).length > 0 || !holder;
-  return keys.map((key) => ({ key, describe, applies }));
-}
-
-const isRoot = (path: ByteString = "$"): boolean => /^(?:\$|\.|\$\.?\.\*|\$\[\*\])$/.test(path);
-
-const RULES: readonly (readonly [names: RegExp, rule: LossRule])[] = [
-  [/^(?:DEL|UNLINK|GETDEL)$/, deletesAll],
-  [/^(?:P?SETEX|GETSET|BITOP|[A-Z]+STORE)$/, overwritesFirst],
-  [/^MSET$/, ({ keys }) => forKeys(OVERWRITES, keys)],
-  // The value after IFEQ could be "NX".
-  [/^SET$/, (call) => (call.hasOption("NX", 2) && !/\bIF/i.test(`${call.args.slice(2)}`) ? [] : overwritesFirst(call))],
-  [/^RENAME$/, overwritesSecond],
-  [/^COPY$/, (call) => (call.hasOption("REPLACE", 2) ? overwritesSecond(call) : [])],
-  [/^EXPIRE$/, expiresIn("EX")],
-  [/^PEXPIRE$/, expiresIn("PX")],
-  [/^EXPIREAT$/, expiresIn("EXAT")],
-  [/^PEXPIREAT$/, expiresIn("PXAT")],
-  [
-    /^GETEX$/,
-    ({ keys, args: [, unit = "", time] }) => (time === undefined ? [] : expires(keys, unit.toUpperCase(), time)),
-  ],
-  [/^(?:[LRS]POP|ZPOPM(?:IN|AX))$/, ({ keys, args }) => pops(keys, args[1])],
-  [/^[LZ]MPOP$/, ({ keys, args }) => pops(keys, args[keys.length + 3])],
-  [/^LTRIM$/, ({ keys, args }) => empties(keys, (length) => countRange(length, args.slice(1)) === 0)],
-  [/^ZREMRANGEBYRANK$/, ({ keys, args }) => empties(keys, (length) => countRange(length, args.slice(1)) === length)],
-  [/^ZREMRANGEBYSCORE$/, removesRange("ZCOUNT")],
-  [/^ZREMRANGEBYLEX$/, removesRange("ZLEXCOUNT")],
-  [/^(?:XTRIM|XADD)$/, trimsStream],
-  [/^XGROUP (?:DESTROY|DELCONSUMER)$/, forgetsPending],
-  [/^JSON\.(?:DEL|CLEAR)$/, (call) => (isRoot(call.args[1]) ? deletesAll(call) : [])],
-  [/^JSON\.SET$/, (call) => (isRoot(call.args[1]) && !call.hasOption("NX", 3) ? overwritesFirst(call) : [])],
-  // A patch that is no object replaces its target.
-  [
-    /^JSON\.MERGE$/,
-    (call) => (isRoot(call.args[1]) && !/^\s*\{/.test(call.args[2] ?? "") ? overwritesFirst(call) : []),
-  ],
-];
-
 /** The threats by the present name of their key, which an earlier line may rename. */
-function listThreats(calls: readonly WriteCall[]): ReadonlyMap<ByteString, readonly Threat[]> {
+function groupThreats(calls: readonly ConsoleCall[]): ReadonlyMap<ByteString, readonly Threat[]> {
   const threats = new Map<ByteString, Threat[]>();
   const origins = new Map<ByteString, readonly ByteString[]>();
   const findOrigins = (key: ByteString) => origins.get(key) ?? [key];
   for (const call of calls) {
-    for (const threat of RULES.find(([names]) => names.test(call.name))?.[1](call) ?? [])
-      for (const origin of findOrigins(threat.key.toString("latin1")))
-        getOrCreate(threats, origin, () => []).push(threat);
+    for (const threat of listThreats(call))
+      for (const origin of findOrigins(threat.key)) getOrCreate(threats, origin, () => []).push(threat);
     const [source = "", destination = ""] = call.args;
     if (!call.name.startsWith("RENAME") || source === destination) continue;
     origins.set(destination, [...new Set([...findOrigins(destination), ...findOrigins(source)])]);
@@ -167,34 +49,61 @@ function listThreats(calls: readonly WriteCall[]): ReadonlyMap<ByteString, reado
 }
 
 /** Reads only the keys that a line can destroy. */
-export async function findLosses(calls: readonly WriteCall[], read: (key: Buffer) => KeyReader): Promise<KeyLoss[]> {
-  const losses: KeyLoss[] = [];
-  for (const part of chunks([...listThreats(calls)], KEYS_AT_ONCE)) {
-    const found = await Promise.all(part.map(([key, threats]) => describeLoss(read(toBytes(key)), threats)));
-    losses.push(...part.flatMap(([key], at) => (found[at] ? [{ key, what: found[at] }] : [])));
-  }
-  return losses;
+export async function findLosses(calls: readonly ConsoleCall[], read: (key: Buffer) => KeyReader): Promise<KeyLoss[]> {
+  const losses = await mapInChunks([...groupThreats(calls)], async ([key, threats]) =>
+    (await describeLosses(read(fromLatin1(key)), threats)).map((what) => ({ key, what })),
+  );
+  return losses.flat();
 }
 
-async function describeLoss(reader: KeyReader, threats: readonly Threat[]): Promise<Text | undefined> {
-  const stored = await readStored(reader);
-  if (!stored) return undefined;
-  const isLost = async ({ applies }: Threat) => !applies || applies(reader, stored.length);
-  for (const threat of threats) {
-    if (!(await isLost(threat).catch(judgeError))) continue;
-    const value = stored.type === "string" ? await previewString(reader) : undefined;
-    return threat.describe(
-      shownKey(reader.key),
-      value ? text("{0}: {1}", storedText(stored), value) : storedText(stored),
-    );
-  }
-  return undefined;
+async function mapInChunks<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  for (const part of chunks(items, READS_AT_ONCE)) results.push(...(await Promise.all(part.map(read))));
+  return results;
 }
 
-/** A condition that the user may not check counts as met. A wrong type or bound fails the line itself. */
-function judgeError(error: unknown): boolean {
-  if (hasCode(error, "denied") || hasCode(error, "unsupported")) return true;
-  if (hasCode(error, "notFound") || hasCode(error, "unknown")) return false;
+async function describeLosses(reader: KeyReader, threats: readonly Threat[]): Promise<readonly Text[]> {
+  const stored = await readStored(reader).catch((error: unknown) =>
+    hasCode(error, "denied") ? null : Promise.reject(error),
+  );
+  // A user who may only write can still run the line.
+  if (stored === null) return [UNCHECKED(shownKey(reader.key), text("type unknown"))];
+  const losses = stored ? await judgeThreats(reader, stored, threats) : [];
+  if (!stored || !losses.length) return [];
+  const value = stored.type === "string" ? await previewString(reader) : undefined;
+  const content = value ? text("{0}: {1}", storedText(stored), value) : storedText(stored);
+  const texts = losses.map((describe) => describe(shownKey(reader.key), content));
+  return [...new Map(texts.map((one) => [inEnglish(one), one])).values()];
+}
+
+/** The losses that happen to one existing key, in the order of the lines. */
+async function judgeThreats(reader: KeyReader, stored: Stored, all: readonly Threat[]): Promise<readonly Describe[]> {
+  const threats = all.filter(({ types }) => types?.includes(stored.type) ?? true);
+  const counting = threats.some(({ types }) => types) && MODULE_LENGTHS[stored.type];
+  const length = counting ? await reader.ask(counting).then(numberIn, judgeError) : stored.length;
+  const atMost = threats.reduce((sum, threat) => sum + (threat.atMost ?? Number.POSITIVE_INFINITY), 0);
+  if (length !== undefined && atMost < length) return [];
+  const effects = await mapInChunks(threats, async ({ measure }) =>
+    measure ? Promise.resolve(measure(reader, stored.type, length)).catch(judgeError) : true,
+  );
+  let left = length;
+  return threats.flatMap(({ describe }, at) => {
+    const effect = effects[at];
+    if (effect === true) return describe;
+    if (effect === false || effect === 0) return [];
+    if (effect === undefined || left === undefined) return UNCHECKED;
+    const before = left;
+    left -= Math.min(left, Math.max(0, typeof effect === "number" ? effect : effect(left)) || 0);
+    if (before === 0 || left > 0) return [];
+    // Several lines may remove the same elements, so their sum is only an upper limit.
+    return before === length ? describe : MAY_EMPTY;
+  });
+}
+
+/** What the user may not read is unknown. A wrong type or bound fails the line itself, which then removes nothing. */
+function judgeError(error: unknown): 0 | undefined {
+  if (hasCode(error, "denied") || hasCode(error, "unsupported")) return undefined;
+  if (hasCode(error, "notFound") || hasCode(error, "unknown")) return 0;
   throw error;
 }
 

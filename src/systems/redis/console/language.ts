@@ -1,18 +1,15 @@
 import { utf8 } from "../../../core/bytes";
 import type { ConsoleCommand, ConsoleLanguage, TypedWord } from "../../../core/contract/console";
 import { type ByteString, COMMENT, type LineSpan, splitLine } from "../command-files/split-line";
+import { isKeyRole, matchSyntax } from "../commands/syntax";
+import { isConsoleUse, REDIS_COMMANDS } from "../commands/table";
 import { parseTarget } from "../keys/target";
-import { findName } from "./command-name";
+import { findName, formatSyntax } from "./call";
 import { fromByteString, parseLine, toByteString } from "./parse-line";
-import { READS } from "./reads";
-import { matchSyntax } from "./syntax";
-import { findKeyPositions } from "./write-call";
-import { WRITES } from "./writes";
 
-const commands: readonly ConsoleCommand[] = [
-  ...[...READS].map(([name, { syntax }]) => ({ name, syntax, isWrite: false })),
-  ...[...WRITES].map(([name, syntax]) => ({ name, syntax, isWrite: true })),
-];
+const commands: readonly ConsoleCommand[] = [...REDIS_COMMANDS]
+  .filter(([, { use }]) => isConsoleUse(use))
+  .map(([name, spec]) => ({ name, syntax: formatSyntax(spec), isWrite: spec.use === "write" }));
 
 export const language: ConsoleLanguage = {
   commands,
@@ -69,11 +66,7 @@ function findWord(line: string, offset: number): TypedWord | undefined {
     const typed = fromByteString(words.join(" "));
     return { role: "command", start: toOffset(spans[0]?.start ?? start), end, typed, command };
   }
-  const role = command && endsWithKey(command, words.slice(named)) ? "key" : "other";
+  const role =
+    command && isKeyRole(matchSyntax(command.syntax, words.slice(named)).roles[index - named]) ? "key" : "other";
   return { role, start: toOffset(start), end, typed: fromByteString(words[index] ?? ""), command };
-}
-
-function endsWithKey({ syntax, isWrite }: ConsoleCommand, args: readonly ByteString[]): boolean {
-  const at = args.length - 1;
-  return isWrite ? findKeyPositions(syntax, args).includes(at) : matchSyntax(syntax, args).roles[at] === "key";
 }

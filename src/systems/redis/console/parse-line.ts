@@ -2,17 +2,13 @@ import type { InputProblem } from "../../../core/contract/edit";
 import { type Text, text } from "../../../core/text";
 import { CommandProblem } from "../command-files/arguments";
 import { type ByteString, COMMENT, type LineSpan, splitLine } from "../command-files/split-line";
-import { findName } from "./command-name";
-import { ReadCall } from "./read-call";
-import { READS } from "./reads";
+import { isConsoleUse, REDIS_COMMANDS } from "../commands/table";
+import { ConsoleCall, findName } from "./call";
 import { explainRefusal } from "./refusals";
-import { WriteCall } from "./write-call";
-import { WRITES } from "./writes";
 
 export type ParsedLine =
   | { readonly kind: "blank" }
-  | { readonly kind: "read"; readonly call: ReadCall }
-  | { readonly kind: "write"; readonly call: WriteCall }
+  | { readonly kind: "read" | "write"; readonly call: ConsoleCall }
   | { readonly kind: "refused"; readonly problem: InputProblem };
 
 export const toByteString = (typed: string): ByteString => Buffer.from(typed).toString("latin1");
@@ -46,9 +42,7 @@ export function parseLine(line: string): ParsedLine {
 function parseWords(words: ByteString[]): ParsedLine {
   if (words[0] === undefined) return { kind: "blank" };
   const name = findName(words);
-  const spec = READS.get(name);
-  if (spec) return { kind: "read", call: new ReadCall(name, spec, words) };
-  const syntax = WRITES.get(name);
-  if (syntax !== undefined) return { kind: "write", call: new WriteCall(name, syntax, words) };
+  const spec = REDIS_COMMANDS.get(name);
+  if (spec && isConsoleUse(spec.use)) return { kind: spec.use, call: new ConsoleCall(name, spec, words) };
   throw new CommandProblem(explainRefusal(words[0].toUpperCase()));
 }

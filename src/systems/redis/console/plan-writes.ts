@@ -1,9 +1,9 @@
 import { type Address, child } from "../../../core/address";
 import type { ConsoleLine, ConsolePlan } from "../../../core/contract/console";
 import type { EditPlan } from "../../../core/contract/edit";
-import { knownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edit-plan";
 import { Failure } from "../../../core/failure";
-import { count, inEnglish, plural, type Text, text } from "../../../core/text";
+import { count, inEnglish, joinSentences, plural, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { changedBy, shownKey } from "../../kit/keys/edited-key";
 import { badLine } from "../../kit/transfer/lines";
@@ -12,13 +12,12 @@ import type { RedisEditContext } from "../keys/edit-context";
 import type { RedisTree } from "../tree/redis-tree";
 import { fromLatin1 } from "../values/entries";
 import { KeyReader } from "../values/key-reader";
+import { formatSyntax } from "./call";
 import type { ConsoleConnection } from "./connection";
 import { findLosses, type KeyLoss } from "./key-losses";
 import { parseLine } from "./parse-line";
-import { ReadCall } from "./read-call";
 import { allowConsoleWrites, type LineCall, sendWrites, type WriteTarget } from "./send-writes";
 import { checkSize } from "./size-check";
-import { WriteCall } from "./write-call";
 
 const INPUT = { name: "Redis Console" };
 const MAX_LINES = 10_000;
@@ -40,15 +39,17 @@ export async function planWrites(
   lines: readonly ConsoleLine[],
   signal: AbortSignal,
 ): Promise<ConsolePlan> {
-  let losses: readonly KeyLoss[] = [];
+  let destroysKeys = false;
   const plan = await planDraft(target.tree, allowConsoleWrites, signal, async () => {
     if (lines.length > MAX_LINES)
       throw invalid(text("These are too many writes for the console. Import them as a file."));
     const calls = lines.map(parseCall);
-    losses = await inspect(target, calls, signal);
+    const losses = await inspect(target, calls, signal);
+    const unknown = calls.filter(({ call }) => !call.fits);
+    destroysKeys = losses.length > 0 || unknown.length > 0;
     return {
       question: plural(lines.length, "Run 1 command in {1}?", "Run {0} commands in {1}?", `db${target.db}`),
-      ...describeLosses(losses.map(({ what }) => what)),
+      ...describeLosses(losses, unknown),
       sideEffects: [],
       writes: lines.map((line) => ({ label: text("Line {0}", `${line.number}`), text: line.text.trim() })),
       detail: losses.length ? [text("What other clients add to these keys meanwhile is lost too.")] : [],
@@ -63,7 +64,7 @@ export async function planWrites(
       },
     };
   });
-  return { ...plan, destroysKeys: losses.length > 0 };
+  return { ...plan, destroysKeys };
 }
 
 function parseCall(line: ConsoleLine): LineCall {
@@ -86,27 +87,37 @@ function inspect(
   return connection.use(signal, async ({ deployment }) => {
     const read = (key: Buffer) => new KeyReader(deployment, db, key, signal);
     for (const { line, call } of calls) {
-      const oversized = call instanceof ReadCall && (await checkSize(call, call.keys.map(read)));
+      const oversized = await checkSize(call, call.keys.map(read));
       if (oversized) throw badLine(INPUT, line.number, oversized.why);
     }
     return findLosses(
-      calls.map(({ call }) => call).filter((call) => call instanceof WriteCall),
+      calls.map(({ call }) => call),
       read,
     );
   });
 }
 
-function describeLosses(losses: readonly Text[]): Pick<EditPlan, "destroys" | "review"> {
-  if (losses.length <= MAX_NAMED_LOSSES)
-    return { destroys: losses.length ? knownLoss(...losses) : knownLoss(PARTS_ONLY) };
-  return {
-    destroys: knownLoss(text("Deletes or overwrites {0} keys.", count(losses.length))),
-    review: {
-      title: text("Keys that are deleted or overwritten"),
-      text: losses.map(inEnglish).join("\n"),
-      lines: losses,
-    },
-  };
+/** @param unknown the writes that do not match their syntax */
+function describeLosses(
+  losses: readonly KeyLoss[],
+  unknown: readonly LineCall[],
+): Pick<EditPlan, "destroys" | "review"> {
+  const lines = losses.map(({ what }) => what);
+  const keys = new Set(losses.map(({ key }) => key)).size;
+  const isLong = keys > MAX_NAMED_LOSSES;
+  const named = isLong ? [text("Deletes or overwrites {0} keys.", count(keys))] : lines;
+  const title = text("Keys that are deleted or overwritten");
+  const review = isLong ? { title, text: lines.map(inEnglish).join("\n"), lines } : undefined;
+  if (!unknown[0]) return { destroys: named.length ? knownLoss(...named) : knownLoss(PARTS_ONLY), review };
+  const [{ line, call }] = unknown;
+  const what = plural(
+    unknown.length,
+    "The console cannot tell what 1 line destroys.",
+    "The console cannot tell what {0} lines destroy.",
+  );
+  const syntax = `${call.name} ${formatSyntax(call.spec)}`.trim();
+  const why = text("Line {0} has an unknown option, or does not match the syntax “{1}”.", `${line.number}`, syntax);
+  return { destroys: unknownLoss([...named, what].reduce(joinSentences), why), review };
 }
 
 const changedSincePlan = ({ key }: KeyLoss): Failure =>
@@ -119,8 +130,8 @@ const changedSincePlan = ({ key }: KeyLoss): Failure =>
 function listChanged(context: RedisEditContext, database: Address, calls: readonly LineCall[]): readonly Address[] {
   const keys = calls.flatMap(({ call }) => call.keys);
   const connection = { ...database, path: [] };
-  const others = calls.flatMap(({ call: { name, args } }) => {
-    const index = name === "MOVE" ? args[1] : name === "COPY" ? args[3] : undefined;
+  const others = calls.flatMap(({ call }) => {
+    const index = call.get("database");
     return index && /^\d{1,9}$/.test(index) ? [child(connection, index)] : [];
   });
   return [...others, ...(keys.length > MAX_REFRESHED_KEYS ? [database] : changedBy(context, database, keys))];

@@ -14,7 +14,7 @@ import {
   streamEntryJson,
 } from "../values/json-text";
 import type { MemberWriter } from "../values/member-writer";
-import type { ReadCall } from "./read-call";
+import type { ConsoleCall } from "./call";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 
 /** Items of one list that are shown. Some responses have no size check, and a key can grow after it. */
@@ -37,7 +37,7 @@ export class ResponseJson {
 
   /** @param writers one for each key of the call */
   constructor(
-    private readonly call: Pick<ReadCall, "name" | "spec" | "has">,
+    private readonly call: ConsoleCall,
     private readonly writers: readonly MemberWriter[],
   ) {}
 

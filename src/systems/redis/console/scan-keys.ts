@@ -2,9 +2,9 @@ import type { Gap } from "../../../core/contract/coverage";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { formatReason, orFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
+import { MAX_RESPONSE_ELEMENTS } from "../commands/table";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import type { RedisTree } from "../tree/redis-tree";
-import { MAX_RESPONSE_ELEMENTS } from "./reads";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 
 /** Share of the timeout after which the keys found so far are returned. */

@@ -7,7 +7,7 @@ import type { Outcome } from "../client/client";
 import { ask, type Deployment, requireReply } from "../client/deployment";
 import { arrayIn, numberIn, type Reply, serverMessage, textIn } from "../client/replies";
 import type { KeyReader } from "../values/key-reader";
-import type { ReadCall } from "./read-call";
+import type { ConsoleCall } from "./call";
 
 /** One response, or in a cluster that of each primary, by its address. */
 export type ReadOutcome =
@@ -30,7 +30,7 @@ const MERGES: Readonly<Record<string, (replies: readonly Reply[]) => Reply>> = {
 export async function sendRead(
   deployment: Deployment,
   db: number,
-  { name, keys }: ReadCall,
+  { name, keys }: ConsoleCall,
   command: Command,
   signal: AbortSignal,
 ): Promise<ReadOutcome> {
@@ -60,7 +60,7 @@ export async function sendRead(
 /** Rewords the errors whose usual text assumes that the extension chose the command. */
 export async function explainError(
   error: unknown,
-  { name, spec }: ReadCall,
+  { name, spec }: ConsoleCall,
   readers: readonly KeyReader[],
 ): Promise<unknown> {
   if (!isFailure(error)) return error;

@@ -12,17 +12,16 @@ import type { ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, Oversized, type TextCommand } from "../client/mixed-pipeline";
 import { bigIn, type Reply, serverMessage } from "../client/replies";
 import { encodeCommands } from "../client/resp";
+import { CONSOLE_WRITES } from "../commands/table";
 import type { RedisEditContext } from "../keys/edit-context";
 import { fromLatin1 } from "../values/entries";
 import { MemberWriter } from "../values/member-writer";
-import { findName } from "./command-name";
+import { type ConsoleCall, findName } from "./call";
 import { allowConsole } from "./connection";
 import { formatList } from "./response-json";
 import { MAX_RESPONSE_BYTES } from "./size-check";
-import { type ConsoleCall, OK, toResponse } from "./to-response";
-import { toTextCommand } from "./write-call";
+import { OK, toResponse } from "./to-response";
 import { explainWriteError } from "./write-errors";
-import { WRITES } from "./writes";
 
 export interface WriteTarget {
   readonly db: number;
@@ -53,7 +52,7 @@ export function allowConsoleWrites(): Permit {
     const last = commands.at(-1)?.[0];
     if (last === "EXEC" && !isBegun) throw refusal(last);
     isBegun = last === "MULTI";
-    allowConsole(commands.filter((command) => !WRITES.has(findName(command))));
+    allowConsole(commands.filter((command) => !CONSOLE_WRITES.has(findName(command))));
   };
 }
 
@@ -135,7 +134,7 @@ class Sender {
 
   /** A response that did not arrive is a `Failure`. */
   private async send(calls: readonly LineCall[]): Promise<readonly unknown[]> {
-    const pipeline = new TypedPipeline(calls.map(({ call }) => toTextCommand(call)));
+    const pipeline = new TypedPipeline(calls.map(({ call }) => call.words));
     const lost = await this.node.sendOnce(this.target.db, pipeline, this.signal).catch(orFailure(this.signal));
     const [key] = calls.flatMap(({ call }) => call.keys);
     const failure =

@@ -2,23 +2,15 @@
 import { count, size, type Text, text } from "../../../core/text";
 import { shownKey } from "../../kit/keys/edited-key";
 import { numberIn, textIn } from "../client/replies";
+import { MAX_RESPONSE_ELEMENTS } from "../commands/table";
 import { MAX_MEMBER_BYTES } from "../values/json-text";
 import type { KeyReader } from "../values/key-reader";
-import type { ReadCall } from "./read-call";
-import { MAX_RESPONSE_ELEMENTS } from "./reads";
+import { TYPES } from "../values/types";
+import type { ConsoleCall } from "./call";
 
 export const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
 /** Elements that the server may visit for a smaller response. */
 const MAX_VISITED = 100_000;
-
-const LENGTHS: Readonly<Record<string, string>> = {
-  string: "STRLEN",
-  hash: "HLEN",
-  list: "LLEN",
-  set: "SCARD",
-  zset: "ZCARD",
-  stream: "XLEN",
-};
 
 export interface OversizedRead {
   readonly key: Buffer;
@@ -36,7 +28,7 @@ interface KeyCost {
 }
 
 /** Undefined if the read is small enough. Rejects if the user may not read a length. */
-export async function checkSize(call: ReadCall, readers: readonly KeyReader[]): Promise<OversizedRead | undefined> {
+export async function checkSize(call: ConsoleCall, readers: readonly KeyReader[]): Promise<OversizedRead | undefined> {
   const { extent } = call.spec;
   if (!extent) return undefined;
   const measured = extent === "difference" ? readers.slice(0, 1) : readers;
@@ -77,7 +69,7 @@ export async function checkSize(call: ReadCall, readers: readonly KeyReader[]): 
   };
 }
 
-async function measureKey(call: ReadCall, reader: KeyReader): Promise<KeyCost> {
+async function measureKey(call: ConsoleCall, reader: KeyReader): Promise<KeyCost> {
   const { types, shape, extent } = call.spec;
   const nothing = { key: reader.key, visited: 0, returned: 0, bytes: 0 };
   const type = textIn(await reader.ask("TYPE"));
@@ -87,7 +79,7 @@ async function measureKey(call: ReadCall, reader: KeyReader): Promise<KeyCost> {
     const lengths = await reader.askAll(call.args.slice(1).map((field) => ["HSTRLEN", Buffer.from(field, "latin1")]));
     return { ...nothing, visited: lengths.length, bytes: lengths.map(numberIn).reduce((sum, one) => sum + one) };
   }
-  const lengthCommand = LENGTHS[type];
+  const lengthCommand = TYPES[type]?.length;
   if (!lengthCommand) return isOnePath(call) ? nothing : { ...nothing, bytes: (await reader.memory()) ?? 0 };
   const length = numberIn(await reader.ask(lengthCommand));
   const selected = length && (await countSelected(call, reader, length));
@@ -103,7 +95,7 @@ async function measureKey(call: ReadCall, reader: KeyReader): Promise<KeyCost> {
 }
 
 /** Whether JSON.GET names one member, without wildcards, slices or filters. */
-const isOnePath = ({ args }: ReadCall): boolean => args.length === 2 && !/^[$.]?$|\.\.|[*?:]/.test(args[1] ?? "");
+const isOnePath = ({ args }: ConsoleCall): boolean => args.length === 2 && !/^[$.]?$|\.\.|[*?:]/.test(args[1] ?? "");
 
 /** In most commands, a limit below 1 means none. */
 const limitTo = (length: number, limit = 0): number => (limit > 0 ? Math.min(length, limit) : length);
@@ -111,12 +103,12 @@ const limitTo = (length: number, limit = 0): number => (limit > 0 ? Math.min(len
 /** The number of elements from one index to another, each of which counts from the end if it is negative. */
 export function countRange(length: number, bounds: readonly string[]): number {
   const [start = 0, stop = 0] = bounds.map(Number).map((index) => (index < 0 ? length + index : index));
-  // The server refuses what is no number.
+  // The command fails if an index is not an integer, and then selects nothing.
   return Math.max(0, Math.min(stop, length - 1) - Math.max(start, 0) + 1) || 0;
 }
 
 /** The number of elements, or bytes of a string, that the arguments select at most. */
-async function countSelected(call: ReadCall, reader: KeyReader, length: number): Promise<number> {
+async function countSelected(call: ConsoleCall, reader: KeyReader, length: number): Promise<number> {
   const extent = call.has("BYSCORE") ? "scores" : call.has("BYLEX") ? "names" : call.spec.extent;
   const wanted = call.getNumber("count");
   const bounds = call.args.slice(1, 3);

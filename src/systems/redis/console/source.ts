@@ -12,9 +12,9 @@ import { readsFromReplicas } from "../replicas/read-fields";
 import type { RedisTree } from "../tree/redis-tree";
 import { KeyReader } from "../values/key-reader";
 import { MemberWriter } from "../values/member-writer";
+import type { ConsoleCall } from "./call";
 import { ConsoleConnection } from "./connection";
 import { parseLine } from "./parse-line";
-import type { ReadCall } from "./read-call";
 import { scanKeys } from "./scan-keys";
 import { explainError, sendRead } from "./send-read";
 import { checkSize, type OversizedRead } from "./size-check";
@@ -86,7 +86,7 @@ export class RedisConsole implements ConsoleSource {
   private async read(
     opened: Opened,
     { db, database }: ConsoleDatabase,
-    call: ReadCall,
+    call: ConsoleCall,
     readers: readonly KeyReader[],
     signal: AbortSignal,
   ): Promise<ConsoleResult> {

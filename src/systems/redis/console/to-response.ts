@@ -5,12 +5,9 @@ import { formatReason, isFailure } from "../../../core/failure";
 import { arrayIn, bytesListIn, type Reply } from "../client/replies";
 import { memberJson } from "../values/json-text";
 import type { MemberWriter } from "../values/member-writer";
-import type { ReadCall } from "./read-call";
+import type { ConsoleCall } from "./call";
 import { formatObject, ResponseJson } from "./response-json";
 import type { ReadOutcome } from "./send-read";
-import type { WriteCall } from "./write-call";
-
-export type ConsoleCall = ReadCall | WriteCall;
 
 export const OK: ConsoleResponse = { kind: "response", json: '"OK"', links: [], keys: [], notes: [], gaps: [] };
 

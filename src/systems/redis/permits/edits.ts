@@ -1,6 +1,7 @@
 import type { AllowedRequests } from "../../../core/contract/system";
 import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
+import { CONSOLE_READS, CONSOLE_WRITES, countNameWords } from "../commands/table";
 import { KEY_WRITES, TEMPORARY_WRITES } from "./imports";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
@@ -28,10 +29,10 @@ export function allowEdits(): Permit {
   return allowTransactions(isChange, (commands) => allowLooking(commands.filter((command) => !isAlone(command))));
 }
 
-const isAlone = ([name, first, second]: Command): boolean =>
-  name === "XGROUP"
-    ? includes(EDITS_ALONE, `${name} ${first}`) && Buffer.isBuffer(second)
-    : includes(EDITS_ALONE, name) && Buffer.isBuffer(first);
+const isAlone = (command: Command): boolean => {
+  const keyAt = countNameWords(command[0]);
+  return includes(EDITS_ALONE, command.slice(0, keyAt).join(" ")) && Buffer.isBuffer(command[keyAt]);
+};
 
 function isChange(changes: readonly Command[], watched: Buffer): boolean {
   return changes.every(
@@ -127,20 +128,14 @@ export const NOTIFICATIONS = "notify-keyspace-events";
 
 const TRANSACTION = ["WATCH", "UNWATCH", "MULTI", "EXEC"] as const;
 
-/**
- * All commands that may ever be sent, for the declaration of the system.
- * The arguments are the commands that the console sends as they are typed.
- */
-export const listAllowed = (
-  consoleReads: Iterable<string>,
-  consoleWrites: Iterable<string>,
-): readonly AllowedRequests[] => [
+/** All commands that may ever be sent, for the declaration of the system. */
+export const ALLOWED_REQUESTS: readonly AllowedRequests[] = [
   { names: [...HANDSHAKE, ...ALLOWED] },
   { when: "to be notified of changes to watched locks", names: [`CONFIG GET ${NOTIFICATIONS}`, "SUBSCRIBE"] },
   { when: "to listen to a channel, on request", names: ["PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"] },
   { when: "for the profiler, on request", names: ["MONITOR"] },
-  { when: "for a line that you run in the console", names: [...consoleReads].filter((name) => !ALLOWED.has(name)) },
-  { when: `for a line that you run in the console ${MAY_EDIT}`, names: [...consoleWrites] },
+  { when: "for a line that you run in the console", names: [...CONSOLE_READS].filter((name) => !ALLOWED.has(name)) },
+  { when: `for a line that you run in the console ${MAY_EDIT}`, names: CONSOLE_WRITES },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
   { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
   { when: `in an import or a restore ${MAY_EDIT}`, names: KEY_WRITES },

@@ -1,4 +1,5 @@
 import { assertAllowed, type Permit } from "../allowed";
+import { countNameWords } from "../commands/table";
 
 /** Part of each name under which an import builds a value. */
 export const TEMPORARY_MARK = ":cluster-observer-import:";
@@ -22,7 +23,8 @@ export const TEMPORARY_WRITES: ReadonlySet<string> = new Set([
   ...FILE_WRITES,
 ]);
 
-export const findKeyArgument = <T>(command: readonly T[]): T | undefined => command[command[0] === "XGROUP" ? 2 : 1];
+export const findKeyArgument = <T>(command: readonly [name: string, ...args: T[]]): T | string | undefined =>
+  command[countNameWords(command[0])];
 
 /** The permit for the connections of an import or a restore, which cannot change a part of an existing value. */
 export const allowImports: Permit = (commands) => {

@@ -8,14 +8,20 @@ import { redisCli } from "../../../../dev/servers/redis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { Session } from "../../../../src/core/contract/system";
 import { isFailure, orUnknown } from "../../../../src/core/failure";
-import { READS } from "../../../../src/systems/redis/console/reads";
+import { CONSOLE_WRITES, isConsoleUse, REDIS_COMMANDS } from "../../../../src/systems/redis/commands/table";
+import { parseLine } from "../../../../src/systems/redis/console/parse-line";
+import { readShape } from "../../../../src/systems/redis/profiler/command-keys";
 import { Random } from "../../../support/random";
 import { NEVER, say } from "../../../support/session";
+import { planned } from "../edits/editing";
 import { opened, withSession } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
-import { buildWrites, MAY_TAKE_LAST_PART, parsePrinted, readTypes, STREAM_STATE } from "./random-writes";
+import { buildLine, readDocs } from "./documented-lines";
+import { fillKeys, findLostKeys, readKeys } from "./lost-data";
+import { buildWrites, MOVES_KEY, parsePrinted, readTypes, STREAM_STATE } from "./random-writes";
 import { plan, readJson, respond, run, toPrinted } from "./typing";
 
+const READS = new Map([...REDIS_COMMANDS].filter(([, { use }]) => use === "read"));
 const SEED_NUMBER = Number(process.env.CLUSTER_OBSERVER_TEST_SEED ?? 1);
 
 const split = (script: string) => script.split(/[;\n]\s*/);
@@ -40,7 +46,7 @@ const EXACT = split(`CLUSTER INFO; CLUSTER KEYSLOT a; CLUSTER NODES; DBSIZE; ECH
   ZRANK z b WITHSCORE; ZREVRANGE z 0 1; ZREVRANGEBYLEX z + -; ZREVRANGEBYSCORE z 3 1; ZREVRANK z a; ZSCAN z 0; ZSCORE z c
   ZDIFF 2 z z1 WITHSCORES; ZINTER 2 z z1 WEIGHTS 2 3 AGGREGATE MAX WITHSCORES; ZINTERCARD 2 z z1; ZUNION 2 z t
   XINFO GROUPS x; XINFO STREAM x; XINFO STREAM x FULL COUNT 5; XLEN x; XPENDING x group; XRANGE x - +; XRANGE x - + COUNT 0
-  XREAD COUNT 1 STREAMS no x 0 0; XREAD STREAMS x $; XREVRANGE x + - COUNT 1; JSON.GET no; JSON.TYPE j
+  XREAD COUNT 1 STREAMS no x 0 0; XREAD STREAMS x $; XREVRANGE x + - COUNT 1; JSON.GET no; JSON.TYPE j; JSON.ARRLEN j
   VCARD v; VDIM v; VEMB v item; VGETATTR v item; VINFO v`);
 /** Their numbers depend on the clock. */
 const TIMED = split("TIME; OBJECT IDLETIME s; XINFO CONSUMERS x group; XPENDING x group IDLE 0 - + 10 ann");
@@ -169,9 +175,69 @@ for (const [title, findProgram] of Object.entries(PROGRAMS))
           );
           const after = await readTypes(client);
           const isLost = [...before].some(([key, type]) => after.get(key) !== type);
-          assert.ok(destroysKeys || !isLost || MAY_TAKE_LAST_PART.test(script), script);
+          assert.ok(destroysKeys || !isLost || MOVES_KEY.test(script), script);
         }
       });
       assert.deepEqual([expected, await readState()], [[], state]);
+    });
+
+    it("knows each option that the server documents for a write, and finds keys where the server does", async () => {
+      const [random, docs] = [new Random(SEED_NUMBER), await readDocs(server)];
+      const missing = [...REDIS_COMMANDS].filter(([name, { use }]) => isConsoleUse(use) && !docs.has(name));
+      if (title === "Redis 8")
+        assert.deepEqual(
+          missing.filter(([name]) => !name.startsWith("JSON.")),
+          [],
+        );
+      const wrong = new Map<string, string>();
+      // A documented line is not always valid: MIGRATE takes either a key or KEYS, for example.
+      const getKeys = (words: string[]) =>
+        client.call("COMMAND", "GETKEYS", ...words).catch(({ message }) => (/no key/.test(message) ? [] : undefined));
+      for (const [name, one] of docs) {
+        const lines = Array.from({ length: REDIS_COMMANDS.has(name) ? 30 : 3 }, () => buildLine(random, name, one));
+        const allKeys = (await Promise.all(lines.map(getKeys))) as (string[] | undefined)[];
+        for (const [at, words] of lines.entries()) {
+          const [line, keys] = [words.join(" "), allKeys[at]];
+          // Valkey's polygons are left to the confirmation of unknown options.
+          if (!keys || /^MIGRATE .*KEYS| BYPOLYGON /.test(line)) continue;
+          const parsed = parseLine(line);
+          const ours = "call" in parsed ? parsed.call.keys.map(String) : keys;
+          const isKnown =
+            "call" in parsed ? parsed.call.fits : !CONSOLE_WRITES.has(name) || / (?:BLOCK|DB) /.test(line);
+          const first = words[readShape(words).keyAt ?? -1];
+          const isFirstKey = first === undefined ? keys.length === 0 : keys.includes(first);
+          if (!isKnown || !isFirstKey || `${ours.toSorted()}` !== `${keys.toSorted()}`) wrong.set(name, line);
+        }
+      }
+      assert.deepEqual([...wrong.values()], []);
+    });
+
+    it("asks before random lines empty or remove a key, or take a group's backlog, and not if a key keeps a part", async () => {
+      const [random, docs] = [new Random(SEED_NUMBER), await readDocs(server)];
+      const writes = [...docs].filter(([name]) => CONSOLE_WRITES.has(name) && !/^(?:MULTI|EXEC)$/.test(name));
+      const [unasked, needless, destructive] = [new Set<string>(), new Set<string>(), new Set<string>()];
+      await fillKeys(client);
+      const before = await readKeys(client);
+      await withSession({ url: server.url }, { access: "edit", timeout: 600_000 }, async (editing) => {
+        for (const [name, one] of writes)
+          for (let round = 0; round < (one.group === "stream" ? 40 : 12); round++) {
+            const lines = Array.from({ length: round % 4 ? 1 : 3 }, () => buildLine(random, name, one));
+            const script = lines.map((words) => words.join(" ")).join("; ");
+            if (lines.some((words) => parseLine(words.join(" ")).kind === "refused")) continue;
+            const edit = await plan(editing, script);
+            // A line that asks is only run if it claims to empty a key.
+            const emptied = /Removes all that (\w+)/.exec(planned(edit))?.[1];
+            if (edit.destroysKeys && !emptied) continue;
+            const results = await client.pipeline(lines.map((words) => ["call", ...words])).exec();
+            const lost = findLostKeys(before, await readKeys(client), name.startsWith("XACK") ? lines.flat() : []);
+            await fillKeys(client);
+            if (lost.length) destructive.add(name);
+            if (lost.length && !edit.destroysKeys && !MOVES_KEY.test(script)) unasked.add(script);
+            const isExact = lines.length === 1 && !results?.[0]?.[0] && name !== "HSETEX";
+            if (emptied && isExact && !lost.includes(emptied)) needless.add(script);
+          }
+      });
+      assert.deepEqual({ unasked: [...unasked], needless: [...needless] }, { unasked: [], needless: [] });
+      assert.ok(destructive.size > 15, `Only these commands met a key to destroy: ${[...destructive]}`);
     });
   });

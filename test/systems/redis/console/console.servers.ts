@@ -137,6 +137,7 @@ describe("the Redis console", () => {
 
   it("names each whole key that the lines destroy, and no other", async () => {
     await runCli(`${EXISTING}; XGROUP CREATE x g 0; XREADGROUP GROUP g ann STREAMS x >`);
+    await runCli("XGROUP CREATE x behind 0; RPUSH same a a");
     for (const [script, loss] of Object.entries({
       "SET n 1": /^Overwrites n \(string, 1 B: 5\)\.$/m,
       "MSET new 1 h 2": /Overwrites h \(hash with 2 fields\)/,
@@ -156,16 +157,47 @@ describe("the Redis console", () => {
       "XGROUP DELCONSUMER x g ann": /Deletes the consumer ann of x/,
       "XTRIM x MINID 3": /Removes all that x /,
       "XADD x MAXLEN = 0 * f v": /Removes all that x /,
+      "XADD x MAXLEN 1 * f v": /Removes all that x /,
+      "XADD x IDMPAUTO me MAXLEN 0 * f v": /Removes all that x /,
+      "XADD x IDMP me 1 MINID 999 * f v": /Removes all that x /,
+      "XTRIM x LIMIT 0 MAXLEN ~ 0": /Can remove all that x /,
+      "XDEL x 1-1 2-1": /Removes all that x /,
+      "XGROUP SETID x behind $": /Moves the group behind of x forward/,
+      "XGROUP SETID x g 9": /Moves the group g of x forward/,
+      "XCLAIM x behind bob 0 1-1 LASTID 2-1": /Moves the group behind of x forward/,
+      "XREADGROUP NOACK GROUP behind me STREAMS x >": /Takes entries of x from the group behind/,
+      "XGROUP DESTROY x g; DEL x": /Deletes the group g of x.*Deletes x /s,
+      "HDEL h a b": /Removes all that h /,
+      "HDEL h a; HDEL h b": /Can remove all that h /,
+      "LREM same 0 a": /Removes all that same /,
+      "LPOP l; RPOP l": /Can remove all that l /,
+      "PEXPIRE n 1": /n .* will expire in 1 ms/,
+      "XADD x NEWOPTION MAXLEN 0 * f v": /cannot tell what 1 line destroys.*Line 5 has an unknown option/s,
+      "SET n 1 NEWOPTION": /Overwrites n .*cannot tell/,
       "DEL h n l t z x": /Deletes or overwrites 6 keys/,
     })) {
       const edit = await plan(session, script);
       assert.ok(edit.destroysKeys, script);
       assert.match(planned(edit), loss);
     }
-    const parts = `HSET h a 2\nINCR n\nSET n 1 nx\nSET new 1; SET new 2; DEL new\nRENAME h moved; SET h 1\nRENAME h h\nCOPY h l\nEXPIRE n 9
+    const parts = `HSET h a 2\nINCR n\nSET n 1 nx\nSET new 1; SET new 2; DEL new\nRENAME h moved; SET h 1\nRENAME h h\nCOPY h l\nEXPIRE n 3600
       LTRIM l 0 0\nLPOP l\nZREMRANGEBYSCORE z 0 1\nZREMRANGEBYSCORE h 0 1\nXTRIM x MINID 2\nHDEL h a\nPUBLISH h x
-      XGROUP DESTROY x no\nXGROUP DELCONSUMER x g bob`;
+      XGROUP DESTROY x no\nXGROUP DELCONSUMER x g bob\nXGROUP SETID x g 0\nXGROUP SETID x g $\nXACK x g 1-1 2-1
+      XREADGROUP GROUP behind me STREAMS x >\nXREADGROUP GROUP g me NOACK STREAMS x >\nXADD x MAXLEN ~ 1000 * MAXLEN 0
+      HDEL h a a no\nLREM l 0 a\nSREM t a no\nZREM z a\nXDEL x 1-1 2\nLPOP h 2\nPEXPIRE n 1 GT\nLINSERT l BEFORE after x
+      ZADD z GT CH 1 nx -inf b\nRPOPLPUSH l l; RPOPLPUSH l l\nLPUSH l c; LTRIM l 0 99`;
     for (const script of parts.split(/\n\s*/)) assert.equal((await plan(session, script)).destroysKeys, false, script);
+  });
+
+  it("asks if the user may not read what a line would destroy", async () => {
+    await runCli("HSET h a 1 b 2; ACL SETUSER eve on >console-pw-74 ~* +@all -hlen");
+    const options = { access: "edit", secrets: { password: "console-pw-74" } } as const;
+    await withSession({ url: server.url, user: "eve" }, options, async (own) => {
+      assert.match(planned(await plan(own, "HDEL h a")), /Can destroy data in h \(hash, size unknown\)/);
+      await runCli("ACL SETUSER eve -type");
+      assert.match(planned(await plan(own, "HDEL h a")), /Can destroy data in h \(type unknown\)/);
+      assert.deepEqual(await write(own, "HDEL h a"), [1]);
+    });
   });
 
   it("sends nothing if a key to overwrite appears during the confirmation", async () => {

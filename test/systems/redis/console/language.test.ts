@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { allowLooking } from "../../../../src/systems/redis/allowed";
+import type { KeyAccess } from "../../../../src/systems/redis/client/deployment";
 import { allowConsole } from "../../../../src/systems/redis/console/connection";
+import { findLosses } from "../../../../src/systems/redis/console/key-losses";
 import { language } from "../../../../src/systems/redis/console/language";
 import { parseLine } from "../../../../src/systems/redis/console/parse-line";
 import { allowConsoleWrites } from "../../../../src/systems/redis/console/send-writes";
-import { say } from "../../../support/session";
+import { KeyReader } from "../../../../src/systems/redis/values/key-reader";
+import { NEVER, say } from "../../../support/session";
 import { keyAt } from "../opened";
 
 describe("a line of the Redis console", () => {
@@ -23,6 +26,8 @@ describe("a line of the Redis console", () => {
       ["CONFIG SET save 1", "CONFIG", /only CONFIG GET/],
       ["SHUTDOWN", "SHUTDOWN", /administration/],
       ["XREADGROUP GROUP block block BLOCK 0 STREAMS x >", "BLOCK", /blocks/],
+      ["XREADGROUP BLOCK 0 GROUP g me STREAMS x >", "BLOCK", /blocks/],
+      ["XREADGROUP NEW BLOCK 0 GROUP g me STREAMS x >", "BLOCK", /blocks/],
       ["COPY a b DB 1 REPLACE", "COPY", /another database/],
       ["HGETAL h", "HGETAL", /HGETALL/],
       ["MEMORY PURGE", "MEMORY", /only MEMORY USAGE/],
@@ -55,6 +60,8 @@ describe("a line of the Redis console", () => {
       ["ZUNION 1 a b|", "other", "b", "b"],
       ["XREAD COUNT 1 STREAMS |", "key", "", ""],
       ["MSET a 1 |", "key", "", ""],
+      ["MSETEX 2 a 1 |", "key", "", ""],
+      ["MSETEX 1 a 1 |", "other", "", ""],
       ["XGROUP CREATE |", "key", "", ""],
       ["ZUNIONSTORE d 1 |", "key", "", ""],
       ["ZUNIONSTORE d 1 a |", "other", "", ""],
@@ -88,6 +95,21 @@ describe("a line of the Redis console", () => {
       const word = language.findWord(line, offset);
       assert.ok(!word || (word.start <= offset && offset <= word.end), line);
     }
+  });
+
+  // None of the test servers has the JSON module, so these responses are those of its manual.
+  it("is a loss if it empties a JSON document that is an array", async () => {
+    const batch: KeyAccess["batch"] = async (_db, commands) =>
+      commands.map(({ command: [name] }) => (name === "TYPE" ? Buffer.from("ReJSON-RL") : "3"));
+    const isLoss = async (line: string) => {
+      const parsed = parseLine(line);
+      assert.ok(parsed.kind === "write");
+      return (await findLosses([parsed.call], (key) => new KeyReader({ batch }, 0, key, NEVER))).length > 0;
+    };
+    for (const line of ["JSON.ARRTRIM k $ 1 0", "JSON.ARRTRIM k . 3 9", "JSON.DEL k", "JSON.MERGE k $ null"])
+      assert.equal(await isLoss(line), true, line);
+    for (const line of ["JSON.ARRTRIM k $ 0 1", "JSON.ARRTRIM k $.a 1 0", "JSON.ARRPOP k", "JSON.SET k $ 1 NX"])
+      assert.equal(await isLoss(line), false, line);
   });
 
   it("has a permit that browsing does not share", () => {

@@ -1,7 +1,5 @@
-// Random lines for each write of the console, on so few keys that they often meet data, also of another type.
-import assert from "node:assert/strict";
+// Random lines for the writes of the console, on so few keys that they often meet data, also of another type.
 import type { Redis } from "ioredis";
-import { WRITES } from "../../../../src/systems/redis/console/writes";
 import type { Random } from "../../../support/random";
 
 /** `%s` is a string's key, `%h` a hash's, and so on. `%n` is a small number, `%w` a word, `%i` a stream ID. */
@@ -9,7 +7,8 @@ const TEMPLATES =
   `PUBLISH %w %w; SPUBLISH %w %w; COPY %k %k; COPY %k %k REPLACE; COPY %k %k DB 1; DEL %k %k; UNLINK %k; TOUCH %k %k
   EXPIRE %k 900000; EXPIRE %k -1; EXPIREAT %k 9000000000 NX; PEXPIRE %k 0; PEXPIREAT %k 1; PERSIST %k; MOVE %k 1; RENAME %k %k; RENAMENX %k %k
   APPEND %s %w; BITFIELD %s SET u8 0 65; BITOP OR %s %s %s; DECR %s; DECRBY %s %n; GETDEL %s; GETEX %s PERSIST; GETEX %s PXAT 1
-  GETSET %s %n; INCR %s; INCRBY %s %n; INCRBYFLOAT %s 0.5; MSET %s %n %k %w; MSETNX %s %n %s %w; PFADD p %w; PFCOUNT p; PFMERGE q p
+  GETSET %s %n; INCR %s; INCRBY %s %n; INCRBYFLOAT %s 0.5; MSET %s %n %k %w; MSETNX %s %n %s %w; MSETEX 1 %k %w EX 900000
+  PFADD p %w; PFCOUNT p; PFMERGE q p
   PSETEX %s 900000000 %n; SET %k %n; SET %s %w NX GET; SET %s %n XX KEEPTTL; SET %s; SETBIT %s 1 0; SETEX %s 900000 %n; SETNX %s %w
   SETRANGE %s 0 %w; HDEL %h %w; HEXPIRE %h 900000 FIELDS 1 %w; HEXPIREAT %h 9000000000 FIELDS 1 %w; HGETDEL %h FIELDS 1 %w
   HGETEX %h PERSIST FIELDS 1 %w; HINCRBY %h %w %n; HINCRBYFLOAT %h %w 0.25; HMSET %h %w %n; HPERSIST %h FIELDS 1 %w
@@ -30,15 +29,13 @@ const TEMPLATES =
 const FILLING = TEMPLATES.filter((line) => /^(?:HSET|RPUSH|SADD|ZADD|XADD x|XGROUP CREATE )/.test(line));
 const KEYS = [..."shltz"].flatMap((type) => [`${type}1`, `${type}2`]);
 
-/** The commands that move a key, or that can remove its last member by name or position. */
-export const MAY_TAKE_LAST_PART = /RENAME|MOVE|POP|REM|HDEL|HGETDEL|LTRIM/;
+/** The commands that move a key, whose value then stays. */
+export const MOVES_KEY = /\b(?:RENAME|RENAMENX|MOVE) /;
 
 export const STREAM_STATE = "XINFO GROUPS x\nXPENDING x g";
 
 /** Single lines and transactions, whose lines have "; " between them. Every template occurs twice. */
 export function buildWrites(random: Random): string[] {
-  const untested = [...WRITES.keys()].filter((name) => !TEMPLATES.some((line) => line.startsWith(`${name} `)));
-  assert.deepEqual(untested, ["EXEC", "MULTI"]);
   let id = 0;
   const fill = (template: string) =>
     template.replace(/%(.)/g, (_, role) => {
