@@ -1,5 +1,6 @@
 // The commands that an import never sends.
 import { type Text, text } from "../../../core/text";
+import { REDIS_COMMANDS } from "../commands/table";
 
 /** Commands that change no key. Seed files have them to show or save their result. */
 export const IGNORED: ReadonlySet<string> = new Set(
@@ -19,11 +20,6 @@ const REFUSALS: readonly (readonly [names: RegExp, explain: (name: string) => Te
     (name) => text("{0} would remove keys that the file does not name. Replace existing keys instead.", name),
   ],
   [
-    /^(?:(?:EVAL|EVALSHA|FCALL)(?:_RO)?|FUNCTION|SCRIPT)$/,
-    (name) => text("{0} is for scripts, whose writes cannot be checked in advance.", name),
-  ],
-  [/^(?:AUTH|HELLO|CONNECT)$/, (name) => text("{0} is not needed: the profile has the server and the login.", name)],
-  [
     /^(?:ACL|CLIENT|CLUSTER|CONFIG|DEBUG|FAILOVER|FT\.[A-Z]{1,16}|MODULE|S?PUBLISH|REPLICAOF|SHUTDOWN|SLAVEOF)$/,
     (name) => text("{0} acts on the server or its clients, but an import only writes keys.", name),
   ],
@@ -41,5 +37,9 @@ const REFUSALS: readonly (readonly [names: RegExp, explain: (name: string) => Te
 ];
 
 /** @param name in upper case; it is shown only if it looks like a command */
-export const explainRefusal = (name: string): Text =>
-  REFUSALS.find(([names]) => names.test(name))?.[1](name) ?? text("It does not begin with a Redis command.");
+export function explainRefusal(name: string): Text {
+  const use = REDIS_COMMANDS.get(name)?.use;
+  if (use === "script") return text("{0} is for scripts, whose writes cannot be checked in advance.", name);
+  if (use === "login") return text("{0} is not needed: the profile has the server and the login.", name);
+  return REFUSALS.find(([names]) => names.test(name))?.[1](name) ?? text("It does not begin with a Redis command.");
+}
