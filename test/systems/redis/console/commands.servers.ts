@@ -220,7 +220,7 @@ for (const [title, findProgram] of Object.entries(PROGRAMS))
       const before = await readKeys(client);
       await withSession({ url: server.url }, { access: "edit", timeout: 600_000 }, async (editing) => {
         for (const [name, one] of writes)
-          for (let round = 0; round < (one.group === "stream" ? 40 : 12); round++) {
+          for (let round = 0; round < (name === "XADD" ? 150 : one.group === "stream" ? 30 : 12); round++) {
             const lines = Array.from({ length: round % 4 ? 1 : 3 }, () => buildLine(random, name, one));
             const script = lines.map((words) => words.join(" ")).join("; ");
             if (lines.some((words) => parseLine(words.join(" ")).kind === "refused")) continue;

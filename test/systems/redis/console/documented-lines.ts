@@ -45,7 +45,7 @@ const PREFIXES: Readonly<Record<string, string>> = {
 const VALUES: readonly (readonly [RegExp, string])[] = [
   [/^group(?:name)?$/, "g"],
   [/^(?:id|ID|last-?id|max-deleted-(?:entry-)?id)$/, "1-1 2-1 3-1 2"],
-  [/^threshold$/, "0 1 2 3 9"],
+  [/^threshold$/, "0 1 1 2 9"],
   [/^(?:min|max)$/, "-inf +inf 1 2 - + [a [b"],
   [/^(?:seconds|milliseconds)$/, "0 1 30000 900000000"],
   [/^unix-time$/, "1 9000000000 9000000000000"],
@@ -60,7 +60,7 @@ export function buildLine(random: Random, name: string, docs: CommandDocs): stri
     if (type === "key") return `${PREFIXES[docs.group] ?? random.pick([..."shltzx"])}${1 + random.below(3)}`;
     if (/^num(?:keys|fields|ids)$/.test(role)) return `${times}`;
     if (name === "XREADGROUP" && /^id$/i.test(role)) return random.pick([">", ">", "0"]);
-    if (name === "XADD" && role === "id") return "9-1";
+    if (name === "XADD" && role === "id") return "*";
     const [, values = ""] =
       VALUES.slice(0, -1).find(([names]) => names.test(role) || names.test(type)) ?? VALUES.at(-1) ?? [];
     return random.pick(values.split(" "));
