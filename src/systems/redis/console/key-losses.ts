@@ -36,10 +36,12 @@ function groupThreats(calls: readonly ConsoleCall[]): ReadonlyMap<ByteString, re
   const threats = new Map<ByteString, Threat[]>();
   const origins = new Map<ByteString, readonly ByteString[]>();
   const findOrigins = (key: ByteString) => origins.get(key) ?? [key];
+  const added = new Map<ByteString, number>();
   for (const call of calls) {
-    for (const threat of listThreats(call))
-      for (const origin of findOrigins(threat.key)) getOrCreate(threats, origin, () => []).push(threat);
     const [source = "", destination = ""] = call.args;
+    if (call.name === "XADD") added.set(source, (added.get(source) ?? 0) + 1);
+    for (const threat of listThreats(call, added.get(source) ?? 0))
+      for (const origin of findOrigins(threat.key)) getOrCreate(threats, origin, () => []).push(threat);
     if (!call.name.startsWith("RENAME") || source === destination) continue;
     origins.set(destination, [...new Set([...findOrigins(destination), ...findOrigins(source)])]);
     // RENAMENX may leave its source in place.

@@ -44,7 +44,8 @@ export interface Threat {
   measure?(reader: KeyReader, type: string, length: number | undefined): Effect | Promise<Effect>;
 }
 
-type LossRule = (call: ConsoleCall) => readonly Threat[];
+/** @param added the entries that XADD has added to the line's stream, in this line and the earlier ones */
+type LossRule = (call: ConsoleCall, added: number) => readonly Threat[];
 
 const getBytes = (call: ConsoleCall, role: string): Buffer => fromLatin1(call.get(role) ?? "");
 const isSelfMove = (call: ConsoleCall): boolean => call.has("source") && call.get("source") === call.get("destination");
@@ -52,7 +53,7 @@ const isSelfMove = (call: ConsoleCall): boolean => call.has("source") && call.ge
 const threaten = (call: ConsoleCall, describe: Describe, measure?: Threat["measure"]): Threat[] =>
   call.getAll("key").map((key) => ({ key, describe, measure }));
 
-const overwrites: LossRule = (call) =>
+const overwrites = (call: ConsoleCall): Threat[] =>
   call.has("NX")
     ? []
     : call.getAll(call.has("destination") ? "destination" : "key").map((key) => ({ key, describe: OVERWRITES }));
@@ -117,7 +118,7 @@ const RULES: Readonly<Record<LossKind, LossRule>> = {
   deletes: (call) => threaten(call, DELETES),
   overwrites,
   renames: (call) => (isSelfMove(call) ? [] : overwrites(call)),
-  copies: (call) => (call.has("REPLACE") ? RULES.renames(call) : []),
+  copies: (call) => (call.has("REPLACE") && !isSelfMove(call) ? overwrites(call) : []),
   // A patch that is no object replaces its target.
   mergesJson: (call) => (/^\s*\{/.test(call.get("value") ?? "") ? [] : overwrites(call)),
 
@@ -169,9 +170,9 @@ const RULES: Readonly<Record<LossKind, LossRule>> = {
   removesLexRange: (call) => removesRange(call, "ZLEXCOUNT"),
   keepsRange: (call) => removes(call, () => (left) => left - countRange(left, call.getAll("start", "stop"))),
 
-  trimsStream(call) {
-    // XADD trims after it has added its entry, which is then one of those that stay.
-    const kept = Math.max(0, (call.getNumber("length") ?? 0) - (call.has("id") ? 1 : 0));
+  trimsStream(call, added) {
+    // The newest entries stay, and XADD trims after it has added its own.
+    const kept = Math.max(0, (call.getNumber("length") ?? 0) - added);
     if (call.has("MAXLEN")) return removes(call, () => (left) => left - kept);
     if (!call.has("MINID")) return [];
     return removes(call, async (reader, _type, length) => {
@@ -219,5 +220,5 @@ const RULES: Readonly<Record<LossKind, LossRule>> = {
 /** Whether a JSON path selects the whole document, or all of its members. */
 const isRoot = (path: ByteString = "$"): boolean => /^(?:\$|\.|\$\.?\.\*|\$\[(?:\*|0?:)\])$/.test(path);
 
-export const listThreats: LossRule = (call) =>
-  call.spec.loss && isRoot(call.get("path")) ? RULES[call.spec.loss](call) : [];
+export const listThreats: LossRule = (call, added) =>
+  call.spec.loss && isRoot(call.get("path")) ? RULES[call.spec.loss](call, added) : [];

@@ -161,6 +161,7 @@ describe("the Redis console", () => {
       "XADD x IDMPAUTO me MAXLEN 0 * f v": /Removes all that x /,
       "XADD x IDMP me 1 MINID 999 * f v": /Removes all that x /,
       "XTRIM x LIMIT 0 MAXLEN ~ 0": /Can remove all that x /,
+      "XADD x * f v; XTRIM x MAXLEN 1": /Removes all that x /,
       "XDEL x 1-1 2-1": /Removes all that x /,
       "XGROUP SETID x behind $": /Moves the group behind of x forward/,
       "XGROUP SETID x g 9": /Moves the group g of x forward/,
