@@ -11,6 +11,7 @@ import type { Session } from "../../../../src/core/contract/system";
 import { LagJudge, LagMonitor } from "../../../../src/features/lag/monitor";
 import { apiLag } from "../../../../src/observer/operations/lag";
 import { Scan } from "../../../../src/systems/redis/keys/scanner";
+import { runMain } from "../../../cli/run-main";
 import { eventually } from "../../../support/eventually";
 import { facts, NEVER, say } from "../../../support/session";
 import { joinCluster } from "../join-cluster";
@@ -327,6 +328,11 @@ describe("stream groups", () => {
       assert.match(`${verdict.state} ${verdict.caveat}`, /^OK XPENDING failed/);
       assert.match(await client.info("commandstats"), /cmdstat_xpending:.*rejected_calls=1,/);
     }).finally(() => client.disconnect());
+  });
+
+  it("are reported as absent without a hint about Kafka's consumers", async () => {
+    const { code, stderr } = await runMain(["lag", (await start()).url, "--timeout", "5m"]);
+    assert.deepEqual([code, stderr.trim()], [0, "No consumer groups or queues were found."]);
   });
 
   it("are read from every master of a cluster, which may lack one", async () => {

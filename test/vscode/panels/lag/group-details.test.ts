@@ -54,6 +54,14 @@ describe("an open group", () => {
     assert.equal(section(lag, "table", "members").empty, undefined);
   });
 
+  it("shows the unacknowledged messages of a queue, and what its verdict cannot see", () => {
+    const backlog = partition({ lag: 40n, queue: { ready: 30, unacknowledged: 10 } });
+    const lag = group("mail", [backlog], { verdict: verdict("OK", { caveat: verbatim("unseen") }) }, { kind: "queue" });
+    const facts = section(lag, "facts", "facts").facts.map(({ label, value }) => `${label} ${said(value)}`);
+    assert.deepEqual(facts.slice(0, 2), ["Ready 30", "Unacknowledged 10"]);
+    assert.equal(section(lag, "sentences", "verdict").lines.at(-1)?.text, "unseen");
+  });
+
   it("names the topics that it has left, and the command that deletes their offsets", () => {
     const left = partition({ topic: "old", lag: 9n }, { verdict: verdict("LEFT") });
     const lag = group("it's", [left], { leftLag: 9n }, { leftTopics: ["old"] });
