@@ -57,6 +57,7 @@ export async function run(args: readonly string[], io: Io): Promise<number> {
     if (target?.hint && (hasCode(error, "notFound") || hasCode(error, "denied")))
       printWarning("note", withoutSecrets(target.hint), terminal);
     if (error instanceof UsageError || error instanceof InvalidOption || hasCode(error, "invalid")) return EXIT.usage;
+    if (isFailure(error) && error.misuse) return EXIT.usage;
     // An old Node explains no refused connection or missing key.
     const isUnexplained = !isFailure(error) || hasCode(error, "unknown");
     if (isUnexplained && process.versions.node.localeCompare(MIN_NODE, "en", { numeric: true }) < 0)
