@@ -3,6 +3,7 @@
 import { shown, utf8 } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/document";
 import { Failure } from "../../core/failure";
+import { groupBy } from "../../core/group-by";
 import { isJsonText, isValidJson, layOutJson } from "../../core/json-layout";
 import { isClosing, isOpening, type JsonToken, splitJson } from "../../core/json-tokens";
 import { text } from "../../core/text";
@@ -77,14 +78,31 @@ function restoreSpacing(stored: string, typed: string): string {
     return index < 0 ? undefined : getSpaceAfter(index);
   };
   const [comma, colon] = [findSpaceAfter(","), findSpaceAfter(":")];
+  // Between the first and the last change, a gap is recognized by what surrounds it.
+  const oldGaps = nameGaps(old).map((name, index) => ({ name, index }));
+  const unused = groupBy(oldGaps.slice(Math.max(0, head - 1), old.length - tail).reverse(), ({ name }) => name);
+  const gaps = nameGaps(now);
   const pieces = now.map((token, index) => {
     if (index === now.length - 1) return token.text + getSpaceAfter(old.length - 1);
     if (index < head - 1) return token.text + getSpaceAfter(index);
     if (index >= now.length - tail) return token.text + getSpaceAfter(index + old.length - now.length);
+    const known = unused.get(gaps[index] ?? "")?.pop();
+    if (known) return token.text + getSpaceAfter(known.index);
     if (token.text === ",") return `,${comma ?? colon ?? ""}`;
     return token.text === ":" ? `:${colon ?? comma ?? ""}` : token.text;
   });
   return stored.slice(0, old[0]?.at) + pieces.join("");
+}
+
+/** Describes the gap after each token by its depth, the latest name of a field, and the tokens on both sides. */
+function nameGaps(tokens: readonly JsonToken[]): readonly string[] {
+  let [depth, name] = [0, ""];
+  return tokens.map(({ text: token }, index) => {
+    const next = tokens[index + 1]?.text;
+    depth += isOpening(token) ? 1 : isClosing(token) ? -1 : 0;
+    if (next === ":") name = token;
+    return `${depth} ${name} ${token} ${next}`;
+  });
 }
 
 const PUNCTUATION = /^[{}[\]:,]$/;

@@ -31,6 +31,17 @@ describe("a formatted value", () => {
     assert.equal(edit(value("[]"), "[]", "[ 1, 2 ]"), "[1,2]");
   });
 
+  it("keeps the spacing of what lies between two additions", () => {
+    const stored = '{"a": 1, "list":[1,2,3],"b" : {"c":[4, 5]}}';
+    const typed = show(value(stored))
+      .replace("{", '{"first":0,')
+      .replace(/\}\s*$/, ',"last":9}');
+    assert.equal(
+      Buffer.from(unformatValue(value(stored), Buffer.from(typed))).toString(),
+      '{"first": 0, "a": 1, "list":[1,2,3],"b" : {"c":[4, 5]}, "last": 9}',
+    );
+  });
+
   it("is not saved once it is no longer JSON", () => {
     assert.throws(() => edit(value('{"a":1}'), "1", "1 2"), /not valid JSON/);
   });

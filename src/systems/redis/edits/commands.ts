@@ -10,6 +10,7 @@ import { ask } from "../client/deployment";
 import { type Reply, redirection } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import { scoreText } from "../values/json-text";
+import { listJsonChanges } from "./json-changes";
 import type { Value } from "./value";
 
 /** Maximum number of arguments of one command: the server blocks all other clients while it runs. */
@@ -46,8 +47,11 @@ export function changes(key: Buffer, before: Value, after: Value, ttl: number | 
     return before.bytes.equals(after.bytes) ? [] : [...creation(key, after), ...expiry];
   }
   if (before.type === "ReJSON-RL" && after.type === "ReJSON-RL") {
-    // The module of Redis changes the key in place, that of Valkey creates it again.
-    return before.json === after.json ? [] : [...creation(key, after), ...expiry];
+    const commands = listJsonChanges(before.json, after.json).paths.map(
+      ([path, json]): Command => (json === undefined ? ["JSON.DEL", key, path] : ["JSON.SET", key, path, json]),
+    );
+    // For the root, the module of Redis changes the key in place, but that of Valkey creates it again.
+    return commands[0]?.[2] === "$" ? [...commands, ...expiry] : commands;
   }
   if (before.type !== after.type || !hasMembers(before) || !hasMembers(after)) {
     return [["DEL", key], ...creation(key, after), ...expiry];

@@ -1,19 +1,19 @@
 import type { Address } from "../../../core/address";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure } from "../../../core/failure";
-import { plural, text, verbatim } from "../../../core/text";
+import { plural, type Text, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { changedMeanwhile, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlText } from "../../kit/keys/ttl";
 import { lineBreakChange, withEviction } from "../../kit/overwrite";
-import type { Command } from "../allowed";
 import { numberIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
 import { changes, inTransaction, MAX_ATTEMPTS } from "./commands";
 import { createReader, readWhole, type WholeValue } from "./context";
 import { compareSaved, saveLoss, writtenParts } from "./effects";
-import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "./field-ttls";
+import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfDroppedTtls } from "./field-ttls";
+import { listJsonChanges } from "./json-changes";
 import { mayEvict, remainingTtl } from "./stored";
 import { parseValue, type Value } from "./value";
 
@@ -46,13 +46,19 @@ export async function savePlan(
   const ttl = numberIn(await reader.ask("PTTL"));
   const before = parseValue(now.type, loaded);
   const planned = changes(key, before, after, undefined);
-  const lives = await readFieldTtls(reader, overwrittenFields(before, planned));
+  const fields = compareFields(before, after);
+  const lives = await readKeptTtls(reader, fields);
   return {
     question: text("Save {0}?", name),
     destroys: planned.length
       ? withEviction(saveLoss(before, after), await mayEvict(context, db, key, content.length))
       : NO_LOSS,
-    sideEffects: [...(now.type === "string" ? lineBreakChange(loaded, content) : []), ...fieldTtlEffects(lives)],
+    sideEffects: [
+      ...(now.type === "string" ? lineBreakChange(loaded, content) : []),
+      ...warnOfRounding(before, after),
+      ...fieldTtlEffects(lives),
+      ...(await warnOfDroppedTtls(reader, fields)),
+    ],
     writes: writtenParts(key, after, before),
     compared: compareSaved(key, after, before),
     detail: [
@@ -70,7 +76,7 @@ export async function savePlan(
         const latest = await readWhole(again, namesOnly);
         if (!latest || latest.type !== now.type || !maySave(latest, loaded, content)) throw changedMeanwhile(key);
         const commands = changes(key, before, after, await remainingTtl(again));
-        return [...commands, ...restoreFieldTtls(key, await readFieldTtls(again, overwrittenFields(before, commands)))];
+        return [...commands, ...restoreFieldTtls(key, await readKeptTtls(again, fields))];
       };
       const changed = await inTransaction(context, db, key, prepare, now.type === "hash" ? MAX_ATTEMPTS : undefined);
       const done = changed ? text("{0} was saved.", name) : text("{0} is unchanged: there was nothing to do.", name);
@@ -117,12 +123,15 @@ function isSame({ type, bytes }: WholeValue, loaded: Uint8Array): boolean {
   }
 }
 
-/** The fields that exist, and are about to be set. */
-function overwrittenFields(before: Value, changes: readonly Command[]): readonly Buffer[] {
-  if (before.type !== "hash") return [];
-  const known = new Set(before.fields.map(([name]) => name.toString("latin1")));
-  return changes
-    .flatMap(([command, , ...args]) => (command === "HSET" ? args.filter((_, index) => index % 2 === 0) : []))
-    .map((name) => Buffer.from(name))
-    .filter((name) => known.has(name.toString("latin1")));
+function warnOfRounding(before: Value, after: Value): readonly Text[] {
+  if (before.type !== "ReJSON-RL" || after.type !== "ReJSON-RL") return [];
+  const { endangered } = listJsonChanges(before.json, after.json);
+  if (!endangered) return [];
+  return [
+    plural(
+      endangered,
+      "RedisJSON may round the last digit of 1 number that you did not change, since its array or object is written again.",
+      "RedisJSON may round the last digit of {0} numbers that you did not change, since their array or object is written again.",
+    ),
+  ];
 }

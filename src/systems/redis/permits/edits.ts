@@ -16,7 +16,7 @@ const EDITS_ALONE = [
 /** Commands that are allowed between MULTI and EXEC, by type. All of them must be for the watched key. */
 const IN_TRANSACTIONS = {
   keys: ["DEL", "PEXPIRE"],
-  values: ["JSON.SET", "SET"],
+  values: ["JSON.DEL", "JSON.SET", "SET"],
   members: ["HDEL", "HPEXPIRE", "HSET", "LREM", "LSET", "RPUSH", "SADD", "SREM", "ZADD", "ZREM"],
 };
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();

@@ -57,6 +57,20 @@ describe("fields of a Valkey 9 that have a time to live of their own", () => {
     }
   });
 
+  it("keep it under a new name, and warn if that cannot be told from a new field", async () => {
+    const editor = await Editor.open({ url: server.url });
+    const readTtl = async (field: string) => Number(await client.call("HPTTL", "h", "FIELDS", "1", field));
+    try {
+      assert.match(await edit(editor, (text) => text.replace('"a"', '"renamed"')), /1 field keeps its own time/);
+      assert.ok((await readTtl("renamed")) > 0);
+      const said = await edit(editor, (text) => text.replace('"b"', '"other"').replace('"2"', '"8"'));
+      assert.match(said, /A deleted field had its own time to live/);
+      assert.equal(await readTtl("other"), -1);
+    } finally {
+      await editor.close();
+    }
+  });
+
   it("are shown in the table and counted in the tooltip", async () => {
     const editor = await Editor.open({ url: server.url });
     const expiring = async () => facts(await editor.session.describe(keyAt(0, "h"), NEVER))["Fields with a TTL"];
