@@ -7,6 +7,7 @@ import { assertExtends } from "./assert-extends";
 import second from "./releases/2d283405/api.json";
 import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
+import sixth from "./releases/5075f3ba/api.json";
 import third from "./releases/e4db4f64/api.json";
 import fifth from "./releases/e8ff8c8a/api.json";
 
@@ -20,6 +21,10 @@ describe("the API after an upgrade", () => {
   before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+  });
+
+  it("returns everything that 5075f3ba returned", () => {
+    assertExtends(results, sixth, "results");
   });
 
   it("returns everything that e8ff8c8a returned", () => {

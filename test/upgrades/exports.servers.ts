@@ -21,13 +21,19 @@ import { ownServer, writer } from "../systems/redis/own-server";
 import { takeSnapshot } from "../systems/redis/transfer/snapshot";
 import { DOCUMENTS, KEYS, LONG_LIST, RECORDS, SAVED, sendAll } from "./saved-data";
 
-const getExport = (system: string): string => join(__dirname, "releases", "e8ff8c8a", "exports", `${system}.jsonl`);
+const getExport = (release: string, system: string): string =>
+  join(__dirname, "releases", release, "exports", `${system}.jsonl`);
 
-async function importExport(system: string, fields: object, ...path: readonly string[]): Promise<void> {
+async function importExport(
+  release: string,
+  system: string,
+  fields: object,
+  ...path: readonly string[]
+): Promise<void> {
   const profiles = [{ name: "shop", access: "edit", connections: [{ system, ...fields }] }];
   const observer = createPlainObserver({ profiles, timeoutMs: 600_000 });
   try {
-    const input = await openImportFile(getExport(system), NEVER);
+    const input = await openImportFile(getExport(release, system), NEVER);
     const outcome = await applyPlan(planImport(observer, child(root("shop", system), ...path), input, {}, NEVER));
     assert.deepEqual([outcome.failed, outcome.left], [[], []]);
   } finally {
@@ -35,9 +41,11 @@ async function importExport(system: string, fields: object, ...path: readonly st
   }
 }
 
-describe("an export of e8ff8c8a", () => {
+for (const release of ["e8ff8c8a", "5075f3ba"]) describe(`an export of ${release}`, () => describeExports(release));
+
+function describeExports(release: string): void {
   it("gives Redis keys of each type, also one in several lines", async () => {
-    const content = readFileSync(getExport("redis"), "utf8");
+    const content = readFileSync(getExport(release, "redis"), "utf8");
     assert.ok(content.includes('"more":true'));
     const server = await ownServer();
     const [imported, written] = [writer(server, 0), writer(server, 1)];
@@ -57,7 +65,7 @@ describe("an export of e8ff8c8a", () => {
       ] as const;
       // The pending entries get their recorded time before the last command deletes one of them.
       await sendAll(written, [...KEYS.toSpliced(-1, 0, claim), LONG_LIST]);
-      await importExport("redis", { url: server.url }, "0");
+      await importExport(release, "redis", { url: server.url }, "0");
       assert.deepEqual(await takeSnapshot(imported), await takeSnapshot(written));
     } finally {
       for (const client of [imported, written]) client.disconnect();
@@ -67,17 +75,18 @@ describe("an export of e8ff8c8a", () => {
 
   it("gives Kafka records with their partitions, times and headers", async () => {
     const { brokers } = servers().kafka;
+    const topic = `${SAVED}-${release}`;
     const client = createShopClient(brokers);
-    const [admin, consumer] = [client.admin(), client.consumer({ groupId: SAVED, maxWaitTimeInMs: 100 })];
+    const [admin, consumer] = [client.admin(), client.consumer({ groupId: topic, maxWaitTimeInMs: 100 })];
     try {
       await newTopics(admin, {
-        topic: SAVED,
+        topic,
         numPartitions: 2,
         configEntries: [{ name: "retention.ms", value: "-1" }],
       });
-      await importExport("kafka", { brokers }, "topics", SAVED);
+      await importExport(release, "kafka", { brokers }, "topics", topic);
       const records: { readonly partition: number; readonly [field: string]: unknown }[] = [];
-      await consumer.subscribe({ topic: SAVED, fromBeginning: true });
+      await consumer.subscribe({ topic, fromBeginning: true });
       await consumer.run({
         autoCommit: false,
         eachMessage: async ({ partition, message: { key, value, headers, timestamp } }) =>
@@ -90,7 +99,7 @@ describe("an export of e8ff8c8a", () => {
       );
     } finally {
       await consumer.disconnect();
-      await admin.deleteTopics({ topics: [SAVED] }).finally(() => admin.disconnect());
+      await admin.deleteTopics({ topics: [topic] }).finally(() => admin.disconnect());
     }
   });
 
@@ -101,7 +110,7 @@ describe("an export of e8ff8c8a", () => {
       const driver = new MongoClient(url, { serverSelectionTimeoutMS: 600_000 });
       const toHex = (bytes: unknown) => Buffer.from(bytes as Uint8Array).toString("hex");
       try {
-        await importExport("mongodb", { url }, SAVED);
+        await importExport(release, "mongodb", { url }, SAVED);
         assert.deepEqual(
           await driver.db(SAVED).collection("orders").find({}, { raw: true }).sort("_id").map(toHex).toArray(),
           DOCUMENTS.map((document) => toHex(BSON.serialize(document))),
@@ -112,4 +121,4 @@ describe("an export of e8ff8c8a", () => {
       }
     });
   });
-});
+}

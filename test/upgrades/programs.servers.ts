@@ -7,12 +7,18 @@ import { assertExtends } from "./assert-extends";
 import { cliCalls, toolCalls } from "./program-calls";
 import fourthCli from "./releases/74dac142/cli.json";
 import fourthMcp from "./releases/74dac142/mcp.json";
+import sixthCli from "./releases/5075f3ba/cli.json";
+import sixthMcp from "./releases/5075f3ba/mcp.json";
 import fifthCli from "./releases/e8ff8c8a/cli.json";
 import fifthMcp from "./releases/e8ff8c8a/mcp.json";
 
 for (const [program, releases, call] of [
-  ["the command line", { "74dac142": fourthCli, e8ff8c8a: fifthCli }, (server: OwnServer) => cliCalls(server, runMain)],
-  ["the MCP server", { "74dac142": fourthMcp, e8ff8c8a: fifthMcp }, toolCalls],
+  [
+    "the command line",
+    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli },
+    (server: OwnServer) => cliCalls(server, runMain),
+  ],
+  ["the MCP server", { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp }, toolCalls],
 ] as const) {
   describe(`${program} after an upgrade`, () => {
     let results: Record<string, unknown>;

@@ -8,7 +8,13 @@ import { findWindowsFolder, readWindowFiles } from "../../src/agents/bridge/wind
 import { hasConsent } from "../../src/connections/consent";
 import { checkProfiles } from "../../src/connections/profile-check";
 import { securityOf } from "../../src/connections/secret-keys";
-import { CONSENT_KEY, LOCK_HOLDS_KEY, MARK_OFFERED_KEY, watchesKey } from "../../src/connections/stored";
+import {
+  CONSENT_KEY,
+  LOCK_HOLDS_KEY,
+  MARK_OFFERED_KEY,
+  PROFILER_CONFIRMED_KEY,
+  watchesKey,
+} from "../../src/connections/stored";
 import { child, parseAddress, root, segment } from "../../src/core/address";
 import type { Field, System } from "../../src/core/contract/system";
 import { verbatim } from "../../src/core/text";
@@ -19,6 +25,7 @@ import { systems } from "../../src/systems/index";
 import { keptChoices, keptSearch } from "../../src/vscode/panels/messages";
 import { Watches } from "../../src/vscode/panels/watches";
 import { Secrets } from "../../src/vscode/profiles/secrets";
+import { ExpandedRows } from "../../src/vscode/tree/expanded-rows";
 import { publicNames } from "./public-names";
 import secondNames from "./releases/2d283405/manifest.json";
 import second from "./releases/2d283405/stored.json";
@@ -26,6 +33,8 @@ import fourthNames from "./releases/74dac142/manifest.json";
 import fourth from "./releases/74dac142/stored.json";
 import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
+import sixthNames from "./releases/5075f3ba/manifest.json";
+import sixth from "./releases/5075f3ba/stored.json";
 import thirdNames from "./releases/e4db4f64/manifest.json";
 import third from "./releases/e4db4f64/stored.json";
 import fifthNames from "./releases/e8ff8c8a/manifest.json";
@@ -91,6 +100,8 @@ describe("an upgrade", () => {
     ["74dac142", { ...fourth, panel: fourth.panels.lag }, fourthNames],
     // It has no other watches, panels or addresses than the release before it.
     ["e8ff8c8a", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, fifthNames],
+    // It stores connections as the release before it does.
+    ["5075f3ba", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, sixthNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {
@@ -229,6 +240,13 @@ describe("an upgrade", () => {
         assert.deepEqual(readdirSync(join(folder, platform)), fourth.launchers[platform]);
       }
     });
+  });
+
+  it("keeps the expanded rows of 5075f3ba, and its consent to the profiler", () => {
+    const state = new Map(Object.entries(sixth.workspaceState));
+    const rows = new ExpandedRows({ get: <T>(key: string) => state.get(key) as T, update: async () => {} }, "redis");
+    assert.deepEqual(rows.listRestored(), sixth.workspaceState["redis.expandedRows"]);
+    assert.ok(sixth.globalState[PROFILER_CONFIRMED_KEY]);
   });
 
   it("merges the watches that both releases stored for one lock", () => {

@@ -63,6 +63,9 @@ export const RUN: readonly Command[] = [
   ["SET", "added", "by the run"],
 ];
 
+/** Since 0.5.0, the run also wrote this key, and its group was left out of the restore. */
+export const LEFT_OUT: Command = ["SET", "session:1", "by the run"];
+
 export async function sendAll(redis: Redis, commands: readonly Command[]): Promise<void> {
   for (const [name, ...args] of commands) await redis.call(name, ...args);
 }

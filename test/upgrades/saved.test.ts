@@ -22,15 +22,64 @@ import { createPlainObserver } from "../../src/observer/plain-host";
 import { openImportFile } from "../../src/observer/transfer/import-file";
 import { systems } from "../../src/systems/index";
 import { NEVER } from "../support/session";
+import sixth from "./releases/5075f3ba/stored.json";
 import stored from "./releases/e8ff8c8a/stored.json";
 import { buildSavedProfile, SAVED } from "./saved-data";
 
+for (const [release, undoKeys, ports] of [
+  ["e8ff8c8a", 10, {}],
+  ["5075f3ba", 11, sixth.checkpointPorts],
+] as const)
+  describe(`the checkpoints of ${release}`, () => {
+    const store = new CheckpointStore(join(__dirname, "releases", release, CHECKPOINTS_FOLDER), {
+      id: "file:///home/ada/shop",
+      name: "shop",
+    });
+
+    it("lists a checkpoint and its undo copy, as this workspace's", async () => {
+      const { checkpoints, unreadable } = await store.list();
+      const paths = ["redis/0", `kafka/topics/${SAVED}`, `mongodb/${SAVED}`, `hdfs/${SAVED}`];
+      const places = paths.map((path) => `cluster://shop/${path}`);
+      assert.deepEqual(unreadable, []);
+      assert.deepEqual(
+        checkpoints.map((one) => [one.isUndo, store.isOwn(one), listPlaces(one).map(formatAddress)]),
+        [true, false].map((isUndo) => [isUndo, true, places]),
+      );
+    });
+
+    it("knows the connections of their parts, and no others", async () => {
+      const parts = (await store.list()).checkpoints.flatMap((one) => one.parts);
+      const profiles = [buildSavedProfile(ports)];
+      const moved: unknown = JSON.parse(JSON.stringify(profiles).replaceAll(".invalid", "2.invalid"));
+      const [same, other] = [createPlainObserver({ profiles }), createPlainObserver({ profiles: moved })];
+      const known = parts.map((part) => [hasSameServer(same, part), hasSameServer(other, part)]);
+      await Promise.all([same.dispose(), other.dispose()]);
+      assert.deepEqual(known, new Array(8).fill([true, false]));
+    });
+
+    it("opens their parts whole", async () => {
+      const read: string[] = [];
+      for (const checkpoint of (await store.list()).checkpoints)
+        for (const index of checkpoint.parts.keys()) {
+          const input = await openImportFile(getPartFile(checkpoint.folder, index), NEVER);
+          assert.ok(input.summary?.isCheckpoint && input.summary.complete);
+          let count = 0;
+          for await (const lines of input.readLines(NEVER)) count += lines.length;
+          read.push(`${input.summary.system} ${count}`);
+        }
+      // HDFS has lines for the time of the listing, the directory and each file.
+      assert.deepEqual(
+        read,
+        [
+          [undoKeys, 4],
+          [10, 3],
+        ].flatMap(([keys, lines]) => [`redis ${keys}`, "kafka 2", "mongodb 3", `hdfs ${lines}`]),
+      );
+    });
+  });
+
 describe("an upgrade from e8ff8c8a", () => {
   const profiles = [buildSavedProfile()];
-  const store = new CheckpointStore(join(__dirname, "releases", "e8ff8c8a", CHECKPOINTS_FOLDER), {
-    id: "file:///home/ada/shop",
-    name: "shop",
-  });
   let folder: string;
 
   before(() => {
@@ -40,43 +89,6 @@ describe("an upgrade from e8ff8c8a", () => {
   });
 
   after(() => rmSync(folder, { recursive: true, force: true }));
-
-  it("lists a checkpoint and its undo copy, as this workspace's", async () => {
-    const { checkpoints, unreadable } = await store.list();
-    const paths = ["redis/0", `kafka/topics/${SAVED}`, `mongodb/${SAVED}`, `hdfs/${SAVED}`];
-    const places = paths.map((path) => `cluster://shop/${path}`);
-    assert.deepEqual(unreadable, []);
-    assert.deepEqual(
-      checkpoints.map((one) => [one.isUndo, store.isOwn(one), listPlaces(one).map(formatAddress)]),
-      [true, false].map((isUndo) => [isUndo, true, places]),
-    );
-  });
-
-  it("knows the connections of their parts, and no others", async () => {
-    const parts = (await store.list()).checkpoints.flatMap((one) => one.parts);
-    const moved: unknown = JSON.parse(JSON.stringify(profiles).replaceAll(".invalid", "2.invalid"));
-    const [same, other] = [createPlainObserver({ profiles }), createPlainObserver({ profiles: moved })];
-    const known = parts.map((part) => [hasSameServer(same, part), hasSameServer(other, part)]);
-    await Promise.all([same.dispose(), other.dispose()]);
-    assert.deepEqual(known, new Array(8).fill([true, false]));
-  });
-
-  it("opens their parts whole", async () => {
-    const read: string[] = [];
-    for (const checkpoint of (await store.list()).checkpoints)
-      for (const index of checkpoint.parts.keys()) {
-        const input = await openImportFile(getPartFile(checkpoint.folder, index), NEVER);
-        assert.ok(input.summary?.isCheckpoint && input.summary.complete);
-        let count = 0;
-        for await (const lines of input.readLines(NEVER)) count += lines.length;
-        read.push(`${input.summary.system} ${count}`);
-      }
-    // HDFS has lines for the time of the listing, the directory and each file.
-    assert.deepEqual(
-      read,
-      [4, 3].flatMap((lines) => ["redis 10", "kafka 2", "mongodb 3", `hdfs ${lines}`]),
-    );
-  });
 
   for (const [program, load] of [
     ["the editor", () => stored.workspaceState[OPEN_FINDINGS_KEY]],
