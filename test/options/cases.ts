@@ -59,6 +59,14 @@ export function describeCases(getWorld: () => World): void {
     assert.match((await run("read", `${ALL}/redis/0/ord*-1`)).stderr, /search with --values/);
   });
 
+  it("lists a database or collection that MongoDB has not created yet as empty, with a hint", async () => {
+    for (const path of ["mongodb/later", "mongodb/shop/later"]) {
+      const { code, rows, stderr } = await runJson("list", `${ALL}/${path}`, ...getProfiles());
+      assert.deepEqual([code, rows], [0, []], stderr);
+      assert.match(stderr, /Nothing exists at this address yet/);
+    }
+  });
+
   it("suggests the group that was meant", async () => {
     const [typo, suggestion] = [`${NAME}-biling`, new RegExp(`Did you mean “${NAME}-billing”`)];
     assert.match((await run("lag", `${ALL}/kafka`, "--groups", typo)).stderr, suggestion);

@@ -66,6 +66,8 @@ export interface System {
   readonly transfer?: TransferOffer;
   /** true: its sessions have `edits.restore`, so the editor may offer a checkpoint before it connects */
   readonly hasCheckpoints?: boolean;
+  /** Whether the first write creates the place at an address, so that it counts as empty until then. */
+  isCreatedOnWrite?(address: Address): boolean;
   /** its commands and menus that no feature or edit implies */
   readonly menus?: SystemMenus;
   /** the title of the command that filters its view, which says what it filters */

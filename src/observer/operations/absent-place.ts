@@ -1,6 +1,7 @@
 import { Failure, isFailure, nothingAt, orUnknown } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
 import { joinSentences, type Text, text } from "../../core/text";
+import { findSystem } from "../../systems/index";
 import { suggestGroup, suggestName } from "../names/suggest-name";
 import { findKey, findLevels } from "../search/scope";
 import type { Call } from "./call";
@@ -20,6 +21,8 @@ interface AbsenceRule<Result> {
 
 const hasReadNothing = ({ coverage }: Pick<Results<unknown>["mark"], "coverage">): boolean => coverage.read === 0;
 
+const NOT_YET = text("Nothing exists at this address yet.");
+
 const RULES: { readonly [Name in OperationName]?: AbsenceRule<Results<unknown>[Name]> } = {
   // A place of the first level may have fixed folders, as a virtual host does. One of keys or paths has none.
   list: {
@@ -35,7 +38,7 @@ const RULES: { readonly [Name in OperationName]?: AbsenceRule<Results<unknown>[N
     mayBeAbsent: ({ locks }) => !locks.some(isFound),
     hint: text("Nothing exists at this address."),
   },
-  mark: { mayBeAbsent: hasReadNothing, hint: text("Nothing exists at this address yet.") },
+  mark: { mayBeAbsent: hasReadNothing, hint: NOT_YET },
 };
 
 /** Runs an operation. If its address names nothing, the failure or the result says so, with the nearest name. */
@@ -62,7 +65,9 @@ export async function runAtExistingPlace<Name extends OperationName, Link>(
     (error: unknown) => orUnknown(error) ?? isMisnamed(error),
   );
   if (!isAbsent) return result;
-  if (rule.hint) return addHints(render, result, rule.hint, await suggestName(observer, address, signal));
+  const system = findSystem(observer.connection(address)?.system ?? "");
+  const hint = rule.hint ?? (system?.isCreatedOnWrite?.(address) && NOT_YET);
+  if (hint) return addHints(render, result, hint, await suggestName(observer, address, signal));
   return withSuggestion(call)(nothingAt(address));
 }
 

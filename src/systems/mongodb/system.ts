@@ -73,5 +73,6 @@ export const mongodb: System = {
     [{ kinds: ["mongodb.collection", "mongodb.view"], role: text("collection") }],
     "mongodb.database",
   ),
+  isCreatedOnWrite: ({ path }) => path.length <= 2,
   open: async (...options) => (await import("./session")).openSession(...options),
 };
