@@ -261,7 +261,11 @@ export function readString(
   parts?: (value: string) => readonly HolderPart[],
 ): InterpretedLock {
   if (!entry || entry.type === "none") return FREE;
-  if (entry.type === "children" && entry.length === 0) return QUEUE_EMPTY;
+  if (entry.type === "children" && !entry.children.some(mayBlock)) return QUEUE_EMPTY;
   const held = heldString(name, entry, entry.type === "string" ? parts?.(binary(entry.value)) : undefined);
   return held ?? notShaped(describeOtherValue(entry));
 }
+
+/** Whether a znode may stand in a lock's queue. A folder of locks, or a service's registration, blocks nobody. */
+const mayBlock = ({ name, session }: { readonly name: Uint8Array; readonly session?: string }): boolean =>
+  (session === undefined ? /(?:lock|latch|lease)\D*\d{10}$/i : /\d{10}$/).test(binary(name));

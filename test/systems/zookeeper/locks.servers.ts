@@ -8,6 +8,7 @@ import { type OwnNeighbour, startOwn } from "../../../dev/servers/neighbours/nei
 import { curatorHolder, zookeeper } from "../../../dev/servers/neighbours/zookeeper";
 import { child, root } from "../../../src/core/address";
 import { events, evidenceOf, holdersOf, titleOf, Watching } from "../../features/locks/watching";
+import { NEVER } from "../../support/session";
 import { open } from "./tools";
 
 /** Session timeouts in milliseconds: the longest that the server allows, and that of the program that is killed. */
@@ -118,6 +119,31 @@ describe("locks in ZooKeeper", () => {
     const worker = Buffer.from("10.0.0.5").toString("base64");
     for (let at = 0; at < 102; at++) await curator.ask("a", "create", node, "EPHEMERAL_SEQUENTIAL", worker);
     assert.deepEqual(holdersOf(await waited("/locks/long", 101)), ["10.0.0.5 #0"]);
+  });
+
+  it("are found whatever else is stored below them", async () => {
+    const create = (path: string, mode: string) => curator.ask("a", "create", path, mode, "");
+    for (let at = 0; at < 101; at++) await create(`/crowded/report/setting-${at}`, "PERSISTENT");
+    await create("/crowded/report/run-", "PERSISTENT_SEQUENTIAL");
+    const before = Date.now();
+    await kazoo.ask("crowded", "take", "Lock", "/crowded/report", "first");
+    await create("/crowded/report/owner", "EPHEMERAL");
+    await kazoo.ask("nested", "take", "Lock", "/crowded/report/part", "inner");
+    void kazoo.ask("waiting", "take", "Lock", "/crowded/report", "second");
+    const held = await waited("/crowded/report", 1);
+    assert.match(holdersOf(held).join(), /^first #\d+$/);
+    assert.ok((held.heldSince ?? 0) >= before);
+    await waited("/crowded/report/part", 0);
+    const { locks } = await watching.monitor.once(NEVER, ["/crowded"]);
+    assert.equal(locks[0]?.state, "free");
+
+    await kazoo.ask("permit", "take", "Semaphore", "/crowded/printers", "one", 2);
+    await create("/crowded/printers/settings", "PERSISTENT");
+    assert.equal((await waited("/crowded/printers", 0)).acquiredCount, 1);
+
+    await kazoo.ask("mixed", "take", "Lock", "/crowded/mixed", "python");
+    await create("/crowded/mixed/_c_ef8ca9c5-eeaf-4a0c-b2a9-4b9b1d7a5f30-lock-", "EPHEMERAL_SEQUENTIAL");
+    assert.deepEqual(holdersOf(await waited("/crowded/mixed", 1)), ["python #0"]);
   });
 
   it("of kazoo show what its programs call themselves", async () => {

@@ -84,6 +84,18 @@ const otherQueue: Recipe = {
   recognised: () => guess("Its nodes are sequential and ephemeral, and its name suggests a lock."),
 };
 
+const isOfLibrary = ({ name }: Child): boolean => RECIPES.some(({ node }) => node.test(binary(name)));
+
+/** Whether a child holds a lock or waits for it. Its siblings may be anything: settings, a counter, or further locks. */
+const isContender = (child: Child): boolean =>
+  isOfLibrary(child) || (child.session !== undefined && otherQueue.node.test(binary(child.name)));
+
+/** An entry with only some of its children. Sequential nodes are read first, so after any other child there are no more. */
+function selectChildren(entry: ChildrenEntry, isSelected: (child: Child) => boolean): ChildrenEntry {
+  const children = entry.children.filter(isSelected);
+  return children.length === entry.children.length ? entry : { ...entry, children, length: children.length };
+}
+
 function queueLock(recipe: Recipe): Convention {
   const { id, title, node } = recipe;
   return {
@@ -94,18 +106,19 @@ function queueLock(recipe: Recipe): Convention {
     parseLockName: (name) => (beside(name).length ? name : undefined),
     reads: (name) => ({ entries: [{ key: name, as: "children" }, ...beside(name)] }),
     recognise(name, [entry, leases]) {
-      const isQueue = entry?.type === "children" && entry.children.length > 0;
-      if (!isQueue || !entry.children.every((child) => node.test(binary(child.name)))) return undefined;
-      if (recipe === otherQueue && !(isSuggestive(name) && entry.children.every(({ session }) => session)))
-        return undefined;
+      const children = entry?.type === "children" ? selectChildren(entry, isContender).children : [];
+      if (!children.length || !children.every((child) => node.test(binary(child.name)))) return undefined;
+      // kazoo can be told to share a lock with Curator, so one queue may have the nodes of both.
+      if (recipe === otherQueue && !isSuggestive(name) && !children.some(isOfLibrary)) return undefined;
       // The queue of a semaphore is shown with its permits.
       const isSemaphore = leases?.type === "children" && leases.children.some(isLease);
       return isSemaphore || name.endsWith(KAZOO_QUEUE) ? undefined : recipe.recognised();
     },
     read(_, [entry]): InterpretedLock {
-      if (!entry || entry.type === "none" || (entry.type === "children" && !entry.length)) return QUEUE_EMPTY;
+      if (!entry || entry.type === "none") return QUEUE_EMPTY;
       if (entry.type !== "children") return notShaped(describeOtherValue(entry));
-      return heldBy(entry, holdersIn(entry.children, recipe), recipe);
+      const queue = selectChildren(entry, isContender);
+      return queue.length ? heldBy(queue, holdersIn(queue.children, recipe), recipe) : QUEUE_EMPTY;
     },
   };
 }
@@ -212,6 +225,9 @@ export const curatorSemaphore: Convention = {
 const LEASES: Recipe = { id: "leases", title: "", node: LEASE, recognised: named("Curator", "") };
 const MUTEX: Recipe = { ...LEASES, node: /^_c_(?<id>.{36})-(?<kind>lock)-(?<number>-?\d{10})$/ };
 
+const isKazooLease = ({ name, session }: Child): boolean =>
+  session !== undefined && /^[0-9a-f]{32}$/.test(binary(name));
+
 /** kazoo's semaphore: nodes without numbers below one whose data are the number of permits. */
 export const kazooSemaphore: Convention = {
   id: "kazoo-semaphore",
@@ -223,13 +239,15 @@ export const kazooSemaphore: Convention = {
     ],
   }),
   recognise(_, [entry]) {
-    if (entry?.type !== "children" || !entry.children.length || parsePermits(entry) === undefined) return undefined;
-    if (!entry.children.every(({ name, session }) => session && /^[0-9a-f]{32}$/.test(binary(name)))) return undefined;
+    if (entry?.type !== "children" || parsePermits(entry) === undefined) return undefined;
+    if (!entry.children.some(isKazooLease)) return undefined;
     return shape("Its nodes are UUIDs, and its data is the number of permits, as written by {0}.", "kazoo");
   },
-  read(_, [entry, queue]): InterpretedLock {
-    if (!entry || entry.type === "none" || (entry.type === "children" && !entry.length)) return QUEUE_EMPTY;
-    if (entry.type !== "children") return notShaped(describeOtherValue(entry));
+  read(_, [stored, queue]): InterpretedLock {
+    if (!stored || stored.type === "none") return QUEUE_EMPTY;
+    if (stored.type !== "children") return notShaped(describeOtherValue(stored));
+    const entry = selectChildren(stored, isKazooLease);
+    if (!entry.length) return QUEUE_EMPTY;
     const waiting = queue?.type === "children" ? queue.children : [];
     const permits = parsePermits(entry);
     return {

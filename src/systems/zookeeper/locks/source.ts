@@ -90,10 +90,11 @@ async function readQueues(
  * predecessor, since it may have waited. Otherwise, if the last change of the queue was a creation, nobody has left since.
  */
 function findAge(list: Children, nodes: readonly (Znode | Failure)[], firstPath = ""): EntryAge | undefined {
-  const stats = nodes.flatMap((node) => (isFailure(node) ? [] : [node.stat]));
-  if (stats.length === 0 || stats.length < nodes.length) return undefined;
+  // A persistent child, such as a setting, says nothing about the hold.
+  const stats = nodes.flatMap((node) => (isFailure(node) || node.stat.session === undefined ? [] : [node.stat]));
+  if (stats.length === 0 || nodes.some(isFailure)) return undefined;
   const since =
-    parseSequence(firstPath) === 0
+    (parseSequence(firstPath) ?? 0) === 0
       ? Math.min(...stats.map(({ createdAt }) => createdAt))
       : stats.find(({ created }) => created === list.stat.childrenChanged)?.createdAt;
   return since === undefined ? undefined : { since, by: "created" };
@@ -111,11 +112,16 @@ async function askAll<T>(
 }
 
 /** The number that the server adds to the name of a sequential znode. A dash before it belongs to the name. */
-const parseSequence = (name: string): number => Number(/\d{10}$/.exec(name)?.[0] ?? 0);
+function parseSequence(name: string): number | undefined {
+  const digits = /\d{10}$/.exec(name)?.[0];
+  return digits === undefined ? undefined : Number(digits);
+}
 
-/** In the order in which they were made, as far as their names tell it. */
+const rank = (name: string): number => parseSequence(name) ?? Number.MAX_SAFE_INTEGER;
+
+/** The sequential znodes in the order of their creation, then all others, which must not crowd out a queue. */
 const inOrder = (names: readonly string[]): readonly string[] =>
-  [...names].sort((one, other) => parseSequence(one) - parseSequence(other) || (one < other ? -1 : 1));
+  [...names].sort((one, other) => rank(one) - rank(other) || (one < other ? -1 : 1));
 
 function buildEntry(
   list: Children | Failure,

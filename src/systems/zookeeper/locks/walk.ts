@@ -78,7 +78,7 @@ export class LockWalk {
         this.wait(path, hasInternals ? names.filter((name) => name !== "zookeeper") : names);
         continue;
       }
-      const parent = path.slice(0, path.lastIndexOf("/"));
+      const parent = path.slice(0, path.lastIndexOf("/")) || "/";
       if (this.queues.has(parent)) continue;
       this.queues.add(parent);
       consider(parent, 1);
