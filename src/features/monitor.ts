@@ -216,7 +216,7 @@ export class Monitor<S> {
   protected searchAgain(): void {}
 
   /** The subscribers that the next read is for. */
-  protected readers(): readonly Pick<Subscriber<S>, "visibleRows" | "background">[] {
+  protected readers(): readonly Pick<Subscriber<S>, "visibleRows" | "background" | "isSummary">[] {
     return [...this.subscribers].filter(({ paused, asked }) => !paused || asked);
   }
 

@@ -35,4 +35,6 @@ export interface SubscribeOptions<S> {
   readonly listener: (state: MonitorState<S>) => void;
   /** true: it only follows known rows, as a watch does, so no new rows are searched for it */
   readonly background?: boolean;
+  /** true: it only shows a summary that nobody has asked for, so the search for new rows may spare the server */
+  readonly isSummary?: boolean;
 }

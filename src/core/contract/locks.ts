@@ -38,6 +38,11 @@ export interface LockSource {
    * whole scan.
    */
   discover(request: DiscoverRequest, signal: AbortSignal): Promise<Discovery>;
+  /**
+   * Why a scan looks at none of the names with this prefix, and what to set; undefined if it looks at some. Absent: it
+   * looks everywhere.
+   */
+  explainUnscanned?(prefix: Uint8Array): Text | undefined;
   /** The address of a lock's entry in the tree and for documents. @param database absent: the connection's own */
   address(name: Uint8Array, database?: string): Address;
   /** A lock's value in one line, as its document shows it. Undefined if the value is plain text or of no known format. */
@@ -60,8 +65,8 @@ export interface LockName {
 }
 
 /**
- * The meaning of a tree address for the lock panel: one name, or the names that begin with a prefix. If both are set,
- * the address may be a lock or have locks below it.
+ * The meaning of an address for locks: one name, or the names that begin with a prefix. If both are set, the address may
+ * be a lock or have locks below it.
  */
 export interface LockTarget {
   /** set if the system has several databases, each with its own names */
@@ -262,6 +267,11 @@ export interface DiscoverRequest {
 export interface ScanFilter {
   /** "lock": keep the name · "look": call `shape` · "no": skip it, as for a side entry of another lock */
   name(name: Uint8Array, database?: string): "lock" | "look" | "no";
+  /**
+   * Whether to inspect a name that `name` wants to look at. Only a source for which that takes further requests asks. A
+   * name that is refused comes up again in the next round. Absent: yes.
+   */
+  mayInspect?(name: Uint8Array): boolean;
   /**
    * The max length that `shape` accepts for this key; undefined if the length does not affect its result, so that it
    * need not be read, which counts as an access. Absent: every length is read.

@@ -1,11 +1,19 @@
 import type { Missing } from "../../core/contract/lag";
-import type { DiscoverRequest, Discovery, DiscoveryCoverage, LockName, LockSource } from "../../core/contract/locks";
-import { isComplete } from "../../core/coverage";
+import type {
+  DiscoverRequest,
+  Discovery,
+  DiscoveryCoverage,
+  LockName,
+  LockSource,
+  ScanFilter,
+} from "../../core/contract/locks";
+import { gap, isComplete } from "../../core/coverage";
 import { type Clock, systemClock } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
 import { isGlob } from "../../core/lock-settings";
-import { text, verbatim } from "../../core/text";
-import { scanFilter } from "./scan-filter";
+import { joinSentences, text, verbatim } from "../../core/text";
+import { binary } from "./convention";
+import { isPromising, scanFilter } from "./scan-filter";
 import type { ScanCoverage } from "./snapshot";
 import { MAX_LOCKS, type Tracker } from "./tracker";
 
@@ -26,13 +34,20 @@ export interface Budget {
   /** milliseconds after which no further call is made, for a refresh and for a full scan */
   readonly ms: number;
   readonly maxMs: number;
+  /** keys after which a sparing refresh inspects only those with promising names; each takes up to nine commands */
+  readonly inspections: number;
 }
 
-const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000 };
+const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000, inspections: 20 };
+
+const SKIPPED = text("To spare the server, most new keys were inspected only if their names suggest a lock.");
 
 /**
  * Searches a keyspace for locks, round after round: a small one as a whole with every refresh, a large one slice by slice.
  * Names that turned out to be no locks are not asked about in the next round (see `PassedNames`).
+ *
+ * A busy cache gets thousands of new keys a minute. For a summary, the search is therefore sparing once a round has shown
+ * that the names of all locks are promising: it still reads every name, but inspects only a few of the other keys.
  */
 export class LockSearch {
   private readonly budget: Budget;
@@ -41,6 +56,12 @@ export class LockSearch {
   private seen?: DiscoveryCoverage;
   private completeAt?: number;
   private whole = false;
+  /** true once a round has ended */
+  private hasEnded = false;
+  /** how many more keys this step inspects whatever their names */
+  private inspectionsLeft = 0;
+  /** whether the present round, and the one before it, have skipped a key to spare the server */
+  private skipped = { now: false, before: false };
 
   constructor(
     private readonly run: RunLocks,
@@ -53,7 +74,17 @@ export class LockSearch {
   /** What the present round has seen so far, and when the last one was complete; undefined before the first step. */
   get coverage(): ScanCoverage | undefined {
     const { seen, completeAt } = this;
-    return seen && { ...seen, ...(completeAt === undefined ? {} : { completeAt }) };
+    if (!seen) return undefined;
+    return {
+      ...seen,
+      ...(this.hasSkipped && { gaps: [...seen.gaps, gap(SKIPPED)], text: joinSentences(seen.text, SKIPPED) }),
+      ...(completeAt === undefined ? {} : { completeAt }),
+    };
+  }
+
+  /** Whether keys have been skipped to spare the server. */
+  get hasSkipped(): boolean {
+    return this.skipped.now || this.skipped.before;
   }
 
   /** Whether the next step begins a new round and goes as far as it may. */
@@ -66,14 +97,22 @@ export class LockSearch {
   }
 
   /** Runs one step, and follows the names that it finds. A failure is added to `missing`. */
-  async step(tracker: Tracker, signal: AbortSignal, missing: Missing[]): Promise<void> {
+  async step(tracker: Tracker, isSummary: boolean, signal: AbortSignal, missing: Missing[]): Promise<void> {
+    // A panel that opens catches up at once.
+    if (!isSummary && this.hasSkipped) this.again();
     const { whole, budget } = this;
+    const isSparing =
+      isSummary &&
+      !whole &&
+      this.hasEnded &&
+      tracker.all.every(({ name, by, given }) => !by || given || isPromising(name));
+    this.inspectionsLeft = isSparing ? budget.inspections : Number.POSITIVE_INFINITY;
     const [slices, ms] = whole ? [budget.maxSlices, budget.maxMs] : [budget.slices, budget.ms];
     const end = this.clock.now() + ms;
     // A full scan of a small keyspace is complete however slow the machine or the network is.
     const minSlices = whole ? budget.slices : 1;
     this.whole = false;
-    if (whole) this.cursor = undefined;
+    if (whole) [this.cursor, this.skipped] = [undefined, { now: false, before: false }];
     let denied: readonly Missing[] = [];
     try {
       for (let slice = 0; slice < slices && (slice < minSlices || this.clock.now() < end); slice++) {
@@ -84,8 +123,10 @@ export class LockSearch {
         this.seen = found.coverage;
         denied = found.missing;
         if (found.cursor !== undefined) continue;
-        if (isComplete(found.coverage)) this.completeAt = begunAt;
-        tracker.passed.age();
+        if (isComplete(found.coverage) && !this.skipped.now) this.completeAt = begunAt;
+        this.hasEnded = true;
+        this.skipped = { now: false, before: this.skipped.now };
+        tracker.passed.age(isSparing);
         break;
       }
       missing.push(...denied);
@@ -101,8 +142,15 @@ export class LockSearch {
     return this.run(signal, (source, inner) => {
       const { patterns, conventions } = source.settings;
       const globs = [...patterns, ...conventions.map(({ pattern }) => pattern)];
-      return source.discover(this.request([], scanFilter(globs, tracker), this.cursor), inner);
+      const filter: ScanFilter = { ...scanFilter(globs, tracker), mayInspect: (name) => this.mayInspect(name) };
+      return source.discover(this.request([], filter, this.cursor), inner);
     });
+  }
+
+  private mayInspect(name: Uint8Array): boolean {
+    if (this.inspectionsLeft-- > 0 || isPromising(binary(name))) return true;
+    this.skipped.now = true;
+    return false;
   }
 
   /** Finds what matches one of these patterns, as far as the budget goes. Returns the last step, if one was needed. */

@@ -90,7 +90,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     const add = (lock: LockName) => this.added.set(formatLockId(lock), { ...lock, asked: "lock" });
     for (const pattern of patterns) if (!isGlob(pattern)) add({ name: encodeUtf8(pattern) });
     const matched = await this.search.matching(patterns, signal, add);
-    if (!patterns.length) this.searchAgain();
+    if (!patterns.length || this.search.hasSkipped) this.searchAgain();
     const snapshot = await super.once(signal);
     if (!patterns.length) return snapshot;
     const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
@@ -111,8 +111,9 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     for (const lock of this.added.values()) tracker.add(lock, Buffer.from(lock.name).toString(), lock.asked);
     this.added.clear();
     const missing: Missing[] = [];
-    const readers = this.readers();
-    if (search.isWhole || readers.some(({ background }) => !background)) await search.step(tracker, signal, missing);
+    const searchers = this.readers().filter(({ background }) => !background);
+    const isSummary = searchers.every((reader) => reader.isSummary);
+    if (search.isWhole || searchers.length) await search.step(tracker, isSummary, signal, missing);
     // The clients of holders are looked up only if rows are visible.
     const clients = this.readers().some(({ visibleRows }) => visibleRows.length > 0);
     let sampled: LockSource | undefined;

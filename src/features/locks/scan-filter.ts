@@ -6,7 +6,7 @@ import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";
 import { MAX_OBJECT_LENGTH } from "./conventions/plain-lock";
-import { isLockName } from "./names";
+import { isLockName, suggestsElection, suggestsLock } from "./names";
 
 /**
  * Max time to live in milliseconds of a lock that is not named like one. Keys that live longer are sessions and caches.
@@ -20,6 +20,13 @@ const SIDE_ENTRY = /^(?:lock-signal:|redisson_)|:rwlock_timeout:\d+$/;
 
 export const isNamedLikeLock = (name: string): boolean =>
   mentionsLockOrLease(name) || mentionsLeader(name) || identifyLock(name).by.length > 0;
+
+/** Whether a name by itself is a reason to inspect its key. Other locks are only found by inspecting every key. */
+export const isPromising = (name: string): boolean =>
+  isActiveList(name) ||
+  identifyLock(name).by.length > 0 ||
+  (mentionsLockOrLease(name) && suggestsLock(name)) ||
+  (mentionsLeader(name) && suggestsElection(name));
 
 export const isSideEntry = (name: string): boolean => SIDE_ENTRY.test(name);
 
@@ -92,36 +99,52 @@ const SURE: ReadonlySet<string> = new Set(["redbeat", "sidekiq-unique-jobs", "ru
 
 /** Number of hashes that are kept: four megabytes, however many names there are. */
 const SLOTS = 1 << 20;
+/** Slots in which a name may be stored. With one, a tenth of 100,000 names would displace each other in every round. */
+const BUCKET_SIZE = 4;
 /** Rounds of a scan after which a name is looked at again: it may hold something else by then. */
 const ROUNDS = 32;
+/** The bit of a tag that marks a promising name. */
+const PROMISING = 2;
 
 /**
  * Names that a scan has looked at and that are no locks, so that the next round asks only about new ones. A name may be
  * forgotten early, where another takes its slot; it is then looked at once more.
  */
 export class PassedNames {
-  private readonly tags = new Uint32Array(SLOTS);
+  private readonly tags = new Int32Array(SLOTS);
   private part = 0;
 
   has(name: Uint8Array, database?: string): boolean {
     const [slot, tag] = hashes(name, database);
-    return this.tags[slot] === tag;
+    return this.findInBucket(slot, tag) !== undefined;
   }
 
   add(name: Uint8Array, database?: string): void {
     const [slot, tag] = hashes(name, database);
-    this.tags[slot] = tag;
+    const target = this.findInBucket(slot, tag) ?? this.findInBucket(slot, 0) ?? slot;
+    this.tags[target] = isPromising(binary(name)) ? tag | PROMISING : tag;
   }
 
-  /** Ends a round of the scan, and forgets the part of the names that was kept longest. */
-  age(): void {
+  /**
+   * Ends a round of the scan, and forgets the part of the names that was kept longest.
+   * @param isSparing true: of those, only the promising ones are forgotten
+   */
+  age(isSparing: boolean): void {
     const size = SLOTS / ROUNDS;
-    this.tags.fill(0, this.part * size, (this.part + 1) * size);
+    const part = this.tags.subarray(this.part * size, (this.part + 1) * size);
+    if (isSparing) part.set(part.map((tag) => (tag & PROMISING ? 0 : tag)));
+    else part.fill(0);
     this.part = (this.part + 1) % ROUNDS;
+  }
+
+  private findInBucket(slot: number, tag: number): number | undefined {
+    const first = slot - (slot % BUCKET_SIZE);
+    for (let at = first; at < first + BUCKET_SIZE; at++) if (((this.tags[at] ?? 0) & ~PROMISING) === tag) return at;
+    return undefined;
   }
 }
 
-/** Two independent hashes (FNV-1a and a multiplicative one): together 52 bits, so that no two names are taken for one. */
+/** Two independent hashes (FNV-1a and a multiplicative one): together 48 bits, so that no two names are taken for one. */
 function hashes(name: Uint8Array, database?: string): readonly [slot: number, tag: number] {
   const seed = database === undefined ? 0 : Math.imul(Number(database) + 1, 0x27d4eb2f);
   let [one, other] = [0x811c9dc5 ^ seed, 0x9e3779b9 ^ seed];
@@ -130,5 +153,5 @@ function hashes(name: Uint8Array, database?: string): readonly [slot: number, ta
     other = Math.imul(other + byte, 0x85ebca6b) ^ (other >>> 15);
   }
   // 0 stands for an empty slot.
-  return [(one ^ (one >>> 12)) & (SLOTS - 1), (other | 1) >>> 0];
+  return [(one ^ (one >>> 12)) & (SLOTS - 1), (other | 1) & ~PROMISING];
 }

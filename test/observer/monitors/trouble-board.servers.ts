@@ -33,7 +33,7 @@ describe("the trouble of a profile", () => {
     await redis.xadd("events", "1-1", "n", "1");
     await redis.xgroup("CREATE", "events", "audit", "0");
     const connections = [{ system: "redis", url: server.url, ...values }];
-    observer = createPlainObserver({ profiles: [{ name: "dev", connections }] });
+    observer = createPlainObserver({ profiles: [{ name: "dev", connections }], timeoutMs: 600_000 });
     const monitors = await observer.monitors();
     const read = (mayPoll = true) =>
       monitors.trouble.summarize("dev", mayPoll).map(({ topic, words }) => `${topic}: ${renderAll(words, english())}`);
@@ -80,6 +80,53 @@ describe("the trouble of a profile", () => {
     (await observer.monitors()).locks.subscribe(REDIS, { intervalMs: 1_000, listener: () => {} });
     await shows([...forAll("click to check (leaves a trace)").slice(0, 2), "locks: 2 leaked"]);
     assert.notDeepEqual(await readUses(), uses);
+  });
+
+  it("sends a busy cache at most 2,000 commands a minute, and still finds new locks", async () => {
+    await start({}, await valkeyProgram());
+    let sessions = 0;
+    async function addSessions(count: number) {
+      const pipeline = redis.pipeline();
+      for (const end = sessions + count; sessions < end; sessions++)
+        pipeline.set(`session:${sessions}`, `{"user":${sessions},"token":"${randomUUID()}"}`, "EX", 1_800);
+      await pipeline.exec();
+    }
+    const countCommands = async () => Number(/total_commands_processed:(\d+)/.exec(await redis.info("stats"))?.[1]);
+    await addSessions(100_000);
+    const { lag, locks } = await observer.monitors();
+    const subscribe = (service: typeof lag | typeof locks, isSummary: boolean) => {
+      let done = () => {};
+      const subscription = service.subscribe(REDIS, { intervalMs: 3_600_000, isSummary, listener: () => done() });
+      subscription.set({ paused: true });
+      return async () => {
+        const before = subscription.state.snapshot;
+        await new Promise<void>((resolve) => {
+          done = () => (subscription.state.snapshot !== before || subscription.state.failure) && resolve();
+          subscription.read();
+        });
+      };
+    };
+    const [readLag, readLocks] = [subscribe(lag, true), subscribe(locks, true)];
+    const listLocks = () => locks.monitor(REDIS).last?.locks.map(({ id }) => id) ?? [];
+    const getCoverage = () => locks.monitor(REDIS).last?.coverage ?? assert.fail();
+    do await readLocks();
+    while (getCoverage().completeAt === undefined);
+    await readLag();
+
+    // A minute has at most six refreshes. Sessions of 30 minutes are replaced at this rate.
+    const [before, sessionsBefore] = [await countCommands(), sessions];
+    for (let refresh = 0; refresh < 6; refresh++) await Promise.all([addSessions(556), readLag(), readLocks()]);
+    const sent = (await countCommands()) - before - (sessions - sessionsBefore);
+    assert.ok(sent <= 2_000, `${sent} commands`);
+
+    await redis.set("lock:new", randomUUID(), "EX", 600);
+    await redis.multi().hset("order:7", `${randomUUID()}:1`, 1).expire("order:7", 600).exec();
+    while (!listLocks().includes("lock:new")) await readLocks();
+    assert.match(renderAll([getCoverage().text], english()) ?? "", /only if their names suggest a lock/);
+    const readPanel = subscribe(locks, false);
+    do await readPanel();
+    while (getCoverage().gaps.length > 0);
+    assert.ok(listLocks().includes("order:7"));
   });
 
   it("is read without a trace on a server that has CLIENT NO-TOUCH", async () => {

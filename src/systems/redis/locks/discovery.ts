@@ -165,7 +165,7 @@ async function scanPart(
         }
         const worth = filter.name(name, database);
         if (worth === "lock") found.push(name);
-        else if (worth === "look") candidates.push(name);
+        else if (worth === "look" && filter.mayInspect?.(name) !== false) candidates.push(name);
       }
     } while (cursor !== "0" && scanned < budget);
     found.push(...(await lookAt(server, candidates, filter, signal)));
