@@ -1,5 +1,6 @@
-// @needs own:redis own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper kafka hdfs
+// @needs own:redis own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper kafka hdfs python
 
+import { describeAddresses } from "../scenarios/addresses";
 import { describeBaselines } from "../scenarios/baselines";
 import { describeCases } from "./cases";
 import { describeCrossing } from "./crossing";
@@ -17,6 +18,7 @@ describe("options at each kind of address", () => {
   describe("take effect, are refused or get a hint", () => describeCrossing(() => world));
   describe("with known results", () => describeCases(() => world));
   describe("of import", () => describeImportFormats(() => world));
-  // It adds data, so it comes last.
+  // These add data, so they come last.
   describe("baselines", () => describeBaselines(() => world));
+  describe("addresses", () => describeAddresses(() => world));
 });

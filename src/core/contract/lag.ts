@@ -105,6 +105,10 @@ export interface NextRecord {
 export interface LagTarget {
   readonly group?: string;
   readonly topic?: string;
+  /** true: it is a database, prefix or virtual host, and stands for the groups whose addresses lie below it */
+  readonly isParent?: boolean;
+  /** Returns the ID of a group that is named as it is at this address. Absent: names are IDs. */
+  qualify?(name: string): string;
 }
 
 export interface LagRequest {

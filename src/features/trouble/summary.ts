@@ -47,6 +47,7 @@ const CAUSES = {
   failed: text("unknown"),
   trace: text("click to check (leaves a trace)"),
   production: text("not checked in production"),
+  unconfigured: text("not set up"),
 };
 
 const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
@@ -91,11 +92,13 @@ export function summarizeTrouble(topic: TroubleTopic, all: readonly ConnectionFi
   );
   const isSilent = findings.some(({ state }) => state === "silent");
   const quiet = isSilent ? "info" : worst || gaps.length ? "unknown" : "ok";
-  const calm = read.some(({ rows }) => rows > 0) ? text("OK") : text("none found");
+  const unread = all.flatMap(({ connection, result }) => (isUnread(result) ? connection.connection : []));
+  const calm = read.some(({ rows }) => rows > 0) ? [text("OK")] : unread.length ? [] : [text("none found")];
+  const caveat = unread.length ? text("{0} not checked", unread.join(", ")) : text("partial");
   return {
     topic,
     level: worst && worst.severity !== "info" ? worst.severity : quiet,
-    words: [...(worst ? counts : [calm]), ...(gaps.length ? [text("partial")] : [])],
+    words: [...(worst ? counts : calm), ...(gaps.length ? [caveat] : [])],
     gaps,
     target: worst
       ? { connection: worst.connection, id: worst.id, state: worst.state }

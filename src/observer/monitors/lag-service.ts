@@ -1,5 +1,5 @@
 import type { SessionPool } from "../../connections/session-pool";
-import type { Address } from "../../core/address";
+import { type Address, containsAddress } from "../../core/address";
 import type { JobQueueSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagKind, Missing, NextRecord, Position } from "../../core/contract/lag";
 import type { PendingPage } from "../../core/contract/pending";
@@ -85,15 +85,15 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 
   /**
    * A new snapshot of the groups at an address, judged with the existing history. `otherQueues` counts the job queues
-   * outside of a database or prefix.
-   * @param groups ids of the groups, and ids or names of the job queues, to return; absent: the group at the address, those of its topic, or else all
+   * outside of a database or prefix, and `outside` has the names of the requested rows that are not at the address.
+   * @param groups ids of the groups, and ids or names of the job queues, to return; absent: all at the address
    */
   async readOnce(
     address: Address,
     groups: readonly string[] | undefined,
     signal: AbortSignal,
-  ): Promise<LagSnapshot & { readonly otherQueues: number }> {
-    const { group, topic } = this.target(address);
+  ): Promise<LagSnapshot & { readonly otherQueues: number; readonly outside: readonly string[] }> {
+    const { group, topic, isParent } = this.target(address);
     const ids = groups ?? (group === undefined ? undefined : [group]);
     const stream = this.includeStream(address);
     await this.includeQueues(address, signal);
@@ -104,20 +104,25 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
         stream || ids?.every((id) => rows.some(({ sample }) => sample.id === id)) ? [] : unchecked,
     );
     const wanted = ids && new Set(ids);
-    const scope = stream ?? (ids ? undefined : topic);
     const named = snapshot.groups.filter(
       ({ sample }) => !wanted || listRowNames(sample).some((name) => wanted.has(name)),
     );
     const queues = named.flatMap(({ sample }) => jobFigures(sample) ?? []);
     const inside = new Set((await this.jobs.select(address, queues, signal)).map(({ id }) => id));
-    const chosen = named.filter(({ sample }) =>
-      sample.kind === "jobs" ? inside.has(sample.id) : scope === undefined || mayRead(sample, scope),
-    );
-    const absent = scope === undefined || chosen.length ? [] : await this.explainNoTopic(address, scope, signal);
+    const source = this.source(address);
+    const isAtAddress = (sample: GroupSample): boolean => {
+      if (sample.kind === "jobs") return inside.has(sample.id);
+      if (group !== undefined) return sample.id === group;
+      if (topic !== undefined) return mayRead(sample, topic);
+      return !isParent || !source || containsAddress(address, source.groupAddress(sample.id));
+    };
+    const chosen = named.filter(({ sample }) => isAtAddress(sample));
+    const absent = topic === undefined || chosen.length ? [] : await this.explainNoTopic(address, topic, signal);
     return {
       ...snapshot,
       groups: chosen,
-      otherQueues: scope === undefined ? queues.length - inside.size : 0,
+      otherQueues: topic === undefined ? queues.length - inside.size : 0,
+      outside: groups ? named.flatMap(({ sample }) => (isAtAddress(sample) ? [] : listRowNames(sample))) : [],
       unchecked: selectMissing(snapshot.unchecked ?? [], address, { hasRows: chosen.length > 0, isNamed: !!ids }),
       missing: [...absent, ...snapshot.missing],
     };

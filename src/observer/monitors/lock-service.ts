@@ -2,12 +2,13 @@ import { connectionKey, type SessionPool } from "../../connections/session-pool"
 import type { Address } from "../../core/address";
 import type { LockName } from "../../core/contract/locks";
 import { indexBy } from "../../core/group-by";
-import { text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import { WARN_AFTER } from "../../features/features";
 import { LockMonitor } from "../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { formatLockId } from "../../features/locks/tracker";
 import type { ObserverHost } from "../host";
+import type { Scope } from "../search/scope";
 import { FeatureService } from "./feature-service";
 import { HoldMemories, type HoldsHost } from "./hold-memories";
 
@@ -18,6 +19,8 @@ export const locksById = indexBy(
 
 /** Identifies a lock across connections, for state that is kept outside of the snapshots. */
 export const lockKey = (connection: Address, id: string): string => `${connectionKey(connection)} ${id}`;
+
+const isTaken = ({ state }: LockStatus): boolean => state !== "free" && state !== "notLockShaped";
 
 /** The locks of each connection. */
 export class LockService extends FeatureService<"locks", LockSnapshot, LockMonitor> {
@@ -74,18 +77,34 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     return this.run(connection, signal, async (source) => source.address(name, database));
   }
 
+  /** Why no scan looks at the locks at an address; undefined if one does, or before the first read. */
+  explainUnscanned(address: Address): Text | undefined {
+    return this.source(address)?.explainUnscanned?.(this.target(address).prefix ?? new Uint8Array());
+  }
+
   /**
-   * A new snapshot, judged with the existing history. At the address of a database or a key, it has only those locks.
-   * @param patterns globs of further names to scan for
+   * A new snapshot of the locks at and below an address, judged with the existing history.
+   * @param patterns globs of names that are locks; only those that match one are returned
    */
-  async readOnce(address: Address, patterns: readonly string[], signal: AbortSignal): Promise<LockSnapshot> {
-    const { name, database } = this.target(address);
+  async readOnce(scope: Scope, patterns: readonly string[], signal: AbortSignal): Promise<LockSnapshot> {
+    const { address, keys, paths } = scope;
+    const { name, prefix, database } = this.target(address);
     const monitor = this.monitor(address);
-    if (name) monitor.follow(name, "lock", (await this.resolveName(address, name, signal)).database);
+    const own = name && scope.pattern === undefined ? await this.resolveName(address, name, signal) : undefined;
+    if (own) monitor.follow(own.name, "lock", own.database);
     const snapshot = await monitor.once(signal, patterns);
-    const isWanted = (lock: LockStatus) =>
-      (database === undefined || (lock.database ?? snapshot.database) === database) &&
-      (!name || Buffer.compare(lock.name, name) === 0);
-    return { ...snapshot, locks: snapshot.locks.filter(isWanted) };
+    const inDatabase = snapshot.locks.filter(
+      (lock) => database === undefined || (lock.database ?? snapshot.database) === database,
+    );
+    const start = Buffer.from(prefix ?? []);
+    const isBelow = ({ name: bytes }: LockStatus): boolean => {
+      if ((name && !prefix) || !start.equals(bytes.subarray(0, start.length)) || keys?.(bytes) === false) return false;
+      return paths?.(Buffer.from(bytes.subarray(start.length)).toString().split("/").filter(Boolean), false) ?? true;
+    };
+    const isOwn = (lock: LockStatus): boolean => own !== undefined && Buffer.compare(lock.name, own.name) === 0;
+    // A parent of locks gets a row only while it is held itself.
+    const isFolder = inDatabase.some(isBelow) && !inDatabase.some((lock) => isOwn(lock) && isTaken(lock));
+    if (own && isFolder) monitor.unfollow(own.name, own.database);
+    return { ...snapshot, locks: inDatabase.filter((lock) => isBelow(lock) || (isOwn(lock) && !isFolder)) };
   }
 }

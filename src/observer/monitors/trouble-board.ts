@@ -136,7 +136,7 @@ export class TroubleBoard {
       intervalMs = next;
       poll.subscription?.set({ intervalMs });
     };
-    poll.subscription ??= monitor.subscribe({ intervalMs, listener });
+    poll.subscription ??= monitor.subscribe({ intervalMs, listener, isSummary: true });
   }
 
   private isOpen(connection: Connection): boolean {
@@ -148,13 +148,14 @@ export class TroubleBoard {
     return topic === "jobs" ? lag.has(address, "jobs") : Boolean((topic === "lag" ? lag : locks).offer(address));
   }
 
-  private find(topic: TroubleTopic, connection: Connection): Findings | undefined {
+  private find(topic: TroubleTopic, connection: Connection): Findings | Unread | undefined {
     const { lag, locks } = this.parts;
     const address = connectionAddress(connection);
     if (!this.isOpen(connection)) return undefined;
     if (topic === "locks") {
       const snapshot = locks.current(address);
-      return snapshot && findInLocks(snapshot);
+      const why = snapshot?.locks.length === 0 && locks.explainUnscanned(address);
+      return why ? { cause: "unconfigured", why } : snapshot && findInLocks(snapshot);
     }
     const snapshot = lag.current(address);
     return snapshot && (topic === "jobs" ? findInJobs(snapshot) : findInGroups(snapshot, lag.has(address, "jobs")));

@@ -14,23 +14,25 @@ import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
 import { apiIgnored, apiLevel } from "./levels";
 
-export async function readLag(
-  { observer, address, signal, render, mask }: Call,
-  { groups }: LagOptions,
-): Promise<ApiLag> {
+const NOT_FOUND = text("No such group was found.");
+const OUTSIDE = text("It exists, but not at this address. To check it, use the address of the connection.");
+
+export async function readLag({ observer, address, signal, render, mask }: Call, options: LagOptions): Promise<ApiLag> {
   const { lag } = await observer.monitors();
-  const { group, topic } = lag.target(address);
-  const { otherQueues, ...snapshot } = await lag.readOnce(address, groups, signal);
+  const { group, topic, isParent, qualify } = lag.target(address);
+  const groups = qualify ? options.groups?.map(qualify) : options.groups;
+  const { otherQueues, outside, ...snapshot } = await lag.readOnce(address, groups, signal);
   const requested = groups ?? (group === undefined ? [] : [group]);
   const known = requested.length
     ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) => listRowNames(sample))
     : [];
-  const suggestions = requested.map((name) => suggestNearest(name, known));
-  const result = addHints(render, apiLag(snapshot, requested, render), ...suggestions);
+  const suggestions = requested.map((name) => !outside.includes(name) && suggestNearest(name, known));
+  const result = addHints(render, apiLag(snapshot, requested, render, outside), ...suggestions);
   return addHints(
     render,
     mask ? { ...result, groups: await Promise.all(result.groups.map((one) => maskFailure(one, mask))) } : result,
     address.path.length > 0 &&
+      !isParent &&
       (group ?? topic ?? groups) === undefined &&
       result.groups.length > 0 &&
       text("The groups are those of the whole connection."),
@@ -54,18 +56,20 @@ async function maskFailure(group: ApiGroupLag, mask: Mask): Promise<ApiGroupLag>
 /**
  * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
  * @param requested ids of groups that the caller has named. One that is absent is a gap, so that a typo does not look healthy.
+ * @param outside names of rows that exist, but not at the address
  */
 export function apiLag(
   { takenAt, groups: rows, missing, unchecked = [] }: LagSnapshot,
   requested: readonly string[] = [],
   render = inEnglish,
+  outside: readonly string[] = [],
 ): ApiLag {
   const groups = rows.filter(({ sample }) => sample.kind !== "jobs");
   const queues = rows.filter(({ sample }) => sample.kind === "jobs");
   const found = new Set(requested.length ? rows.flatMap(({ sample }) => listRowNames(sample)) : []);
   const absent = requested
     .filter((id) => !found.has(id))
-    .map((id) => ({ what: verbatim(shown(id)), why: text("No such group was found.") }));
+    .map((id) => ({ what: verbatim(shown(id)), why: outside.includes(id) ? OUTSIDE : NOT_FOUND }));
   return {
     takenAt,
     groups: groups.map((group) => apiGroup(group, render)),

@@ -1,8 +1,7 @@
 import type { ApiLock, ApiLocks } from "../../api";
-import { nameOption } from "../../core/advice";
 import { encodeUtf8, shown } from "../../core/bytes";
 import { globber } from "../../core/matcher";
-import { text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
 import { apiLocks } from "./locks";
@@ -16,16 +15,20 @@ export async function readLocks(call: Call, { patterns }: { readonly patterns: r
   const { locks } = await observer.monitors();
   const result = screen
     ? await (await import("./screen-locks")).readScreenedLocks(call, screen, patterns)
-    : apiLocks(await locks.readOnce(address, patterns, signal), render);
+    : apiLocks(await locks.readOnce(call, patterns, signal), render);
   const names = result.locks.filter(isFound).map(({ name }) => encodeUtf8(name));
   const unmatched = patterns.filter((pattern) => !names.some(globber(encodeUtf8(pattern))));
-  const { name, database } = locks.target(address);
-  const isWider = !name && address.path.length > (database === undefined ? 0 : 1);
   return addHints(
     render,
     result,
     unmatched.length > 0 && text("No lock that was found matches: {0}.", unmatched.map((one) => shown(one)).join(", ")),
-    isWider &&
-      text("Locks outside of this address are listed too. To select them by name, use {0}.", nameOption("patterns")),
+    result.locks.length === 0 && explainNoLocks(call, locks.explainUnscanned(address)),
   );
+}
+
+/** An address narrower than its connection may be mistyped, so its empty result says what it covers. */
+function explainNoLocks({ address, pattern }: Call, unscanned: Text | undefined): Text | undefined {
+  if (unscanned) return unscanned;
+  if (pattern !== undefined) return text("No lock that was found matches: {0}.", pattern);
+  return address.path.length > 1 ? text("No lock was found at or below this address.") : undefined;
 }

@@ -13,6 +13,7 @@ import { addHints } from "./completeness";
 const TAKES: Readonly<Record<string, "pattern" | "paths" | "prefix" | "name">> = {
   search: "pattern",
   count: "pattern",
+  locks: "pattern",
   list: "prefix",
   mark: "prefix",
   read: "name",
@@ -53,7 +54,8 @@ export async function runInScope<Result extends object>(
         : literally;
     return addHints(render, await run({ address }).catch(replaceFix(advice, ["notFound", "invalid"])), advice);
   }
-  const result = await (paths && !isContinued ? requireMatch(scope, paths, run) : run(scope));
+  // A lock that is free need not have a path.
+  const result = await (paths && !isContinued && name !== "locks" ? requireMatch(scope, paths, run) : run(scope));
   return pattern.includes("*") ? result : addHints(render, result, explainPattern(pattern));
 }
 

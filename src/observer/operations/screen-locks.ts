@@ -15,11 +15,8 @@ import { apiIgnored } from "./levels";
 import { apiLock, apiLocks } from "./locks";
 
 /** The locks with pseudonyms for holders and waiters, which are stored values, and often the token that releases the lock. */
-export async function readScreenedLocks(
-  { observer, address, signal, render }: Call,
-  screen: Screen,
-  patterns: readonly string[],
-): Promise<ApiLocks> {
+export async function readScreenedLocks(call: Call, screen: Screen, patterns: readonly string[]): Promise<ApiLocks> {
+  const { observer, address, signal, render } = call;
   const hasKeys = screen.hasKeys(address);
   if (hasKeys && patterns.length)
     throw refuse(
@@ -27,7 +24,7 @@ export async function readScreenedLocks(
       text("Leave out “{0}”.", "patterns"),
     );
   const { locks: service } = await observer.monitors();
-  const { locks, coverage, missing, ...snapshot } = await service.readOnce(address, patterns, signal);
+  const { locks, coverage, missing, ...snapshot } = await service.readOnce(call, patterns, signal);
   const screened: ApiLock[] = [];
   for (const lock of locks) {
     const row = hasKeys ? await service.lockAddress(address, lock, signal) : undefined;

@@ -48,7 +48,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     observers.push(observer);
     const service = (await observer.monitors()).locks;
     const read = async (address = TOP, patterns: string[] = []) =>
-      apiLocks(await service.readOnce(address, patterns, NEVER));
+      apiLocks(await service.readOnce({ address }, patterns, NEVER));
     return { service, read };
   }
 
@@ -195,7 +195,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     const { service, read } = await open();
     await read();
     service.monitor(TOP).follow(Buffer.from("lock:a"), "watch");
-    const [lock] = (await service.readOnce(TOP, [], NEVER)).locks;
+    const [lock] = (await service.readOnce({ address: TOP }, [], NEVER)).locks;
     assert.deepEqual([lock?.convention.id, lock?.confidence, lock?.isGuess], ["upstash", "guess", true]);
   });
 
@@ -205,7 +205,7 @@ describe("locks in a window that was opened after the trouble began", () => {
     await leave(0, "lock:a", token, HOUR);
     const { service, read } = await open({ url: `${server.url}/5` });
     const change = async (id: "extend" | "release") => {
-      const [lock = assert.fail()] = (await service.readOnce(child(TOP, "2"), [], NEVER)).locks;
+      const [lock = assert.fail()] = (await service.readOnce({ address: child(TOP, "2") }, [], NEVER)).locks;
       const { source } = new LockChanges(service).createEdit(id, TOP, lock);
       const plan = await source.plan(id, [TOP], { ttl: "5h" }, NEVER);
       assert.match(planned(plan), new RegExp(`db2 › lock:a.*:${server.port}/2: `));

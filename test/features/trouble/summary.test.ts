@@ -54,9 +54,10 @@ describe("the line about a profile's trouble", () => {
     assert.equal(say(jobs(jobQueue("celery", undefined))), "unknown: OK · partial");
   });
 
-  it("is partial if a connection was not read, and absent if none is in use", () => {
-    assert.equal(say(groups(judged("OK")), { cause: "trace", why }), "unknown: OK · partial");
-    assert.equal(say(groups(judged("STALLED")), { cause: "closed", why }), "error: 1 stalled · partial");
+  it("names a connection that was not read, and absent if none is in use", () => {
+    assert.equal(say(groups(judged("OK")), { cause: "trace", why }), "unknown: OK · c1 not checked");
+    assert.equal(say(groups(), { cause: "failed", why }), "unknown: c1 not checked");
+    assert.equal(say(groups(judged("STALLED")), { cause: "closed", why }), "error: 1 stalled · c1 not checked");
     assert.equal(say({ cause: "closed", why }, { cause: "failed", why }), "unknown: unknown");
     assert.equal(say({ cause: "closed", why }), undefined);
   });

@@ -10,10 +10,12 @@ export const lockName = ({ path: [keyspace, ...rest] }: Pick<Address, "path">): 
 export const lockRows: FeatureRows<LockTarget> = {
   row: "cassandra.row",
   menu: ["cassandra.table"],
-  target: (address) => {
-    if (address.path.length < 2) return {};
-    return address.path.length === 2
-      ? { prefix: encodeUtf8(`${lockName(address)}/`) }
-      : { name: encodeUtf8(lockName(address)) };
+  target(address) {
+    const { length } = address.path;
+    if (length === 0) return {};
+    const name = lockName(address);
+    if (length === 1) return { prefix: encodeUtf8(name) };
+    // A partition may be a lock, or have rows that are.
+    return { ...(length > 2 && { name: encodeUtf8(name) }), prefix: encodeUtf8(`${name}/`) };
   },
 };

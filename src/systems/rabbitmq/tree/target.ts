@@ -69,5 +69,7 @@ export const parseTyped =
 /** A queue stands for the consumers that read it. */
 export function parseLagTarget(address: Address): LagTarget {
   const target = parseTarget(address);
-  return target?.is === "queue" ? { group: nameIn(target.vhost, target.name) } : {};
+  if (target?.is !== "queue" && target?.is !== "queues" && target?.is !== "vhost") return {};
+  const qualify = (name: string) => (readName(name).name === name ? nameIn(target.vhost, name) : name);
+  return target.is === "queue" ? { group: nameIn(target.vhost, target.name), qualify } : { isParent: true, qualify };
 }

@@ -18,5 +18,8 @@ export const lagOffer: Offers["lag"] = {
   menu: [],
   onMarkedRows: true,
   kinds: ["stream", "jobs"],
-  target: ({ path }) => (path.length === 2 && path[1] !== "" ? { topic: path.join("/") } : {}),
+  target: ({ path }) => {
+    if (path.length === 1 || path.at(-1) === "") return { isParent: true };
+    return path.length === 2 ? { topic: path.join("/") } : {};
+  },
 };

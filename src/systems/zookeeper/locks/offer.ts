@@ -10,7 +10,7 @@ export const lockRows: FeatureRows<LockTarget> = {
   menu: [],
   target(address) {
     const path = address.path.length ? parseTarget(address) : undefined;
-    return path === undefined ? {} : { name: Buffer.from(path), prefix: Buffer.from(path) };
+    return path === undefined || path === "/" ? {} : { name: Buffer.from(path), prefix: Buffer.from(`${path}/`) };
   },
 };
 

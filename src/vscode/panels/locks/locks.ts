@@ -91,8 +91,8 @@ const treeRows = (service: LockService): TreeRows<LockStatus> => ({
 async function chooseInitialView(address: Address, service: LockService): Promise<InitialChoices> {
   const { name, prefix, database } = service.target(address);
   const facets = { state: [], type: [], holder: [], database: database === undefined ? [] : [`db${database}`] };
-  // A znode has both a name and a prefix: it may be a lock or have locks below it, and the filter finds both.
-  if (prefix || !name) return { filter: prefix ? shown(prefix) : "", facets };
+  // A znode has both a name and a prefix: it may be a lock or have locks below it, and its name finds both.
+  if (prefix || !name) return { filter: prefix ? shown(name ?? prefix) : "", facets };
   const lock = await service.resolveName(address, name, new AbortController().signal);
   service.monitor(address).follow(name, "key", lock.database);
   return { filter: "", facets, open: formatLockId(lock) };
