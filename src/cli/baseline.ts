@@ -123,6 +123,15 @@ export class BaselineTarget {
     for (const why of ignored) printWarning(isStrict && !update ? "partial" : "warning", why, terminal);
     const summary = `${formatAmount(differences.length, "difference")} from ${file}.`;
     if (!update) {
+      const shapes = [...this.opened.file.baseline.shapes.values()];
+      if (
+        shapes.some(({ types, counts }) => types?.includes("queue") && counts.has("written") && !counts.has("messages"))
+      )
+        printWarning(
+          "hint",
+          `${file} counts queues, but not their messages. Add them with --update-baseline.`,
+          terminal,
+        );
       if (!differences.length)
         printNote(
           uncompared.length || ignored.length
