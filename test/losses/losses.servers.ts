@@ -11,7 +11,7 @@ import { startMongodbWorld } from "./worlds/mongodb";
 import { startRedisWorld } from "./worlds/redis";
 
 const MINUTES = Number(process.env.CLUSTER_OBSERVER_LOSSES_MINUTES || 0);
-const SEEDS = (process.env.CLUSTER_OBSERVER_LOSSES_SEEDS || "243,1211,522,612,262").split(",").map(Number);
+const SEEDS = (process.env.CLUSTER_OBSERVER_LOSSES_SEEDS || "243,1211,189547,522,612,262").split(",").map(Number);
 
 // docs/contributing/testing.md describes the steps and the promises.
 describeMongodb("random exports, imports and restores while a second client writes", () => {
