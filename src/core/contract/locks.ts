@@ -167,6 +167,8 @@ export interface MasterSample {
   readonly clock?: number;
   /** the local times between which `clock` was read, if they are closer together than `sentAt` and `receivedAt` */
   readonly clockBetween?: readonly [sent: number, received: number];
+  /** the unit in milliseconds to which the server rounds times to live; absent: they are exact */
+  readonly ttlUnit?: number;
   /** in the order of the request's locks */
   readonly locks: readonly LockEntries[];
   readonly clients?: readonly LockClient[];

@@ -6,6 +6,7 @@ import { isGlob } from "../../core/lock-settings";
 import { globber } from "../../core/matcher";
 import { count, text } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
+import { binary } from "./convention";
 import { selectConventions } from "./conventions";
 import type { HoldMemory } from "./hold-memory";
 import { LockJudge, type LockToRead } from "./judge";
@@ -57,6 +58,11 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     const followed = { name, asked, ...(database === undefined ? {} : { database }) };
     this.followed.set(key, followed);
     this.added.set(key, followed);
+  }
+
+  /** Whether a name is read with each sample, because it was requested or found. */
+  isFollowed(lock: LockName): boolean {
+    return this.followed.has(formatLockId(lock)) || this.tracker?.follows(binary(lock.name), lock.database) === true;
   }
 
   /** Stops following a name. It stays if the profile names it or a scan finds it. */

@@ -122,9 +122,10 @@ function timeAt(sample: MasterSample): number {
   return readAt(sample) + (clock?.offset ?? 0);
 }
 
-/** When the entries were read, by the local clock. `spread` is the max error to either side. */
+/** When the entries were read, by the local clock. `spread` is the max error of that time and of an expiry, to either side. */
 const readAt = ({ sentAt, receivedAt }: MasterSample): number => (sentAt + receivedAt) / 2;
-const spread = ({ sentAt, receivedAt }: MasterSample): number => Math.max(1, (receivedAt - sentAt) / 2);
+const spread = ({ sentAt, receivedAt, ttlUnit = 0 }: MasterSample): number =>
+  Math.max(1, (receivedAt - sentAt + ttlUnit) / 2);
 
 /**
  * The largest difference between two masters' clocks in milliseconds; undefined if fewer than two report their time.

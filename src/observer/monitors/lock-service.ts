@@ -91,6 +91,7 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
     const { name, prefix, database } = this.target(address);
     const monitor = this.monitor(address);
     const own = name && scope.pattern === undefined ? await this.resolveName(address, name, signal) : undefined;
+    const wasFollowed = own && monitor.isFollowed(own);
     if (own) monitor.follow(own.name, "lock", own.database);
     const snapshot = await monitor.once(signal, patterns);
     const inDatabase = snapshot.locks.filter(
@@ -102,9 +103,10 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
       return paths?.(Buffer.from(bytes.subarray(start.length)).toString().split("/").filter(Boolean), false) ?? true;
     };
     const isOwn = (lock: LockStatus): boolean => own !== undefined && Buffer.compare(lock.name, own.name) === 0;
-    // A parent of locks gets a row only while it is held itself.
-    const isFolder = inDatabase.some(isBelow) && !inDatabase.some((lock) => isOwn(lock) && isTaken(lock));
-    if (own && isFolder) monitor.unfollow(own.name, own.database);
+    // What may be a parent of locks is none itself unless it is taken, and must not stay in the panel.
+    const mayBeFolder = prefix !== undefined && !inDatabase.some((lock) => isOwn(lock) && isTaken(lock));
+    if (own && mayBeFolder && !wasFollowed) monitor.unfollow(own.name, own.database);
+    const isFolder = mayBeFolder && inDatabase.some(isBelow);
     return { ...snapshot, locks: inDatabase.filter((lock) => isBelow(lock) || (isOwn(lock) && !isFolder)) };
   }
 }

@@ -56,7 +56,8 @@ export function cassandraLocks(view: View, values: Values): LockSource {
           found.push(await readEntry(view, settings, key, signal).catch(failedEntry(signal)));
         read.push({ entries: found });
       }
-      return { takenAt: sentAt, masters: [{ id, sentAt, receivedAt: Date.now(), locks: read }], missing: [] };
+      const master = { id, sentAt, receivedAt: Date.now(), ttlUnit: 1_000, locks: read };
+      return { takenAt: sentAt, masters: [master], missing: [] };
     },
 
     async discover({ patterns, filter, budget, cursor }, signal) {
