@@ -1,3 +1,4 @@
+import { commit } from "../../shop/commit";
 import { createShopClient, isEmpty } from "../../shop/topics";
 import { connectUrl, putSink, startConnect } from "../connect/worker";
 import type { KafkaServer } from "../shared";
@@ -41,8 +42,7 @@ async function writeParcels({ brokers }: KafkaServer): Promise<void> {
     if (!(await isEmpty(admin, TOPIC, 1))) return;
     await producer.send({ topic: TOPIC, messages });
     // A sink that fails on its first batch commits nothing, and so has no lag to show.
-    const partitions = [{ partition: 0, offset: "10" }];
-    await admin.setOffsets({ groupId: `connect-${FAILING_SINK}`, topic: TOPIC, partitions });
+    await commit(client, `connect-${FAILING_SINK}`, TOPIC, [{ partition: 0, offset: "10" }]);
   } finally {
     await Promise.all([admin.disconnect(), producer.disconnect()]);
   }
