@@ -18,8 +18,6 @@ export interface CheckedCommands extends CommandFileFacts {
   readonly selections: ReadonlyMap<number, number>;
   /** The first line in which a comment seems to follow a command. */
   readonly commentLine: number | undefined;
-  /** The first line in which a space seems to divide one value. */
-  readonly splitValueLine: number | undefined;
   /** The first line with U+FFFD, which a program writes for bytes that it has lost. */
   readonly damagedLine: number | undefined;
   /** The first key whose name has a character that cannot be seen. */
@@ -28,24 +26,6 @@ export interface CheckedCommands extends CommandFileFacts {
 
 /** The UTF-8 of the characters that come with text from web pages. Other bytes may belong to a binary name. */
 const PASTED_CHARACTER = /\xc2\xa0|\xe2\x80[\x8b\x8e\x8f\xaf]|\xe3\x80\x80|\xef\xbb\xbf/;
-
-/** The UTF-8 of what other programs put around a value with spaces, but redis-cli takes for text. */
-const ENCLOSURES = ["“”", "„“", "‘’", "«»", "「」", "``", "[]", "{}"].map((pair) =>
-  [...pair].map((sign) => Buffer.from(sign).toString("latin1")),
-);
-/** How far the end of such a value is searched. */
-const MAX_SPLIT_WORDS = 100;
-const FIRST_BYTES = new Set(ENCLOSURES.map(([opening = ""]) => opening.charCodeAt(0)));
-
-/** Whether a word is only the beginning of a value, as in `“Ada Lovelace”`, `[1, 2]` or `Ada\ Lovelace`. */
-function beginsSplitValue(words: readonly ByteString[], at: number): boolean {
-  const word = words[at] as string;
-  if (word.endsWith("\\")) return at < words.length - 1;
-  if (!FIRST_BYTES.has(word.charCodeAt(0))) return false;
-  const [opening = "", closing = ""] = ENCLOSURES.find(([one = ""]) => word.startsWith(one)) ?? [];
-  if (word.includes(closing, opening.length)) return false;
-  return words.slice(at + 1, at + MAX_SPLIT_WORDS).some((later) => later.endsWith(closing));
-}
 
 const REPLACEMENT_CHARACTER = Buffer.from("\ufffd").toString("latin1");
 
@@ -65,7 +45,7 @@ export async function checkFile(input: ImportInput, db: number, signal: AbortSig
       );
     }
   });
-  const { simulation, firstLines, selections, commentLine, splitValueLine, damagedLine, invisible, multiLine } = check;
+  const { simulation, firstLines, selections, commentLine, damagedLine, invisible, multiLine } = check;
   if (multiLine) throw badLine(input, multiLine, text("This MULTI has no EXEC. The file may be cut off."));
   return {
     ...facts,
@@ -73,7 +53,7 @@ export async function checkFile(input: ImportInput, db: number, signal: AbortSig
     firstLines,
     selections,
     commentLine,
-    splitValueLine,
+
     damagedLine,
     invisible,
   };
@@ -84,7 +64,6 @@ class FileCheck {
   readonly firstLines = new Map<string, number>();
   readonly selections = new Map<number, number>();
   commentLine: number | undefined;
-  splitValueLine: number | undefined;
   damagedLine: number | undefined;
   invisible: CheckedCommands["invisible"];
   /** where the open transaction begins */
@@ -118,7 +97,6 @@ class FileCheck {
     for (let at = 1; at < words.length; at++) {
       const word = words[at] as string;
       if (word.includes(REPLACEMENT_CHARACTER)) this.damagedLine ??= line;
-      if (!this.splitValueLine && beginsSplitValue(words, at)) this.splitValueLine = line;
       if (at > 2 && at < words.length - 1 && (word === "#" || word === "//" || word === "--"))
         this.commentLine ??= line;
     }

@@ -22,6 +22,8 @@ export interface CommandFileFacts {
   readonly bytes: number;
   /** The first command outside RESP whose line is not UTF-8. */
   readonly nonUtf8Line: number | undefined;
+  /** The first line in which a space seems to divide one value. */
+  readonly splitValueLine: number | undefined;
 }
 
 /** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. */
@@ -47,7 +49,7 @@ export async function readCommands(
     }
   }
   reader.end();
-  return { bytes, nonUtf8Line: reader.nonUtf8Line };
+  return { bytes, nonUtf8Line: reader.nonUtf8Line, splitValueLine: reader.splitValueLine };
 }
 
 /** Whether a CR outside quotes has text after it. It would divide a value, or turn the next command into values. */
@@ -55,9 +57,39 @@ function hasBareReturn(line: ByteString, words: readonly ByteString[]): boolean 
   const first = line.indexOf("\r");
   if (first < 0 || first === line.length - 1) return false;
   if (!words.length) return line.trim().includes("\r");
+  const spans = listSpans(line);
+  return spans.some(({ start }, at) => at > 0 && line.slice(spans[at - 1]?.end, start).includes("\r"));
+}
+
+/** The UTF-8 of what other programs put around a value with spaces, but redis-cli takes for text. */
+const ENCLOSURES = ["“”", "„“", "‘’", "«»", "「」", "``", "[]", "{}"].map((pair) =>
+  [...pair].map((sign) => Buffer.from(sign).toString("latin1")),
+);
+/** How far the end of such a value is searched. */
+const MAX_SPLIT_WORDS = 100;
+const FIRST_BYTES = new Set(ENCLOSURES.map(([opening = ""]) => opening.charCodeAt(0)));
+
+/** Whether a word is only the beginning of a value, as in `“Ada Lovelace”`, `[1, 2]` or `Ada\ Lovelace`. */
+function beginsSplitValue(words: readonly ByteString[], at: number): boolean {
+  const word = words[at] as string;
+  if (word.endsWith("\\")) return at < words.length - 1;
+  if (!FIRST_BYTES.has(word.charCodeAt(0))) return false;
+  const [opening = "", closing = ""] = ENCLOSURES.find(([one = ""]) => word.startsWith(one)) ?? [];
+  if (word.includes(closing, opening.length)) return false;
+  return words.slice(at + 1, at + MAX_SPLIT_WORDS).some((later) => later.endsWith(closing));
+}
+
+/** Whether such a word is written without quotes, which would show that it is meant. */
+function hasSplitValue(line: ByteString, words: readonly ByteString[]): boolean {
+  const at = words.findIndex((_, index) => beginsSplitValue(words, index));
+  const span = at < 0 ? undefined : listSpans(line)[at];
+  return span !== undefined && span.end - span.start === words[at]?.length;
+}
+
+function listSpans(line: ByteString): readonly LineSpan[] {
   const spans: LineSpan[] = [];
   splitLine(line, spans);
-  return spans.some(({ start }, at) => at > 0 && line.slice(spans[at - 1]?.end, start).includes("\r"));
+  return spans;
 }
 
 /** A command in RESP whose words have not all arrived. */
@@ -72,6 +104,7 @@ interface OpenCommand {
 
 class CommandReader {
   nonUtf8Line: number | undefined;
+  splitValueLine: number | undefined;
   private isPageUtf8 = true;
   /** Begins with the `used` bytes that are not parsed yet. */
   private buffer = Buffer.allocUnsafeSlow(2 * PAGE_BYTES);
@@ -148,6 +181,7 @@ class CommandReader {
     if (hasBareReturn(content, words)) throw this.refuse(MIXED_LINE_ENDS);
     if (words.length > 0 && !this.isPageUtf8 && !isUtf8(this.buffer.subarray(start, end)))
       this.nonUtf8Line ??= this.line;
+    if (!this.splitValueLine && hasSplitValue(content, words)) this.splitValueLine = this.line;
     if (words.length > 0) this.onCommand(words, this.line);
     this.line++;
     return end + 1;

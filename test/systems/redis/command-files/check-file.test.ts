@@ -79,8 +79,10 @@ describe("a file of Redis commands", () => {
       (await checkFile(toInput(`PING\nRPUSH l ${values}\r\r\n`), 0, NEVER)).splitValueLine;
     for (const values of ["“Ada Lovelace”", "a ‘b c d’", "[1, 2]", "{a: 1}", "Ada\\ Lovelace"])
       assert.equal(await find(values), 2, values);
-    for (const values of ['"“Ada Lovelace”" “Bo”', "'[1, 2]' [3]", "{user}:1 {user}", "€ 5", '"a\rb" c'])
+    for (const values of ['"“Ada Lovelace”" “Bo”', "'[1, 2]' [3]", "{user}:1 {user}", "€ 5", '"[a" "b]"', '"a\rb" c'])
       assert.equal(await find(values), undefined, values);
+    const resp = await checkFile(toInput(toResp([["RPUSH", "l", "[1,", "2]"]])), 0, NEVER);
+    assert.equal(resp.splitValueLine, undefined);
   });
 
   const REFUSED: readonly (readonly [string, RegExp])[] = [
