@@ -410,3 +410,9 @@ export const hasConditions = ({ text, where, key, keyPattern, expression }: Sear
 export type FieldCondition =
   | { readonly field: string; readonly equals: string | number | bigint | boolean | null }
   | { readonly field: string; readonly contains: string };
+
+/** What an address stands for. For a pattern, that is the folder or prefix around its matches, and which those are. */
+export interface Scope extends Pick<SearchRequest, "keys" | "paths"> {
+  readonly address: Address;
+  readonly pattern?: string;
+}

@@ -1,6 +1,7 @@
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
 import type { LockName } from "../../core/contract/locks";
+import type { Scope } from "../../core/contract/search";
 import { indexBy } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
 import { WARN_AFTER } from "../../features/features";
@@ -8,7 +9,6 @@ import { LockMonitor } from "../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { formatLockId } from "../../features/locks/tracker";
 import type { ObserverHost } from "../host";
-import type { Scope } from "../search/scope";
 import { FeatureService } from "./feature-service";
 import { HoldMemories, type HoldsHost } from "./hold-memories";
 

@@ -1,5 +1,6 @@
 import type { ApiChange, ApiChangeGroup, ApiChanges, ApiCount } from "../../api";
 import type { Address, UriParts } from "../../core/address";
+import type { Scope } from "../../core/contract/search";
 import type { TakeBytes } from "../../core/contract/system";
 import type { Decoded } from "../../core/decoded";
 import { jsonValue, plainValue } from "../../core/plain-value";
@@ -9,7 +10,6 @@ import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Mask } from "../../features/masking/mask";
 import type { Screen } from "../masking/screen";
 import type { Observer } from "../observer";
-import type { Scope } from "../search/scope";
 import type { TakeBatch } from "../tables/stream-rows";
 
 /** What an operation gets beside its input. `Link` is the front end's form of an address: a `Uri`, or text. */

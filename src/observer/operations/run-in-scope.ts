@@ -1,11 +1,12 @@
 import type { Address } from "../../core/address";
 import { nameOption } from "../../core/advice";
+import type { Scope } from "../../core/contract/search";
 import { Failure, isFailure } from "../../core/failure";
 import { hasWildcard } from "../../core/matcher";
 import type { PathSelection } from "../../core/path-pattern";
 import { advise, joinSentences, type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
-import { findKey, findLevels, resolveScope, type Scope } from "../search/scope";
+import { findKey, findLevels, resolveScope } from "../search/scope";
 import type { Call } from "./call";
 import { addHints } from "./completeness";
 

@@ -2,7 +2,7 @@
 
 import { type Address, child, segmentBytes, segmentText } from "../../core/address";
 import { shown } from "../../core/bytes";
-import type { SearchRequest } from "../../core/contract/search";
+import type { Scope } from "../../core/contract/search";
 import type { Node } from "../../core/contract/system";
 import { isFailure, isUnanswered } from "../../core/failure";
 import { globber, hasWildcard } from "../../core/matcher";
@@ -10,12 +10,6 @@ import { compilePathPattern, isPathPattern } from "../../core/path-pattern";
 import { namespaceAt } from "../../systems/kit/names/name-address";
 import { isLocalAddress } from "../local-files/addresses";
 import type { Observer } from "../observer";
-
-/** What an address stands for. For a pattern, that is the folder or prefix around its matches, and which those are. */
-export interface Scope extends Pick<SearchRequest, "keys" | "paths"> {
-  readonly address: Address;
-  readonly pattern?: string;
-}
 
 type Exists = (address: Address) => Promise<boolean>;
 

@@ -47,16 +47,7 @@ export async function checkFile(input: ImportInput, db: number, signal: AbortSig
   });
   const { simulation, firstLines, selections, commentLine, damagedLine, invisible, multiLine } = check;
   if (multiLine) throw badLine(input, multiLine, text("This MULTI has no EXEC. The file may be cut off."));
-  return {
-    ...facts,
-    keys: simulation.keys,
-    firstLines,
-    selections,
-    commentLine,
-
-    damagedLine,
-    invisible,
-  };
+  return { ...facts, keys: simulation.keys, firstLines, selections, commentLine, damagedLine, invisible };
 }
 
 class FileCheck {
