@@ -11,7 +11,6 @@ const PAGE_BYTES = 16 * 1024;
 const BATCH_WORDS = 2_000;
 const [LINE_FEED, RETURN, DOLLAR, STAR, ZERO] = [0x0a, 0x0d, 0x24, 0x2a, 0x30];
 const JSON_START = /^[ \t]*[[{]/;
-const MIXED_LINE_ENDS = text("The file mixes CR and LF as line ends.");
 const INVALID_RESP = text("It is not valid RESP: “*” must count the words, and “$” the bytes of each.");
 
 /** The words keep their whole page of the file in memory. */
@@ -24,6 +23,8 @@ export interface CommandFileFacts {
   readonly nonUtf8Line: number | undefined;
   /** The first line in which a space seems to divide one value. */
   readonly splitValueLine: number | undefined;
+  /** The first line with a CR that is taken for a space, as in redis-cli, although it may be meant as a line end. */
+  readonly bareReturnLine: number | undefined;
 }
 
 /** Reads lines and RESP in any mix, as the server does for `redis-cli --pipe`. */
@@ -49,7 +50,8 @@ export async function readCommands(
     }
   }
   reader.end();
-  return { bytes, nonUtf8Line: reader.nonUtf8Line, splitValueLine: reader.splitValueLine };
+  const { nonUtf8Line, splitValueLine, bareReturnLine } = reader;
+  return { bytes, nonUtf8Line, splitValueLine, bareReturnLine };
 }
 
 /** Whether a CR outside quotes has text after it. It would divide a value, or turn the next command into values. */
@@ -105,6 +107,7 @@ interface OpenCommand {
 class CommandReader {
   nonUtf8Line: number | undefined;
   splitValueLine: number | undefined;
+  bareReturnLine: number | undefined;
   private isPageUtf8 = true;
   /** Begins with the `used` bytes that are not parsed yet. */
   private buffer = Buffer.allocUnsafeSlow(2 * PAGE_BYTES);
@@ -170,7 +173,8 @@ class CommandReader {
     if (end < 0) return -1;
     const content = source.slice(start, end);
     this.assertSize(end - start);
-    if (this.separator === RETURN && content.includes("\n")) throw this.refuse(MIXED_LINE_ENDS);
+    if (this.separator === RETURN && content.includes("\n"))
+      throw this.refuse(text("The file mixes CR and LF as line ends."));
     if (JSON_START.test(content))
       throw this.refuse(text("It is JSON, but the file is no export of Cluster Observer. Other files need commands."));
     const words = COMMENT.test(content) ? [] : splitLine(content);
@@ -178,7 +182,7 @@ class CommandReader {
       const column = this.buffer.toString("utf8", start, start + words.start).length + 1;
       throw this.refuse(text("Column {0}: {1}", `${column}`, words.why));
     }
-    if (hasBareReturn(content, words)) throw this.refuse(MIXED_LINE_ENDS);
+    if (!this.bareReturnLine && hasBareReturn(content, words)) this.bareReturnLine = this.line;
     if (words.length > 0 && !this.isPageUtf8 && !isUtf8(this.buffer.subarray(start, end)))
       this.nonUtf8Line ??= this.line;
     if (!this.splitValueLine && hasSplitValue(content, words)) this.splitValueLine = this.line;

@@ -105,7 +105,16 @@ async function decideKeys(
 }
 
 function listWarnings(
-  { keys, firstLines, commentLine, splitValueLine, damagedLine, invisible, nonUtf8Line }: CheckedCommands,
+  {
+    keys,
+    firstLines,
+    commentLine,
+    splitValueLine,
+    bareReturnLine,
+    damagedLine,
+    invisible,
+    nonUtf8Line,
+  }: CheckedCommands,
   plan: KeyPlan,
 ): Text[] {
   const empty = keys.size - plan.total;
@@ -119,6 +128,11 @@ function listWarnings(
       ),
     commentLine !== undefined &&
       text("Line {0} seems to end with a comment, which is written as data, as redis-cli would.", `${commentLine}`),
+    bareReturnLine !== undefined &&
+      text(
+        "Line {0} has a carriage return outside of quotes, which separates words as a space does. To end the line there, write a line feed. To keep it in a value, write \\r between double quotes.",
+        `${bareReturnLine}`,
+      ),
     splitValueLine !== undefined &&
       text(
         "Line {0} seems to have a value with spaces, which becomes several, as in redis-cli. Put it in straight quotes.",

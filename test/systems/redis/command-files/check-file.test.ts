@@ -74,6 +74,11 @@ describe("a file of Redis commands", () => {
     assert.equal((await checkFile(toInput(file), 0, NEVER)).nonUtf8Line, 8);
   });
 
+  it("finds a CR that divides a value or hides a command", async () => {
+    for (const line of ["RPUSH l one\rvalue", "# note\rSET a 1"])
+      assert.equal((await checkFile(toInput(`SET b 1\n${line}\n`), 0, NEVER)).bareReturnLine, 2, line);
+  });
+
   it("finds a value that a space divides, since it lacks the quotes of redis-cli", async () => {
     const find = async (values: string) =>
       (await checkFile(toInput(`PING\nRPUSH l ${values}\r\r\n`), 0, NEVER)).splitValueLine;
@@ -107,8 +112,6 @@ describe("a file of Redis commands", () => {
     ["MULTI\nSET a 1", /Line 1 .*no EXEC/],
     ["*250001\r\n", /more than 250,000 words/],
     ["SADD a 1\rSADD a 2\nSADD a 3", /mixes CR and LF/],
-    ["PING\nRPUSH l one\rvalue\n", /Line 2 .*mixes CR and LF/],
-    ["PING\n# note\rSET a 1\n", /Line 2 .*mixes CR and LF/],
     ["SET a b # note", /comment needs its own line/],
     ["EXEC", /alternate/],
     ["QUIT\nSET a 1", /Line 2 .*QUIT/],
