@@ -11,10 +11,12 @@ import {
   listReadings,
   type Operand,
   outlineOrder,
+  respellScore,
   type ValueFinder,
 } from "./equality";
 import { type Field, isWholeKey } from "./fields";
 import { findInValue } from "./find-in-value";
+import { parsePrinted } from "./forms/parse-printed";
 import { compileTextForms } from "./forms/text-forms";
 import { typeOf, unwrap, type ValueType } from "./unwrap";
 import { type FindWords, findUnescaped, writtenValue } from "./words";
@@ -56,11 +58,29 @@ const contains: Comparison = (field, operand) => {
   return toCondition({ field, findIn: (value) => findInValue(value, find, forms), findInName: forms.inName, next });
 };
 
+/** A time and a counter: the ID of a stream entry, or a Timestamp of MongoDB. */
+type Pair = readonly [time: string, counter: string];
+
+function parsePair(field: Field, written: string): Pair | undefined {
+  const form = field.name === "id" ? /^(\d+)-(\d+)$/ : /^Timestamp\(\{ ?t: ?(\d+), ?i: ?(\d+) ?\}\)$/;
+  const [, time, counter] = form.exec(written) ?? [];
+  return time && counter ? [time, counter] : undefined;
+}
+
+function readPair(field: Field, value: Decoded): Pair | undefined {
+  if (!(value instanceof Map)) return typeof value === "string" ? parsePair(field, value) : undefined;
+  const [time = "", counter = ""] = ["t", "i"].map((name) => `${value.get(name)}`);
+  return isNumber(time) && isNumber(counter) ? [time, counter] : undefined;
+}
+
 /** Builds an ordering comparison. Numbers, times and durations are compared by value, and other text by its characters. */
 const ordered =
   (accepts: (order: number) => boolean): Comparison =>
   (field, operand, zone) => {
-    const wanted = halfWidth(operand.text);
+    // `Long('5')` and `ISODate('…')` stand for their argument.
+    const call = /^[A-Z]\w*\(/.test(operand.text) ? parsePrinted(operand.text) : undefined;
+    const wanted = call?.is === "word" ? call.text : (respellScore(field, operand.text) ?? halfWidth(operand.text));
+    const pair = parsePair(field, wanted);
     const number = isNumber(wanted) ? Number(wanted) : undefined;
     const time = timeOperand(completeTime(wanted), zone);
     const duration = readDuration(wanted);
@@ -69,6 +89,9 @@ const ordered =
       const value = unwrap(wrapped);
       // Equal doubles may stand for different digits.
       if (typeof value === "number" && number !== undefined && value !== number) return accepts(value - number);
+      if (value === number && !Number.isFinite(number)) return accepts(0);
+      const actualPair = pair && readPair(field, value);
+      if (actualPair) return accepts(compareNumbers(actualPair[0], pair[0]) || compareNumbers(actualPair[1], pair[1]));
       if (value === null || value instanceof Map || Array.isArray(value)) return false;
       const actual = writtenValue(value);
       if (number !== undefined && isNumber(actual)) return accepts(compareNumbers(actual, wanted));
@@ -86,7 +109,12 @@ const ordered =
       if (/^\d/.test(wanted) && readDuration(actual)) return incomparable;
       return accepts(compareTexts(actual, operand.text));
     };
-    return anyValue(field, test, undefined, { ...outlineOrder(wanted, time, accepts), passesList: false });
+    return anyValue(
+      field,
+      test,
+      undefined,
+      pair ? undefined : { ...outlineOrder(wanted, time, accepts), passesList: false },
+    );
   };
 
 export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([

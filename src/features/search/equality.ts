@@ -53,6 +53,13 @@ export const listReadings = ({ text: typed, alternative = typed }: Operand): rea
   ...new Set([typed, alternative]),
 ];
 
+/** Redis prints the score 0.1 as `0.10000000000000001` before version 7.2, and infinity as `inf`. Undefined for other text. */
+export function respellScore({ name }: Field, typed: string): string | undefined {
+  const score = Number(typed.replace(/^([+-]?)inf$/, "$1Infinity"));
+  const isPrinted = typed.endsWith("inf") || (typed.includes(".") && score.toPrecision(17) === typed);
+  return name === "score" && isPrinted && !Number.isNaN(score) && `${score}` !== typed ? `${score}` : undefined;
+}
+
 export const incomparableWith = (operand: Operand): Undecided => ({
   why: text("A value cannot be compared with “{0}”: they are not both numbers, times or text.", operand.text),
 });
@@ -71,7 +78,8 @@ export function outlineOrder(
 }
 
 export function compileEquality(field: Field, operand: Operand, zone: TimeZone): ValueFinder {
-  const readings = listReadings(operand);
+  const score = respellScore(field, operand.text);
+  const readings = [...listReadings(operand), ...(score ? [score] : [])];
   const wanted = halfWidth(operand.text);
   const isQuoted = operand.is === "text";
   const named = CONSTANTS.get(wanted.toLowerCase());
@@ -95,7 +103,7 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
     // Writing the text "null" for a missing value is a usual bug, which a search must be able to tell from a null.
     if (value === null) return wanted === "null" ? met.noteOtherNull() : undefined;
     if (value === "null" && constant === null) return wanted === "null" ? met.noteOtherNull() : undefined;
-    const actual = writtenValue(value);
+    const actual = score && typeof value === "number" ? `${value}` : writtenValue(value);
     if (readings.includes(actual) || (value !== wrapped && readings.includes(writtenValue(wrapped))))
       return met.note(wrapped, ownExcerpt);
     const form = forms.ofValue(value);

@@ -98,6 +98,53 @@ describe("a string that a shell has printed", () => {
   });
 });
 
+describe("a number that a shell has printed", () => {
+  it("finds none of its neighbors", async () => {
+    for (const [text, own, neighbor] of [
+      ["Long('1234567890123456750')", '{"$numberLong":"1234567890123456750"}', '{"$numberLong":"1234567890123456740"}'],
+      ["Long('16777216')", "16777216", "16777217"],
+      ["Decimal128('12.50')", '{"$numberDecimal":"12.5"}', '{"$numberDecimal":"12.500001"}'],
+      ["[9007199254740993]", "[9007199254740993]", "[9007199254740992]"],
+      ["[12345678901234567.10]", "[12345678901234567.1]", "[12345678901234567.2]"],
+    ] as const) {
+      const find = async (x: string) => {
+        const item = { ...itemOf({ value: `{"x":${x}}` }), classify: undefined };
+        return (await compileFilter({ text }).matches(item)) !== undefined;
+      };
+      assert.deepEqual([await find(own), await find(neighbor)], [true, false], text);
+    }
+  });
+
+  it("is compared by value as a score, a stream ID or the argument of a call", async () => {
+    const stamp = '{"t":{"$timestamp":{"t":1772620200,"i":10}},"n":{"$numberLong":"10"}}';
+    for (const [expression, facts, expected] of [
+      ["score = 0.10000000000000001", { score: 0.1 }, true],
+      ["score >= 0.10000000000000001", { score: 0.1 }, true],
+      ["score = -inf", { score: Number.NEGATIVE_INFINITY }, true],
+      ["score <= inf", { score: Number.POSITIVE_INFINITY }, true],
+      ["score < inf", { score: 1e20 }, true],
+      ['id > "1772620200000-9"', { id: "1772620200000-10" }, true],
+      ['id < "5-9"', { id: "10-0" }, false],
+      ['value.t > "Timestamp({ t: 1772620200, i: 9 })"', {}, true],
+      ['value.t > "Timestamp({ t: 1772620201, i: 1 })"', {}, false],
+      [`value.n > "Long('9')"`, {}, true],
+    ] as const) {
+      const found = await compileFilter({ expression }).matches({ ...itemOf({ value: stamp, facts }), isEntry: true });
+      assert.equal(typeof found, expected ? "string" : "undefined", expression);
+    }
+  });
+});
+
+describe("a regular expression that mongosh has printed", () => {
+  it("is found although its slash is escaped", async () => {
+    const item = {
+      ...itemOf({ value: '{"x":{"$regularExpression":{"pattern":"a/b","options":""}}}' }),
+      classify: undefined,
+    };
+    assert.equal(typeof (await compileFilter({ text: "/a\\/b/" }).matches(item)), "string");
+  });
+});
+
 describe("the grammar of printed values", () => {
   it("takes any text without an error", () => {
     const random = new Random(SEED);

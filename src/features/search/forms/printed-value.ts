@@ -39,7 +39,8 @@ export function compilePrintedFinder(wanted: string): PrintedFinder | undefined 
   // JSON has a plain string in the same quotes.
   const printed = /^"[^\\]*"$/.test(wanted) ? undefined : parsePrinted(wanted);
   if (!printed || (printed.is === "word" && !wanted.includes("(") && !isRespelled(wanted))) return undefined;
-  const test = compileTest(printed, true);
+  // A call such as `Long('5')` has all digits.
+  const test = compileTest(printed, !/[A-Z]\w*\(/.test(wanted));
   return {
     isBytes: printed.is === "bytes",
     findIn(value) {
@@ -56,7 +57,7 @@ export function compilePrintedFinder(wanted: string): PrintedFinder | undefined 
 }
 
 const isRespelled = (word: string): boolean =>
-  RESPELLED_WORD.test(word) && Boolean(isNumber(word) || readTime(word) || readDuration(word) || word.includes("\\x"));
+  RESPELLED_WORD.test(word) && Boolean(isNumber(word) || readTime(word) || readDuration(word) || /^\/|\\x/.test(word));
 
 /** The test of `=` for a collection, a call or bytes. Undefined for other operands, which equality reads itself. */
 export function compilePrintedEquality(operand: string): Test | undefined {
@@ -166,9 +167,12 @@ function compileScalar(printed: Extract<Printed, { readonly text: string }>, isR
     const actual = writtenValue(value);
     if (typeOf(value) === "number" || typeOf(wrapped) === "number") {
       if (number === undefined || !isNumber(actual)) return isWord && actual === written;
+      if (compareNumbers(actual, written) === 0) return true;
+      // Shells round an integer only if they print it with an exponent.
+      if (/^-?\d+$/.test(actual) && !/e/i.test(written)) return false;
       // A float is shown by its shortest digits, while shells round its exact value.
       const isNear = (exact: number) => Math.abs(exact - number) < tolerance;
-      return compareNumbers(actual, written) === 0 || isNear(Number(actual)) || isNear(Math.fround(Number(actual)));
+      return isNear(Number(actual)) || isNear(Math.fround(Number(actual)));
     }
     if (actual === written) return true;
     const actualTime = time && readTime(actual);
@@ -182,5 +186,8 @@ function compileScalar(printed: Extract<Printed, { readonly text: string }>, isR
 function findTolerance(written: string): number {
   const [isPlain, fraction = "", exponent] = /^-?\d+(?:\.(\d+))?(?:e([+-]\d+))?$/i.exec(written) ?? [];
   const decimals = Math.max(fraction.length, exponent ? 4 : 5);
-  return isPlain && decimals <= MAX_ROUNDED_DECIMALS ? 0.500001 * 10 ** (Number(exponent ?? 0) - decimals) : 0;
+  const tolerance =
+    isPlain && decimals <= MAX_ROUNDED_DECIMALS ? 0.500001 * 10 ** (Number(exponent ?? 0) - decimals) : 0;
+  // With more digits than a double has, it is an exact decimal, and its neighbors would be the same double.
+  return tolerance > Math.abs(Number(written)) * Number.EPSILON ? tolerance : 0;
 }
