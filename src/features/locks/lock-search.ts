@@ -13,6 +13,7 @@ import { errorMessage, isFailure } from "../../core/failure";
 import { isGlob } from "../../core/lock-settings";
 import { joinSentences, text, verbatim } from "../../core/text";
 import { binary } from "./convention";
+import { identifyLock } from "./conventions";
 import { isPromising, scanFilter } from "./scan-filter";
 import type { ScanCoverage } from "./snapshot";
 import { MAX_LOCKS, type Tracker } from "./tracker";
@@ -39,6 +40,12 @@ export interface Budget {
 }
 
 const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000, inspections: 20 };
+
+/** The names and patterns that the profile declares to be locks. */
+export const listGlobs = ({ settings }: Pick<LockSource, "settings">): readonly string[] => [
+  ...settings.patterns,
+  ...settings.conventions.map(({ pattern }) => pattern),
+];
 
 const SKIPPED = text("To spare the server, most new keys were inspected only if their names suggest a lock.");
 
@@ -140,9 +147,10 @@ export class LockSearch {
 
   private slice(tracker: Tracker, signal: AbortSignal): Promise<Discovery> {
     return this.run(signal, (source, inner) => {
-      const { patterns, conventions } = source.settings;
-      const globs = [...patterns, ...conventions.map(({ pattern }) => pattern)];
-      const filter: ScanFilter = { ...scanFilter(globs, tracker), mayInspect: (name) => this.mayInspect(name) };
+      const filter: ScanFilter = {
+        ...scanFilter(listGlobs(source), tracker),
+        mayInspect: (name) => this.mayInspect(name),
+      };
       return source.discover(this.request([], filter, this.cursor), inner);
     });
   }
@@ -153,21 +161,48 @@ export class LockSearch {
     return false;
   }
 
+  /**
+   * Finds the locks whose names have a prefix, as far as the budget goes. Other keys are not inspected, so this is much
+   * faster than a round. Returns the last step.
+   */
+  below(prefix: Uint8Array, signal: AbortSignal, found: (lock: LockName) => void): Promise<Discovery | undefined> {
+    const start = binary(prefix);
+    return this.scan(signal, found, (source, cursor, inner) => {
+      const own = scanFilter(listGlobs(source));
+      const isBelow = (name: string) => name.startsWith(start) || identifyLock(name).lock.startsWith(start);
+      const filter: ScanFilter = {
+        ...own,
+        name: (name, database) => (isBelow(binary(name)) ? own.name(name, database) : "no"),
+      };
+      return source.discover(this.request([], filter, cursor), inner);
+    });
+  }
+
   /** Finds what matches one of these patterns, as far as the budget goes. Returns the last step, if one was needed. */
   async matching(
     patterns: readonly string[],
     signal: AbortSignal,
     found: (lock: LockName) => void,
   ): Promise<Discovery | undefined> {
+    if (!patterns.length) return undefined;
+    return this.scan(signal, found, async (source, cursor, inner) => {
+      // A name without wildcards is read directly, and has to be searched for only in other databases.
+      const globs = source.database === undefined ? patterns.filter(isGlob) : patterns;
+      return globs.length ? source.discover(this.request(globs, scanFilter(globs), cursor), inner) : undefined;
+    });
+  }
+
+  /** Runs a scan of its own, beside the rounds. */
+  private async scan(
+    signal: AbortSignal,
+    found: (lock: LockName) => void,
+    discover: (source: LockSource, cursor: string | undefined, signal: AbortSignal) => Promise<Discovery | undefined>,
+  ): Promise<Discovery | undefined> {
     let last: Discovery | undefined;
     let names = 0;
-    for (let slice = 0; patterns.length && slice < this.budget.maxSlices && names < MAX_LOCKS; slice++) {
+    for (let slice = 0; slice < this.budget.maxSlices && names < MAX_LOCKS; slice++) {
       const { cursor } = last ?? {};
-      last = await this.run(signal, async (source, inner) => {
-        // A name without wildcards is read directly, and has to be searched for only in other databases.
-        const globs = source.database === undefined ? patterns.filter(isGlob) : patterns;
-        return globs.length ? source.discover(this.request(globs, scanFilter(globs), cursor), inner) : undefined;
-      });
+      last = await this.run(signal, (source, inner) => discover(source, cursor, inner));
       for (const lock of last?.names ?? []) found(lock);
       names += last?.names.length ?? 0;
       if (last?.cursor === undefined) break;

@@ -10,7 +10,7 @@ import { binary } from "./convention";
 import { selectConventions } from "./conventions";
 import type { HoldMemory } from "./hold-memory";
 import { LockJudge, type LockToRead } from "./judge";
-import { type Budget, LockSearch, type RunLocks } from "./lock-search";
+import { type Budget, LockSearch, listGlobs, type RunLocks } from "./lock-search";
 import type { Limits } from "./rules";
 import type { LockSnapshot } from "./snapshot";
 import { type Asked, asRequest, formatLockId, MAX_LOCKS, Tracker } from "./tracker";
@@ -36,6 +36,8 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   private readonly followed = new Map<string, Followed>();
   /** those that the tracker does not know yet */
   private added = new Map<string, Followed>();
+  /** the same for the names that a scan below a prefix has found */
+  private readonly found: LockName[] = [];
   private tracker?: Tracker;
 
   constructor(private readonly source: LockMonitorParts) {
@@ -89,23 +91,32 @@ export class LockMonitor extends Monitor<LockSnapshot> {
   }
 
   /**
-   * One read that begins after this call. @param patterns globs: the names that match are searched first, as far as the
-   * round's budget goes, and only they are in the snapshot
+   * One read that begins after this call.
+   * @param patterns globs: the names that match are searched first, as far as the budget goes, and only they are in the
+   * snapshot
+   * @param prefix without patterns, only the names that begin with it are searched
    */
-  override async once(signal: AbortSignal, patterns: readonly string[] = []): Promise<LockSnapshot> {
+  override async once(
+    signal: AbortSignal,
+    patterns: readonly string[] = [],
+    prefix?: Uint8Array,
+  ): Promise<LockSnapshot> {
     const add = (lock: LockName) => this.added.set(formatLockId(lock), { ...lock, asked: "lock" });
     for (const pattern of patterns) if (!isGlob(pattern)) add({ name: encodeUtf8(pattern) });
-    const matched = await this.search.matching(patterns, signal, add);
-    if (!patterns.length || this.search.hasSkipped) this.searchAgain();
+    const own =
+      prefix && !patterns.length
+        ? await this.search.below(prefix, signal, (lock) => this.found.push(lock))
+        : await this.search.matching(patterns, signal, add);
+    if (!(prefix || patterns.length) || this.search.hasSkipped) this.searchAgain();
     const snapshot = await super.once(signal);
-    if (!patterns.length) return snapshot;
     const globs = patterns.map((pattern) => globber(encodeUtf8(pattern)));
-    const locks = snapshot.locks.filter(({ name }) => globs.some((matches) => matches(name)));
+    const locks = snapshot.locks.filter(({ name }) => !globs.length || globs.some((matches) => matches(name)));
     const missing = [
       ...snapshot.missing,
-      ...(matched?.missing ?? []).filter((one) => !snapshot.missing.some((known) => isDeepStrictEqual(known, one))),
+      ...(own?.missing ?? []).filter((one) => !snapshot.missing.some((known) => isDeepStrictEqual(known, one))),
     ];
-    return { ...snapshot, locks, missing, ...(matched && patterns.some(isGlob) ? { coverage: matched.coverage } : {}) };
+    const hasScanned = own && (!patterns.length || patterns.some(isGlob));
+    return { ...snapshot, locks, missing, ...(hasScanned && { coverage: own.coverage }) };
   }
 
   private async read(signal: AbortSignal): Promise<LockSnapshot> {
@@ -116,6 +127,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
     this.tracker = tracker;
     for (const lock of this.added.values()) tracker.add(lock, Buffer.from(lock.name).toString(), lock.asked);
     this.added.clear();
+    for (const lock of this.found.splice(0)) tracker.add(lock);
     const missing: Missing[] = [];
     const searchers = this.readers().filter(({ background }) => !background);
     const isSummary = searchers.every((reader) => reader.isSummary);
@@ -150,8 +162,8 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   private start({ settings, masters, entryTypes }: LockSource): Tracker {
     const tracker = new Tracker(settings, masters.length, selectConventions(entryTypes));
-    const patterns = [...settings.patterns, ...settings.conventions.map(({ pattern }) => pattern)];
-    for (const pattern of patterns) if (!isGlob(pattern)) tracker.add({ name: encodeUtf8(pattern) }, pattern);
+    for (const pattern of listGlobs({ settings }))
+      if (!isGlob(pattern)) tracker.add({ name: encodeUtf8(pattern) }, pattern);
     return tracker;
   }
 }

@@ -113,6 +113,15 @@ describe("the search for locks", () => {
     assert.deepEqual([coverage?.read, coverage?.gaps], [15, []]);
   });
 
+  it("inspects only the keys below a prefix, and scans them to the end whatever the time", async () => {
+    const keyspace = new Keyspace(50);
+    keyspace.entries.set("order:7", string(TOKEN));
+    const budget = { slice: 10, slices: 2, maxMs: 0 };
+    const monitor = new LockMonitor({ run: (signal, call) => call(keyspace.source, signal), budget });
+    const { locks, coverage } = await monitor.once(new AbortController().signal, [], Buffer.from("order:"));
+    assert.deepEqual([locks.map(({ id }) => id), coverage?.gaps, keyspace.takeAsked()], [["order:7"], [], ["order:7"]]);
+  });
+
   it("asks about each name once, and again only after some rounds", async () => {
     const { keyspace, clock, look } = begin(15);
     look();
