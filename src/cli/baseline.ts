@@ -12,7 +12,7 @@ import { errorMessage } from "../core/failure";
 import { same } from "../core/same";
 import { inEnglish } from "../core/text";
 import { BaselineFile, type FileProblem, MAX_FILE_BYTES } from "../features/changes/baseline/baseline-file";
-import { listGaps } from "../features/changes/baseline/compare-run";
+import { isMarked, listGaps } from "../features/changes/baseline/compare-run";
 import { toPlain } from "../features/changes/baseline/plain";
 import type { RunShapes } from "../features/changes/baseline/run-shapes";
 import type { Baseline } from "../features/changes/baseline/shape";
@@ -158,9 +158,10 @@ export class BaselineTarget {
       const { file, content } = parseFile(given, bytes);
       outcome = "partial";
       if (listGaps(file.baseline, run, [...run.gaps, ...(background?.gaps ?? [])]).length) return undefined;
-      // Replacing what differs from this run would undo the patterns that were saved meanwhile.
-      const mustMerge =
-        content !== undefined && !same(toPlain(file.baseline).changes, toPlain(opened.file.baseline).changes);
+      // Replacing what differs from this run would undo what was saved meanwhile for its places.
+      const listMarked = ({ baseline }: BaselineFile) =>
+        toPlain({ ignore: [], shapes: new Map([...baseline.shapes].filter(([pattern]) => isMarked(run, pattern))) });
+      const mustMerge = content !== undefined && !same(listMarked(file), listMarked(opened.file));
       const updated = file.update(run, { isMerge: mustMerge || given.update === "merge", background });
       outcome =
         updated === content ? "unchanged" : content === undefined ? "created" : mustMerge ? "merged" : "updated";

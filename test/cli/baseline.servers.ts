@@ -177,6 +177,9 @@ describe("changes with a baseline", () => {
       assert.match(stderr, /by a merge, since its patterns were changed/);
       assert.match(read(), /redis\/0\/a\ufffd:/);
       assert.equal((await run(["--check"])).code, EXIT.complete);
+      writeFileSync(file, "version: 1\n");
+      await runAndSave("--update-baseline", "version: 1\nchanges:\n  kafka/topics/other:\n    written: 1\n");
+      assert.match(read(), /other:\n +written: 1\n.*a\ufffd:\n +type: string\n +written: 1\n/s);
       const broken = await runAndSave("--update-baseline=merge", "version:1\n");
       assert.deepEqual([broken.code, read()], [EXIT.usage, "version:1\n"]);
     });

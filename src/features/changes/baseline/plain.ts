@@ -48,7 +48,7 @@ export type Path = readonly (string | number)[];
 /** @param isName true: the last name of the path is wrong, and not its value */
 export type ReportProblem = (path: Path, why: Text, isName?: boolean) => void;
 
-const COUNT = text("A count looks like {0}.", "3, 10..20, 1.., any");
+const COUNT = text("A count looks like {0}. A range begins with its lower bound.", "3, 10..20, 1.., any");
 const TTL = text("A time to live looks like {0}.", "30s, 10m..2h, 7d | none");
 const TYPE = text("A type looks like {0}.", "hash, string | list");
 const FIELD = text(
