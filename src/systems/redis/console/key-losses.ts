@@ -5,7 +5,7 @@ import { clip, isReadable, shown } from "../../../core/bytes";
 import { chunks } from "../../../core/chunks";
 import { hasCode } from "../../../core/failure";
 import { getOrCreate } from "../../../core/group-by";
-import { inEnglish, type Text, text } from "../../../core/text";
+import { inEnglish, plural, type Text, text } from "../../../core/text";
 import { withoutCutCharacter } from "../../../core/utf8-character";
 import { shownKey } from "../../kit/keys/edited-key";
 import { bytesIn, ifUnavailable, numberIn } from "../client/replies";
@@ -14,7 +14,7 @@ import { readStored, type Stored, storedText } from "../edits/stored";
 import { fromLatin1 } from "../values/entries";
 import type { KeyReader } from "../values/key-reader";
 import type { ConsoleCall } from "./call";
-import { type Describe, listThreats, MAY_EMPTY, type Threat } from "./loss-rules";
+import { type Describe, EMPTIES, listThreats, MAY_EMPTY, type Threat } from "./loss-rules";
 
 const READS_AT_ONCE = 500;
 /** Characters of a string that the confirmation shows. */
@@ -74,7 +74,14 @@ async function describeLosses(reader: KeyReader, threats: readonly Threat[]): Pr
   if (!stored || !losses.length) return [];
   const value = stored.type === "string" ? await previewString(reader) : undefined;
   const content = value ? text("{0}: {1}", storedText(stored), value) : storedText(stored);
-  const texts = losses.map((describe) => describe(shownKey(reader.key), content));
+  // A stream that loses its entries keeps its groups.
+  const entries =
+    stored.type === "stream" &&
+    stored.length &&
+    plural(stored.length, "stream with 1 entry", "stream with {0} entries");
+  const texts = losses.map((describe) =>
+    describe(shownKey(reader.key), ([EMPTIES, MAY_EMPTY].includes(describe) && entries) || content),
+  );
   return [...new Map(texts.map((one) => [inEnglish(one), one])).values()];
 }
 

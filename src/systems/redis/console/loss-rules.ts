@@ -21,7 +21,7 @@ export type Describe = (key: string, content: Text) => Text;
 
 const DELETES: Describe = (key, content) => text("Deletes {0} ({1}).", key, content);
 const OVERWRITES: Describe = (key, content) => text("Overwrites {0} ({1}).", key, content);
-const EMPTIES: Describe = (key, content) => text("Removes all that {0} has now ({1}).", key, content);
+export const EMPTIES: Describe = (key, content) => text("Removes all that {0} has now ({1}).", key, content);
 export const MAY_EMPTY: Describe = (key, content) => text("Can remove all that {0} has now ({1}).", key, content);
 const EXPIRES: Describe = (key, content) => text("{0} ({1}) has no time to live now, and will expire.", key, content);
 const FIELDS_EXPIRE: Describe = (key, content) => text("All that {0} has now ({1}) will expire.", key, content);
