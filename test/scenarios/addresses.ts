@@ -38,7 +38,7 @@ async function withRedis(port: number, write: (redis: Redis) => Promise<unknown>
 const FAMILIES: Readonly<Record<"lag" | "locks", Readonly<Record<string, Family>>>> = {
   lag: {
     redis: {
-      parents: ["redis/5/family:/"],
+      parents: ["redis/5/family:/", "redis/5/family:*"],
       below: ["5/family:a/g", "5/family:b/g"],
       child: "redis/5/family:a",
       beside: "5/family2:c/g",
@@ -206,6 +206,11 @@ export function describeAddresses(getWorld: () => World): void {
       });
     }
   }
+
+  it("suggests the ID of a stream's group that is named alone", async () => {
+    const { notices } = await callers.operate("lag", "redis/5/family:/", { groups: ["g"] });
+    assert.match(notices.join(), /whole ID, such as “5\/family/);
+  });
 
   it("names a queue as its virtual host does", async () => {
     assert.deepEqual((await callers.operate("lag", "rabbitmq/family", { groups: ["a"] })).items, ["a (family)"]);

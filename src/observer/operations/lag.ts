@@ -3,7 +3,7 @@ import { shown } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
-import { count, inEnglish, type RenderText, text, verbatim } from "../../core/text";
+import { count, inEnglish, type RenderText, type Text, text, verbatim } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import type { Mask } from "../../features/masking/mask";
@@ -26,7 +26,7 @@ export async function readLag({ observer, address, signal, render, mask }: Call,
   const known = requested.length
     ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) => listRowNames(sample))
     : [];
-  const suggestions = requested.map((name) => !outside.includes(name) && suggestNearest(name, known));
+  const suggestions = requested.map((name) => !outside.includes(name) && suggestGroupId(name, known));
   const result = addHints(render, apiLag(snapshot, requested, render, outside), ...suggestions);
   return addHints(
     render,
@@ -44,6 +44,14 @@ export async function readLag({ observer, address, signal, render, mask }: Call,
       lag.has(address, "group") &&
       text("A consumer that reads without a group, as Spark does, cannot be seen."),
   );
+}
+
+/** The ID of a stream's group ends with its name, which people type alone. */
+function suggestGroupId(name: string, known: readonly string[]): Text | undefined {
+  const id = known.includes(name) ? undefined : known.find((one) => one.endsWith(`/${name}`));
+  return id === undefined
+    ? suggestNearest(name, known)
+    : text("Name the group by its whole ID, such as “{0}”.", shown(id));
 }
 
 /** The exception of a failed consumer may quote a record. */

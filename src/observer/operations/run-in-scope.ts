@@ -17,6 +17,7 @@ const TAKES: Readonly<Record<string, "pattern" | "paths" | "prefix" | "name">> =
   locks: "pattern",
   list: "prefix",
   mark: "prefix",
+  lag: "prefix",
   read: "name",
   decode: "paths",
   describe: "name",
