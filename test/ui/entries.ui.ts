@@ -89,6 +89,8 @@ describe("the table of a collection, in the single tree", () => {
       await starts("user:41234", value);
     }
     assert.deepEqual([await client.hget("users", "user:41234"), await client.hlen("users")], ["team", 50_000]);
+    // The field is shown before the scan reaches it, and the scan would then show the next write.
+    await panel.frame.getByText("1 match", { exact: true }).waitFor();
     await client.hset("users", "user:41234", user(1));
     await workbench.waitForToastInterval();
     await press("Delete Field…");
