@@ -62,7 +62,7 @@ describe("the Redis examples of the README, the manual and --help", () => {
   function toArguments(example: string): readonly string[] {
     const line = example.replace(/localhost(:6379)?/, `127.0.0.1:${server.port}`).replace(/--for \w+/, "--for 1s");
     const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
-      /^\w+\.(jsonl?|redis|txt)$/.test(word) ? join(folder, word) : quoted,
+      /^\w+\.(jsonl?|redis|txt|baseline\.yaml)$/.test(word) ? join(folder, word) : quoted,
     );
     const end = [...words, "#"].findIndex((word) => ["--", "|", ">", "#"].includes(word));
     const database = /localhost\/(\d+)/.exec(example)?.[1] ?? "0";
