@@ -3,7 +3,7 @@ import { Uri } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
 import { isRecord } from "../../src/core/is-record";
-import { CHANGES, NAME, withFixedData, writeJobQueue } from "./fixed-data";
+import { CHANGES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
 import { toStable } from "./stable-value";
 
 /** part of the example data */
@@ -69,7 +69,7 @@ function listCalls(api: ClusterObserverApi, redis: Redis): Record<string, () => 
     "health of HDFS": () => health("hdfs"),
 
     "lag of a group": () => api.lag(at("kafka"), { groups: [NAME] }),
-    "lag of a stream": () => api.lag(key("stream")),
+    "lag of a stream": () => touchPendingEntry(redis).then(() => api.lag(key("stream"))),
 
     "locks by pattern": async () => {
       const { coverage, ...result } = await api.locks(at("redis"), { patterns: [`${NAME}:lock:*`] });

@@ -49,6 +49,11 @@ export async function writeJobQueue(redis: Redis): Promise<void> {
   for (const [command, ...args] of JOB_QUEUE) await redis.call(command, ...args);
 }
 
+/** Resets the idle time of the stream's pending entry. After 30 s, its group would have another verdict. */
+export async function touchPendingEntry(redis: Redis): Promise<void> {
+  await redis.xclaim(`${NAME}:stream`, "billing", "worker-1", 0, "1-1", "JUSTID");
+}
+
 /** Writes the data to this Redis and to the shared Kafka and HDFS, and deletes it afterwards. */
 export async function withFixedData<T>(server: RedisServer, use: (redis: Redis) => Promise<T>): Promise<T> {
   const redis = new Redis(server.port, "127.0.0.1");

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RedisServer, servers } from "../../dev/servers/shared";
 import { type ParsedAnswer, startMcp } from "../support/mcp";
-import { CHANGES, CITIES, NAME, withFixedData, writeJobQueue } from "./fixed-data";
+import { CHANGES, CITIES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
 import { toStable } from "./stable-value";
 
 const LOCAL = "cluster://local";
@@ -129,6 +129,7 @@ export async function cliCalls(server: RedisServer, run: RunCli): Promise<Record
     const results: Record<string, unknown> = {};
     for (const line of COMMAND_LINES) {
       if (line.includes(QUEUE)) await writeJobQueue(redis);
+      if (line.startsWith("lag ")) await touchPendingEntry(redis);
       const args = line.split(" ").map((word) => word.replace(/^\$[A-Z]+/, (name) => words[name] ?? name));
       const { code, stdout } = await run(args.toSpliced(1, 0, ...flags));
       const lines = stdout.replaceAll(folder, "$FOLDER").split("\n").slice(0, -1);
