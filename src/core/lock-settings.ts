@@ -15,6 +15,12 @@ export const LOCK_CONVENTIONS = "locks.conventions";
 /** Whether a pattern can match more than one name. */
 export const isGlob = (pattern: string): boolean => /[*?[\\]/.test(pattern);
 
+/** The names and patterns that the profile declares to be locks. */
+export const listGlobs = ({ patterns, conventions }: LockSettings): readonly string[] => [
+  ...patterns,
+  ...conventions.map(({ pattern }) => pattern),
+];
+
 export function readLockSettings(values: Values): LockSettings {
   return {
     masters: [...new Set(listed(values[LOCK_MASTERS]))],

@@ -10,7 +10,7 @@ import type {
 import { gap, isComplete } from "../../core/coverage";
 import { type Clock, systemClock } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
-import { isGlob } from "../../core/lock-settings";
+import { isGlob, listGlobs } from "../../core/lock-settings";
 import { joinSentences, text, verbatim } from "../../core/text";
 import { binary } from "./convention";
 import { identifyLock } from "./conventions";
@@ -40,12 +40,6 @@ export interface Budget {
 }
 
 const BUDGET: Budget = { slice: 5_000, slices: 5, maxSlices: 40, ms: 500, maxMs: 3_000, inspections: 20 };
-
-/** The names and patterns that the profile declares to be locks. */
-export const listGlobs = ({ settings }: Pick<LockSource, "settings">): readonly string[] => [
-  ...settings.patterns,
-  ...settings.conventions.map(({ pattern }) => pattern),
-];
 
 const SKIPPED = text("To spare the server, most new keys were inspected only if their names suggest a lock.");
 
@@ -148,7 +142,7 @@ export class LockSearch {
   private slice(tracker: Tracker, signal: AbortSignal): Promise<Discovery> {
     return this.run(signal, (source, inner) => {
       const filter: ScanFilter = {
-        ...scanFilter(listGlobs(source), tracker),
+        ...scanFilter(listGlobs(source.settings), tracker),
         mayInspect: (name) => this.mayInspect(name),
       };
       return source.discover(this.request([], filter, this.cursor), inner);
@@ -168,7 +162,7 @@ export class LockSearch {
   below(prefix: Uint8Array, signal: AbortSignal, found: (lock: LockName) => void): Promise<Discovery | undefined> {
     const start = binary(prefix);
     return this.scan(signal, found, (source, cursor, inner) => {
-      const own = scanFilter(listGlobs(source));
+      const own = scanFilter(listGlobs(source.settings));
       const isBelow = (name: string) => name.startsWith(start) || identifyLock(name).lock.startsWith(start);
       const filter: ScanFilter = {
         ...own,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { encodeUtf8 } from "../../core/bytes";
 import type { Missing } from "../../core/contract/lag";
 import type { LockName, LockSample, LockSource, Notice } from "../../core/contract/locks";
-import { isGlob } from "../../core/lock-settings";
+import { isGlob, listGlobs } from "../../core/lock-settings";
 import { globber } from "../../core/matcher";
 import { count, text } from "../../core/text";
 import { Monitor, type MonitorParts } from "../monitor";
@@ -10,7 +10,7 @@ import { binary } from "./convention";
 import { selectConventions } from "./conventions";
 import type { HoldMemory } from "./hold-memory";
 import { LockJudge, type LockToRead } from "./judge";
-import { type Budget, LockSearch, listGlobs, type RunLocks } from "./lock-search";
+import { type Budget, LockSearch, type RunLocks } from "./lock-search";
 import type { Limits } from "./rules";
 import type { LockSnapshot } from "./snapshot";
 import { type Asked, asRequest, formatLockId, MAX_LOCKS, Tracker } from "./tracker";
@@ -162,7 +162,7 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   private start({ settings, masters, entryTypes }: LockSource): Tracker {
     const tracker = new Tracker(settings, masters.length, selectConventions(entryTypes));
-    for (const pattern of listGlobs({ settings }))
+    for (const pattern of listGlobs(settings))
       if (!isGlob(pattern)) tracker.add({ name: encodeUtf8(pattern) }, pattern);
     return tracker;
   }

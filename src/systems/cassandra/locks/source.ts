@@ -5,7 +5,7 @@ import { type Entry, type LockSettings, type LockSource, VALUE_LIMIT } from "../
 import type { Values } from "../../../core/contract/system";
 import { coverageOf, IN_PROGRESS, missingGap } from "../../../core/coverage";
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { readLockSettings } from "../../../core/lock-settings";
+import { listGlobs, readLockSettings } from "../../../core/lock-settings";
 import { globber } from "../../../core/matcher";
 import { plural, text } from "../../../core/text";
 import type { Columns, DeclaredColumn } from "../client/schema";
@@ -111,9 +111,8 @@ export function cassandraLocks(view: View, values: Values): LockSource {
 }
 
 /** `keyspace.table` of everything that the profile takes for a lock */
-function lockTables({ patterns, conventions }: LockSettings): readonly string[] {
-  const named = [...patterns, ...conventions.map(({ pattern }) => pattern)];
-  return [...new Set(named.flatMap((pattern) => ROW_NAME.exec(pattern)?.[1] ?? []))];
+function lockTables(settings: LockSettings): readonly string[] {
+  return [...new Set(listGlobs(settings).flatMap((pattern) => ROW_NAME.exec(pattern)?.[1] ?? []))];
 }
 
 /** The column that the profile names as the holder of a table's locks. */
