@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { makeScratch, removeScratch } from "../../dev/workbench/cleanup";
-import type { FromPanel, ToPanel } from "../../src/webview/panel/protocol";
+import type { FromPanel, ToPanel } from "../../src/webview/panel/protocol/messages";
 import { page as html } from "../../src/webview/shared/page";
 import { eventually } from "../support/eventually";
 import { chromiumOptions } from "../workbench/chromium";

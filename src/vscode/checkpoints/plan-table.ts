@@ -5,7 +5,9 @@ import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } fro
 import { count, type Text, text, verbatim } from "../../core/text";
 import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
 import { type LocatedDifference, listDifferences, nameGroup } from "../../observer/checkpoints/restore-texts";
-import type { Choices, Row, Tone } from "../../webview/panel/protocol";
+import type { Choices } from "../../webview/panel/protocol/messages";
+import type { Row } from "../../webview/panel/protocol/table";
+import type { Tone } from "../../webview/shared/heading";
 import type { TableWriter } from "../panels/table-writer";
 
 /** Items that a group shows for each action, until the table is narrowed to it. */

@@ -4,7 +4,7 @@ import type { FeatureId, System } from "../../core/contract/system";
 import { getOrCreate } from "../../core/group-by";
 import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
 import { systems } from "../../systems/index";
-import type { SavedTab } from "../../webview/panel/protocol";
+import type { SavedTab } from "../../webview/panel/protocol/messages";
 import { type Command, register } from "../commands/command";
 import { SEARCH_JOB_IDS } from "../commands/search-jobs";
 import { report } from "../notifications";

@@ -4,7 +4,7 @@ import type { Fact, FeatureRows, Node, Tone } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import type { Feature } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
-import type { Tone as PanelTone } from "../../webview/panel/protocol";
+import type { Tone as PanelTone } from "../../webview/shared/heading";
 import type { Extra, Overlay } from "../tree/rows";
 import { isTrouble } from "./table-writer";
 

@@ -3,18 +3,11 @@ import type { FeatureId } from "../../core/contract/system";
 import type { LocaleContext, Text } from "../../core/text";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import type {
-  Choices,
-  Frame,
-  Overview,
-  Query,
-  Row,
-  Scan,
-  SearchView,
-  Section,
-  Sentence,
-  ToPanel,
-} from "../../webview/panel/protocol";
+import type { Choices, Content, Frame } from "../../webview/panel/protocol/messages";
+import type { Query } from "../../webview/panel/protocol/search";
+import type { Section } from "../../webview/panel/protocol/sections";
+import type { CellEdit, Row } from "../../webview/panel/protocol/table";
+import type { FieldColumns } from "./field-columns";
 
 /**
  * What distinguishes one panel from another: Consumer Lag, Lock Status. A kind only turns snapshots into text and
@@ -39,8 +32,8 @@ export interface PanelKind<S> {
   needsRequest?(address: Address): boolean;
   /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
   readonly gone?: Text;
-  /** Columns, actions and the message for an empty table. @param snapshot absent until there is one */
-  frame(reader: LocaleContext, connection: Address, snapshot?: S): FrameParts;
+  /** The heading, tabs, columns, actions and the message for an empty table. @param snapshot absent until there is one */
+  frame(reader: LocaleContext, connection: Address, snapshot?: S, choices?: Choices): FrameParts;
   subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
   /** All rows. Long tables are written in slices, so that the event loop is not blocked. */
   table(snapshot: S, view: RowView): Promise<Table>;
@@ -55,7 +48,9 @@ export interface PanelKind<S> {
    * @param snapshot the one that the panel shows, since the user's decision is based on it
    */
   act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
-  /** Runs one of `allActions` on these rows. @param open the row whose details are shown */
+  /** Plans, confirms and saves what was typed into a cell. Resolves with true if it was saved. */
+  edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
+  /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
   /** Asks which places to search. undefined: nothing has changed */
   choosePlaces?(connection: Address, places: readonly string[]): Promise<readonly string[] | undefined>;
@@ -89,19 +84,13 @@ export interface RowView {
   /** what the panel is about: a connection, or what it searches */
   readonly connection: Address;
   readonly choices: Choices;
+  /** The panel's memory of its field columns. Without it, they are chosen anew for each table. */
+  readonly fieldColumns?: FieldColumns;
 }
 
 /** The content of the message "rows", with all rows. */
-export interface Table {
+export interface Table extends Content {
   readonly rows: readonly Row[];
-  readonly facets: Extract<ToPanel, { type: "rows" }>["facets"];
-  /** absent: nothing has been read */
-  readonly takenAt?: number;
-  readonly summary: string;
-  readonly scan?: Scan;
-  readonly search?: SearchView;
-  readonly overview?: Overview;
-  readonly missing: readonly Sentence[];
 }
 
 export interface Details {
@@ -111,4 +100,4 @@ export interface Details {
 }
 
 /** What a panel shows first: an open group, or only the groups of a topic. */
-export type InitialChoices = Partial<Pick<Choices, "open" | "facets" | "filter" | "search" | "view">>;
+export type InitialChoices = Partial<Pick<Choices, "open" | "facets" | "filter" | "search" | "view" | "tab">>;

@@ -1,7 +1,9 @@
 import * as v from "valibot";
 import { same } from "../../core/same";
 import { duration, type LocaleContext, render, translateAll } from "../../core/text";
-import type { Choices, Frame, FromPanel, Row, SearchChoices, ToPanel } from "../../webview/panel/protocol";
+import type { Choices, Frame, FromPanel, ToPanel } from "../../webview/panel/protocol/messages";
+import type { SearchChoices } from "../../webview/panel/protocol/search";
+import type { Row } from "../../webview/panel/protocol/table";
 import { WORDS, type Words } from "../../webview/panel/words";
 import { countChoices } from "../count/count-schema";
 
@@ -73,6 +75,8 @@ const choices = compactObject({
   open: v.optional(string),
   panel: v.optional(string),
   view: v.optional(string),
+  tab: lenient(string),
+  fields: lenient(strings),
   search: lenient(searchChoices),
   notifies: lenient(v.boolean()),
 });
@@ -95,6 +99,8 @@ const message = v.variant("type", [
     isRestored: v.fallback(v.boolean(), false),
   }),
   v.object({ type: v.literal("action"), action: string, row: string }),
+  // A typed value has no max length here, since dropping its message would leave the cell waiting.
+  v.object({ type: v.literal("edit"), row: v.string(), column: v.string(), before: v.string(), text: v.string() }),
   v.object({ type: v.literal("actionOnAll"), action: string, rows: strings }),
   v.object({ type: v.picklist(["copy", "export"]), format: v.picklist(["csv", "json"]), rows: strings }),
 ]);

@@ -3,9 +3,12 @@ import { same } from "../../core/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import { type Choices, type Frame, OPEN_RULE, type Status, type ToPanel } from "../../webview/panel/protocol";
+import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol/messages";
+import { OPEN_RULE } from "../../webview/panel/protocol/sections";
+import type { CellEdit } from "../../webview/panel/protocol/table";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 import { OPEN_LINK, writeFailureLink } from "./failure-link";
+import { FieldColumns } from "./field-columns";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
@@ -48,6 +51,7 @@ export class PanelController<S> {
   /** the table that the webview shows */
   private shown: { readonly snapshot: S; readonly table: Promise<Table> } | undefined;
   private readonly diff = new RowDiff();
+  private readonly fieldColumns = new FieldColumns();
   private details: ToPanel | undefined;
   /** The number of the latest table update. An older one that finishes later is not sent. */
   private update = 0;
@@ -137,6 +141,9 @@ export class PanelController<S> {
       case "action":
         this.act(message.action, message.row);
         break;
+      case "edit":
+        this.edit(message);
+        break;
       case "actionOnAll":
         this.actOnAll(message.action, message.rows);
         break;
@@ -206,7 +213,10 @@ export class PanelController<S> {
     if (choices.open !== before.open) this.rowOpened();
     const isOther = (name: keyof Choices) => !same(choices[name], before[name]);
     const selects = this.frame?.selects ? (["filter", "facets", "sort", "view"] as const) : [];
-    if (["utc" as const, ...selects].some(isOther) || !same(choices.search?.fields, before.search?.fields))
+    if (
+      (["utc", "tab", "fields", ...selects] as const).some(isOther) ||
+      !same(choices.search?.fields, before.search?.fields)
+    )
       this.rewriteTable();
   }
 
@@ -216,6 +226,19 @@ export class PanelController<S> {
     if (linked) this.host.attempt(() => this.host.openDocument(linked));
     else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
     else this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
+  }
+
+  private edit({ row, column, before, text }: CellEdit): void {
+    const { snapshot } = this.state;
+    this.host.attempt(async () => {
+      let isSaved = false;
+      try {
+        if (snapshot !== undefined && this.kind.edit)
+          isSaved = await this.kind.edit({ row, column, before, text }, this.connection, snapshot);
+      } finally {
+        this.host.post({ type: "edited", isSaved });
+      }
+    });
   }
 
   private actOnAll(action: string, rows: readonly string[]): void {
@@ -282,7 +305,12 @@ export class PanelController<S> {
 
   private currentFrame(): Frame {
     const { reader } = this.view();
-    const { noRows, filterLabel, ...parts } = this.kind.frame(reader, this.connection, this.state.snapshot);
+    const { noRows, filterLabel, ...parts } = this.kind.frame(
+      reader,
+      this.connection,
+      this.state.snapshot,
+      this.choices,
+    );
     const words = { ...panelWords(reader, noRows), ...(filterLabel && { filter: filterLabel }) };
     const offered = intervals(reader, this.choices.intervalMs);
     return { title: this.host.title, ...parts, intervals: offered, words, locale: reader.locale };
@@ -299,6 +327,9 @@ export class PanelController<S> {
   private rewriteTable(): void {
     this.shown = undefined;
     this.sendTable();
+    if (!this.ready || this.state.snapshot !== undefined) return;
+    const { frame } = this.changedFrame();
+    if (frame) this.host.post({ type: "frameChanged", frame });
   }
 
   private sendTable(): void {
@@ -350,7 +381,8 @@ export class PanelController<S> {
    */
   private view(): RowView {
     const timeZone = this.choices.utc ? "UTC" : this.timeZone;
-    return { reader: this.host.reader(timeZone), connection: this.connection, choices: this.choices };
+    const { connection, choices, fieldColumns } = this;
+    return { reader: this.host.reader(timeZone), connection, choices, fieldColumns };
   }
 }
 

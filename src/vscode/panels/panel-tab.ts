@@ -1,5 +1,5 @@
 import { commands, type Disposable, l10n, Uri, type WebviewPanel } from "vscode";
-import type { ToPage, ToPanel } from "../../webview/panel/protocol";
+import type { ToPage, ToPanel } from "../../webview/panel/protocol/messages";
 import { SECTION } from "../settings";
 import { webviewHtml } from "../webview-html";
 import { readMessage, readVisit } from "./messages";

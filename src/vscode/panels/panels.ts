@@ -1,7 +1,7 @@
 import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
 import { findSystem, labelPath, offering } from "../../systems/index";
-import type { Choices } from "../../webview/panel/protocol";
+import type { Choices } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 import { deliverRows } from "../deliver-rows";
 import { openDocument, toUri } from "../documents/uris";

@@ -1,5 +1,5 @@
 import { same } from "../../core/same";
-import type { FromPanel } from "../../webview/panel/protocol";
+import type { FromPanel } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 
 /** Whether a message shows that the user works in a panel. Scrolling, sorting and a row's details are only looking. */

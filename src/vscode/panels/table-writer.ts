@@ -5,7 +5,9 @@ import { countBy } from "../../core/group-by";
 import { isJsonText, layOutJson } from "../../core/json-layout";
 import { count, type LocaleContext, render, type Text, text, timestamp, verbatim } from "../../core/text";
 import { countIgnored, type Leveled } from "../../features/rules/level";
-import type { Action, Cell, Column, Facet, Row, Section, Sentence, Tone } from "../../webview/panel/protocol";
+import type { Section, Sentence } from "../../webview/panel/protocol/sections";
+import type { Cell, Column, Facet, Row } from "../../webview/panel/protocol/table";
+import type { Action, Fact, Tone } from "../../webview/shared/heading";
 import type { Table } from "./kind";
 
 /** Shown for what does not exist or does not apply. */
@@ -33,6 +35,11 @@ type TextCell = Extract<Cell, { readonly text: string }>;
 
 interface CellParts extends Omit<TextCell, "kind" | "text" | "title"> {
   readonly title?: Text | string;
+}
+
+/** `value` is for a running time, whose message has no arguments: `text("Expires in {0}")`. */
+interface FactParts extends Pick<Fact, "tone" | "action" | "value"> {
+  readonly title?: Text;
 }
 
 interface ColumnParts extends Omit<Partial<Column>, "id" | "label" | "help"> {
@@ -75,6 +82,17 @@ export class TableWriter {
     this.year ??= this.say(timestamp(this.reader.now)).slice(0, "2026-".length);
     const short = whole.startsWith(this.year) ? whole.slice(this.year.length, -".000".length) : whole.split(" ")[0];
     return { text: whole, short, sort: at };
+  }
+
+  /** A fact of the heading. The first argument of a message is emphasized, and so is a figure by itself. */
+  fact(message: Text, { title, ...more }: FactParts = {}): Fact {
+    const rest = { ...more, ...(title && { title: this.say(title) }) };
+    if ("as" in message) return { text: "{0}", value: this.say(message), ...rest };
+    const [first] = "args" in message ? message.args : [];
+    const whole = this.say(message);
+    const value = first === undefined ? "" : this.say(text("{0}", first));
+    const isMarkable = value !== "" && whole.includes(value) && !whole.includes("{0}");
+    return isMarkable ? { text: whole.replace(value, "{0}"), value, ...rest } : { text: whole, ...rest };
   }
 
   muted(message: Text = NONE): TextCell {

@@ -1,11 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { Icon } from "../shared/controls";
+import type { Tone } from "../shared/heading";
 import { findMatches, markMatches } from "../shared/marks";
 import { fill, visibleText } from "../shared/text";
 import { sparkPath, spell } from "./format";
 import { usePanel } from "./hooks";
-import type { Cell, Column, Mark, Row, Tone } from "./protocol";
+import type { Cell, Column, Mark, Row } from "./protocol/table";
 
 interface CellProps {
   readonly cell: Cell | undefined;

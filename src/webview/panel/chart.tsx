@@ -7,7 +7,8 @@ import { figure } from "../shared/text";
 import { type Clock, moment, tick } from "./format";
 import { usePanel } from "./hooks";
 import { buildLines } from "./lines";
-import type { Row, Section, Sort } from "./protocol";
+import type { Section } from "./protocol/sections";
+import type { Row, Sort } from "./protocol/table";
 import { Table } from "./table";
 
 type ChartData = Extract<Section, { kind: "chart" }>;

@@ -1,5 +1,5 @@
 import { cellText, type Line } from "./lines";
-import type { Cell, Column, Row } from "./protocol";
+import type { Cell, Column, Row } from "./protocol/table";
 
 const MIN_WIDTH = 64;
 /** pixels of a digit, and of the padding on both sides */

@@ -11,7 +11,8 @@ import { moment } from "./format";
 import { usePanel } from "./hooks";
 import { buildLines, cellText } from "./lines";
 import type { DetailsMessage } from "./model";
-import { OPEN_RULE, type Row, type Section, type Sentence, type Sort, type TimelineEvent } from "./protocol";
+import { OPEN_RULE, type Section, type Sentence, type TimelineEvent } from "./protocol/sections";
+import type { Row, Sort } from "./protocol/table";
 import { Table } from "./table";
 
 interface DetailsProps {
@@ -87,6 +88,8 @@ interface SectionProps {
 function SectionView({ section, scroller, theme, onAction }: SectionProps) {
   const { highlight } = usePanel();
   switch (section.kind) {
+    case "cause":
+      return <Sentences lines={[section]} onAction={onAction} />;
     case "sentences":
       return (
         <Folding title={section.title} collapsed={section.collapsed}>

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { Folding, Icon } from "../shared/controls";
 import { visibleText } from "../shared/text";
-import type { DiagramGroup, DiagramNode, Section } from "./protocol";
+import type { DiagramGroup, DiagramNode, Section } from "./protocol/sections";
 
 interface Selection {
   readonly group: string;

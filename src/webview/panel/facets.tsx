@@ -6,7 +6,7 @@ import { keyTarget, ROW_HEIGHT } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
 import { figure, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
-import type { Facet } from "./protocol";
+import type { Facet } from "./protocol/table";
 
 interface FacetProps {
   readonly facet: Facet;

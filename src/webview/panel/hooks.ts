@@ -1,7 +1,7 @@
 import { createContext } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
+import type { Action } from "../shared/heading";
 import type { Clock } from "./format";
-import type { Action } from "./protocol";
 import type { Words } from "./words";
 
 /** A number that changes with the theme, so that canvases read their colours again. */

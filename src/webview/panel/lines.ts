@@ -1,5 +1,6 @@
 import { matcher } from "../../core/matcher";
-import type { Cell, Choices, Row, Sort } from "./protocol";
+import type { Choices } from "./protocol/messages";
+import type { Cell, Row, Sort } from "./protocol/table";
 
 /** A visible row of a table, which may be a tree. */
 export interface Line {

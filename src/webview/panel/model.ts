@@ -1,19 +1,9 @@
 import type { CountChoices } from "../shared/count";
-import type {
-  Choices,
-  Facet,
-  Frame,
-  FromPanel,
-  Overview,
-  Row,
-  SavedTab,
-  Scan,
-  SearchChoices,
-  SearchView,
-  Sentence,
-  Status,
-  ToPanel,
-} from "./protocol";
+import type { Choices, Frame, FromPanel, SavedTab, Scan, Status, ToPanel } from "./protocol/messages";
+import type { Overview } from "./protocol/overview";
+import type { SearchChoices, SearchView } from "./protocol/search";
+import type { Sentence } from "./protocol/sections";
+import type { Facet, Row } from "./protocol/table";
 import { buildQuery, EVERYTHING, staysPaused } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;

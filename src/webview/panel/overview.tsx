@@ -2,7 +2,9 @@ import { Icon, IconButton } from "../shared/controls";
 import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import { type Choices, type Differences, OPEN_RULE, type Overview, type Selector, type Sentence } from "./protocol";
+import type { Choices } from "./protocol/messages";
+import type { Differences, Overview, Selector } from "./protocol/overview";
+import { OPEN_RULE, type Sentence } from "./protocol/sections";
 
 interface OverviewProps {
   readonly model: PanelModel;

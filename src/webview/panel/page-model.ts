@@ -1,5 +1,5 @@
 import { PanelModel, type SavedState } from "./model";
-import type { FromPanel, ToPage } from "./protocol";
+import type { FromPanel, ToPage } from "./protocol/messages";
 
 /** The part of VS Code's webview API that the page uses. */
 export interface PageHost {

@@ -5,7 +5,7 @@ import { CellContent, cellTitle, type Shapes } from "./cell";
 import { type FittedColumn, INDENT } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
-import type { Column, Row, Sort } from "./protocol";
+import type { Column, Row, Sort } from "./protocol/table";
 
 interface RowProps {
   readonly id: string;

@@ -7,7 +7,7 @@ import { Shapes } from "./cell";
 import { fitAroundName, gridTemplate, measureNames, widenNumberColumns } from "./column-widths";
 import { usePanel } from "./hooks";
 import { foldEffect, type Line, nextSort } from "./lines";
-import type { Column, Sort } from "./protocol";
+import type { Column, Sort } from "./protocol/table";
 import { TableHead, TableRow } from "./table-row";
 
 interface TableProps {

@@ -1,4 +1,4 @@
-import type { Sentence } from "./protocol";
+import type { Sentence } from "./protocol/sections";
 
 interface TrailingLinkProps extends Pick<Sentence, "link"> {
   readonly onAction: (action: string, row: string) => void;

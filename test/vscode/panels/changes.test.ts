@@ -14,7 +14,8 @@ import { systems } from "../../../src/systems/index";
 import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
 import { ChangesPanel } from "../../../src/vscode/panels/changes/changes-panel";
 import { cellText } from "../../../src/webview/panel/lines";
-import type { Cell, Choices } from "../../../src/webview/panel/protocol";
+import type { Choices } from "../../../src/webview/panel/protocol/messages";
+import type { Cell } from "../../../src/webview/panel/protocol/table";
 import { createReport } from "../../features/changes/sample-report";
 import { eventually } from "../../support/eventually";
 

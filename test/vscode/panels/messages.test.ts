@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { keptChoices, RowDiff, readMessage } from "../../../src/vscode/panels/messages";
 import { applyRows, NO_ROWS } from "../../../src/webview/panel/model";
-import type { Row } from "../../../src/webview/panel/protocol";
+import type { Row } from "../../../src/webview/panel/protocol/table";
 
 const choices = { filter: "", facets: { verdict: ["OK"] }, intervalMs: 5_000, paused: false, utc: true };
 

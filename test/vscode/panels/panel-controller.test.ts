@@ -7,7 +7,7 @@ import type { ExportedRows } from "../../../src/observer/exports/exported-rows";
 import type { PanelKind } from "../../../src/vscode/panels/kind";
 import { PanelController } from "../../../src/vscode/panels/panel-controller";
 import { PanelModel } from "../../../src/webview/panel/model";
-import type { Choices, ToPanel } from "../../../src/webview/panel/protocol";
+import type { Choices, ToPanel } from "../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 
 /** One who looks, as a monitor would see it. */

@@ -8,7 +8,8 @@ import type { UsageSnapshot } from "../../../src/features/usage/usage-task";
 import { exportedUsage } from "../../../src/vscode/panels/usage/usage-details";
 import { keysOfSum, usageFrame, usageTable } from "../../../src/vscode/panels/usage/usage-rows";
 import { cellText, filterRows, sortRows } from "../../../src/webview/panel/lines";
-import type { Choices, Row } from "../../../src/webview/panel/protocol";
+import type { Choices } from "../../../src/webview/panel/protocol/messages";
+import type { Row } from "../../../src/webview/panel/protocol/table";
 import { say } from "../../support/session";
 
 const top = root("p", "redis");

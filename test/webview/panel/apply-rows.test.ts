@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { applyRows, NO_ROWS, type RowStore } from "../../../src/webview/panel/model";
-import type { Row } from "../../../src/webview/panel/protocol";
+import type { Row } from "../../../src/webview/panel/protocol/table";
 
 const row = (id: string, value = ""): Row => ({ id, cells: { value } });
 const values = (store: RowStore) => store.rows.map(({ id, cells }) => `${id}${cells.value}`);

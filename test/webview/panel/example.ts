@@ -1,4 +1,6 @@
-import type { Cell, Choices, Frame, Row, Section, ToPanel } from "../../../src/webview/panel/protocol";
+import type { Choices, Frame, ToPanel } from "../../../src/webview/panel/protocol/messages";
+import type { Section } from "../../../src/webview/panel/protocol/sections";
+import type { Cell, Row } from "../../../src/webview/panel/protocol/table";
 import { WORDS, type Words } from "../../../src/webview/panel/words";
 
 export const words: Words = { ...WORDS, noRows: "There are no consumer groups." };

@@ -10,7 +10,7 @@ import {
   sortKey,
   sortRows,
 } from "../../../src/webview/panel/lines";
-import type { Cell, Row } from "../../../src/webview/panel/protocol";
+import type { Cell, Row } from "../../../src/webview/panel/protocol/table";
 import { keyTarget } from "../../../src/webview/shared/scroll-geometry";
 
 const row = (id: string, lag: string, parent?: string): Row => ({ id, parent, cells: { name: id, lag } });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { PanelModel } from "../../../src/webview/panel/model";
-import type { Choices, FromPanel } from "../../../src/webview/panel/protocol";
+import type { Choices, FromPanel } from "../../../src/webview/panel/protocol/messages";
 import { VisibleRowsReporter } from "../../../src/webview/panel/visible-rows-reporter";
 import { choices, detailsMessage, frame, groupRows, rowsMessage } from "./example";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { startsWork } from "../../../src/vscode/panels/starts-work";
 import type { PanelModel, SavedState } from "../../../src/webview/panel/model";
 import { PageModel } from "../../../src/webview/panel/page-model";
-import type { Choices, FromPanel, ToPage } from "../../../src/webview/panel/protocol";
+import type { Choices, FromPanel, ToPage } from "../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 
 describe("a page that shows one place after another", () => {

@@ -2,7 +2,8 @@
 
 import assert from "node:assert/strict";
 import { keptChoices } from "../../../src/vscode/panels/messages";
-import type { Frame, SearchView } from "../../../src/webview/panel/protocol";
+import type { Frame } from "../../../src/webview/panel/protocol/messages";
+import type { SearchView } from "../../../src/webview/panel/protocol/search";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 import { type OpenedPanel, type PanelOptions, Panels } from "../opened-panel";
 import { choices, frame, groupRow, rowsMessage } from "./example";

@@ -9,7 +9,7 @@ import { diffSides } from "../../../features/changes/scores";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 import type { Hint } from "../../../observer/changes/hints";
-import type { Section, Sentence } from "../../../webview/panel/protocol";
+import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { Details } from "../kind";
 import { MAX_CODE_LENGTH, type TableWriter } from "../table-writer";
 import { listActions, listGroupActions } from "./change-rows";

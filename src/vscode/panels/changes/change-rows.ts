@@ -14,7 +14,7 @@ import {
 } from "../../../features/changes/groups";
 import { describeJobCounts, formatQueueName, type QueueActivity } from "../../../features/changes/queue-activity";
 import type { Hint } from "../../../observer/changes/hints";
-import type { Facet, Row } from "../../../webview/panel/protocol";
+import type { Facet, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
 import type { ShownState } from "./change-overview";

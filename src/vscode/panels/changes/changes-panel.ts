@@ -12,7 +12,7 @@ import type { MonitorState, SubscribeOptions } from "../../../features/subscript
 import type { ChangeValues } from "../../../observer/changes/change-values";
 import type { MarkState } from "../../../observer/changes/current-mark";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import type { Row } from "../../../webview/panel/protocol";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { Details, FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import {

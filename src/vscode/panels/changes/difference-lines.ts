@@ -2,7 +2,7 @@
 import { count, joinSentences, type Text, text } from "../../../core/text";
 import type { PatternDifferences, RunComparison } from "../../../features/changes/baseline/compare-run";
 import { describeDifferences } from "../../../features/changes/baseline/describe";
-import type { DifferenceLine, Differences } from "../../../webview/panel/protocol";
+import type { DifferenceLine, Differences } from "../../../webview/panel/protocol/overview";
 import type { TableWriter } from "../table-writer";
 
 const MAX_LINES = 100;

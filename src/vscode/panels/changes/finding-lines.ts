@@ -4,7 +4,7 @@ import { type EarlierStatus, listEarlier } from "../../../features/changes/earli
 import { repeatsFinding } from "../../../features/changes/finding";
 import type { JudgedFinding, JudgedReport } from "../../../features/changes/judge";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
-import type { FindingLine } from "../../../webview/panel/protocol";
+import type { FindingLine } from "../../../webview/panel/protocol/overview";
 import type { TableWriter } from "../table-writer";
 import { describeHint } from "./change-texts";
 import type { Selected } from "./selection";

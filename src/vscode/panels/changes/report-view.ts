@@ -15,7 +15,7 @@ import {
   type HintSource,
   type ReportHints,
 } from "../../../observer/changes/hints";
-import type { Choices } from "../../../webview/panel/protocol";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { GroupFields } from "./change-details";
 import { MORE } from "./change-rows";
 import { formatPreview } from "./change-texts";

@@ -14,7 +14,7 @@ import {
 import type { JudgedFinding } from "../../../features/changes/judge";
 import { hasValue, type ReadValues } from "../../../observer/changes/change-values";
 import { type Hint, listAllFields, type ReportHints } from "../../../observer/changes/hints";
-import type { Choices } from "../../../webview/panel/protocol";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import { findReadableKey, formatName, toGroupId, toRowId } from "./change-texts";
 import { toDifferenceId } from "./difference-lines";
 

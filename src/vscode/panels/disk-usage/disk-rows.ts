@@ -5,7 +5,8 @@ import { count, type LocaleContext, plural, size, type Text, text } from "../../
 import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
-import type { Row, Sentence } from "../../../webview/panel/protocol";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, RowView, Table } from "../kind";
 import { NONE, TableWriter, writeRows } from "../table-writer";
 

@@ -6,7 +6,7 @@ import { count, plural, size, type Text, text, timestamp, verbatim } from "../..
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { Field } from "../../../observer/exports/csv";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import type { Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Details, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
 import { type LabeledEntries, listActions, parseIdTime, progressText } from "./entry-rows";

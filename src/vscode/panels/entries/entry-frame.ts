@@ -1,7 +1,9 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import type { EntriesSnapshot, EntryQuery } from "../../../features/entries/entry-list";
-import type { Action, Choices, Column } from "../../../webview/panel/protocol";
+import type { Choices } from "../../../webview/panel/protocol/messages";
+import type { Column } from "../../../webview/panel/protocol/table";
+import type { Action } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
 

@@ -4,7 +4,7 @@ import type { ReadSource } from "../../../core/contract/read-source";
 import { count, duration, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
-import type { Cell, Row } from "../../../webview/panel/protocol";
+import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
 

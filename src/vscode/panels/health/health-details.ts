@@ -5,7 +5,8 @@ import { count, type LocaleContext, size, type Text, text, verbatim } from "../.
 import type { ConnectionHealth } from "../../../features/health/profile-subscription";
 import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
-import type { Row, Section, Sentence } from "../../../webview/panel/protocol";
+import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { Details } from "../kind";
 import { appendIgnored, NONE, TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";

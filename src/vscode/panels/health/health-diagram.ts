@@ -2,7 +2,8 @@ import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
 import { joinSentences, plural, type Text, text, verbatim } from "../../../core/text";
 import { lagText } from "../../../features/health/findings";
 import { type Health, type NodeHealth, nodeLabel } from "../../../features/health/snapshot";
-import type { DiagramGroup, DiagramNode, Section, Tone } from "../../../webview/panel/protocol";
+import type { DiagramGroup, DiagramNode, Section } from "../../../webview/panel/protocol/sections";
+import type { Tone } from "../../../webview/shared/heading";
 import type { TableWriter } from "../table-writer";
 import { isCritical, listText, STATES } from "./health-rows";
 

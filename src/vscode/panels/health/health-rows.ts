@@ -3,7 +3,7 @@ import { count, joinWithComma, type LocaleContext, type Text, text } from "../..
 import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
 import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
-import type { Row } from "../../../webview/panel/protocol";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, Table } from "../kind";
 import { formatLowerBound, NONE, type StateWord, TableWriter } from "../table-writer";
 import type { WatchMessage } from "../watches";

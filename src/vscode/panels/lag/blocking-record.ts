@@ -5,7 +5,7 @@ import { groupBy } from "../../../core/group-by";
 import { plural, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { LIMITS, nextReadableOffset } from "../../../features/lag/facts";
 import type { GroupLag, PartitionLag, VerdictState } from "../../../features/lag/snapshot";
-import type { Section, Sentence } from "../../../webview/panel/protocol";
+import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import type { RecordState } from "./next-records";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";

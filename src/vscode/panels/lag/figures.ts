@@ -11,7 +11,8 @@ import {
   type VerdictState,
 } from "../../../features/lag/snapshot";
 import { LAG_RULES } from "../../../features/rules/catalog";
-import type { Cell, Tone } from "../../../webview/panel/protocol";
+import type { Cell } from "../../../webview/panel/protocol/table";
+import type { Tone } from "../../../webview/shared/heading";
 import { chooseTone, formatLowerBound, NONE, type StateWord, type TableWriter } from "../table-writer";
 
 /** Why a number is unknown, in a word. */

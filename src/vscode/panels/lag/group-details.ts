@@ -3,7 +3,7 @@ import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
 import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint, Verdict } from "../../../features/lag/snapshot";
 import { listLagRules } from "../../../features/rules/catalog";
-import type { Section, Sentence, Series } from "../../../webview/panel/protocol";
+import type { Section, Sentence, Series } from "../../../webview/panel/protocol/sections";
 import { writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
 import { linkRules } from "../rule-links";

@@ -11,7 +11,7 @@ import {
   VERDICTS,
   type VerdictState,
 } from "../../../features/lag/snapshot";
-import type { Cell, Row } from "../../../webview/panel/protocol";
+import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { Table } from "../kind";
 import { isTrouble, NONE, TableWriter, writeRows } from "../table-writer";
 import { groupLag, rowTone, rowWords, timeLagCell, VERDICT } from "./figures";

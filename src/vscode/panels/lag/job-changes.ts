@@ -7,7 +7,7 @@ import {
 } from "../../../core/frameworks/job-queues/changes/changers";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { count, type Text, text } from "../../../core/text";
-import type { Button } from "../../../webview/panel/protocol";
+import type { Button } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 
 /** What the buttons need of a list of jobs. */

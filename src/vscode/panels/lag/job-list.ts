@@ -3,7 +3,8 @@ import type { Job, JobFigures, JobState } from "../../../core/contract/job-queue
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { formatReason } from "../../../core/failure";
 import { count, type Text, text, timestamp, verbatim } from "../../../core/text";
-import type { Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Row } from "../../../webview/panel/protocol/table";
 import { MAX_CODE_LENGTH, type TableWriter } from "../table-writer";
 import { countSkipped, formatTrace, isChecked, JOB_ACTIONS, type JobList } from "./job-browser";
 import { listButtons, offerActions } from "./job-changes";

@@ -1,7 +1,8 @@
 import type { GroupSample } from "../../../core/contract/lag";
 import type { Text } from "../../../core/text";
 import type { GroupLag } from "../../../features/lag/snapshot";
-import type { Column, Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Column, Row } from "../../../webview/panel/protocol/table";
 import type { TableWriter } from "../table-writer";
 import type { GetRecord } from "./blocking-record";
 import type { JobList } from "./job-browser";

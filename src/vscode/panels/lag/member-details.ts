@@ -5,7 +5,8 @@ import type { GroupSample, MemberSample } from "../../../core/contract/lag";
 import { quoteForShell } from "../../../core/input/shell-words";
 import { count, text } from "../../../core/text";
 import { isMemberless } from "../../../features/lag/facts";
-import type { Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { TableWriter } from "../table-writer";
 
 /** Kafka's tool for each type of group, and its option for a topic. */

@@ -3,7 +3,8 @@ import type { GroupSample, MemberSample, PartitionSample } from "../../../core/c
 import { groupBy } from "../../../core/group-by";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
-import type { Cell, Mark, Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Cell, Mark, Row } from "../../../webview/panel/protocol/table";
 import { formatLowerBound, NONE, TableWriter } from "../table-writer";
 import { offset, partitionLag, problemWord, rate, stateWord, timeLagCell } from "./figures";
 

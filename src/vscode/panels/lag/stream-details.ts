@@ -3,7 +3,8 @@ import type { GroupSample, StreamFigures } from "../../../core/contract/lag";
 import { isReleased, type PendingRow } from "../../../core/contract/pending";
 import { formatReason } from "../../../core/failure";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
-import type { Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Row } from "../../../webview/panel/protocol/table";
 import type { TableWriter } from "../table-writer";
 import { PENDING_ACTIONS, type PendingList } from "./pending-browser";
 

@@ -3,7 +3,7 @@ import { coverageOf, missingGap } from "../../../core/coverage";
 import { english, type LocaleContext, render, renderAll, text } from "../../../core/text";
 import type { ListSnapshot } from "../../../features/list-reading";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import type { Cell, Row } from "../../../webview/panel/protocol";
+import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
 

@@ -10,7 +10,8 @@ import {
   type ScanCoverage,
 } from "../../../features/locks/snapshot";
 import { LOCK_RULES } from "../../../features/rules/catalog";
-import type { Cell, Facet, Row, Scan } from "../../../webview/panel/protocol";
+import type { Scan } from "../../../webview/panel/protocol/messages";
+import type { Cell, Facet, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, Table } from "../kind";
 import { chooseTone, formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
 

@@ -9,7 +9,8 @@ import type {
   LockStatus,
   MasterStatus,
 } from "../../../features/locks/snapshot";
-import type { Cell, Row, Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { StateWord, TableWriter } from "../table-writer";
 import { ttlText } from "./lock-rows";
 

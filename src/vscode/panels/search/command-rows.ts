@@ -8,10 +8,11 @@ import { decodedJson } from "../../../core/decoded-json";
 import { joinSentences, type LocaleContext, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { hitId } from "../../../features/search/kept-hits";
 import { getParts, readParts } from "../../../observer/search/hit-parts";
-import type { Row } from "../../../webview/panel/protocol";
+import type { Row } from "../../../webview/panel/protocol/table";
+import { formatCell, MAX_CELL_LENGTH } from "../field-columns";
 import type { Details, FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
-import { buildFieldCells, formatCell, MAX_CELL_LENGTH } from "./hit-rows";
+import { buildFieldCells } from "./hit-rows";
 import type { PlacesSnapshot } from "./panel-search";
 import { searchView, summarizeHits } from "./search-view";
 

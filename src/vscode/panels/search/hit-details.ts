@@ -4,7 +4,7 @@ import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import { getParts } from "../../../observer/search/hit-parts";
-import type { Section } from "../../../webview/panel/protocol";
+import type { Section } from "../../../webview/panel/protocol/sections";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";

@@ -1,26 +1,21 @@
 import { type Address, formatAddress } from "../../../core/address";
-import { clip, shown } from "../../../core/bytes";
+import { clip } from "../../../core/bytes";
 import type { Edit } from "../../../core/contract/edit";
 import { ENTRY_FACTS, type SearchedItem, type SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
-import { withIsoDates } from "../../../core/extended-dates";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
 import { hitId, inOrder } from "../../../features/search/kept-hits";
 import { type HitParts, readParts } from "../../../observer/search/hit-parts";
-import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol";
+import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol/table";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
+import { formatCell, MAX_CELL_LENGTH } from "../field-columns";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
 import { searchView, summarizeHits } from "./search-view";
-
-/** characters of a value in a cell */
-export const MAX_CELL_LENGTH = 400;
 
 /** what can be done with a hit; only records can be sent again */
 const ACTIONS = ["open", "compare", "copyAddress"];
@@ -321,14 +316,3 @@ const removeEllipses = (excerpt: string): string => excerpt.replace(/^…|…$/g
 /** The match instead of the value, if it is far behind the beginning. */
 const withMatch = (value: string, found: string): string =>
   value.length < MAX_CELL_LENGTH || value.includes(removeEllipses(found)) ? value : found;
-
-/** A value in one line. */
-export const formatCell = (value: Decoded): string =>
-  shown(
-    clip(
-      (typeof value === "string" ? clip(value, MAX_CELL_LENGTH * 2) : withIsoDates(decodedLine(value, MAX_CELL_LENGTH)))
-        .replace(/\s*[\n\t]\s*/g, " ")
-        .trim(),
-      MAX_CELL_LENGTH,
-    ),
-  );

@@ -9,7 +9,7 @@ import { parseField } from "../../../features/search/fields";
 import { compileFilter } from "../../../features/search/filter";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import { findSystem } from "../../../systems/index";
-import type { Bound } from "../../../webview/panel/protocol";
+import type { Bound } from "../../../webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
 import { askPlace } from "../../commands/ask-place";
 import { type Command, pickOne } from "../../commands/command";

@@ -22,7 +22,8 @@ import { buildRangeHint, checkCountedRange } from "../../../observer/search/rang
 import type { Sessions } from "../../../observer/sessions";
 import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
-import type { Choices, Query } from "../../../webview/panel/protocol";
+import type { Choices } from "../../../webview/panel/protocol/messages";
+import type { Query } from "../../../webview/panel/protocol/search";
 import { staysPaused } from "../../../webview/panel/search/choices";
 import type { CountChoices } from "../../../webview/shared/count";
 import type { CountSnapshot } from "../../count/groups-view";

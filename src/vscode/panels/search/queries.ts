@@ -6,7 +6,7 @@ import { parseTime, type TimeZone } from "../../../core/input/time";
 import { same } from "../../../core/same";
 import { text } from "../../../core/text";
 import type { SearchPlan } from "../../../features/search/running-search";
-import type { Position, Query } from "../../../webview/panel/protocol";
+import type { Position, Query } from "../../../webview/panel/protocol/search";
 import { countKey } from "../../../webview/shared/count";
 
 /** Without times: “10 minutes ago” is another one each time. */

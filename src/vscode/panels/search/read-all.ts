@@ -3,7 +3,7 @@ import { TimeSlice } from "../../../core/deadline";
 import { MAX_HITS } from "../../../features/search/kept-hits";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Sessions } from "../../../observer/sessions";
-import type { Query } from "../../../webview/panel/protocol";
+import type { Query } from "../../../webview/panel/protocol/search";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 
 type Place = PlacesSnapshot["places"][number];

@@ -6,7 +6,7 @@ import { count, plural, size, type Text, text } from "../../../core/text";
 import { parseExpression } from "../../../features/search/expression";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
-import type { SearchView } from "../../../webview/panel/protocol";
+import type { SearchView } from "../../../webview/panel/protocol/search";
 import { buildGroupsView } from "../../count/groups-view";
 import { writeFailureLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";

@@ -9,7 +9,7 @@ import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/kept-hits";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import { findSystem, labelPath, offering } from "../../../systems/index";
-import type { SearchChoices } from "../../../webview/panel/protocol";
+import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
 import { copyValueAt } from "../../commands/copy-value";

@@ -8,7 +8,7 @@ import { hitId } from "../../../features/search/kept-hits";
 import type { Observer } from "../../../observer/observer";
 import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
-import type { Action } from "../../../webview/panel/protocol";
+import type { Action } from "../../../webview/shared/heading";
 import { pickOne } from "../../commands/command";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";

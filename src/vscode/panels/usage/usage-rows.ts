@@ -19,7 +19,8 @@ import { select } from "../../../features/usage/select";
 import type { UsageSum } from "../../../features/usage/usage-sum";
 import { EXPIRY, findExpiryBucket, LONGEST_TTL, MEASURES, type UsageTable } from "../../../features/usage/usage-table";
 import type { UsageSnapshot } from "../../../features/usage/usage-task";
-import type { Facet, Row, Sentence } from "../../../webview/panel/protocol";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
+import type { Facet, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
 

@@ -1,4 +1,4 @@
-import type { Bound, Position, Query, SearchChoices } from "../protocol";
+import type { Bound, Position, Query, SearchChoices } from "../protocol/search";
 
 const OPEN: Bound = { kind: "open" };
 

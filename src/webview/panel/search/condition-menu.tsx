@@ -2,7 +2,7 @@ import { useId, useState } from "preact/hooks";
 import { onEnter } from "../../shared/controls";
 import { Popover } from "../../shared/popover";
 import { usePanel } from "../hooks";
-import type { SearchChoices } from "../protocol";
+import type { SearchChoices } from "../protocol/search";
 
 interface ConditionMenuProps {
   /** those that were seen in records */

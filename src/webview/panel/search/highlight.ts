@@ -1,4 +1,4 @@
-import type { SearchChoices } from "../protocol";
+import type { SearchChoices } from "../protocol/search";
 
 /** Finds the searched text, with any spaces around JSON's punctuation, as the search does; undefined if there is none. */
 export function compileHighlight(wanted: Pick<SearchChoices, "text" | "matchCase"> | undefined): RegExp | undefined {

@@ -3,7 +3,8 @@ import { Popover } from "../../shared/popover";
 import { fill } from "../../shared/text";
 import { spell } from "../format";
 import { usePanel } from "../hooks";
-import type { Bound, SearchChoices, Status } from "../protocol";
+import type { Status } from "../protocol/messages";
+import type { Bound, SearchChoices } from "../protocol/search";
 import type { Words } from "../words";
 
 interface RangeProps {

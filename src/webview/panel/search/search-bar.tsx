@@ -4,7 +4,7 @@ import { Chip, Icon, onEnter, TextBox } from "../../shared/controls";
 import { CountChips, CountMenu, type CountProps } from "../../shared/count-controls";
 import { usePanel } from "../hooks";
 import type { PanelModel, PanelState } from "../model";
-import type { SearchChoices } from "../protocol";
+import type { SearchChoices } from "../protocol/search";
 import { EVERYTHING } from "./choices";
 import { ConditionMenu } from "./condition-menu";
 import { ColumnMenu, RangeMenu } from "./range-menu";

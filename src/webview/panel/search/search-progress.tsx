@@ -5,7 +5,7 @@ import { figure, fill } from "../../shared/text";
 import { moment, tick } from "../format";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
-import type { SearchedPlace, SearchView } from "../protocol";
+import type { SearchedPlace, SearchView } from "../protocol/search";
 import { TrailingLink } from "../trailing-link";
 import type { Words } from "../words";
 import { EVERYTHING } from "./choices";

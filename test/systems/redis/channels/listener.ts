@@ -4,7 +4,7 @@ import type { Session } from "../../../../src/core/contract/system";
 import { decodedLine } from "../../../../src/core/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
-import type { SearchChoices } from "../../../../src/webview/panel/protocol";
+import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";
 import { say } from "../../../support/session";

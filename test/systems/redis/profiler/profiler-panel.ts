@@ -11,7 +11,8 @@ import { PanelController } from "../../../../src/vscode/panels/panel-controller"
 import { commandFrame, commandTable } from "../../../../src/vscode/panels/search/command-rows";
 import { PanelSearch, type PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
 import { PanelModel } from "../../../../src/webview/panel/model";
-import type { Choices, SearchChoices } from "../../../../src/webview/panel/protocol";
+import type { Choices } from "../../../../src/webview/panel/protocol/messages";
+import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
 import { EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";
 import { ROOT } from "../opened";

@@ -7,7 +7,8 @@ import { groupDetails } from "../../../../src/vscode/panels/lag/group-details";
 import { spans } from "../../../../src/vscode/panels/lag/member-details";
 import { NextRecords } from "../../../../src/vscode/panels/lag/next-records";
 import { parsePartitionRowId } from "../../../../src/vscode/panels/lag/partition-table";
-import type { Cell, Section } from "../../../../src/webview/panel/protocol";
+import type { Section } from "../../../../src/webview/panel/protocol/sections";
+import type { Cell } from "../../../../src/webview/panel/protocol/table";
 import { group, partition, snapshot, verdict } from "./snapshot";
 
 function section<K extends Section["kind"]>(lag: GroupLag, kind: K, id: string) {

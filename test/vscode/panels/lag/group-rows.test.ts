@@ -5,7 +5,7 @@ import { lagFrame } from "../../../../src/vscode/panels/lag/frame";
 import { buildNotice, groupRow, groupTable } from "../../../../src/vscode/panels/lag/group-rows";
 import { KIND_VIEWS } from "../../../../src/vscode/panels/lag/kinds";
 import { sortKey } from "../../../../src/webview/panel/lines";
-import type { Cell } from "../../../../src/webview/panel/protocol";
+import type { Cell } from "../../../../src/webview/panel/protocol/table";
 import { Scenario } from "../../../features/lag/scenario";
 import { group, jobQueue, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { english, verbatim } from "../../../../src/core/text";
 import type { LockStatus } from "../../../../src/features/locks/snapshot";
 import { type LockExtras, lockDetails } from "../../../../src/vscode/panels/locks/lock-details";
-import type { Section } from "../../../../src/webview/panel/protocol";
+import type { Section } from "../../../../src/webview/panel/protocol/sections";
 import { at, held, holder, snapshot, split, TAKEN_AT } from "./snapshot";
 
 const reader = { ...english(), timeZone: "UTC" };

@@ -11,7 +11,7 @@ import { GroupLister } from "../../../../src/vscode/count/group-lister";
 import { buildGroupsView, exportGroups } from "../../../../src/vscode/count/groups-view";
 import { keptSearch } from "../../../../src/vscode/panels/messages";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
-import type { SearchChoices } from "../../../../src/webview/panel/protocol";
+import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { type CountChoices, formatShare, openGroup } from "../../../../src/webview/shared/count";
 import { itemOf } from "../../../features/search/items";

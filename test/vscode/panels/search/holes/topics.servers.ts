@@ -8,7 +8,7 @@ import { servers } from "../../../../../dev/servers/shared";
 import type { SearchHit } from "../../../../../src/core/contract/search";
 import type { Session } from "../../../../../src/core/contract/system";
 import { summarizeHits } from "../../../../../src/vscode/panels/search/search-view";
-import type { SearchChoices } from "../../../../../src/webview/panel/protocol";
+import type { SearchChoices } from "../../../../../src/webview/panel/protocol/search";
 import { CutProxy } from "../../../../support/cut-proxy";
 import { eventually } from "../../../../support/eventually";
 import { Random } from "../../../../support/random";

@@ -10,7 +10,7 @@ import { Sessions } from "../../../../../src/observer/sessions";
 import { PanelSearch, type PlacesSnapshot } from "../../../../../src/vscode/panels/search/panel-search";
 import { searchView, summarizeHits } from "../../../../../src/vscode/panels/search/search-view";
 import { TableWriter } from "../../../../../src/vscode/panels/table-writer";
-import type { SearchChoices } from "../../../../../src/webview/panel/protocol";
+import type { SearchChoices } from "../../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../../support/eventually";
 import type { Random } from "../../../../support/random";

@@ -1,0 +1,98 @@
+import type { CountChoices, GroupsView } from "../../shared/count";
+import type { Sentence } from "./sections";
+
+/**
+ * What a panel that searches is asked for. The webview keeps it with the other choices, and sends it as a `Query` when the
+ * search begins: "10 minutes ago" is another time then.
+ */
+export interface SearchChoices {
+  /** the addresses that are searched; empty: what the panel was opened for */
+  readonly places: readonly string[];
+  /** occurs in the key, the value or the headers */
+  readonly text: string;
+  readonly matchCase: boolean;
+  /** expressions such as `value.amount > 100`; all have to hold */
+  readonly conditions: readonly string[];
+  /** the exact key; empty: any */
+  readonly key: string;
+  readonly from: Bound;
+  readonly to: Bound;
+  /** `0, 3-5`; empty: all */
+  readonly partitions: string;
+  readonly order: "newest" | "oldest";
+  /** true: what is written from now on is shown as well */
+  readonly live: boolean;
+  /** fields with a column of their own: `value.customer` */
+  readonly fields: readonly string[];
+  /** present if the matches are counted */
+  readonly count?: CountChoices;
+}
+
+/** The beginning or the end of a search, as it is chosen. */
+export type Bound =
+  | { readonly kind: "open" }
+  | { readonly kind: "ago"; readonly ms: number }
+  /** midnight so many days ago */
+  | { readonly kind: "day"; readonly days: number }
+  /** `2026-12-23T14:00:00`, in the time zone that the panel shows */
+  | { readonly kind: "time"; readonly at: string }
+  | { readonly kind: "offset"; readonly offset: string }
+  /** what a consumer group has read */
+  | { readonly kind: "group"; readonly group: string };
+
+export interface Query extends Omit<SearchChoices, "from" | "to" | "fields"> {
+  readonly from?: Position;
+  readonly to?: Position;
+  /** of typed times; the host adds the zone in which it writes the rows */
+  readonly timeZone?: string;
+}
+
+/** `at` and `offset` are as typed; the host parses them. */
+export type Position =
+  | { readonly time: number }
+  | { readonly at: string }
+  | { readonly offset: string }
+  | { readonly group: string };
+
+/** How far a search has come. */
+export interface SearchView {
+  readonly places: readonly SearchedPlace[];
+  /** "1.2 million records and 300 MB per second", while it reads */
+  readonly speed?: string;
+  /** "12 hidden by your rules" */
+  readonly hidden?: string;
+  /** names a field of the conditions that no item has, or a range that is ignored */
+  readonly hint?: string;
+  /** true: the text to find is also a valid condition */
+  readonly isExpression?: boolean;
+  /** the fields that were seen, for columns and conditions */
+  readonly fields: readonly string[];
+  /** shown instead of rows */
+  readonly groups?: GroupsView;
+  /** hits by time, for the histogram: the first time and the width of a bar in milliseconds */
+  readonly times?: {
+    readonly from: number;
+    readonly step: number;
+    readonly counts: readonly number[];
+    /** the indexes of the bars whose time was not searched completely, so that they may be too low */
+    readonly partial?: readonly number[];
+  };
+}
+
+/** How far one of the places was searched. */
+export interface SearchedPlace {
+  /** its address */
+  readonly id: string;
+  readonly label: string;
+  readonly state: "searching" | "enough" | "paused" | "complete" | "failed";
+  /** "Scanned 812,004 of 1,000,000 offsets" */
+  readonly text: string;
+  /** from 0 to 1 */
+  readonly progress?: number;
+  /** why it has stopped, and what continuing would do */
+  readonly why?: string;
+  readonly link?: Sentence["link"];
+  readonly canContinue: boolean;
+  /** the name of its connection, if continuing leaves a trace there; one answer holds for the whole connection */
+  readonly traceAt?: string;
+}

@@ -1,0 +1,143 @@
+import type { Tone } from "../../shared/heading";
+import type { Column, Row } from "./table";
+
+/** The parts of the details, in this order. */
+export type Section =
+  /** What is wrong and why, in a box. Its `link` is the one button that fixes it. */
+  | ({ readonly kind: "cause"; readonly id: string } & Sentence)
+  | {
+      readonly kind: "sentences";
+      readonly id: string;
+      readonly title?: string;
+      readonly lines: readonly Sentence[];
+      readonly collapsed?: boolean;
+    }
+  | {
+      readonly kind: "facts";
+      readonly id: string;
+      readonly title?: string;
+      readonly facts: readonly { readonly label: string; readonly value: string }[];
+      /** true: the searched text is highlighted in the values */
+      readonly showsMatches?: boolean;
+    }
+  /** figures side by side; one with a `link` is a button that sends that action for `row` */
+  | {
+      readonly kind: "counts";
+      readonly id: string;
+      readonly row: string;
+      readonly counts: readonly {
+        readonly label: string;
+        readonly value: string;
+        readonly link?: string;
+        readonly isSelected?: boolean;
+      }[];
+    }
+  /** a text of many lines, such as a value as JSON */
+  | {
+      readonly kind: "code";
+      readonly id: string;
+      readonly title: string;
+      readonly code: string;
+      readonly isJson?: boolean;
+      /** Follows the title: the value's format. */
+      readonly note?: string;
+      /** Ranges of `code` that show only their label until it is clicked, in ascending order. */
+      readonly folds?: readonly { readonly from: number; readonly to: number; readonly label: string }[];
+      /** ranges of `code` that send "action", in ascending order */
+      readonly links?: readonly {
+        readonly from: number;
+        readonly to: number;
+        readonly action: string;
+        readonly row: string;
+      }[];
+      readonly collapsed?: boolean;
+    }
+  | {
+      readonly kind: "table";
+      readonly id: string;
+      readonly title: string;
+      readonly columns: readonly Column[];
+      readonly rows: readonly Row[];
+      readonly empty?: string;
+      /** the id of the row that the following sections describe */
+      readonly selected?: string;
+      /** above the rows */
+      readonly buttons?: readonly Button[];
+      /** present if the rows are one page of many: "11–20", and links that send "action" */
+      readonly pager?: { readonly range: string; readonly links: readonly NonNullable<Sentence["link"]>[] };
+    }
+  | {
+      readonly kind: "chart";
+      readonly id: string;
+      readonly title: string;
+      readonly unit: string;
+      readonly times: readonly number[];
+      readonly series: readonly Series[];
+    }
+  | {
+      readonly kind: "timeline";
+      readonly id: string;
+      readonly title: string;
+      readonly note?: string;
+      readonly events: readonly TimelineEvent[];
+    }
+  | {
+      readonly kind: "diagram";
+      readonly id: string;
+      readonly title: string;
+      readonly note: string;
+      readonly groups: readonly DiagramGroup[];
+    };
+
+/** Boxes that belong together. The leader stands above the others, with a line to each. */
+export interface DiagramGroup {
+  readonly id: string;
+  readonly title: string;
+  readonly nodes: readonly DiagramNode[];
+  readonly note?: string;
+}
+
+export interface DiagramNode {
+  readonly id: string;
+  readonly label: string;
+  readonly lines: readonly string[];
+  readonly tone: Tone;
+  readonly isLeader?: boolean;
+  /** shown below the group while the node is selected */
+  readonly note: string;
+}
+
+/** A labelled button that sends "action". */
+export interface Button {
+  readonly label: string;
+  /** a codicon's name */
+  readonly icon: string;
+  readonly action: string;
+  readonly row: string;
+}
+
+/** The action that opens a rule's section of the manual, in any panel. Its row is the rule's ID. */
+export const OPEN_RULE = "openRule";
+
+export interface Sentence {
+  readonly text: string;
+  readonly tone?: Tone;
+  /** a second line */
+  readonly note?: string;
+  /** the IDs of the rules that report it, which link to the manual */
+  readonly rules?: readonly string[];
+  /** a link that sends "action" */
+  readonly link?: { readonly label: string; readonly action: string; readonly row: string };
+}
+
+/** `values` has one number for each of the chart's `times` (milliseconds since 1970), or null if it is unknown. */
+export interface Series {
+  readonly label: string;
+  readonly values: readonly (number | null)[];
+}
+
+export interface TimelineEvent {
+  readonly at: number;
+  readonly text: string;
+  readonly tone?: Tone;
+}

@@ -1,0 +1,177 @@
+import type { Action, Tone } from "../../shared/heading";
+
+export interface Column {
+  readonly id: string;
+  readonly label: string;
+  /** the tooltip of the column header */
+  readonly help?: string;
+  readonly align?: "start" | "end";
+  /** share of the width, relative to the other columns; 1 if absent */
+  readonly grow?: number;
+  /** least width in pixels */
+  readonly minWidth?: number;
+  /** Without enough space, the lowest priority is hidden first, and among equals the last column. Default: 0. */
+  readonly priority?: number;
+  /** its form if a column with a priority would otherwise be hidden; its cells then show their `short` text */
+  readonly narrow?: { readonly minWidth: number; readonly label?: string };
+  /** true: it is never hidden */
+  readonly essential?: boolean;
+  /** true: hidden while no row has a value in it */
+  readonly optional?: boolean;
+  /** true: hidden while all rows have the same text in it */
+  readonly onlyIfVaried?: boolean;
+  /** true: it names the row, so other columns shrink or are hidden before its texts are cut */
+  readonly isName?: boolean;
+  readonly sortable?: boolean;
+  /** true: the searched text is highlighted in its cells */
+  readonly showsMatches?: boolean;
+  /** the field that its header offers to count by */
+  readonly field?: string;
+  /** True: it has the whole value, and gives way to `Fields`. A row without any of them shows this cell across them. */
+  readonly holdsFields?: boolean;
+  /** True: its cells have times of day, so the page offers to show them in UTC. */
+  readonly hasTimes?: boolean;
+  /** ids of the views that have it; absent: all */
+  readonly views?: readonly string[];
+}
+
+/** begins the id of the column of a record's field */
+export const FIELD = "field:";
+
+/** A string is shown as it is, never as HTML or markdown. */
+export type Cell =
+  | string
+  | {
+      readonly kind?: "text";
+      readonly text: string;
+      /** the text in a narrow column */
+      readonly short?: string;
+      readonly tone?: Tone;
+      /**
+       * shows a dot or a label in the colour of the tone, for states; the text alone must be enough to tell them apart
+       */
+      readonly badge?: boolean;
+      /** a codicon before the text, and its meaning for screen readers */
+      readonly icon?: { readonly name: string; readonly label: string };
+      /** a few characters after the text, which are never cut */
+      readonly suffix?: string;
+      /** the id of an action that a click on the text runs, in addition to opening the details */
+      readonly link?: string;
+      /** Present if a double click or F2 edits the cell: its exact text, which must be one line. */
+      readonly edit?: string;
+      readonly title?: string;
+      /** the sort key, if it is not the text; decimal strings are compared as numbers of any size */
+      readonly sort?: string | number;
+    }
+  /** a small line chart without axes, oldest number first */
+  | {
+      readonly kind: "spark";
+      readonly values: readonly (number | null)[];
+      readonly title: string;
+      readonly sort?: number;
+    }
+  /** marks on a line, with positions from 0 to 1: log start, committed, last stable, end */
+  | {
+      readonly kind: "bar";
+      readonly marks: readonly Mark[];
+      readonly fill?: readonly [number, number];
+      readonly title: string;
+      readonly tone?: Tone;
+      readonly sort?: number;
+    }
+  /** a countdown to (or the time since) a moment, in milliseconds since 1970 */
+  | {
+      readonly kind: "countdown";
+      readonly to: number;
+      readonly title?: string;
+      readonly tone?: Tone;
+      readonly sort?: number;
+    }
+  | {
+      readonly kind: "countup";
+      readonly from: number;
+      /** the text around the time, which replaces `{0}` */
+      readonly template?: string;
+      /** the template in a narrow column */
+      readonly short?: string;
+      /** the whole text during the first second */
+      readonly initial?: string;
+      readonly title?: string;
+      readonly tone?: Tone;
+      readonly sort?: number;
+    };
+
+export interface Mark {
+  /** position from 0 to 1 */
+  readonly at: number;
+  readonly label: string;
+  /** the name in the legend above the table, if the label contains more than the name, such as an offset */
+  readonly legend?: string;
+  readonly tone?: Tone;
+  /** the shape of the mark, the same in all rows; absent: assigned in this order */
+  readonly shape?: "start" | "dot" | "ring" | "end";
+}
+
+export interface Row {
+  /** true: its details need the panel's width, so they are below the table */
+  readonly hasWideDetails?: boolean;
+  /** unique in its table, and stable across refreshes */
+  readonly id: string;
+  /** by column id; missing cells are empty */
+  readonly cells: Readonly<Record<string, Cell>>;
+  /** additional text that the filter searches, one per line */
+  readonly search?: string;
+  /** by facet id: the values of the row */
+  readonly facets?: Readonly<Record<string, readonly string[]>>;
+  /** id of the parent row, in a tree: partitions below their topic */
+  readonly parent?: string;
+  readonly tone?: Tone;
+  /** When the row was seen to appear or change, in milliseconds since 1970. It is highlighted for a moment. */
+  readonly changedAt?: number;
+  /** ids of the row's actions; absent: none */
+  readonly actions?: readonly string[];
+  /** the id of an action that a click or Enter runs, instead of opening the details */
+  readonly link?: string;
+  /** a checkbox before the first cell; a click on it, or Space, sends the action */
+  readonly check?: { readonly action: string; readonly isChecked: boolean; readonly label: string };
+}
+
+export interface Facet {
+  readonly id: string;
+  readonly label: string;
+  readonly options: readonly {
+    readonly value: string;
+    readonly label: string;
+    readonly count?: number;
+    readonly tone?: Tone;
+  }[];
+}
+
+export interface Sort {
+  readonly column: string;
+  readonly descending: boolean;
+}
+
+/** The fields of the rows' values, which take the place of the column that `holdsFields`. */
+export interface Fields {
+  /** Each ID is `FIELD` and the field's name. */
+  readonly columns: readonly Column[];
+  /** The fields that the Columns menu lists. */
+  readonly offered: readonly { readonly name: string; readonly label: string }[];
+  /** True: the whole value stays after the fields, for example to show a match. */
+  readonly keepsValue?: boolean;
+}
+
+/** A button for the checked rows. In its label, `{0}` stands for their number. */
+export interface SelectionAction extends Action {
+  readonly labelForOne?: string;
+}
+
+/** A text that the user has typed into a cell. */
+export interface CellEdit {
+  readonly row: string;
+  readonly column: string;
+  /** The cell's `edit` when the user began to type. The row may have changed since. */
+  readonly before: string;
+  readonly text: string;
+}

@@ -1,0 +1,67 @@
+// The top of every page, as data. The host sends each word in the user's language.
+
+export type Tone = "ok" | "info" | "warning" | "error" | "muted";
+
+export interface Action {
+  readonly id: string;
+  readonly label: string;
+  /** A codicon's name. */
+  readonly icon?: string;
+  /** The tooltip of a labelled button. */
+  readonly title?: string;
+  /** True: a double click on a row runs it. */
+  readonly isDefault?: boolean;
+  /** True: the details show it as a labelled button. Other actions are icons beside their title, or in its menu. */
+  readonly hasLabel?: boolean;
+  /** True: its button stands out. A page has one such button at a time. */
+  readonly isPrimary?: boolean;
+}
+
+/** What a page shows, and what can be done with it as a whole. Its actions are sent with an empty row ID. */
+export interface Heading {
+  /** The subject's own name, such as a topic or a key. */
+  readonly name: string;
+  /** A codicon's name. */
+  readonly icon: string;
+  /** What the subject is, or where: "Topic", "List". */
+  readonly badge?: string;
+  /** Up to five, the most important first. */
+  readonly facts: readonly Fact[];
+  /** An arrow beside the name, which chooses another subject. */
+  readonly switcher?: Action;
+  readonly primary?: Action;
+  /** Up to two icons after the primary button. */
+  readonly buttons?: readonly Action[];
+  /** The first entries of the “…” menu. */
+  readonly menu?: readonly Action[];
+}
+
+/** A short phrase around an emphasized value: "Kept for **7 days**". */
+export interface Fact {
+  /** The phrase, in which `{0}` stands for the value. Without a value, it is shown as it is. */
+  readonly text: string;
+  /** A text, or the running time until or since a moment, in milliseconds since 1970 on the host's clock. */
+  readonly value?: string | { readonly until: number } | { readonly since: number };
+  /** Present if the fact is trouble, or says that the page is partial. A short page never hides such a fact. */
+  readonly tone?: Tone;
+  /** The tooltip. */
+  readonly title?: string;
+  /** An icon after the phrase, such as a pencil. */
+  readonly action?: Action;
+}
+
+/** The sides of a page's subject. */
+export interface Tabs {
+  readonly all: readonly Tab[];
+  /** The ID of the tab whose content is shown. */
+  readonly selected: string;
+}
+
+export interface Tab {
+  readonly id: string;
+  readonly label: string;
+  /** Formatted for the user; absent while it is unknown. */
+  readonly count?: string;
+  /** Present if the trouble is in this tab. Its label is the tooltip: "1 group is stalled". */
+  readonly trouble?: { readonly tone: "warning" | "error"; readonly label: string };
+}
