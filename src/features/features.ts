@@ -130,6 +130,14 @@ export const health = {
 
 export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage, entries, listTable, health];
 
+/** The pages that show one row of Consumer Lag: the jobs of a queue, and the pending entries of a stream's group. */
+const LAG_PAGES = ["jobs", "pending"] as const;
+
+export type PanelId = FeatureId | (typeof LAG_PAGES)[number];
+
+/** The panels that features add. Each is restored after a reload. */
+export const PANEL_IDS: readonly PanelId[] = [...features.map(({ id }) => id), ...LAG_PAGES];
+
 interface FeatureCommand {
   readonly id: string;
   readonly icon?: string;
