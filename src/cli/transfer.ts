@@ -99,9 +99,9 @@ export class Transfer {
   }
 
   /** Also after an interruption, since the user has to know what was written. */
-  private report({ done, failed, left }: EditOutcome): number {
+  private report({ done, warnings = [], failed, left }: EditOutcome): number {
     const { terminal, render } = this;
-    this.print(done);
+    this.print([...done, ...warnings]);
     for (const failure of failed)
       printError(`${failure.unconfirmed ? "Not confirmed: " : ""}${paragraph(failure, render)}`, terminal);
     for (const line of left) printWarning("partial", render(line), terminal);

@@ -1,6 +1,7 @@
 import { clip } from "./bytes";
 import type { EditOutcome, EditPlan, Loss, ValuePreview } from "./contract/edit";
 import type { RestoreWarning } from "./contract/restore";
+import type { MessageLayout } from "./message-layout";
 import { inEnglish, plural, type Text, text } from "./text";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
@@ -22,6 +23,7 @@ export const NO_OUTCOME: EditOutcome = { done: [], failed: [], left: [], changed
 
 export const joinOutcomes = (outcomes: readonly EditOutcome[]): EditOutcome => ({
   done: outcomes.flatMap(({ done }) => done),
+  warnings: outcomes.flatMap(({ warnings = [] }) => warnings),
   failed: outcomes.flatMap(({ failed }) => failed),
   left: outcomes.flatMap(({ left }) => left),
   changed: outcomes.flatMap(({ changed }) => changed),
@@ -31,20 +33,29 @@ export const joinOutcomes = (outcomes: readonly EditOutcome[]): EditOutcome => (
 const MAX_PREVIEW_CHARACTERS = 300;
 const MAX_PREVIEWS = 5;
 
-type PlanEffects = Pick<EditPlan, "destroys" | "sideEffects" | "writes" | "detail">;
+type PlanEffects = Pick<EditPlan, "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail">;
 
-/** The lines of a confirmation below its question, the most serious first. */
-export function planLines({ destroys, sideEffects, writes, detail }: PlanEffects): readonly Text[] {
+/** The lines of a confirmation below its question: what the action does, and then the most serious first. */
+export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
+  const { summary, destroys, sideEffects, writes, warnings = [], detail } = plan;
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS));
-  return [
+  const lines = [
+    ...(summary ? [summary] : []),
     ...lossLines(destroys),
     ...sideEffects,
     ...previews.slice(0, MAX_PREVIEWS),
     ...(previews.length > MAX_PREVIEWS
       ? [plural(previews.length - MAX_PREVIEWS, "1 more value is not shown.", "{0} more values are not shown.")]
       : []),
-    ...detail,
+    ...warnings,
   ];
+  return { lines, details: detail };
+}
+
+/** All lines of a plan, for a reader who has no “Show Details”. */
+export function planLines(plan: PlanEffects): readonly Text[] {
+  const { lines, details } = layOutPlan(plan);
+  return [...lines, ...details];
 }
 
 function previewLines({ label, text: written, changes }: ValuePreview, maxLength: number): readonly Text[] {

@@ -166,7 +166,9 @@ export function paragraph(
   words: (part: Text) => string,
 ): string {
   const sentences = [what, why, fix].map((part) => (part ? words(part).trim() : "")).filter(Boolean);
-  return sentences.map((sentence, index) => (index < sentences.length - 1 ? ended(sentence) : sentence)).join(" ");
+  return sentences
+    .map((sentence, index) => (index < sentences.length - 1 ? endSentence(sentence) : sentence))
+    .join(" ");
 }
 
 /** The same failure, with its `message` in the words of a renderer. */
@@ -180,7 +182,7 @@ export function renderFailure(failure: Failure, renderText: RenderText): Failure
 /** What happened and why, without the fix. */
 export const formatReason = ({ what, why }: Failure): Text => (why ? joinSentences(what, why) : what);
 
-const ended = (sentence: string): string =>
+export const endSentence = (sentence: string): string =>
   /[\p{P}]$/u.test(sentence) && !/[)\]}"'”’]$/u.test(sentence) ? sentence : `${sentence}.`;
 
 export function isFailure(error: unknown): error is Failure {

@@ -41,8 +41,8 @@ export class SessionEditor {
 export const planned = (plan: EditPlan): string => [plan.question, ...planLines(plan)].map(say).join(" ");
 
 /** The outcome as the user reads it. */
-export const told = ({ done, failed, left }: EditOutcome): string[] => [
-  ...done.map(say),
+export const told = ({ done, warnings = [], failed, left }: EditOutcome): string[] => [
+  ...[...done, ...warnings].map(say),
   ...failed.map(({ message }) => message),
   ...left.map(say),
 ];

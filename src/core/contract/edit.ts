@@ -149,12 +149,15 @@ export interface ValueChange {
 export interface EditPlan {
   /** one sentence that names the target: "Delete 3 files?" The editor adds the profile's name. */
   readonly question: Text;
-  /** shown first */
+  /** one sentence on what the action does, if the question does not say it: "They return to the queue “mail”." */
+  readonly summary?: Text;
   readonly destroys: Loss;
   /** what changes although the user did not ask for it, because the protocol cannot preserve it */
   readonly sideEffects: readonly Text[];
   readonly writes: readonly ValuePreview[];
-  /** what else will happen, sentence by sentence */
+  /** risks, and what the edit leaves out or could not check; always shown, like all of the above */
+  readonly warnings?: readonly Text[];
+  /** what a reader can skip without harm, sentence by sentence; behind “Show Details” */
   readonly detail: readonly Text[];
   /** what is done, for the button: "Delete" */
   readonly button: Text;
@@ -162,7 +165,7 @@ export interface EditPlan {
   readonly asks?: boolean;
   /** true: an import skips items that `replace` would overwrite */
   readonly skipsExisting?: boolean;
-  /** a document to read before confirming, too long for the question: the matching keys, the new offsets */
+  /** a list that “Show Details” opens as a document: the matching keys, the new offsets */
   readonly review?: {
     readonly title: Text;
     readonly text: string;
@@ -189,8 +192,12 @@ export interface EditStep {
 }
 
 export interface EditOutcome {
-  /** the changes that the server confirmed, in a few sentences: "3 files were deleted." */
+  /** the first sentence of the report, if one sums it up: "The restore is incomplete." */
+  readonly headline?: Text;
+  /** the changes that the server confirmed: "3 files were deleted." After a failure or a headline, they are details. */
   readonly done: readonly Text[];
+  /** what was lost or skipped, or is at risk, although no step failed; always shown */
+  readonly warnings?: readonly Text[];
   /** what went wrong or is `unconfirmed`, each naming its target */
   readonly failed: readonly Failure[];
   /** what was not started because it was cancelled or an earlier step failed */

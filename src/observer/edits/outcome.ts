@@ -1,33 +1,60 @@
 import type { EditOutcome } from "../../core/contract/edit";
-import { paragraph } from "../../core/failure";
-import { plural, type Text, text } from "../../core/text";
+import { endSentence, paragraph } from "../../core/failure";
+import { isBrief } from "../../core/message-layout";
+import { plural, type Text, text, verbatim } from "../../core/text";
 
 type Words = (part: Text) => string;
 
-/** The notification after an edit: what was done, the most serious failure, what is left, and the number of others. */
-export function formatSummary({ done, failed, left }: EditOutcome, words: Words): string {
-  const first = failed.find(({ unconfirmed }) => unconfirmed) ?? failed[0];
-  const more = failed.slice(1).length + left.slice(1).length;
-  return [
-    ...done.map(words),
-    ...(first?.unconfirmed ? [words(text("Not confirmed:"))] : []),
-    ...(first ? [paragraph(first, words)] : []),
-    ...left.slice(0, 1).map(words),
-    ...(more > 0
-      ? [words(plural(more, "The report lists 1 more problem.", "The report lists {0} more problems."))]
-      : []),
-  ].join(" ");
+/** A notification is one paragraph, so further lines of `left` are only counted. */
+const MAX_LEFT_LINES = 3;
+
+export interface OutcomeSummary {
+  readonly severity: "info" | "warning" | "error";
+  readonly lines: readonly Text[];
+  /** true: `formatReport` says more than the lines */
+  readonly hasDetails: boolean;
 }
 
-export function formatReport({ done, failed, left }: EditOutcome, words: Words): string {
+/** The notification after an edit: the outcome or the most serious failure, then what is lost or left undone. */
+export function summarizeOutcome(outcome: EditOutcome, words: Words): OutcomeSummary {
+  const { headline, done, warnings = [], failed, left } = outcome;
+  const opening = headline ? [headline] : [];
+  const hidesDone = !isBrief(done);
+  if (!failed.length && !left.length) {
+    const hasDetails = headline !== undefined && hidesDone;
+    const lines = [...opening, ...(hasDetails ? [] : done), ...warnings];
+    return { severity: warnings.length ? "warning" : "info", lines, hasDetails };
+  }
+  const first = failed.find(({ unconfirmed }) => unconfirmed) ?? failed[0];
+  const more = failed.slice(1).length + left.slice(MAX_LEFT_LINES).length;
+  const lines = [
+    ...opening,
+    ...(first?.unconfirmed ? [text("Not confirmed:")] : []),
+    ...(first ? [verbatim(endSentence(paragraph(first, words)))] : []),
+    ...warnings,
+    ...left.slice(0, MAX_LEFT_LINES),
+    ...(more > 0 ? [plural(more, "There is 1 more problem.", "There are {0} more problems.")] : []),
+    // Without this, the reader could take the failure to mean that nothing has changed.
+    ...(hidesDone ? [text("Some changes were made.")] : done),
+  ];
+  return { severity: "error", lines, hasDetails: hidesDone || more > 0 };
+}
+
+export const formatSummary = (outcome: EditOutcome, words: Words): string =>
+  summarizeOutcome(outcome, words).lines.map(words).join(" ");
+
+/** The document behind “Show Details”. */
+export function formatReport({ headline, done, warnings = [], failed, left }: EditOutcome, words: Words): string {
   const part = (title: Text, lines: readonly string[]): string[] =>
     lines.length ? [words(title), ...lines.map((line) => `  ${line}`), ""] : [];
   const failures = (unconfirmed: boolean): string[] =>
     failed.filter((failure) => failure.unconfirmed === unconfirmed).map((failure) => paragraph(failure, words));
   return [
-    ...part(text("Done"), done.map(words)),
+    ...(headline ? [words(headline), ""] : []),
     ...part(text("Not confirmed"), failures(true)),
     ...part(text("Failed"), failures(false)),
+    ...part(text("Warnings"), warnings.map(words)),
     ...part(text("Not started"), left.map(words)),
+    ...part(text("Done"), done.map(words)),
   ].join("\n");
 }

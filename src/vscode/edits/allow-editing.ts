@@ -29,7 +29,7 @@ export async function allowEditing(profile: Profile): Promise<void> {
   const confirmed = await confirmEdit({
     profile,
     question: text("Allow editing in the profile “{0}”?", verbatim(profile.name)),
-    detail: [
+    lines: [
       text("You can then change data and save values. Each change asks for confirmation."),
       text("You can undo this with “Edit Profile…”."),
     ],
@@ -54,7 +54,7 @@ async function offerCopy(profile: Profile): Promise<void> {
   const confirmed = await confirmEdit({
     profile: copy.profile,
     question: text("Copy the profile “{0}” to your user settings, and allow editing?", verbatim(profile.name)),
-    detail: copy.detail,
+    lines: copy.detail,
     button: l10n.t("Copy and Allow Editing"),
   });
   // This saves what the question has shown, even if the settings have changed since.

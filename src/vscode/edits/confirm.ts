@@ -1,15 +1,12 @@
 import { l10n, window } from "vscode";
-import { type Text, text, verbatim } from "../../core/text";
+import { text, verbatim } from "../../core/text";
+import { ask, type Question } from "../dialogs";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { type Action, confirm } from "../notifications";
+import type { Action } from "../notifications";
 
-interface Confirmation {
+interface Confirmation extends Omit<Question, "buttons"> {
   readonly profile: { readonly name: string; readonly production: boolean };
-  /** what is asked: one sentence that names the profile and the thing */
-  readonly question: Text;
-  /** what will happen, sentence by sentence */
-  readonly detail: readonly Text[];
   /** the button's word: what is done */
   readonly button: string;
   /** a second button, which leads to another plan */
@@ -17,9 +14,16 @@ interface Confirmation {
 }
 
 /** Asks for confirmation before a server is changed. In a production profile, its name must be typed as well. */
-export async function confirmEdit({ profile, question, detail, button, other }: Confirmation): Promise<boolean> {
+export async function confirmEdit({ profile, button, other, ...asked }: Confirmation): Promise<boolean> {
+  const { question, footer = [] } = asked;
   const mark = profile.production ? [text("This profile is marked as production.")] : [];
-  if (!(await confirm(localize(question), [...detail, ...mark].map(localize).join("\n"), button, other))) return false;
+  const chosen = await ask({
+    ...asked,
+    footer: [...footer, ...mark],
+    buttons: other ? [button, other.title] : [button],
+  });
+  if (other && chosen === other.title) await other.run();
+  if (chosen !== button) return false;
   if (!profile.production) return true;
   const name = profile.name.trim();
   const typed = await window.showInputBox({

@@ -1,4 +1,4 @@
-import { l10n, window } from "vscode";
+import { l10n } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import type {
   Answers,
@@ -9,12 +9,12 @@ import type {
   EditPlan,
   EditSource,
 } from "../../core/contract/edit";
-import { planLines } from "../../core/edit-plan";
+import { layOutPlan } from "../../core/edit-plan";
 import { Failure } from "../../core/failure";
 import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
-import { formatReport, formatSummary } from "../../observer/edits/outcome";
+import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";
 import {
   guardPlan,
   type LongTask,
@@ -24,13 +24,13 @@ import {
 } from "../../observer/edits/plan-edit";
 import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
+import { notify } from "../dialogs";
 import { toUri } from "../documents/uris";
-import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import { type Action, inform, report, toLinkAction } from "../notifications";
+import { type Action, report, toLinkAction } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
-import { ensureEditable } from "./allow-editing";
+import { allowEditing, ensureEditable } from "./allow-editing";
 import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";
 import type { RunningEdits } from "./running-edits";
@@ -61,15 +61,8 @@ export class EditRunner {
   /**
    * @param given answers that are already known
    * @param ownSource plans the edit instead of the session's source, as for a lock
-   * @param asksAll true: advanced inputs are asked for at once
    */
-  async run(
-    edit: Edit,
-    targets: readonly Address[],
-    given: Answers = {},
-    ownSource?: EditSource,
-    asksAll = false,
-  ): Promise<void> {
+  async run(edit: Edit, targets: readonly Address[], given: Answers = {}, ownSource?: EditSource): Promise<void> {
     const [first] = targets;
     if (!first) return;
     if (!edit.reads && !ownSource && this.services.observer.connection(first)?.profile.access === "observe") {
@@ -79,8 +72,39 @@ export class EditRunner {
         .catch((error: unknown) => report(error, this.services.log));
       return;
     }
+    await this.runForm(edit, targets, given, ownSource);
+  }
+
+  /**
+   * Runs an edit for a page that waits for the result, such as that of a cell. A read-only profile is therefore asked
+   * about in a dialog, which always gets an answer.
+   * @returns whether the edit was confirmed and applied completely
+   */
+  async submit(edit: Edit, targets: readonly Address[], given: Answers = {}): Promise<boolean> {
+    const findProfile = () => targets[0] && this.services.profiles.byId(targets[0].profile);
+    const profile = findProfile();
+    if (!edit.reads && profile?.access === "observe") {
+      await allowEditing(profile);
+      if (findProfile()?.access !== "edit") return false;
+    }
+    return this.runForm(edit, targets, given);
+  }
+
+  /** @param asksAll true: advanced inputs are asked for at once */
+  private async runForm(
+    edit: Edit,
+    targets: readonly Address[],
+    given: Answers,
+    ownSource?: EditSource,
+    asksAll = false,
+  ): Promise<boolean> {
+    const [first] = targets;
+    if (!first) return false;
     if (!edit.reads) requireEditable(this.services.observer, first);
-    if (edit.inEditor && given.document === undefined) return this.openDraft(edit, first);
+    if (edit.inEditor && given.document === undefined) {
+      await this.openDraft(edit, first);
+      return false;
+    }
     const title = formatTitle(edit);
     const inputs = ownSource
       ? await ownSource.form(edit.id, targets, new AbortController().signal)
@@ -88,7 +112,8 @@ export class EditRunner {
     const formId = [title, ...targets.map(formatAddress)].join(" ");
     const kept = this.keptInput.get(formId) ?? new Map<string, Answer>();
     this.keptInput.set(formId, kept);
-    const correct = { title: l10n.t("Correct Input…"), run: () => this.run(edit, targets, given, ownSource, true) };
+    const correct = { title: l10n.t("Correct Input…"), run: () => this.runForm(edit, targets, given, ownSource, true) };
+    let isApplied = false;
     const attempt = async (asked: readonly EditInput[], known: Answers): Promise<void> => {
       const answers = await askAll(asked, new WindowAsker(title, this.services.documents), known, kept);
       if (!answers) return;
@@ -96,10 +121,12 @@ export class EditRunner {
         const source = ownSource ?? (await this.ask(first, async (edits) => edits));
         return source.plan(edit.id, targets, answers, signal);
       });
-      const options =
-        asked.length < inputs.length ? { title: l10n.t("Options…"), run: () => attempt(inputs, answers) } : undefined;
+      const options = inputs.some((input) => !asked.includes(input) && !(input.name in given))
+        ? { title: l10n.t("Options…"), run: () => attempt(inputs, answers) }
+        : undefined;
       const outcome = await this.perform(edit, first, plan, kept.size ? correct : undefined, options);
-      if (outcome?.failed.length === 0 && outcome.left.length === 0) kept.clear();
+      isApplied ||= outcome?.failed.length === 0 && outcome.left.length === 0;
+      if (isApplied) kept.clear();
     };
     try {
       await attempt(
@@ -110,6 +137,7 @@ export class EditRunner {
       if (kept.size === 0) throw error;
       void report(error, this.services.log, correct);
     }
+    return isApplied;
   }
 
   /** Saves a document. Rejects with a `Failure`, also if it was saved only in part. @returns false if it was not confirmed */
@@ -143,11 +171,19 @@ export class EditRunner {
     return outcome.rest ? following : outcome;
   }
 
-  /** Applies and reports a plan that the caller has guarded and the user has confirmed. */
-  async applyConfirmed<T extends EditOutcome>(title: Text, at: Address, apply: LongTask<T>): Promise<T> {
+  /**
+   * Applies and reports a plan that the caller has guarded and the user has confirmed.
+   * @param offer gives the buttons of the report
+   */
+  async applyConfirmed<T extends EditOutcome>(
+    title: Text,
+    at: Address,
+    apply: LongTask<T>,
+    offer?: (outcome: T) => readonly Action[],
+  ): Promise<T> {
     const edit = { id: inEnglish(title), title };
     const outcome = await this.execute(edit, at, apply);
-    void this.followUp(edit, at, outcome);
+    void this.tell(edit, outcome, offer?.(outcome) ?? []);
     return outcome;
   }
 
@@ -196,18 +232,19 @@ export class EditRunner {
 
   /** Reports an outcome, and applies its rest if the user continues. Never rejects. @returns the last outcome */
   private async followUp(edit: EditAction, at: Address, outcome: AppliedEdit, correct?: Action): Promise<EditOutcome> {
-    const { done, failed, rest } = outcome;
+    const { done, failed, left, rest } = outcome;
     // Repeating an edit that may have been applied could write twice.
     const isUntouched = done.length === 0 && !failed.some(({ unconfirmed }) => unconfirmed);
-    const next = rest ? l10n.t("Continue…") : isUntouched ? correct?.title : undefined;
-    try {
-      if (!(await this.tell(edit, outcome, next))) return outcome;
-      if (rest) return (await this.runPlan(edit, at, async () => rest)) ?? outcome;
-      await correct?.run();
-    } catch (error) {
-      void report(error, this.services.log);
-    }
-    return outcome;
+    let last: EditOutcome = outcome;
+    const resume = rest && {
+      title: l10n.t("Continue…"),
+      run: async () => {
+        last = (await this.runPlan(edit, at, async () => rest)) ?? outcome;
+      },
+    };
+    const next = resume ?? (isUntouched ? correct : undefined);
+    await this.tell(edit, outcome, next && (failed.length || left.length) ? [next] : []);
+    return last;
   }
 
   async confirm(edit: EditAction, at: Address, plan: EditPlan, other?: Action): Promise<boolean> {
@@ -215,52 +252,40 @@ export class EditRunner {
     const profile = this.services.profiles.byId(at.profile);
     if (!profile) throw profileChanged(at.profile);
     const where = verbatim(connection ? `${profile.name} › ${connectionLabel(connection)}` : profile.name);
-    if (plan.review && !(await this.reviewed(plan.question, where, plan.review))) return false;
+    const { review } = plan;
     return confirmEdit({
       // Reading changes nothing, so it needs no production warning.
       profile: { name: profile.name, production: profile.production && !edit.reads },
       question: plan.question,
-      detail: [
-        ...planLines(plan),
-        ...(edit.source ? [text("Source: {0}", edit.source), text("Target: {0}", where)] : [where]),
-      ],
+      ...layOutPlan(plan),
+      footer: edit.source ? [text("Source: {0}", edit.source), text("Target: {0}", where)] : [where],
+      openDetails: review && ((lines) => this.showReview(lines, review)),
       button: localize(plan.button),
       other,
     });
   }
 
-  /**
-   * A document cannot be scrolled behind a modal dialog, so the list is shown before the confirmation. A quick pick stays
-   * open while the user reads, unlike a notification. It covers the first lines, which therefore repeat its text.
-   */
-  private async reviewed(question: Text, where: Text, review: NonNullable<EditPlan["review"]>): Promise<boolean> {
-    const list = review.lines?.map((line) => localize(line)).join("\n") ?? review.text;
-    await this.reports.show(localize(review.title), `${localize(question)}\n${localize(where)}\n\n${list}`);
-    const go = l10n.t("Continue…");
-    const chosen = await window.showQuickPick([go, l10n.t("Cancel")], {
-      title: escapeMarkup(localize(question)),
-      placeHolder: l10n.t("Nothing has been changed yet. Review the list first."),
-      ignoreFocusOut: true,
-    });
-    return chosen === go;
+  private showReview(lines: readonly Text[], review: NonNullable<EditPlan["review"]>): Promise<void> {
+    const list = review.lines?.map(localize).join("\n") ?? review.text;
+    return this.reports.show(localize(review.title), `${lines.map(localize).join("\n")}\n\n${list}`);
   }
 
-  /** @returns whether the button `next` was pressed */
-  private async tell(edit: EditAction, outcome: AppliedEdit, next?: string): Promise<boolean> {
-    const summary = formatSummary(outcome, localize);
-    if (!outcome.failed.length && !outcome.left.length) {
-      if (summary) void inform(summary);
-      return false;
-    }
-    const all = l10n.t("Show All");
+  /** Reports an outcome, and runs the action that the user chooses. Never rejects. */
+  private async tell(edit: EditAction, outcome: EditOutcome, actions: readonly Action[]): Promise<void> {
+    const { severity, lines, hasDetails } = summarizeOutcome(outcome, localize);
+    if (lines.length === 0) return;
     const link = toLinkAction(outcome.failed.find((failure) => failure.link));
-    const buttons = [all, link?.title, next].flatMap((title) => title ?? []);
-    const chosen = await window.showErrorMessage(escapeMarkup(summary), ...buttons);
-    if (chosen === all) await this.reports.show(formatTitle(edit), formatReport(outcome, localize));
-    else if (link && chosen === link.title) await link.run();
-    else return chosen !== undefined;
-    // Any button closes the notification, and reading the report must not cost the way to continue.
-    return outcome.rest ? this.tell(edit, outcome, next) : false;
+    const openLink = link && {
+      title: link.title,
+      // The button closes the notification, which is shown again for its other buttons.
+      run: () => link.run().then(() => (actions.length ? this.tell(edit, outcome, actions) : undefined)),
+    };
+    await notify({
+      severity,
+      lines,
+      actions: openLink ? [...actions, openLink] : actions,
+      openDetails: hasDetails ? () => this.reports.show(formatTitle(edit), formatReport(outcome, localize)) : undefined,
+    }).catch((error: unknown) => void report(error, this.services.log));
   }
 
   private refreshViews({ changed, reveal }: EditOutcome): void {

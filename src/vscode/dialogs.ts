@@ -1,0 +1,72 @@
+/** Confirmations and reports that show what matters first, and the rest after “Show Details”. */
+import { l10n, window } from "vscode";
+import { inlineBriefDetails, type MessageLayout } from "../core/message-layout";
+import type { Text } from "../core/text";
+import { escapeMarkup } from "./escape-markup";
+import { localize } from "./localize";
+import type { Action } from "./notifications";
+
+export interface Question extends MessageLayout {
+  readonly question: Text;
+  /** The last lines, with and without the details, such as the connection that is changed. */
+  readonly footer?: readonly Text[];
+  /** The first one is the default. VS Code adds “Cancel”. */
+  readonly buttons: readonly string[];
+  /** Opens a document instead of a second dialog, if the details have a list that is too long for one. */
+  readonly openDetails?: (lines: readonly Text[]) => Promise<void>;
+}
+
+export interface Report extends MessageLayout {
+  readonly severity: "info" | "warning" | "error";
+  readonly actions?: readonly Action[];
+  /** Opens a document instead of a dialog with `details`. */
+  readonly openDetails?: () => Promise<void>;
+}
+
+const SHOW = { info: "showInformationMessage", warning: "showWarningMessage", error: "showErrorMessage" } as const;
+
+const join = (lines: readonly Text[], separator: string): string => escapeMarkup(lines.map(localize).join(separator));
+
+/** Asks in a modal dialog. Resolves with the one of `buttons` that was pressed, there or in the details. */
+export async function ask(asked: Question): Promise<string | undefined> {
+  const { footer = [], buttons, openDetails } = asked;
+  const { lines, details } = inlineBriefDetails(asked);
+  const title = escapeMarkup(localize(asked.question));
+  const show = (paragraphs: readonly (readonly Text[])[], titles: readonly string[]) => {
+    const detail = paragraphs.flatMap((paragraph) => join(paragraph, "\n") || []).join("\n\n");
+    return window.showWarningMessage(title, { modal: true, detail }, ...titles);
+  };
+  const more = l10n.t("Show Details");
+  const chosen = await show([lines, footer], details.length || openDetails ? [...buttons, more] : buttons);
+  if (chosen !== more) return chosen;
+  if (!openDetails) return show([lines, details, footer], buttons);
+  // A document cannot be scrolled behind a modal dialog. A quick pick stays open while the user reads, unlike a
+  // notification. It covers the first lines, which therefore repeat what the dialog said.
+  await openDetails([asked.question, ...footer, ...lines, ...details]);
+  const picked = await window.showQuickPick([...buttons, l10n.t("Cancel")], {
+    title,
+    placeHolder: l10n.t("Nothing has been changed yet. Review the list first."),
+    ignoreFocusOut: true,
+  });
+  return buttons.find((button) => button === picked);
+}
+
+/** Shows a notification, and runs the action that the user chooses. It stays pending if nobody closes the notification. */
+export async function notify(report: Report): Promise<void> {
+  const { severity, actions = [], openDetails } = report;
+  const { lines, details } = inlineBriefDetails(report);
+  const show = window[SHOW[severity]];
+  const titles = actions.map(({ title }) => title);
+  const more = l10n.t("Show Details");
+  let chosen = await show(join(lines, " "), ...titles, ...(details.length || openDetails ? [more] : []));
+  if (chosen === more && openDetails) {
+    await openDetails();
+    // Any button closes the notification, and reading the details must not cost the way to continue.
+    return actions.length ? notify(report) : undefined;
+  }
+  if (chosen === more) {
+    const detail = join([...lines.slice(1), ...details], "\n");
+    chosen = await show(join(lines.slice(0, 1), ""), { modal: true, detail }, ...titles);
+  }
+  await actions.find(({ title }) => title === chosen)?.run();
+}
