@@ -2,7 +2,7 @@ import { clip } from "./bytes";
 import type { EditOutcome, EditPlan, Loss, ValuePreview } from "./contract/edit";
 import type { RestoreWarning } from "./contract/restore";
 import type { MessageLayout } from "./message-layout";
-import { inEnglish, plural, type Text, text } from "./text";
+import { count, inEnglish, plural, type Text, text } from "./text";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
 
@@ -32,13 +32,14 @@ export const joinOutcomes = (outcomes: readonly EditOutcome[]): EditOutcome => (
 /** Limits of the values that a confirmation shows, since a modal dialog does not scroll on every platform. */
 const MAX_PREVIEW_CHARACTERS = 300;
 const MAX_PREVIEWS = 5;
+const MAX_NAME_CHARACTERS = 80;
 
-type PlanEffects = Pick<EditPlan, "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail">;
+type PlanEffects = Pick<EditPlan, "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail" | "review">;
 
 /** The lines of a confirmation below its question: what the action does, and then the most serious first. */
 export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
-  const { summary, destroys, sideEffects, writes, warnings = [], detail } = plan;
-  const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS));
+  const { summary, destroys, sideEffects, writes, warnings = [], detail, review } = plan;
+  const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
   const lines = [
     ...(summary ? [summary] : []),
     ...lossLines(destroys),
@@ -48,6 +49,7 @@ export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
       ? [plural(previews.length - MAX_PREVIEWS, "1 more value is not shown.", "{0} more values are not shown.")]
       : []),
     ...warnings,
+    ...nameItems(review),
   ];
   return { lines, details: detail };
 }
@@ -58,11 +60,28 @@ export function planLines(plan: PlanEffects): readonly Text[] {
   return [...lines, ...details];
 }
 
-function previewLines({ label, text: written, changes }: ValuePreview, maxLength: number): readonly Text[] {
+/** A few names reveal a wrong pattern or selection without opening the list. */
+function nameItems(review: EditPlan["review"]): readonly Text[] {
+  if (!review?.names) return [];
+  const first = review.names
+    .slice(0, MAX_PREVIEWS)
+    .map((name) => clip(name, MAX_NAME_CHARACTERS))
+    .join(", ");
+  const more = review.names.length - MAX_PREVIEWS;
+  return [text("{0}: {1}", review.title, more > 0 ? text("{0} and {1} more", first, count(more)) : first)];
+}
+
+/** @param isAlone true: the plan writes no other value, so the label “Value” adds nothing to the name of a field */
+function previewLines(
+  { label, text: written, changes }: ValuePreview,
+  maxLength: number,
+  isAlone = false,
+): readonly Text[] {
   if (!changes) return [text("{0}: {1}", label, clip(written, maxLength))];
   const side = (value: string | undefined) => (value === undefined ? text("(absent)") : clip(value, maxLength / 2));
+  const name = (path: string) => (isAlone && inEnglish(label) === "Value" ? path : text("{0} › {1}", label, path));
   return changes.map(({ path, before, after }) =>
-    text("{0}: {1} → {2}", path ? text("{0} › {1}", label, path) : label, side(before), side(after)),
+    text("{0}: {1} → {2}", path ? name(path) : label, side(before), side(after)),
   );
 }
 

@@ -25,6 +25,9 @@ export interface Report extends MessageLayout {
 
 const SHOW = { info: "showInformationMessage", warning: "showWarningMessage", error: "showErrorMessage" } as const;
 
+/** VS Code cuts off a longer notification. */
+const MAX_NOTIFICATION_CHARACTERS = 1_000;
+
 const join = (lines: readonly Text[], separator: string): string => escapeMarkup(lines.map(localize).join(separator));
 
 /** Asks in a modal dialog. Resolves with the one of `buttons` that was pressed, there or in the details. */
@@ -58,7 +61,9 @@ export async function notify(report: Report): Promise<void> {
   const show = window[SHOW[severity]];
   const titles = actions.map(({ title }) => title);
   const more = l10n.t("Show Details");
-  let chosen = await show(join(lines, " "), ...titles, ...(details.length || openDetails ? [more] : []));
+  const message = join(lines, " ");
+  const hasMore = details.length > 0 || openDetails || message.length > MAX_NOTIFICATION_CHARACTERS;
+  let chosen = await show(message, ...titles, ...(hasMore ? [more] : []));
   if (chosen === more && openDetails) {
     await openDetails();
     // Any button closes the notification, and reading the details must not cost the way to continue.

@@ -75,11 +75,11 @@ describe("exporting, importing and copying", () => {
       mock.method(window, name, async (message: string, ...buttons: unknown[]) => {
         messages.push(message);
         const chosen = choices.find((choice) => buttons.includes(choice));
-        if (chosen === "Show All") choices = choices.filter((choice) => choice !== chosen);
+        if (chosen === "Show Details") choices = choices.filter((choice) => choice !== chosen);
         return chosen;
       });
     mock.method(window, "showQuickPick", async (items: (QuickPickItem | string)[]) =>
-      items.find((item) => (typeof item === "string" ? item === "Continue…" : choices.includes(item.label))),
+      items.find((item) => choices.includes(typeof item === "string" ? item : item.label)),
     );
     mock.method(window, "showInputBox", async () => "14");
     mock.method(window, "showSaveDialog", async () => Uri.file(file));
@@ -195,7 +195,7 @@ describe("exporting, importing and copying", () => {
     assert.deepEqual(await tools.offsets(topic, -1), { [`${topic}:0`]: "1" });
   });
 
-  it("continues a cancelled copy of records after its report was read, and then removes its file", async () => {
+  it("continues a cancelled copy of records, and then removes its file", async () => {
     const [from, to] = ["transfer-host", "transfer-host-copy"];
     await tools.createTopics({ topic: from, numPartitions: 1 }, { topic: to, numPartitions: 1 });
     // More than one request can carry.
@@ -208,7 +208,7 @@ describe("exporting, importing and copying", () => {
     };
     mock.method(window, "withProgress", cancelFirstWrite);
     mock.method(window, "createQuickPick", () => createAnsweredBox(to));
-    choices.push("Show All", "Continue…");
+    choices.push("Continue…");
     const node = { kind: "kafka.topic", address: child(root("transfer", "kafka"), "topics", from) };
     await commands.executeCommand("clusterObserver.kafka.copyTo", { type: "node", node });
     assert.deepEqual(await tools.offsets(to, -1), { [`${to}:0`]: "3" }, messages.join());

@@ -155,7 +155,7 @@ export interface EditPlan {
   /** what changes although the user did not ask for it, because the protocol cannot preserve it */
   readonly sideEffects: readonly Text[];
   readonly writes: readonly ValuePreview[];
-  /** risks, and what the edit leaves out or could not check; always shown, like all of the above */
+  /** what else the decision depends on: risks, old and new settings, what is left out; always shown, like all of the above */
   readonly warnings?: readonly Text[];
   /** what a reader can skip without harm, sentence by sentence; behind “Show Details” */
   readonly detail: readonly Text[];
@@ -171,6 +171,8 @@ export interface EditPlan {
     readonly text: string;
     /** the lines of `text` before translation, if it has words besides names and values */
     readonly lines?: readonly Text[];
+    /** the items that the question only counts; the confirmation names the first few */
+    readonly names?: readonly string[];
   };
   /**
    * Runs the edit, at most once. Each server call has a deadline, but the edit as a whole has none: it ends when it is

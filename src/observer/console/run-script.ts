@@ -133,7 +133,12 @@ class ScriptRun {
     const isKnown = !isProduction && host.confirmed.has(connection);
     if (isKnown && !destroysKeys) return plan;
     const covers = !isKnown && !isProduction;
-    if (!(await host.confirm(target, covers ? { ...plan, detail: [...plan.detail, COVERS_LATER_LINES] } : plan)))
+    if (
+      !(await host.confirm(
+        target,
+        covers ? { ...plan, warnings: [...(plan.warnings ?? []), COVERS_LATER_LINES] } : plan,
+      ))
+    )
       return undefined;
     if (covers) host.confirmed.add(connection);
     return plan;

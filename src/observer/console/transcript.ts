@@ -17,27 +17,64 @@ export interface PagedOffer {
   readonly hasEntries: boolean;
 }
 
+/** A run in a document. Its links and offers count from `start`. */
+export interface PlacedRun {
+  readonly run: Transcript;
+  readonly start: number;
+}
+
+/** Joins runs to a document that names a target only where it differs from the one above. */
+export function joinRuns(
+  runs: readonly Transcript[],
+  format: (run: Transcript) => string,
+): { readonly text: string; readonly placed: readonly PlacedRun[] } {
+  let joined = "";
+  let heading = "";
+  const placed = runs.map((run) => {
+    const repeated = run.text.startsWith(heading) ? heading.length : 0;
+    const start = joined.length - repeated;
+    joined += format(run).slice(repeated);
+    heading = run.heading ?? heading;
+    return { run, start };
+  });
+  return { text: joined, placed };
+}
+
 /** The text of one run: each command after `>`, its response as JSON, remarks after `//`, and problems after `!`. */
 export class Transcript {
   text = "";
   readonly links: ConsoleResponse["links"][number][] = [];
   readonly offers: PagedOffer[] = [];
-  private heading: string | undefined;
+  /** The heading that applies at the end of the text. */
+  heading: string | undefined;
 
-  /** @param formatHeading names the run and a target */
+  /** @param formatHeading names a target */
   constructor(
     private readonly words: RenderText,
-    private readonly formatHeading: (target: Address | undefined) => string,
+    private readonly formatHeading: (target: Address) => string,
   ) {}
 
   add({ lines, target, result }: ScriptStep): void {
-    const heading = this.formatHeading(target);
-    if (lines.length && heading !== this.heading) this.addLine("#", heading);
+    const heading = target && lines.length ? `# ${shown(this.formatHeading(target))}\n` : this.heading;
+    if (heading !== this.heading) this.text += heading;
     this.heading = heading;
+    const start = this.text.length;
     for (const line of lines.slice(0, MAX_REPEATED)) this.addLine(">", clip(line.text.trim(), MAX_REPEATED_LENGTH));
     if (lines.length > MAX_REPEATED) this.addLine(">", "…");
-    this.addResult(result);
+    this.addResult(result.kind === "response" ? { ...result, keys: this.linkKeys(result.keys, start) } : result);
     this.text += "\n";
+  }
+
+  /** Links the keys in the command that begins at `start`. Returns those that are not exactly one of its words. */
+  private linkKeys(keys: readonly Address[], start: number): readonly Address[] {
+    const words = [...this.text.slice(start).matchAll(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\S+/g)];
+    return keys.filter((address) => {
+      const name = shownPath(address.path.slice(1));
+      const [word, other] = words.filter(([written]) => written === name);
+      if (!word || other) return true;
+      this.links.push({ offset: start + word.index, length: name.length, address });
+      return false;
+    });
   }
 
   private addResult(result: StepResult): void {

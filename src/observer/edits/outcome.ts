@@ -5,8 +5,8 @@ import { plural, type Text, text, verbatim } from "../../core/text";
 
 type Words = (part: Text) => string;
 
-/** A notification is one paragraph, so further lines of `left` are only counted. */
-const MAX_LEFT_LINES = 3;
+/** Enough for all that an import can say, including its losses. Longer lists, such as one of topics, are counted. */
+const MAX_LEFT_LINES = 6;
 
 export interface OutcomeSummary {
   readonly severity: "info" | "warning" | "error";
@@ -54,7 +54,7 @@ export function formatReport({ headline, done, warnings = [], failed, left }: Ed
     ...part(text("Not confirmed"), failures(true)),
     ...part(text("Failed"), failures(false)),
     ...part(text("Warnings"), warnings.map(words)),
-    ...part(text("Not started"), left.map(words)),
+    ...part(text("Not done"), left.map(words)),
     ...part(text("Done"), done.map(words)),
   ].join("\n");
 }

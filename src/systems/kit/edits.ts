@@ -53,9 +53,13 @@ export interface DraftOutcome<Context> extends EditOutcome {
   readonly rest?: CheckedDraft<Context>;
 }
 
-/** The list to review before the confirmation, one line per item; undefined if there is only one line. */
+/** The list behind “Show Details”, one line per item; undefined if there is only one line. */
 export const reviewList = (title: Text, lines: readonly string[]): EditPlan["review"] =>
   lines.length > 1 ? { title, text: lines.join("\n") } : undefined;
+
+/** The same for a list of names, of which the confirmation shows the first few. */
+export const reviewNames = (title: Text, names: readonly string[]): EditPlan["review"] =>
+  names.length > 1 ? { title, text: names.join("\n"), names } : undefined;
 
 export const allDone = (done: Text, changed: readonly Address[], reveal?: Address): EditOutcome => ({
   done: [done],
@@ -308,6 +312,7 @@ const MAX_FAILURES = 20;
 export class Tally {
   private readonly failures: Failure[] = [];
   private readonly left: Text[] = [];
+  private readonly warnings: Text[] = [];
   private readonly changed = new Map<string, Address>();
   private unlisted = 0;
   succeeded = 0;
@@ -319,6 +324,10 @@ export class Tally {
   fail(failure: Failure): void {
     if (this.failures.length < MAX_FAILURES || failure.unconfirmed || endsAll(failure)) this.failures.push(failure);
     else this.unlisted++;
+  }
+
+  warn(...texts: readonly Text[]): void {
+    this.warnings.push(...texts);
   }
 
   leave(...texts: readonly Text[]): void {
@@ -359,6 +368,7 @@ export class Tally {
     const more = this.unlisted ? [text("{0} more failed.", count(this.unlisted))] : [];
     return {
       done,
+      ...(this.warnings.length ? { warnings: this.warnings } : {}),
       failed: this.failures,
       left: [...this.left, ...more],
       changed: [...this.changed.values()],

@@ -2,8 +2,17 @@ import type { Loss } from "../../core/contract/edit";
 import { knownLoss, NO_LOSS, unknownLoss } from "../../core/edit-plan";
 import { size, type Text, text } from "../../core/text";
 
-export const overwriteLoss = (bytes: number): Loss =>
-  bytes === 0 ? NO_LOSS : knownLoss(text("Overwrites the current value ({0}).", size(bytes)));
+/** The size of a smaller value says nothing about what is lost. */
+const MIN_NAMED_BYTES = 1024;
+
+export function overwriteLoss(bytes: number): Loss {
+  if (bytes === 0) return NO_LOSS;
+  return knownLoss(
+    bytes < MIN_NAMED_BYTES
+      ? text("Overwrites the current value.")
+      : text("Overwrites the current value ({0}).", size(bytes)),
+  );
+}
 
 const LINE_FEED = 0x0a;
 

@@ -13,9 +13,8 @@ import {
   workspace,
 } from "vscode";
 import { formatAddress } from "../../core/address";
-import { time } from "../../core/text";
 import type { ScriptStep } from "../../observer/console/run-script";
-import { Transcript } from "../../observer/console/transcript";
+import { joinRuns, type PlacedRun, Transcript } from "../../observer/console/transcript";
 import type { Observer } from "../../observer/observer";
 import { findTabs, SHOW_ENTRIES, toUri } from "../documents/uris";
 import { toLinkUri } from "../links/links";
@@ -45,7 +44,7 @@ export class Responses implements Disposable {
       this.changed,
       workspace.registerTextDocumentContentProvider(SCHEME, {
         onDidChange: this.changed.event,
-        provideTextDocumentContent: () => this.formatAll(),
+        provideTextDocumentContent: () => this.formatAll().text,
       }),
       languages.registerDocumentLinkProvider(selector, { provideDocumentLinks: (shown) => this.listLinks(shown) }),
       languages.registerCodeLensProvider(selector, { provideCodeLenses: (shown) => this.listOffers(shown) }),
@@ -54,10 +53,7 @@ export class Responses implements Disposable {
 
   /** Shows the steps of a run beside the active editor, which keeps the focus. */
   async record(run: (show: (step: ScriptStep) => void) => Promise<void>): Promise<void> {
-    const started = localize(time(Date.now()));
-    const transcript = new Transcript(localize, (target) =>
-      target ? `${formatPlace(this.observer, target)} · ${started}` : started,
-    );
+    const transcript = new Transcript(localize, (target) => formatPlace(this.observer, target));
     this.runs = [transcript, ...this.selectKept()];
     this.running.add(transcript);
     try {
@@ -102,18 +98,14 @@ export class Responses implements Disposable {
     return this.running.has(run) ? `${run.text}// ${l10n.t("Running…")}\n\n` : run.text;
   }
 
-  private formatAll(): string {
-    return this.runs.map((run) => this.formatRun(run)).join("");
+  private formatAll() {
+    return joinRuns(this.runs, (run) => this.formatRun(run));
   }
 
   /** The offset of each run. Empty while the document is outdated: VS Code asks again after its update. */
-  private locateRuns(document: TextDocument): { readonly run: Transcript; readonly start: number }[] {
-    let end = 0;
-    return (document.getText() === this.formatAll() ? this.runs : []).map((run) => {
-      const start = end;
-      end += this.formatRun(run).length;
-      return { run, start };
-    });
+  private locateRuns(document: TextDocument): readonly PlacedRun[] {
+    const { text, placed } = this.formatAll();
+    return document.getText() === text ? placed : [];
   }
 
   private listLinks(document: TextDocument): DocumentLink[] {

@@ -1,7 +1,6 @@
 import { l10n } from "vscode";
 import type { EditPlan } from "../../core/contract/edit";
 import type { ImportOptions } from "../../core/contract/transfer";
-import type { Planner } from "../../observer/edits/plan-edit";
 import { findSystem } from "../../systems/index";
 import { type Action, confirm, explain } from "../notifications";
 
@@ -37,11 +36,3 @@ export async function offerOptions<T>(system: string, attempt: TransferAttempt<T
   }
   return attempt(areRecords ? { newTimestamps: true } : { replace: true }, () => undefined);
 }
-
-/** A plan that overwrites nothing needs no list to review before its confirmation. */
-export const withoutNeedlessReview =
-  (planner: Planner): Planner =>
-  async (progress, signal) => {
-    const plan = await planner(progress, signal);
-    return plan.destroys.kind === "nothing" ? { ...plan, review: undefined } : plan;
-  };

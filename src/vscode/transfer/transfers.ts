@@ -17,16 +17,16 @@ import { planImport } from "../../observer/transfer/plan-import";
 import { findSystem, labelPath } from "../../systems/index";
 import { askPlace } from "../commands/ask-place";
 import { fileName } from "../deliver-rows";
+import { notify } from "../dialogs";
 import { pickEditableConnection } from "../edits/allow-editing";
 import type { EditAction, EditRunner } from "../edits/edit-runner";
 import { withStepsIfSlow } from "../edits/step-progress";
-import { escapeMarkup } from "../escape-markup";
 import { formatFile, suggestFile, toDiskPath } from "../file-locations";
 import { localize } from "../localize";
 import { type Action, confirm, inform, report } from "../notifications";
 import type { Services } from "../services";
 import { askTarget } from "./ask-target";
-import { offerOptions, withoutNeedlessReview } from "./confirm-transfer";
+import { offerOptions } from "./confirm-transfer";
 import { askAboutTrace, askFormat, formatPlace } from "./questions";
 import { canExport, type TransferCommand } from "./transfer-rows";
 
@@ -95,7 +95,7 @@ export class Transfers {
     if (!target || !selection) return;
     const action = { ...COPYING, source: formatPlace(observer, findCommon(wanted)) };
     await offerOptions(system, (options, offer) => {
-      const run = (planner: Planner) => this.host.editor.runPlan(action, target, withoutNeedlessReview(planner), offer);
+      const run = (planner: Planner) => this.host.editor.runPlan(action, target, planner, offer);
       return areFiles
         ? run((_progress, signal) => planFileCopy(observer, wanted.places, target, options, signal))
         : withCopyPlan(observer, selection, target, options, run);
@@ -140,7 +140,7 @@ export class Transfers {
       };
     try {
       const outcome = await offerOptions(this.system, (options, offer) =>
-        this.host.editor.runPlan(IMPORTING, target, withoutNeedlessReview(toPlanner(options)), offer),
+        this.host.editor.runPlan(IMPORTING, target, toPlanner(options), offer),
       );
       if (outcome || !taken) return;
       // Not awaited: a notification may never be answered.
@@ -190,11 +190,12 @@ async function saveIfEdited(file: Uri): Promise<boolean> {
 
 async function reportExport(file: Uri, coverage: Coverage): Promise<void> {
   const done = plural(coverage.read, "Exported 1 item to {1}.", "Exported {0} items to {1}.", formatFile(file));
-  const warning = [text("The export is incomplete."), done, ...warningLines(coverage)].map(localize).join(" ");
-  const open = l10n.t("Open");
-  const chosen = await (isComplete(coverage)
-    ? inform(localize(done), open)
-    : window.showWarningMessage(escapeMarkup(warning), open));
   // `showTextDocument` refuses files above 50 MB.
-  if (chosen) await commands.executeCommand("vscode.open", file);
+  const actions = [{ title: l10n.t("Open"), run: async () => commands.executeCommand("vscode.open", file) }];
+  if (isComplete(coverage)) return notify({ severity: "info", lines: [done], actions });
+  return notify({
+    severity: "warning",
+    lines: [text("The export is incomplete."), ...warningLines(coverage), done],
+    actions,
+  });
 }

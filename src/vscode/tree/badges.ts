@@ -3,11 +3,21 @@ import { Listeners } from "../../core/listeners";
 
 export const BADGE_MS = 15_000;
 
+/** A row is busy after this many changes without a pause of `BADGE_MS`. */
+const MIN_BUSY_CHANGES = 3;
+
 export type Badge = "added" | "changed";
+
+interface BadgeState {
+  /** Absent while the row is busy. */
+  readonly badge?: Badge;
+  readonly until: number;
+  readonly changes: number;
+}
 
 /** The rows that have just appeared or changed, by their IDs. */
 export class Badges {
-  private readonly all = new Map<string, { readonly badge: Badge; readonly until: number }>();
+  private readonly all = new Map<string, BadgeState>();
   private readonly listeners = new Listeners<[ids: readonly string[]]>();
   readonly onDidChange = this.listeners.add;
   private cancelTimer?: () => void;
@@ -18,14 +28,21 @@ export class Badges {
     return this.all.get(id)?.badge;
   }
 
-  /** A new row counts as new for its whole time, even if it changes meanwhile. */
-  set(ids: readonly string[], badge: Badge): void {
-    const affected = ids.filter((id) => this.get(id) !== "added");
-    const different = affected.filter((id) => this.get(id) !== badge);
-    for (const id of affected) {
+  /**
+   * A new row counts as new for its whole time, even if it changes meanwhile.
+   * @param hidesIfBusy true for rows that sum up others, such as a topic, on which the badge would never go away
+   */
+  set(ids: readonly string[], wanted: Badge, hidesIfBusy = false): void {
+    const different: string[] = [];
+    for (const id of ids) {
+      const before = this.all.get(id);
+      if (before?.badge === "added") continue;
+      const changes = (before?.changes ?? 0) + 1;
+      const badge = hidesIfBusy && changes >= MIN_BUSY_CHANGES ? undefined : wanted;
+      if (badge !== before?.badge) different.push(id);
       // Keeps the map in the order of expiry.
       this.all.delete(id);
-      this.all.set(id, { badge, until: this.clock.now() + BADGE_MS });
+      this.all.set(id, { badge, changes, until: this.clock.now() + BADGE_MS });
     }
     this.update(different);
   }

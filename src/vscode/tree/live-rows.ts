@@ -2,7 +2,7 @@ import { type Address, containsAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
 import { isUnanswered } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate, groupBy } from "../../core/group-by";
 import { Follower } from "../../observer/live/follower";
 import type { Sessions } from "../../observer/sessions";
 import type { Badges } from "./badges";
@@ -189,7 +189,8 @@ export class LiveRows {
     this.changes = new RowChanges();
     if (rows.length === 0) return;
     context.badges.set([...changes.added].map(rowId), "added");
-    context.badges.set(changed.map(rowId), "changed");
+    for (const [isSum, some] of groupBy(changed, ({ node }) => node.expandable))
+      context.badges.set(some.map(rowId), "changed", isSum);
     context.repaint(rows);
   }
 

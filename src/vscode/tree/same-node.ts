@@ -7,6 +7,15 @@ const EXPIRY_TOLERANCE_MS = 2_000;
 
 export const getShownDetail = ({ displayDetail, detail }: Node): readonly Text[] => displayDetail ?? detail ?? [];
 
+/** Below this, the size of a key is mostly the server's overhead, and about the same on all its siblings. */
+const MIN_DRAWN_KEY_BYTES = 1024;
+
+const isSmallSize = (part: Text): boolean => "as" in part && part.as === "size" && part.value < MIN_DRAWN_KEY_BYTES;
+
+/** The description of a row. The size of a small key is left out, but `isSameNode` compares it: it reveals a write. */
+export const getDrawnDetail = (node: Node): readonly Text[] =>
+  node.kind.endsWith(".key") ? getShownDetail(node).filter((part) => !isSmallSize(part)) : getShownDetail(node);
+
 /** Whether two readings of a row are equal for a tree. A TTL that has only counted down is no change. */
 export function isSameNode(one: Node, other: Node): boolean {
   if (one === other) return true;

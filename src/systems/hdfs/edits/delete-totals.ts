@@ -30,14 +30,10 @@ export async function readTotals(context: HdfsEditContext, targets: readonly Tar
 export function deletionLoss(totals: Totals): Loss {
   if (isFailure(totals)) return unknownLoss(text("Deletes the selection and all its contents."), totals.what);
   const sum = (figure: keyof Content) => [...totals.values()].reduce((all, content) => all + content[figure], 0n);
-  return knownLoss(
-    text(
-      "Deletes {1} and {2} ({0}).",
-      size(sum("bytes")),
-      quantity(sum("files"), "files"),
-      quantity(sum("directories"), "directories"),
-    ),
-  );
+  const [files, directories] = [quantity(sum("files"), "files"), quantity(sum("directories"), "directories")];
+  if (sum("files") === 0n) return knownLoss(text("Deletes {0} without any files.", directories));
+  if (sum("directories") === 0n) return knownLoss(text("Deletes {0} ({1}).", files, size(sum("bytes"))));
+  return knownLoss(text("Deletes {1} and {2} ({0}).", size(sum("bytes")), files, directories));
 }
 
 /** The status of a directory does not show changes further down, so it is counted again. */

@@ -1,6 +1,6 @@
 import { Failure } from "../../../core/failure";
 import { count, duration, plural, type Text, text, verbatim } from "../../../core/text";
-import { invalid, reviewList } from "../../kit/edits";
+import { invalid, reviewNames } from "../../kit/edits";
 import { type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
 import {
@@ -55,9 +55,10 @@ export const deletion: HdfsEditKind = {
       destroys: deletionLoss(totals),
       sideEffects: await removalEffects(context, targets),
       writes: [],
-      detail: goingWords(how, trash, first?.trashPath, other !== undefined),
+      warnings: [how === "trash" ? keptWords(trash) : text("This cannot be undone.")],
+      detail: first?.trashPath && !other ? [text("It will be moved to {0}.", showPath(first.trashPath))] : [],
       button: how === "trash" ? text("Move to Trash") : text("Delete Permanently"),
-      review: reviewList(
+      review: reviewNames(
         text("Items to delete"),
         targets.map(({ path }) => showPath(path)),
       ),
@@ -120,17 +121,6 @@ function formatQuestion(name: string | undefined, many: number, how: "trash" | "
   return name === undefined
     ? text("Delete {0} entries permanently?", count(many))
     : text("Delete {0} permanently?", name);
-}
-
-function goingWords(
-  how: "trash" | "forever",
-  trash: Trash,
-  trashPath: Path | undefined,
-  many: boolean,
-): readonly Text[] {
-  if (how === "trash")
-    return [...(trashPath && !many ? [text("It will be moved to {0}.", showPath(trashPath))] : []), keptWords(trash)];
-  return [text("This cannot be undone.")];
 }
 
 function doneWords(name: string | undefined, done: number, many: number, how: "trash" | "forever"): Text {

@@ -86,7 +86,8 @@ export const moving: HdfsEditKind = {
         )),
       ],
       writes: [],
-      detail: [text("Programs that use the old path will no longer find it.")],
+      warnings: [text("Programs that use the old path will no longer find it.")],
+      detail: [],
       button: text("Move"),
       review: reviewList(
         text("Items to move"),
@@ -134,7 +135,8 @@ export const renaming: HdfsEditKind = {
       destroys: NO_LOSS,
       sideEffects: await relocationEffects(context, [target]),
       writes: [],
-      detail: [text("Programs that use the old path will no longer find it.")],
+      warnings: [text("Programs that use the old path will no longer find it.")],
+      detail: [],
       button: text("Rename"),
       async run(now) {
         // Changed content does not matter for a new name: a log may have grown.

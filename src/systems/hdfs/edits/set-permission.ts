@@ -75,12 +75,10 @@ export const permissionSetting: HdfsEditKind = {
           : []),
       ],
       writes: [],
-      detail: [
-        ...(changes.length === 1 ? [text("It is currently {0}.", permissionWords(first.before))] : []),
-        ...(unchanged
-          ? [plural(unchanged, "1 entry already has this permission.", "{0} entries already have this permission.")]
-          : []),
-      ],
+      warnings: changes.length === 1 ? [text("It is currently {0}.", permissionWords(first.before))] : [],
+      detail: unchanged
+        ? [plural(unchanged, "1 entry already has this permission.", "{0} entries already have this permission.")]
+        : [],
       button: text("Set Permission"),
       review: reviewList(text("Permissions"), lines),
       async run(now, progress) {

@@ -1,7 +1,7 @@
 import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
 import { portion } from "../../../core/quantity";
 import { count, size, type Text, text } from "../../../core/text";
-import { assertUsable, invalid, required, reviewList } from "../../kit/edits";
+import { assertUsable, invalid, required, reviewNames } from "../../kit/edits";
 import { showPath } from "../client/path";
 import { changedMeanwhile, changeEach, type HdfsEditKind, resolveTargets, setReplication } from "./changes";
 
@@ -53,12 +53,10 @@ export const replicationSetting: HdfsEditKind = {
         : NO_LOSS,
       sideEffects: [],
       writes: [],
-      detail: [
-        ...(changes.length === 1 ? [text("It is currently {0}.", first.status.replication ?? 0)] : []),
-        ...(more ? [text("HDFS replicates the blocks in the background, up to the number of DataNodes.")] : []),
-      ],
+      warnings: changes.length === 1 ? [text("It is currently {0}.", first.status.replication ?? 0)] : [],
+      detail: more ? [text("HDFS replicates the blocks in the background, up to the number of DataNodes.")] : [],
       button: text("Set Replication"),
-      review: reviewList(
+      review: reviewNames(
         text("Files"),
         changes.map(({ target }) => showPath(target.path)),
       ),

@@ -37,16 +37,16 @@ export const copying = (tree: SourceTree, { replace = false }: FileCopyOptions):
           ? [text("Owners, permissions and times are not copied. HDFS updates the access time of the source files.")]
           : []),
       ],
-      detail: [
+      warnings: [
         ...(skipped ? [plural(skipped, "Skips 1 existing file.", "Skips {0} existing files.")] : []),
-        ...draft.detail,
+        ...(draft.warnings ?? []),
       ],
       skipsExisting: skipped > 0,
       button: plan.replaced.length ? text("Copy and Replace") : text("Copy"),
       async run(now, progress) {
         const outcome = await draft.run(now, progress);
         const note = plural(skipped, "Skipped 1 existing file.", "Skipped {0} existing files.");
-        return skipped ? { ...outcome, done: [...outcome.done, note] } : outcome;
+        return skipped ? { ...outcome, warnings: [...(outcome.warnings ?? []), note] } : outcome;
       },
     };
   },

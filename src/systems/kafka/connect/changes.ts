@@ -14,7 +14,7 @@ export interface ConnectorChange {
   /** Says that it does not fit this connector, or any. */
   refuse(name: string): Text;
   readonly none: Text;
-  describe(connector: Connector): Pick<EditPlan, "question" | "sideEffects" | "detail" | "button">;
+  describe(connector: Connector): Pick<EditPlan, "question" | "sideEffects" | "warnings" | "detail" | "button">;
   /** The outcome, if the response already shows that the state will not be reached. */
   explainResponse?(before: Connector, response: string): Pick<EditOutcome, "done" | "failed"> | undefined;
   isReached(now: Connector, before: Connector): boolean;
@@ -45,7 +45,8 @@ const restart: ConnectorChange = {
             shown(connector.name),
           ),
     sideEffects: [text("A task continues from its last commit, so it may deliver some records again.")],
-    detail: [explainConnectorFailure(connector) ?? [], text("Other tasks keep running.")].flat(),
+    warnings: [explainConnectorFailure(connector) ?? []].flat(),
+    detail: [text("Other tasks keep running.")],
     button: text("Restart"),
   }),
   // Before Kafka 3.0, a worker ignores the query, restarts the connector's own instance, and responds without a body.
@@ -72,9 +73,10 @@ const pause: ConnectorChange = {
   describe: ({ name }) => ({
     question: text("Pause the connector {0}?", shown(name)),
     sideEffects: [],
-    detail: [
+    warnings: [
       text("It copies nothing until it is resumed. Meanwhile, its source may delete data that it has not read."),
     ],
+    detail: [],
     button: text("Pause"),
   }),
   isReached: (now) => isAll(now, "PAUSED"),

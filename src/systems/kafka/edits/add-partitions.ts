@@ -66,7 +66,8 @@ export const partitionAddition: KafkaEditKind = {
         text("Consumers with auto.offset.reset=latest can miss the first records of a new partition."),
       ],
       writes: [],
-      detail: [text("Partitions cannot be removed again.")],
+      warnings: [text("Partitions cannot be removed again.")],
+      detail: [],
       button: text("Add Partitions"),
       async run(now) {
         const { partitions } = await sameTopic(now, topic, notAdded(name));

@@ -53,7 +53,7 @@ export const topicCreation: KafkaEditKind = {
         ...describeMinIsr(minIsr, would.replicas),
       ],
       writes: [],
-      detail: [
+      warnings: [
         would.partitions > 0 && would.replicas > 0
           ? plural(
               would.partitions,
@@ -65,10 +65,10 @@ export const topicCreation: KafkaEditKind = {
         ...(config.length
           ? [text("Settings: {0}.", config.map(({ name, value }) => `${name}=${value}`).join("; "))]
           : []),
-        ...(mixesMarks(name)
-          ? [text("Metric names do not distinguish “.” from “_”: it is better to use only one of them.")]
-          : []),
       ],
+      detail: mixesMarks(name)
+        ? [text("Metric names do not distinguish “.” from “_”: it is better to use only one of them.")]
+        : [],
       button: text("Create"),
       async run(now, progress) {
         progress({ text: text("Creating {0}", name) });

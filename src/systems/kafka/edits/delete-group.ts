@@ -71,7 +71,11 @@ export const groupDeletion: KafkaEditKind = {
       detail: [text("Topics and their records are not deleted.")],
       button: text("Delete"),
       ...((commits.length > 0 || other !== undefined) && {
-        review: { title: text("Committed offsets to delete"), text: formatReview(groups, commits) },
+        review: {
+          title: text("Committed offsets to delete"),
+          text: formatReview(groups, commits),
+          names: other === undefined ? undefined : ids,
+        },
       }),
       run: (now, progress) => deleteAll(now, groups, progress),
     };

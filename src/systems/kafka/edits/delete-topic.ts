@@ -51,9 +51,12 @@ export const topicDeletion: KafkaEditKind = {
           : knownLoss(sizeText(partitions, maxRecords), ALL_DELETED),
       sideEffects: await describeOwners(context, names),
       writes: [],
-      detail: [groupsText(groups, commits.partial), ...activeText(active)],
+      warnings: [groupsText(groups, commits.partial), ...activeText(active)],
+      detail: [],
       button: text("Delete"),
-      ...(other ? { review: { title: text("Items to delete"), text: formatReview(topics, extents, commits) } } : {}),
+      ...(other
+        ? { review: { title: text("Items to delete"), text: formatReview(topics, extents, commits), names } }
+        : {}),
       run: (now, progress) => deleteAll(now, topics, progress),
     };
   },

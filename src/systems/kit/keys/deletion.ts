@@ -54,9 +54,10 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
       destroys: existing.length > MAX_NAMED_KEYS ? keysLoss(existing.length) : knownLoss(...existing),
       sideEffects: [],
       writes: [],
-      detail: [text("This cannot be undone.")],
+      warnings: [text("This cannot be undone.")],
+      detail: [],
       button: text("Delete"),
-      ...(other ? { review: buildReview(keys.map(({ key }) => key)) } : {}),
+      ...(keys.length > MAX_NAMED_KEYS ? { review: buildReview(keys.map(({ key }) => key)) } : {}),
       run: (applying, progress) => deleteAll(removal, applying, keys, progress),
     };
   },
@@ -67,10 +68,10 @@ const keysLoss = (keys: number): Loss =>
     keys === 1 ? text("Deletes 1 key and its value.") : text("Deletes {0} keys and their values.", count(keys)),
   );
 
-const buildReview = (keys: readonly Uint8Array[]) => ({
-  title: text("Keys to delete"),
-  text: keys.map(wholeKey).join("\n"),
-});
+function buildReview(keys: readonly Uint8Array[]) {
+  const names = keys.map(wholeKey);
+  return { title: text("Keys to delete"), text: names.join("\n"), names };
+}
 
 /** Deletes exactly these keys of one database, and reports each that was not deleted. */
 async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
@@ -204,12 +205,13 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
       destroys: keysLoss(keys.length),
       sideEffects: [],
       writes: [],
-      detail: [
+      warnings: [
         ...(caveat ? [caveat] : []),
         ...(space.about ? [space.about] : []),
         ...(/^\*+$/.test(pattern) ? [text("This pattern matches every key.")] : []),
-        text("Keys that are created later are not deleted. This cannot be undone."),
+        text("This cannot be undone."),
       ],
+      detail: [text("Keys that are created later are not deleted.")],
       button: text("Delete"),
       review: buildReview(keys),
       run: (applying, progress) =>

@@ -3,7 +3,7 @@ import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
 import { Failure, isOutcomeUnknown } from "../../../core/failure";
 import { portion } from "../../../core/quantity";
 import { count, duration, plural, type Text, text } from "../../../core/text";
-import { type EditKind, required, Tally, unsure } from "../edits";
+import { type EditKind, required, reviewNames, Tally, unsure } from "../edits";
 import {
   changedBy,
   type EditedKey,
@@ -64,11 +64,17 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
       destroys: expiryLoss(now, ttl),
       sideEffects: [],
       writes: [],
-      detail: one && now[0] !== undefined ? [text("Now: {0}.", ttlText(now[0]))] : [],
+      warnings: one && now[0] !== undefined ? [text("Now: {0}.", ttlText(now[0]))] : [],
+      detail: [],
       button: ttl === "none" ? text("Remove Time to Live") : text("Set Time to Live"),
       ...(one
         ? {}
-        : { review: { title: text("Keys to change"), text: chosen.map(({ key }) => wholeKey(key)).join("\n") } }),
+        : {
+            review: reviewNames(
+              text("Keys to change"),
+              chosen.map(({ key }) => wholeKey(key)),
+            ),
+          }),
       async run(applying, progress) {
         const tally = new Tally();
         await tally.each(

@@ -91,10 +91,11 @@ async function writePlan(
     // With other flags, the user has chosen another format.
     compared: before?.flags === flags ? [{ ...written, replaces: before.bytes }] : [],
     writes: [written],
-    detail: [
+    warnings: [
       ...(flagsTyped ? [text("Flags: {0}.", `${flags}`)] : keptFlags(flags)),
       ttl === "none" ? text("It will never expire.") : text("It will expire in {0}.", duration(ttl)),
     ],
+    detail: [],
     button: before ? text("Replace") : text("Create Key"),
     async run(applying) {
       const remaining = before && !ttlTyped ? await remainingTtl(applying, key) : ttl;

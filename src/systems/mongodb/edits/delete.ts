@@ -3,7 +3,7 @@ import { knownLoss } from "../../../core/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
 import { portion } from "../../../core/quantity";
 import { count, plural, size, text } from "../../../core/text";
-import { invalid, reviewList, Tally } from "../../kit/edits";
+import { invalid, reviewNames, Tally } from "../../kit/edits";
 import { stringValue } from "../bson/write";
 import { noDocument, requireId } from "../documents/documents";
 import { type DocumentTarget, fullName, isDocument, parseTarget } from "../tree/target";
@@ -51,13 +51,10 @@ export const deletion: MongodbEditKind = {
         documents.map(({ document }) => document),
       ),
       writes: [],
-      detail: [
-        ...(other ? [] : [text("Collection: {0}.", fullName(first.target))]),
-        text("Documents that change in the meantime are not deleted."),
-        text("This cannot be undone."),
-      ],
+      warnings: [...(other ? [] : [text("Collection: {0}.", fullName(first.target))]), text("This cannot be undone.")],
+      detail: [text("Documents that change in the meantime are not deleted.")],
       button: text("Delete"),
-      review: reviewList(text("Documents to delete"), names),
+      review: reviewNames(text("Documents to delete"), names),
       async run(context) {
         const tally = new Tally();
         await tally.each(

@@ -54,10 +54,11 @@ export async function savePlan(
       ...checked.sideEffects,
     ],
     writes: [...writes, ...checked.writes],
-    detail: [
+    warnings: [
       text("Collection: {0}.", fullName(target)),
       ...(isSame ? [text("No values change; only the order of fields may differ.")] : []),
     ],
+    detail: [],
     button: text("Save"),
     async run(context) {
       await assertSame(context, target, before);

@@ -79,7 +79,7 @@ export async function draftImport(
     ],
     writes: [],
     skipsExisting: skipped > 0 && !replace,
-    detail: [...effects.detail, ...(skipped ? [describeSkipped(skipped, replace)] : [])],
+    warnings: skipped ? [describeSkipped(skipped, replace)] : [],
     button: destinations.sum("replaced") ? replaceButton : addButton,
     async run(now, progress) {
       if (generated && total)
@@ -97,11 +97,13 @@ export async function draftImport(
       const rest = {
         ...draft,
         question: text("Continue the import of {0}?", input.name),
-        detail: [text("The numbers are those of the whole import. Documents that were written are skipped.")],
+        warnings: [text("The numbers are those of the whole import. Documents that were written are skipped.")],
+        detail: [],
       };
       return {
         ...outcome,
-        done: skipped ? [...outcome.done, note] : outcome.done,
+        // With `replace`, only identical documents are skipped, so nothing is missing.
+        ...(skipped > 0 && (replace ? { done: [...outcome.done, note] } : { warnings: [note] })),
         rest: writer.isStopped ? rest : undefined,
       };
     },

@@ -88,7 +88,7 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
     destroys,
     sideEffects,
     writes: [],
-    detail: [
+    warnings: [
       ready === undefined
         ? text("The number of ready messages is unknown.")
         : plural(ready, "1 message was ready at the last count.", "{0} messages were ready at the last count."),
@@ -107,6 +107,7 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
         target,
       ),
     ],
+    detail: [],
     button: text("Move"),
     async run(context, progress) {
       const { api, openAmqp, signal, top } = context;

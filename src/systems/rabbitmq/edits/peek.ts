@@ -91,18 +91,16 @@ export const peeking: RabbitEditKind = {
         const decoder = new DocumentDecoder(now.decoder ?? UNDECODED, now.signal);
         const shown = await Promise.all(list.map((message: Decoded) => decodeMessage(message, name, decoder)));
         return {
-          done: [
-            plural(list.length - ended, "Requeued 1 message in {1}.", "Requeued {0} messages in {1}.", shownName),
-            ...(ended
-              ? [
-                  plural(
-                    ended,
-                    "1 message was then dropped or dead-lettered.",
-                    "{0} messages were then dropped or dead-lettered.",
-                  ),
-                ]
-              : []),
-          ],
+          done: [plural(list.length - ended, "Requeued 1 message in {1}.", "Requeued {0} messages in {1}.", shownName)],
+          warnings: ended
+            ? [
+                plural(
+                  ended,
+                  "1 message was then dropped or dead-lettered.",
+                  "{0} messages were then dropped or dead-lettered.",
+                ),
+              ]
+            : [],
           failed: [],
           left: [],
           changed: [address],

@@ -101,7 +101,7 @@ export const publishing: RabbitEditKind = {
         ),
         ...headerPreviews(headers),
       ],
-      detail: [
+      warnings: [
         ...(expiration === undefined ? [] : [text("The message expires after {0}.", duration(Number(expiration)))]),
         ...(is === "queue" ? [] : [text("Routing key: {0}.", key || '""')]),
         ...(headers.length
@@ -110,6 +110,7 @@ export const publishing: RabbitEditKind = {
         ...contentTypeNotes(message, peeked),
         ...(isKept ? [] : [text("It does not survive a server restart: its delivery_mode is not 2.")]),
       ],
+      detail: [],
       button: text("Publish"),
       async run(now) {
         const { api, signal } = now;

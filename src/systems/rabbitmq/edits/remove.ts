@@ -16,7 +16,7 @@ interface Removal {
   check?(queue: QueueTarget): void;
   query?(queue: QueueTarget): Readonly<Record<string, string>> | undefined;
   deletedMessages(queue: QueueTarget): number | undefined;
-  detail(queues: readonly QueueTarget[]): readonly Text[];
+  listWarnings(queues: readonly QueueTarget[]): readonly Text[];
   done(queues: number): Text;
   notBegun(queues: number): Text;
   /** true: the rows are gone afterwards */
@@ -60,9 +60,10 @@ const removal = (kind: Removal): RabbitEditKind => ({
       destroys: describeLoss(kind, queues),
       sideEffects: [],
       writes: [],
-      detail: kind.detail(queues),
+      warnings: kind.listWarnings(queues),
+      detail: [],
       button: kind.button,
-      ...(review ? { review } : {}),
+      ...(review ? { review: { ...review, names: queues.map(({ shownName }) => shownName) } } : {}),
       async run(context, progress) {
         const { api, signal } = context;
         const tally = new Tally();
@@ -94,7 +95,7 @@ export const purging = removal({
     if (type === "stream") throw invalid(text("{0} is a stream.", shownName), text("Streams cannot be purged."));
   },
   deletedMessages: ({ ready }) => ready,
-  detail(queues) {
+  listWarnings(queues) {
     const kept = sum(queues, ({ unacknowledged }) => unacknowledged);
     if (kept === 0) return [];
     return [
@@ -115,7 +116,7 @@ export const deletion = removal({
   // Only classic queues support the condition.
   query: (queue) => (queue.type === "classic" && allMessages(queue) === 0 ? { "if-empty": "true" } : undefined),
   deletedMessages: allMessages,
-  detail(queues) {
+  listWarnings(queues) {
     const canceled = sum(queues, ({ consumers }) => consumers);
     const bindings = text("The bindings are also deleted, so exchanges no longer route messages there.");
     if (canceled === 0) return [bindings];

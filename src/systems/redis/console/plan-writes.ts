@@ -52,7 +52,8 @@ export async function planWrites(
       ...describeLosses(losses, unknown),
       sideEffects: [],
       writes: lines.map((line) => ({ label: text("Line {0}", `${line.number}`), text: line.text.trim() })),
-      detail: losses.length ? [text("What other clients add to these keys meanwhile is lost too.")] : [],
+      warnings: losses.length ? [text("What other clients add to these keys meanwhile is lost too.")] : [],
+      detail: [],
       button: text("Run"),
       async run(context, progress) {
         // The confirmation may have been open for long.

@@ -63,10 +63,8 @@ export const renaming: RedisEditKind = {
       sideEffects: [],
       writes: [],
       compared: [{ label: text("Name"), bytes: to, source: { ...keyValue(to), role: "header" }, replaces: key }],
-      detail: [
-        text("Its value and time to live are unchanged."),
-        text("Programs that use the old name will no longer find it."),
-      ],
+      warnings: [text("Programs that use the old name will no longer find it.")],
+      detail: [text("Its value and time to live are unchanged.")],
       button: text("Rename"),
       async run(context) {
         const {

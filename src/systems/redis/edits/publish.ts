@@ -32,7 +32,8 @@ export const publishing: RedisEditKind = {
       destroys: NO_LOSS,
       sideEffects: [],
       writes: [{ label: text("Message"), source: keyValue(name), bytes }],
-      detail: [text("Only clients that are subscribed at that moment get it. It cannot be taken back.")],
+      warnings: [text("Only clients that are subscribed at that moment get it. It cannot be taken back.")],
+      detail: [],
       button: text("Publish"),
       async run({ opened: { deployment, home }, signal }) {
         const receivers = await ask(

@@ -116,10 +116,11 @@ async function writePlan(
     ],
     writes: writtenParts(key, value),
     compared: await compareWithStored(context, target, value, before, neighbors),
-    detail: [
-      text("Database {0}. Type: {1}.", `${db}`, verbatim(type)),
+    warnings: [
+      ...(db === 0 ? [] : [text("Database {0}.", `${db}`)]),
       ttl === undefined ? (expires ? text("It keeps its time to live.") : ENDLESS) : lifeWords(ttl),
     ],
+    detail: [],
     button: before ? text("Replace") : text("Create Key"),
     async run(context) {
       const reader = createReader(context, target);

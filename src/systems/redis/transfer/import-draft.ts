@@ -35,8 +35,8 @@ export function toImportDraft(
     question: isCopy
       ? plural(plan.written, "Copy 1 key to {1}?", "Copy {0} keys to {1}?", place)
       : plural(plan.written, "Import 1 key into {1}?", "Import {0} keys into {1}?", place),
-    detail: [
-      ...described.detail,
+    warnings: [
+      ...(described.warnings ?? []),
       ...notes,
       ...(prefix ? [text("Keys keep their names: the selected prefix is not added.")] : []),
     ],

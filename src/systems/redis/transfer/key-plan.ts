@@ -29,22 +29,19 @@ export class KeyPlan {
     if (this.counts[action]++ < MAX_LISTED) this.names[action].push(`${db}/${showName(key)}`);
   }
 
-  describe(): Pick<EditPlan, "destroys" | "detail" | "review" | "skipsExisting"> {
+  describe(): Pick<EditPlan, "destroys" | "warnings" | "detail" | "review" | "skipsExisting"> {
     const { counts, names } = this;
     const { add, replace, skip } = counts;
     const [first = ""] = names.replace;
     const loss = plural(replace, "Replaces 1 existing key: {1}.", "Replaces {0} existing keys, such as {1}.", first);
-    const detail = [
-      add > 0 && plural(add, "Adds 1 key.", "Adds {0} keys."),
-      skip > 0 && plural(skip, "Skips 1 key that already exists.", "Skips {0} keys that already exist."),
-    ].filter((line) => line !== false);
     const lines = (Object.keys(SIGNS) as KeyAction[]).flatMap((action) =>
       [...names[action], ...(counts[action] > MAX_LISTED ? ["…"] : [])].map((name) => `${SIGNS[action]} ${name}`),
     );
     const title = text("Keys (~ replaced, + added, = skipped)");
     return {
       destroys: replace ? knownLoss(loss) : NO_LOSS,
-      detail,
+      warnings: skip ? [plural(skip, "Skips 1 key that already exists.", "Skips {0} keys that already exist.")] : [],
+      detail: add ? [plural(add, "Adds 1 key.", "Adds {0} keys.")] : [],
       skipsExisting: skip > 0,
       review: lines.length ? { title, text: lines.join("\n") } : undefined,
     };

@@ -45,11 +45,12 @@ export async function runWrites(
   } finally {
     await writer.close();
   }
-  const { done, failed, left } = report.describe(total, advice);
+  const { done, warnings, failed, left } = report.describe(total, advice);
   return {
     done,
+    warnings,
     failed: [...failed, ...others],
-    // A notification shows only the first of these.
+    // A notification shows only the first few of these.
     left: [...(await describeEvictions()), ...left],
     changed: report.hasChanged ? changed : [],
   };

@@ -68,6 +68,8 @@ export class WriteReport {
       replaced > 0 && plural(replaced, "1 key was replaced.", "{0} keys were replaced."),
       deleted > 0 && plural(deleted, "1 key was deleted.", "{0} keys were deleted."),
       rewound > 0 && plural(rewound, "The TTL of 1 key was wound back.", "The TTLs of {0} keys were wound back."),
+    ];
+    const warnings = [
       skipped > 0 && plural(skipped, "1 existing key was skipped.", "{0} existing keys were skipped."),
       expired > 0 &&
         plural(expired, "1 key expired before it was written.", "{0} keys expired before they were written."),
@@ -88,6 +90,7 @@ export class WriteReport {
     ];
     return {
       done: done.filter((line) => line !== false),
+      warnings: warnings.filter((line) => line !== false),
       failed: [...this.failures.values()].map(toFailure),
       left: left.filter((line) => line !== false),
     };

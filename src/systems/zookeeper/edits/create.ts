@@ -95,12 +95,12 @@ export const creation: ZnodeEditKind = {
       destroys: NO_LOSS,
       sideEffects: siblings.sideEffects,
       writes: [{ label: text("Data"), bytes: data, source: { name: path, role: "value" }, neighbors }],
-      detail: [
+      warnings: [
         lifetimeText(life),
-        text("It gets the ACL of {0}.", shownZnode(nearest)),
         ...(missing.length ? [text("Also created: {0}", missing.map(shownZnode).join(", "))] : []),
         ...(data.length > ACCEPTED ? [TOO_LARGE] : []),
       ],
+      detail: [text("It gets the ACL of {0}.", shownZnode(nearest))],
       button: text("Create"),
       async run({ client, signal }) {
         const done: Text[] = [];

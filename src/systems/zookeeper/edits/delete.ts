@@ -3,7 +3,7 @@ import { knownLoss } from "../../../core/edit-plan";
 import { Failure, hasCode, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { portion } from "../../../core/quantity";
 import { count, plural, size, text } from "../../../core/text";
-import { invalid, Meter, reviewList, Tally, unsure } from "../../kit/edits";
+import { invalid, Meter, reviewNames, Tally, unsure } from "../../kit/edits";
 import type { Client } from "../client/client";
 import { exists, getChildren, remove, type Stat } from "../client/requests";
 import { namesIn, pathBelow, type ZnodePath } from "../tree/target";
@@ -57,9 +57,10 @@ export const deletion: ZnodeEditKind = {
       ),
       sideEffects: [],
       writes: [],
-      detail: [text("This cannot be undone.")],
+      warnings: [text("This cannot be undone.")],
+      detail: [],
       button: text("Delete"),
-      review: reviewList(
+      review: reviewNames(
         text("Znodes to delete"),
         found.map(({ path }) => shownZnode(path)),
       ),

@@ -62,10 +62,8 @@ function change(
       ...lineBreakChange(before, data),
     ],
     writes: [{ label: text("Data"), bytes: data, source: { name: path, role: "value" }, replaces: before }],
-    detail: [
-      text("It is saved only if it is still at version {0}.", count(stat.version)),
-      ...(data.length > ACCEPTED ? [TOO_LARGE] : []),
-    ],
+    warnings: data.length > ACCEPTED ? [TOO_LARGE] : [],
+    detail: [text("It is saved only if it is still at version {0}.", count(stat.version))],
     button: text("Save"),
     async run({ client, signal }) {
       if ((await client.one(exists(path), signal)).created !== stat.created) throw changedMeanwhile(path);

@@ -31,8 +31,10 @@ export class Editor extends SessionEditor {
 
 export const planned = (plan: EditPlan): string => [plan.question, ...planLines(plan)].map(say).join("\n");
 
-export const told = ({ done, failed, left }: EditOutcome): string =>
-  [...done.map(say), ...failed.map((failure) => paragraph(failure, say)), ...left.map(say)].join("\n");
+export const told = ({ done, warnings = [], failed, left }: EditOutcome): string =>
+  [...[...done, ...warnings].map(say), ...failed.map((failure) => paragraph(failure, say)), ...left.map(say)].join(
+    "\n",
+  );
 
 /** The words of what was thrown. */
 export async function saidBy(attempt: Promise<unknown>): Promise<string> {

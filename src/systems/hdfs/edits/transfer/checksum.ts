@@ -172,8 +172,11 @@ export async function newSumKind(context: HdfsEditContext): Promise<SumKind | un
   return blockSize > 0 && bytesPerCrc > 0 ? { type, bytesPerCrc, blockSize } : undefined;
 }
 
-export function comparedWords(compared: number, done: number): Text {
-  if (compared === done) return text("The checksums match.");
-  if (compared === 0) return text("Verified by length only: HDFS returned no supported checksum.");
-  return text("Verified by length, and {0} of {1} also by checksum.", count(compared), count(done));
+export function describeChecks(compared: number, done: number): Record<"done" | "warnings", readonly Text[]> {
+  if (compared >= done) return { done: done ? [text("The checksums match.")] : [], warnings: [] };
+  const warning =
+    compared === 0
+      ? text("Verified by length only: HDFS returned no supported checksum.")
+      : text("Verified by length, and {0} of {1} also by checksum.", count(compared), count(done));
+  return { done: [], warnings: [warning] };
 }

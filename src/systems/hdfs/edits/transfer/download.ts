@@ -6,7 +6,7 @@ import { count, plural, size, type Text, text, verbatim } from "../../../../core
 import { invalid, Meter, required, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
 import { type HdfsEditKind, resolveTargets } from "../changes";
-import { comparedWords } from "./checksum";
+import { describeChecks } from "./checksum";
 import { type DownloadFile, type DownloadPlan, planDownload } from "./download-plan";
 import { downloadFailure, endsDownload, fetchFile } from "./fetch-file";
 import { localName, makeFolder, realFolder } from "./local-files";
@@ -51,7 +51,8 @@ export const download: HdfsEditKind = {
         ...(plan.files.length ? [text("HDFS updates the access time of these files.")] : []),
       ],
       writes: [],
-      detail: formatDetail(plan),
+      warnings: listWarnings(plan),
+      detail: plan.folders.length ? [plural(plan.folders.length, "Includes 1 folder.", "Includes {0} folders.")] : [],
       // For a single file, the save dialog has already asked whether to replace it.
       asks: lines.length > 0 || (!file && replaced.length > 0),
       button: replaced.length ? text("Download and Replace") : text("Download"),
@@ -100,10 +101,9 @@ export const download: HdfsEditKind = {
           (rest) => text("Did not download {0}.", portion(rest.length, files.length, "files")),
           endsDownload,
         );
-        return tally.outcome([
-          ...doneWords(plan, folder, tally.succeeded, compared, made, open.length),
-          ...openWords(open),
-        ]);
+        const checked = describeChecks(compared, tally.succeeded - open.length);
+        tally.warn(...checked.warnings, ...openWords(open));
+        return tally.outcome([...doneWords(plan, folder, tally.succeeded, made), ...checked.done]);
       },
     };
   },
@@ -136,9 +136,8 @@ function formatQuestion({ files, bytes }: DownloadPlan, folder: string): Text {
       );
 }
 
-function formatDetail({ folders, renamed, leftOut, closed }: DownloadPlan): readonly Text[] {
+function listWarnings({ renamed, leftOut, closed }: DownloadPlan): readonly Text[] {
   return [
-    ...(folders.length ? [plural(folders.length, "Includes 1 folder.", "Includes {0} folders.")] : []),
     ...(renamed.length
       ? [
           plural(
@@ -170,14 +169,7 @@ function formatReview({ files, renamed, leftOut, closed }: DownloadPlan, folder:
   ];
 }
 
-function doneWords(
-  { files, folders }: DownloadPlan,
-  folder: string,
-  done: number,
-  compared: number,
-  made: number,
-  open: number,
-): readonly Text[] {
+function doneWords({ files, folders }: DownloadPlan, folder: string, done: number, made: number): readonly Text[] {
   if (files.length === 0 && folders.length)
     return made ? [plural(made, "Created 1 folder.", "Created {0} folders.")] : [];
   if (done === 0) return [];
@@ -186,7 +178,6 @@ function doneWords(
     only && files.length === 1
       ? text("{0} was saved as {1}.", showPath(only.path), verbatim(join(folder, ...only.local)))
       : text("Saved {0} in {1}.", portion(done, files.length, "files"), verbatim(folder)),
-    ...(done > open ? [comparedWords(compared, done - open)] : []),
   ];
 }
 

@@ -15,7 +15,7 @@ import {
 } from "../changes";
 import { tableAdditionEffects, tableRemovalEffects } from "../dependents";
 import { asFailure } from "../problems";
-import { comparedWords, newSumKind } from "./checksum";
+import { describeChecks, newSumKind } from "./checksum";
 import { deleteLeftover } from "./leftovers";
 import { uploadLoss, uploadSideEffects } from "./upload-effects";
 import { uploadOne } from "./upload-one";
@@ -91,6 +91,7 @@ export async function draftUpload(
       ...(await uploadSideEffects(context, plan)),
     ],
     writes: [],
+    warnings: skippedText(plan.leftOut),
     detail: formatDetail(plan),
     button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
     review: reviewList(words.review, lines),
@@ -120,10 +121,9 @@ export async function draftUpload(
       );
       const [top] = plan.tops;
       const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
-      return tally.outcome(
-        [...doneWords(plan, tally.succeeded, compared, made, shown, words), ...skippedText(plan.leftOut)],
-        reveal,
-      );
+      const checked = describeChecks(compared, tally.succeeded);
+      tally.warn(...checked.warnings, ...skippedText(plan.leftOut));
+      return tally.outcome([...doneWords(plan, tally.succeeded, made, shown, words), ...checked.done], reveal);
     },
   };
 }
@@ -147,10 +147,9 @@ function formatQuestion({ files, bytes, replaced }: UploadPlan, shown: string): 
     : plural(files.length, "Upload 1 file ({1}) to {2}?", "Upload {0} files ({1}) to {2}?", size(bytes), shown);
 }
 
-function formatDetail({ files, missing, leftOut }: UploadPlan): readonly Text[] {
+function formatDetail({ files, missing }: UploadPlan): readonly Text[] {
   return [
     ...(missing.length ? [plural(missing.length, "Creates 1 directory.", "Creates {0} directories.")] : []),
-    ...skippedText(leftOut),
     ...(files.length
       ? [text("Each file is uploaded as a hidden file in the same directory, and renamed when complete.")]
       : []),
@@ -169,7 +168,6 @@ function formatReview({ files, replaced, leftOut }: UploadPlan): readonly string
 function doneWords(
   { files }: UploadPlan,
   done: number,
-  compared: number,
   made: number,
   shown: string,
   words: UploadWords,
@@ -185,7 +183,6 @@ function doneWords(
   return [
     name ? words.doneOne(showPath(name)) : words.done(portion(done, files.length, "files"), shown),
     ...directories,
-    comparedWords(compared, done),
   ];
 }
 

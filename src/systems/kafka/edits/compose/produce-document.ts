@@ -110,7 +110,7 @@ export const producingFromDocument: KafkaEditKind = {
           "{0} more problems are marked in the document.",
         ),
       );
-    return { ...plan, detail: [...warnings, ...plan.detail] };
+    return { ...plan, warnings: [...warnings, ...(plan.warnings ?? [])] };
   },
 };
 

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { clip, shown } from "../../../../core/bytes";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
+import type { MessageLayout } from "../../../../core/message-layout";
 import { count, type Text, text, verbatim } from "../../../../core/text";
 import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
@@ -26,17 +27,19 @@ function formatMembers(members: readonly Member[]): Text {
 }
 
 /** What the plan says about the wait; nothing for a group without members. */
-export const describeWait = ({ members }: GroupState): readonly Text[] =>
-  members.length
-    ? [
-        text(
-          "This waits until you have stopped all consumers of the group: {0}. You can cancel the wait.",
-          formatMembers(members),
-        ),
-        adviseSinkStop(members) ??
-          text("A consumer that is killed, hangs or is a static member stays in the group until its timeout."),
-      ]
-    : [];
+export function describeWait({ members }: GroupState): Required<MessageLayout> {
+  if (!members.length) return { lines: [], details: [] };
+  const wait = text(
+    "This waits until you have stopped all consumers of the group: {0}. You can cancel the wait.",
+    formatMembers(members),
+  );
+  const sinkStop = adviseSinkStop(members);
+  if (sinkStop) return { lines: [wait, sinkStop], details: [] };
+  return {
+    lines: [wait],
+    details: [text("A consumer that is killed, hangs or is a static member stays in the group until its timeout.")],
+  };
+}
 
 const WAITING = text("Waiting for the group to become empty.");
 

@@ -94,13 +94,14 @@ export const partitionReset: KafkaEditKind = {
       ),
       sideEffects: await describeSideEffects(context, group, [move]),
       writes: [],
-      detail: [
+      warnings: [
         describeMove(move),
         ...(now !== undefined && now > then
           ? [plural(now - then, "Up to 1 record will be read again.", "Up to {0} records will be read again.")]
           : []),
         ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
       ],
+      detail: [],
       button: text("Reset Offset"),
       run: (current, progress) => applyMoves(current, target.group, [move], progress, confirmMove(group, move)),
     };
@@ -213,6 +214,7 @@ export const recordSkip: KafkaEditKind = {
     const move: Move = { topic, partition, now, then, bounded: false, skipped: 1n };
     const success = confirmMove(planned, move);
     const refused = text("The record at offset {0} of {1} was not skipped.", count(skipped.offset), formatName(target));
+    const wait = describeWait(planned);
     return {
       question: text(
         "Skip the record at offset {0} of {1} for {2}?",
@@ -230,14 +232,15 @@ export const recordSkip: KafkaEditKind = {
       ),
       sideEffects: warnOfHiddenConsumers([planned.listing]),
       writes: [],
-      detail: [
+      warnings: [
         ...(await previewRecord(context, topic, skipped)),
         ...(skipped.outcome === "unstable"
           ? [text("The record is in or behind a transaction that is still open.")]
           : []),
         describeMove(move),
-        ...describeWait(planned),
+        ...wait.lines,
       ],
+      detail: wait.details,
       button: planned.members.length ? text("Wait and Skip") : text("Skip Record"),
       run: (current, progress) => moveWhenEmpty(current, { planned, move, success, refused }, progress),
     };

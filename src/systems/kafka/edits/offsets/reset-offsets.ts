@@ -12,7 +12,7 @@ import { warnOfHiddenConsumers } from "./consumer-advice";
 import { parseTime, timeInput } from "./parse-time";
 import {
   aimText,
-  formatDetail,
+  listWarnings,
   type Move,
   nothingToDo,
   planReset,
@@ -45,10 +45,12 @@ export const offsetReset: KafkaEditKind = {
         moves.length === 1
           ? text("Reset the offset of {0} in 1 partition?", shown(id))
           : text("Reset the offsets of {0} in {1} partitions?", shown(id), count(moves.length)),
+      summary: aimText(aim),
       destroys: resetLoss(plan),
       sideEffects: await describeSideEffects(context, group, moves),
       writes: [],
-      detail: [aimText(aim), ...formatDetail(plan)],
+      warnings: listWarnings(plan),
+      detail: [],
       button: text("Reset Offsets"),
       review: { title: text("New offsets"), text: showReset(plan) },
       run: (now, progress) => applyMoves(now, id, moves, progress),

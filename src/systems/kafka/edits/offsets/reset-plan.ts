@@ -167,7 +167,7 @@ export function aimText(aim: ResetTo): Text {
 }
 
 /** Explains what is read again, and which partitions get another offset than the requested one. */
-export function formatDetail({ moves, same, unknown }: ResetPlan): readonly Text[] {
+export function listWarnings({ moves, same, unknown }: ResetPlan): readonly Text[] {
   const bounded = moves.filter((move) => move.bounded).length;
   const repeated = moves.reduce((sum, { now, then }) => sum + greater((now ?? then) - then, 0n), 0n);
   return [

@@ -101,6 +101,7 @@ export async function recordPlan(
   const placement = key && keyPlacer(topic.partitions.length, sample)(key.bytes);
   if (!value && wanted === "" && placement?.basis === "unclear") throw unclearPartition(topic.name);
   const { partition, why } = choosePartition(topic, wanted, placement);
+  const isGuessed = placement !== undefined && placement.basis !== "observed";
   return {
     question: text("Write a record to {0}, partition {1}?", topic.name, partition),
     destroys: compactionLoss([{ topic: topic.name, compacted, keys: new KeyTally().add(record) }]),
@@ -116,12 +117,13 @@ export async function recordPlan(
         : []),
     ],
     writes: [...(key ? [key] : []), ...(value ? [value] : []), ...previews],
-    detail: [
-      ...(why ? [why] : []),
+    warnings: [
+      ...(why && isGuessed ? [why] : []),
       ...(value ? value.detail : [!key ? NOTHING_AT_ALL : compacted === false ? NOT_COMPACTED : TOMBSTONE]),
       ...(key ? key.detail : [areKeyed(sample) ? UNLIKE_KEYED : text("It has no key.")]),
       ...(sample ? [] : [text("The encoding of the newest records there could not be determined.")]),
     ],
+    detail: why && !isGuessed ? [why] : [],
     button: text("Produce"),
     async run(now, progress) {
       progress({ text: text("Writing to {0}, partition {1}", topic.name, partition) });

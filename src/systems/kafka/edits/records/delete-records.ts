@@ -50,17 +50,16 @@ export const recordDeletion: KafkaEditKind = {
           : []),
       ],
       writes: [],
-      detail: [
-        ...(boundary.before === "time"
+      warnings:
+        boundary.before === "time"
           ? [
               text(
                 "Each partition is kept from its first record at or after {0}.",
                 new Date(Number(boundary.at)).toISOString(),
               ),
             ]
-          : []),
-        text("Records written from now on are kept."),
-      ],
+          : [],
+      detail: [text("Records written from now on are kept.")],
       button: text("Delete Records"),
       ...((all.length > 1 || groups.groups.length > 1) && {
         review: { title: text("Records to delete"), text: formatReview(all, groups) },

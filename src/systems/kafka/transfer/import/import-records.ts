@@ -99,7 +99,8 @@ function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
     destroys,
     sideEffects,
     writes: [],
-    detail: [...describeWrites(plan)],
+    warnings: [...describeWrites(plan)],
+    detail: [],
     run: ({ signal }, progress) =>
       withEditContext(plan.session, new AbortController().signal, (context) =>
         applyImport(plan, context, progress, signal),
