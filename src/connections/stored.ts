@@ -71,6 +71,15 @@ export const FINDINGS_FOLDER = [".cluster-observer", "findings"] as const;
 /** In `workspaceState`: the shapes of the last runs, as `observer/changes/previous-runs.ts` declares them. */
 export const PREVIOUS_RUNS_KEY = "previousRuns";
 
+/** In `workspaceState`: the last result of the Changes panel, as `observer/runs/last-result.ts` declares it. */
+export const LAST_RESULT_KEY = "lastResult";
+
+/** In `globalState`: the types of collections that a click opens as JSON, such as `hash`, as a `string[]`. */
+export const JSON_TYPES_KEY = "jsonCollectionTypes";
+
+/** In `workspaceState`: the fields that the user has chosen as columns, as a `string[]` for each `<panel> <address>`. */
+export const CHOSEN_FIELDS_KEY = "chosenFields";
+
 /** In `workspaceState`: a `StoredEdit[]` of the edits that are being applied. Those that a start finds did not finish. */
 export const RUNNING_EDITS_KEY = "runningEdits";
 

@@ -1,6 +1,7 @@
 import type { ExtensionContext, WebviewPanel } from "vscode";
 import type { Address } from "../../core/address";
-import type { FeatureId, System } from "../../core/contract/system";
+import type { System } from "../../core/contract/system";
+import type { PanelId } from "../../features/features";
 import type { Command } from "../commands/command";
 import type { EditRunner } from "../edits/edit-runner";
 import type { Services } from "../services";
@@ -13,7 +14,7 @@ export interface FeatureHost {
   /** shows the row of an address in its view */
   reveal(address: Address): Promise<void>;
   /** changes servers, after a plan was confirmed */
-  readonly editor: Pick<EditRunner, "run" | "runPlan" | "applyConfirmed">;
+  readonly editor: Pick<EditRunner, "run" | "submit" | "runPlan" | "applyConfirmed">;
 }
 
 export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
@@ -24,6 +25,6 @@ export interface FeatureContext extends FeatureHost {
   report(error: unknown): void;
   /** Implements commands that src/features/features.ts declares. */
   addCommands(commands: Readonly<Record<string, Command>>): void;
-  addRestorer(feature: FeatureId, restore: RestorePanel): void;
+  addRestorer(panel: PanelId, restore: RestorePanel): void;
   addOverlay(system: System, overlay: Overlay): void;
 }

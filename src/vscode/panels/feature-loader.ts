@@ -2,7 +2,15 @@ import { type Disposable, window } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import type { FeatureId, System } from "../../core/contract/system";
 import { getOrCreate } from "../../core/group-by";
-import { features, findTreeRows, listFeatureCommands, listShortcuts, listViewCommands } from "../../features/features";
+import {
+  features,
+  findTreeRows,
+  listFeatureCommands,
+  listShortcuts,
+  listViewCommands,
+  PANEL_IDS,
+  type PanelId,
+} from "../../features/features";
 import { systems } from "../../systems/index";
 import type { SavedTab } from "../../webview/panel/protocol/messages";
 import { type Command, register } from "../commands/command";
@@ -19,7 +27,7 @@ import type { ActiveFeatures } from "./features";
  */
 export class FeatureLoader {
   private readonly commands: Record<string, Command> = {};
-  private readonly restorers = new Map<FeatureId, RestorePanel>();
+  private readonly restorers = new Map<PanelId, RestorePanel>();
   private readonly overlays = new Map<System, Overlays>();
   private readonly context: Omit<FeatureContext, "preview">;
   private loaded?: Promise<ActiveFeatures>;
@@ -48,7 +56,7 @@ export class FeatureLoader {
       .map(({ id }) => id)
       .concat(SEARCH_JOB_IDS, "keepPanelOpen")
       .map((id) => [id, (...args: never[]) => this.run(id, args)] as const);
-    const serializers = features.map(({ id }) =>
+    const serializers = PANEL_IDS.map((id) =>
       window.registerWebviewPanelSerializer(`${SECTION}.${id}`, {
         deserializeWebviewPanel: async (panel, state) => {
           await this.load();

@@ -1,6 +1,6 @@
 import type { Address } from "../../core/address";
-import type { FeatureId } from "../../core/contract/system";
 import type { LocaleContext, Text } from "../../core/text";
+import type { PanelId } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Content, Frame } from "../../webview/panel/protocol/messages";
@@ -15,7 +15,7 @@ import type { FieldColumns } from "./field-columns";
  */
 export interface PanelKind<S> {
   /** such as `lag`: used in the id of the webview (`clusterObserver.lag`) and in the names of exported files */
-  readonly id: FeatureId | "changes" | "restore";
+  readonly id: PanelId | "changes" | "restore";
   /** the beginning of the tab's title and of an exported file's name */
   readonly title: Text;
   /** A more specific title for what one panel shows; undefined: `title`. */

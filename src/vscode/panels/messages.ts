@@ -57,7 +57,13 @@ const bound = v.variant("kind", [
   v.object({ kind: v.literal("group"), group: string }),
 ]);
 
-const searchChoices = compactObject({ ...searchFields, from: bound, to: bound, fields: strings });
+const searchChoices = compactObject({
+  ...searchFields,
+  from: bound,
+  to: bound,
+  fields: strings,
+  isCondition: lenient(v.boolean()),
+});
 
 /** VS Code stores these across upgrades, so a new field must be optional. */
 const choices = compactObject({

@@ -9,6 +9,7 @@ import type { CellEdit } from "../../webview/panel/protocol/table";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 import { OPEN_LINK, writeFailureLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
+import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
@@ -18,6 +19,7 @@ interface PanelHost {
   /** Called after the choices or the snapshot have changed. @param scope see `PanelKind.scopeOf` */
   updateTitle?(choices: Choices, scope: Address | undefined): void;
   readonly intervalMs: number;
+  readonly keptFields?: KeptFields;
   post(message: ToPanel): void;
   /** See `Sessions.allowRetry`. */
   allowRetry(): void;
@@ -63,7 +65,8 @@ export class PanelController<S> {
     kept: Choices | undefined,
   ) {
     const initial = { filter: "", facets: {}, intervalMs: host.intervalMs, paused: false, utc: false };
-    this.choices = { ...initial, ...kept, panel: formatAddress(connection) };
+    const fields = host.keptFields?.read();
+    this.choices = { ...initial, ...kept, ...(fields && { fields }), panel: formatAddress(connection) };
     this.stopListening = kind.onDidChange?.(() => this.rewriteTable());
   }
 
@@ -212,6 +215,7 @@ export class PanelController<S> {
     this.subscription?.choose?.(this.choices);
     if (choices.open !== before.open) this.rowOpened();
     const isOther = (name: keyof Choices) => !same(choices[name], before[name]);
+    if (isOther("fields")) this.host.attempt(async () => this.host.keptFields?.write(choices.fields));
     const selects = this.frame?.selects ? (["filter", "facets", "sort", "view"] as const) : [];
     if (
       (["utc", "tab", "fields", ...selects] as const).some(isOther) ||

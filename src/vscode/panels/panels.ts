@@ -1,5 +1,6 @@
 import { type Disposable, type Tab, TabInputWebview, ViewColumn, type WebviewPanel, window } from "vscode";
 import { type Address, formatAddress, parseAddress, shownPath } from "../../core/address";
+import { features } from "../../features/features";
 import { findSystem, labelPath, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
@@ -8,6 +9,7 @@ import { openDocument, toUri } from "../documents/uris";
 import { localize, reader } from "../localize";
 import { SECTION } from "../settings";
 import type { FeatureContext } from "./context";
+import { KeptFields } from "./kept-fields";
 import type { InitialChoices, PanelKind } from "./kind";
 import { keptChoices, wasPreview } from "./messages";
 import { openRule } from "./open-rule";
@@ -124,7 +126,13 @@ export class Panels<S> implements Disposable {
       this.show(to);
       return false;
     }
-    this.take(panel.tab, to, { ...panel.conversation.chosen, filter: "", open: undefined });
+    this.take(panel.tab, to, {
+      ...panel.conversation.chosen,
+      filter: "",
+      open: undefined,
+      tab: undefined,
+      fields: undefined,
+    });
     panel.tab.wake();
     panel.tab.panel.reveal();
     return true;
@@ -181,6 +189,7 @@ export class Panels<S> implements Disposable {
           port.setTitle(title);
         },
         intervalMs: this.intervalMs(),
+        keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
         post: port.post,
         allowRetry: () => services.observer.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
@@ -212,8 +221,8 @@ export class Panels<S> implements Disposable {
 
   /** The system's title, if the profile has other connections that can have such a panel. */
   private ambiguousSystem(connection: Address): string | undefined {
-    const { id } = this.kind;
-    if (id === "changes" || id === "restore") return undefined;
+    const id = features.find((feature) => feature.id === this.kind.id)?.id;
+    if (!id) return undefined;
     const { observer } = this.context.services;
     const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);
     const known = observer.connection(connection);

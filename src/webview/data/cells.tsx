@@ -1,5 +1,6 @@
 import { useRef } from "preact/hooks";
-import { ColumnMenuButton, Icon } from "../shared/controls";
+import { Icon } from "../shared/icons";
+import { ColumnMenuButton } from "../shared/menu";
 import { visibleText } from "../shared/text";
 import { cellText } from "./layout";
 import type { DataCell, DataColumn, DataSort } from "./protocol";

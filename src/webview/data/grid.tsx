@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type MenuItem, useMenu } from "../shared/controls";
 import { buildCountItems } from "../shared/count-controls";
+import { type MenuItem, useMenu } from "../shared/menu";
 import { ROW_HEIGHT, tableHeight } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
 import { fill } from "../shared/text";

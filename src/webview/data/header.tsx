@@ -1,7 +1,9 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { FilterBox, Icon, MoreButton } from "../shared/controls";
+import { FilterBox } from "../shared/controls";
 import { CountChips, CountMenu } from "../shared/count-controls";
-import { figure, fill } from "../shared/text";
+import type { Fact, Heading } from "../shared/heading";
+import { PageHeader } from "../shared/page-header";
+import { figure } from "../shared/text";
 import { CountLine, listColumnNames, toCountProps } from "./count-status";
 import { showsGroups, type TableProps } from "./model";
 import type { DataFrame } from "./protocol";
@@ -10,11 +12,10 @@ import { TextOptions } from "./text-options";
 
 /** The facts about the table, the search box, and the actions for the whole table. */
 export function Header({ model, state, frame }: TableProps) {
-  const { words, locale, columns, facts, hasSchema } = frame;
-  const { known, isComplete, search, side, counting, counted } = state;
+  const { words, columns, hasSchema } = frame;
+  const { search, side, counting, counted } = state;
   const names = useMemo(() => listColumnNames(columns), [columns]);
   const countProps = toCountProps({ model, state, frame });
-  const rows = fill(isComplete ? (known === 1 ? words.oneRow : words.rows) : words.rowsSoFar, figure(known, locale));
   const sendGroups = (type: "copyGroups" | "exportGroups", format: "csv" | "json") => () =>
     model.send({ type, format, groups: counted?.view?.groups.map(({ id }) => id) ?? [] });
   const groupItems = [
@@ -48,54 +49,65 @@ export function Header({ model, state, frame }: TableProps) {
       ? [{ id: "options", label: words.textOptions, icon: "settings", onPick: () => setWantsOptions(true) }]
       : []),
   ];
+  const tab = side?.kind === "schema" ? "schema" : "rows";
   return (
-    <header>
-      <div class="summary">
-        <h1>
-          {known > 0 || isComplete ? `${rows} · ` : ""}
-          {fill(columns.length === 1 ? words.oneColumn : words.columns, figure(columns.length, locale))}
-          <span class="muted"> · {facts[0]?.value}</span>
-        </h1>
-        {search && !showsGroups(state) ? (
-          <SearchLine model={model} state={state} search={search} frame={frame} />
-        ) : null}
-      </div>
-      <div class="tools" role="toolbar" aria-label={frame.title}>
-        <SearchBox model={model} sought={search?.text || undefined} words={words} />
-        <input
-          class="go-to-row"
-          type="text"
-          inputMode="numeric"
-          placeholder={words.goToRow}
-          aria-label={words.goToRow}
-          onKeyDown={(event) => {
-            const row = Number(event.currentTarget.value.replace(/\D/g, ""));
-            if (event.key === "Enter" && row > 0) model.goTo(row - 1);
-          }}
-        />
-        <CountMenu fields={names} numericFields={names.filter((_, at) => columns[at]?.numeric)} {...countProps} />
-        <div class="tools-end">
-          <button
-            type="button"
-            class="text-button"
-            aria-pressed={side?.kind === "schema"}
-            onClick={() => model.show(side?.kind === "schema" ? undefined : { kind: "schema" })}
-          >
-            <Icon name="table" />
-            {words.schema}
-          </button>
-          <MoreButton label={words.more} items={showsGroups(state) ? groupItems : items} />
+    <>
+      <PageHeader
+        heading={buildHeading({ state, frame })}
+        tabs={{
+          all: [
+            { id: "rows", label: words.rowsTab },
+            { id: "schema", label: words.schema },
+          ],
+          selected: tab,
+        }}
+        more={{ label: words.more, items: showsGroups(state) ? groupItems : items }}
+        onTab={(next) => next !== tab && model.show(next === "schema" ? { kind: "schema" } : undefined)}
+      />
+      <div class="toolbar" hidden={tab === "schema"}>
+        <div class="tools" role="toolbar" aria-label={frame.title}>
+          <SearchBox model={model} sought={search?.text || undefined} words={words} />
+          <input
+            class="go-to-row"
+            type="text"
+            inputMode="numeric"
+            placeholder={words.goToRow}
+            aria-label={words.goToRow}
+            onKeyDown={(event) => {
+              const row = Number(event.currentTarget.value.replace(/\D/g, ""));
+              if (event.key === "Enter" && row > 0) model.goTo(row - 1);
+            }}
+          />
+          <CountMenu fields={names} numericFields={names.filter((_, at) => columns[at]?.numeric)} {...countProps} />
+          <div class="tools-end">
+            {search && !showsGroups(state) ? (
+              <SearchLine model={model} state={state} search={search} frame={frame} />
+            ) : null}
+          </div>
         </div>
+        {showsOptions ? <TextOptions model={model} frame={frame} /> : null}
+        {counting ? (
+          <ul class="tools conditions">
+            <CountChips {...countProps} />
+          </ul>
+        ) : null}
+        {showsGroups(state) ? <CountLine model={model} state={state} frame={frame} /> : null}
       </div>
-      {showsOptions ? <TextOptions model={model} frame={frame} /> : null}
-      {counting ? (
-        <ul class="tools conditions">
-          <CountChips {...countProps} />
-        </ul>
-      ) : null}
-      {showsGroups(state) ? <CountLine model={model} state={state} frame={frame} /> : null}
-    </header>
+    </>
   );
+}
+
+function buildHeading({ state: { known, isComplete }, frame }: Omit<TableProps, "model">): Heading {
+  const { title, words, locale, columns, facts } = frame;
+  const count = (number: number, text: string, one?: string): Fact =>
+    number === 1 && one ? { text: one } : { text, value: figure(number, locale) };
+  const rows = isComplete ? count(known, words.rows, words.oneRow) : count(known, words.rowsSoFar);
+  return {
+    name: title,
+    icon: "table",
+    badge: facts[0]?.value,
+    facts: [...(known > 0 || isComplete ? [rows] : []), count(columns.length, words.columns, words.oneColumn)],
+  };
 }
 
 /** Milliseconds without typing after which a search starts, since it reads the table from its first row. */

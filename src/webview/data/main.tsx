@@ -1,9 +1,11 @@
 import { render } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Icon, Menu, MenuContext, type MenuRequest, Skeleton } from "../shared/controls";
+import { Skeleton } from "../shared/controls";
 import { type CountChoices, openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
-import { useModelState, useWidth } from "../shared/hooks";
+import { useDetailsSide, useModelState } from "../shared/hooks";
+import { Icon } from "../shared/icons";
+import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash, type SashPositions } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
 import { CountNotes } from "./count-status";
@@ -11,9 +13,14 @@ import { Grid } from "./grid";
 import { Header } from "./header";
 import { DataModel, showsGroups, type TableProps } from "./model";
 import type { DataSort, FromData, Problem, ToData } from "./protocol";
+import { Schema } from "./schema";
 import { SearchNotes } from "./search-status";
 import { Side } from "./side";
 import "../../../media/panel.css";
+import "../../../media/frame.css";
+import "../../../media/table.css";
+import "../../../media/details.css";
+import "../../../media/popups.css";
 import "../../../media/count.css";
 import "../../../media/data.css";
 
@@ -36,17 +43,14 @@ function App({ model }: { readonly model: DataModel }) {
   return failed ? <Failed problem={failed} onRetry={() => model.retry()} /> : <Skeleton rows={16} />;
 }
 
-/** from this width in pixels, the details are beside the table instead of below it */
-const WIDE = 800;
-
 function Table({ model, state, frame }: TableProps) {
   const [menu, setMenu] = useState<MenuRequest>();
   const closeMenu = useMemo(() => () => setMenu(undefined), []);
   const top = useRef<HTMLElement>(null);
-  const width = useWidth(top);
-  const position = width >= WIDE ? "beside" : "below";
+  const position = useDetailsSide();
   const { side, failed, problem, counting, counted } = state;
-  const hasGroups = showsGroups(state);
+  const hasSchema = side?.kind === "schema";
+  const hasGroups = showsGroups(state) && !hasSchema;
   const openedGroup = useRef<string>(undefined);
 
   const focusGrid = () => top.current?.querySelector<HTMLElement>(".list table")?.focus({ preventScroll: true });
@@ -91,7 +95,9 @@ function Table({ model, state, frame }: TableProps) {
           </div>
         ) : null}
         {hasGroups && counted ? <CountNotes counted={counted} /> : null}
-        {state.search && !hasGroups ? <SearchNotes model={model} search={state.search} frame={frame} /> : null}
+        {state.search && !hasGroups && !hasSchema ? (
+          <SearchNotes model={model} search={state.search} frame={frame} />
+        ) : null}
         <div class="panes">
           <div class="list data-list">
             {hasGroups && counted?.view ? (
@@ -104,8 +110,9 @@ function Table({ model, state, frame }: TableProps) {
                 onCopy={(format, group) => model.send({ type: "copyGroups", format, groups: [group] })}
               />
             ) : null}
+            {hasSchema ? <Schema frame={frame} /> : null}
             {/* The rows stay, out of sight, and so keep their position and the widths of their columns. */}
-            <div class="list" inert={hasGroups}>
+            <div class="list" inert={hasGroups || hasSchema}>
               <Grid
                 // Other options give other columns, to which the old widths and selection do not apply.
                 key={frame.chosen}
@@ -117,7 +124,7 @@ function Table({ model, state, frame }: TableProps) {
               <Empty state={state} frame={frame} />
             </div>
           </div>
-          {side ? (
+          {side?.kind === "row" ? (
             <Side
               model={model}
               side={side}

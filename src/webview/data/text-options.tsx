@@ -1,4 +1,4 @@
-import { Icon } from "../shared/controls";
+import { Icon } from "../shared/icons";
 import type { TableProps } from "./model";
 
 /** How a text table was read. Each option is a button that changes it. */

@@ -37,6 +37,7 @@ export const DATA_WORDS = {
   cancel: translate("Cancel"),
   retry: translate("Try Again"),
   goToRow: translate("Go to Row"),
+  rowsTab: translate("Rows"),
   schema: translate("Schema"),
   openSchema: translate("Open Schema as Text"),
   row: translate("Row {0}"),

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { Icon } from "../shared/controls";
 import type { Tone } from "../shared/heading";
+import { Icon } from "../shared/icons";
 import { findMatches, markMatches } from "../shared/marks";
 import { fill, visibleText } from "../shared/text";
 import { sparkPath, spell } from "./format";
@@ -33,6 +33,7 @@ export function CellContent({ cell, shapes, highlight, isNarrow }: CellProps) {
             <Ticking
               at={cell.from}
               up
+              isRough={cell.isRough}
               initial={cell.initial}
               say={(time) => fill((isNarrow && cell.short) || (cell.template ?? "{0}"), time)}
             />
@@ -111,6 +112,7 @@ interface TickingProps {
   /** milliseconds since 1970 on the host's clock */
   readonly at: number;
   readonly up?: boolean;
+  readonly isRough?: boolean;
   /** the whole text while the duration is below a second */
   readonly initial?: string;
   /** what stands around the duration */
@@ -118,13 +120,13 @@ interface TickingProps {
 }
 
 /** The time until or since a moment. Updates its own text once a second without rendering anything else. */
-export function Ticking({ at, up = false, initial, say = (duration) => duration }: TickingProps) {
+export function Ticking({ at, up = false, isRough, initial, say = (duration) => duration }: TickingProps) {
   const { words, skew } = usePanel();
   const span = useRef<HTMLSpanElement>(null);
   const draw = () => {
     const now = Date.now() + skew;
     const ms = up ? now - at : at - now;
-    if (span.current) span.current.textContent = initial && ms < 1000 ? initial : say(spell(ms, words));
+    if (span.current) span.current.textContent = initial && ms < 1000 ? initial : say(spell(ms, words, isRough));
   };
   const drawing = useRef(draw);
   drawing.current = draw;

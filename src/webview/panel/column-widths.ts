@@ -1,5 +1,5 @@
 import { cellText, type Line } from "./lines";
-import type { Cell, Column, Row } from "./protocol/table";
+import { type Cell, type Column, FIELD, type Row } from "./protocol/table";
 
 const MIN_WIDTH = 64;
 /** pixels of a digit, and of the padding on both sides */
@@ -15,17 +15,39 @@ const minWidth = (column: Column): number => column.minWidth ?? MIN_WIDTH;
 export interface FittedColumn extends Column {
   /** true: it has its `narrow` form */
   readonly isNarrow?: boolean;
+  /** The number of columns that its cell covers, if it is more than one. */
+  readonly span?: number;
 }
 
-const sumWidths = (columns: readonly Column[]): number => columns.reduce((sum, column) => sum + minWidth(column), 0);
+export const sumWidths = (columns: readonly Column[]): number =>
+  columns.reduce((sum, column) => sum + minWidth(column), 0);
+
+const toNarrow = (column: Column): FittedColumn =>
+  column.narrow ? { ...column, minWidth: column.narrow.minWidth, isNarrow: true } : column;
+
+export const isField = ({ id }: Column): boolean => id.startsWith(FIELD);
+
+/** For a table with fields, which scrolls sideways instead of hiding data. */
+export const narrowToFit = (columns: readonly Column[], width: number): readonly FittedColumn[] =>
+  sumWidths(columns) > width ? columns.map(toNarrow) : columns;
+
+/** The columns of one row. If it has none of the fields, as a malformed record, its whole value covers them. */
+export function listRowColumns(
+  columns: readonly FittedColumn[],
+  row: Row,
+  value: Column | undefined,
+): readonly FittedColumn[] {
+  const fields = columns.filter(isField);
+  if (!value || fields.some(({ id }) => id in row.cells)) return columns;
+  return columns.flatMap((column) =>
+    column === fields[0] ? { ...value, span: fields.length } : isField(column) ? [] : column,
+  );
+}
 
 /** The columns that fit, chosen by their priority. The first stays unless others are essential. */
 export function columnsThatFit(all: readonly Column[], width: number): readonly FittedColumn[] {
   const isTight = sumWidths(all.filter(({ essential, priority }) => essential || priority)) > width;
-  const columns = all.map(
-    (column): FittedColumn =>
-      isTight && column.narrow ? { ...column, minWidth: column.narrow.minWidth, isNarrow: true } : column,
-  );
+  const columns = isTight ? all.map(toNarrow) : all;
   const essential = columns.filter((column) => column.essential);
   const shown = new Set(essential.length ? essential : columns.slice(0, 1));
   let used = sumWidths([...shown]);

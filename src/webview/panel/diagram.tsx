@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { Folding, Icon } from "../shared/controls";
+import { Folding } from "../shared/controls";
+import { Icon } from "../shared/icons";
 import { visibleText } from "../shared/text";
 import type { DiagramGroup, DiagramNode, Section } from "./protocol/sections";
 

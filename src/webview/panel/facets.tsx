@@ -1,11 +1,12 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { matcher } from "../../core/matcher";
-import { Icon } from "../shared/controls";
+import { Icon } from "../shared/icons";
 import { Popover } from "../shared/popover";
 import { keyTarget, ROW_HEIGHT } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
 import { figure, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
+import type { PanelProps } from "./model";
 import type { Facet } from "./protocol/table";
 
 interface FacetProps {
@@ -15,8 +16,18 @@ interface FacetProps {
   readonly onChoose: (values: readonly string[]) => void;
 }
 
+/** The menus of a table's facets. One that could not narrow the table is left out. */
+export function FacetMenus({ model, state: { taken, choices } }: Pick<PanelProps, "model" | "state">) {
+  return taken?.facets.map((facet) => {
+    const chosen = choices.facets[facet.id] ?? [];
+    const onChoose = (values: readonly string[]) => model.choose({ facets: { ...choices.facets, [facet.id]: values } });
+    const isUseful = facet.options.length > 1 || chosen.length > 0;
+    return isUseful ? <FacetMenu key={facet.id} facet={facet} chosen={chosen} onChoose={onChoose} /> : null;
+  });
+}
+
 /** A button that shows the selected values and opens the list of all. */
-export function FacetMenu({ facet, chosen, onChoose }: FacetProps) {
+function FacetMenu({ facet, chosen, onChoose }: FacetProps) {
   const { words, locale } = usePanel();
   const one = chosen.length === 1 ? facet.options.find(({ value }) => value === chosen[0])?.label : undefined;
   const says = chosen.length === 0 ? words.all : (one ?? figure(chosen.length, locale));

@@ -5,13 +5,16 @@ const MINUTE = 60;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
 
-/** A duration in its two largest units, in whole seconds: `3 d 4 h`, `5 min 12 s`. Negative durations are 0. */
-export function spell(ms: number, words: Words): string {
+/**
+ * A duration in its two largest units, in whole seconds: `3 d 4 h`, `5 min 12 s`. Negative durations are 0.
+ * @param isRough true: in its largest unit only
+ */
+export function spell(ms: number, words: Words, isRough = false): string {
   const seconds = Math.max(0, Math.floor(ms / 1000));
   const pair = (unit: number, large: string, below: number, small: string) => {
     const rest = Math.floor((seconds % unit) / below);
     const first = fill(large, Math.floor(seconds / unit).toString());
-    return rest ? `${first} ${fill(small, rest.toString())}` : first;
+    return rest && !isRough ? `${first} ${fill(small, rest.toString())}` : first;
   };
   if (seconds >= DAY) return pair(DAY, words.days, HOUR, words.hours);
   if (seconds >= HOUR) return pair(HOUR, words.hours, MINUTE, words.minutes);

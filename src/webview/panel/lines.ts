@@ -89,7 +89,7 @@ export function filterRows(
   return rows.filter((row) => byFacet(row) && byText(row));
 }
 
-const isNarrowed = ({ filter, facets }: Pick<Choices, "filter" | "facets">): boolean =>
+export const isNarrowed = ({ filter, facets }: Pick<Choices, "filter" | "facets">): boolean =>
   filter.trim() !== "" || Object.values(facets).some((values) => values.length > 0);
 
 /** The sort key of a cell. Empty cells have none and come last in either direction. */

@@ -1,29 +1,40 @@
 import { render } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Menu, MenuContext, type MenuRequest, Skeleton } from "../shared/controls";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
-import { buildCountItems } from "../shared/count-controls";
 import { GroupTable } from "../shared/group-table";
-import { useModelState, useWidth } from "../shared/hooks";
+import { useDetailsSide, useModelState } from "../shared/hooks";
+import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
-import { figure, fill } from "../shared/text";
-import { Legend, Shapes } from "./cell";
-import { withoutEmptyColumns } from "./column-widths";
 import { Details } from "./details";
-import { Header, type HeaderProps, MissingStrip, ProblemStrip } from "./header";
-import { PanelContext, type PanelInfo, usePanel, useTheme } from "./hooks";
+import { Header } from "./header";
+import { PanelContext, type PanelInfo } from "./hooks";
 import { buildLines, filterRows, type Line } from "./lines";
-import { inTrouble, type PanelModel, type PanelState, type SavedState } from "./model";
+import { MainTable } from "./main-table";
+import {
+  inTrouble,
+  type LinesProps,
+  type PanelModel,
+  type PanelProps,
+  type PanelState,
+  type SavedState,
+} from "./model";
+import { OverviewSection } from "./overview";
 import { PageModel } from "./page-model";
-import type { Choices, Frame, FromPanel, ToPage } from "./protocol/messages";
-import { type Column, FIELD } from "./protocol/table";
+import type { FromPanel, ToPage } from "./protocol/messages";
 import { compileHighlight } from "./search/highlight";
 import { SearchNotes } from "./search/search-progress";
-import { Table } from "./table";
-import { VisibleRowsReporter } from "./visible-rows-reporter";
+import { SearchTools } from "./search/search-tools";
+import { Sections } from "./sections";
+import { MissingStrip, ProblemStrip } from "./strips";
+import { Toolbar } from "./toolbar";
 import "uplot/dist/uPlot.min.css";
 import "../../../media/panel.css";
+import "../../../media/frame.css";
+import "../../../media/table.css";
+import "../../../media/details.css";
+import "../../../media/popups.css";
 import "../../../media/count.css";
 import "../../../media/diagram.css";
 import "../../../media/overview.css";
@@ -31,14 +42,14 @@ import "../../../media/search.css";
 
 const vscode = acquireVsCodeApi<FromPanel, SavedState>();
 
-/** from this width in pixels, the details are beside the table instead of below it */
-const WIDE = 960;
+/** A table with at most so many rows leaves most of the page to long details. */
+const FEW_ROWS = 6;
 
 function App({ model }: { readonly model: PanelModel }) {
   const state = useModelState(model);
   const { frame, choices, skew } = state;
   const { utc, search } = choices;
-  const highlight = useMemo(() => compileHighlight(search), [search?.text, search?.matchCase]);
+  const highlight = useMemo(() => compileHighlight(search), [search]);
   const info = useMemo<PanelInfo | undefined>(
     () =>
       frame && {
@@ -54,22 +65,24 @@ function App({ model }: { readonly model: PanelModel }) {
   if (!frame || !info) return <Skeleton rows={16} />;
   return (
     <PanelContext.Provider value={info}>
-      <Panel model={model} state={state} />
+      <Panel model={model} state={state} frame={frame} />
     </PanelContext.Provider>
   );
 }
 
-function Panel({ model, state }: { readonly model: PanelModel; readonly state: PanelState }) {
+function Panel({ model, state, frame }: PanelProps) {
   const [menu, setMenu] = useState<MenuRequest>();
   const closeMenu = useMemo(() => () => setMenu(undefined), []);
   const list = useRef<HTMLDivElement>(null);
   const top = useRef<HTMLElement>(null);
-  const width = useWidth(top);
-  const theme = useTheme();
-  const { frame, choices, taken } = state;
+  const { choices, taken, store } = state;
   const { open } = choices;
-  const hasWideDetails = open !== undefined && (frame?.hasFewRows || state.store.byId.get(open)?.hasWideDetails);
-  const side = width >= WIDE && !frame?.hasFewRows && !hasWideDetails ? "beside" : "below";
+  const usualSide = useDetailsSide();
+  const side = frame.hasFewRows ? "below" : usualSide;
+  // Decided when the details open, so that they do not move as rows come and go.
+  const hasFewRows = useMemo(() => store.rows.length <= FEW_ROWS, [open === undefined, taken === undefined]);
+  const fitsRows = open !== undefined && side === "below" && (frame.hasFewRows || hasFewRows);
+  const share = frame.hasLongDetails ? (hasFewRows || side === "below" ? 0.6 : 0.5) : undefined;
 
   const close = useMemo(
     () => () => {
@@ -83,7 +96,7 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
     const onKeyDown = (event: KeyboardEvent) => {
       if (event.key === "Escape" && model.state.choices.open !== undefined) close();
       else if (event.key === "f" && (event.ctrlKey || event.metaKey)) {
-        top.current?.querySelector<HTMLInputElement>("header input")?.select();
+        top.current?.querySelector<HTMLInputElement>(".toolbar input")?.select();
       } else return;
       event.preventDefault();
     };
@@ -93,21 +106,31 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
 
   const [folded, setFolded] = useState<ReadonlyMap<string, boolean>>(new Map());
   const lines = useLines(state, folded);
+  useSuggestedRow({ model, state, frame, lines });
   const openedGroup = useRef<string>(undefined);
-  if (!frame) return null;
+  const { overview, sections } = taken ?? {};
   const groups = taken?.search?.groups;
   const count = choices.search?.count;
-  const onAction = (action: string, row: string) => model.post({ type: "action", action, row });
-  const warnings = <MissingStrip missing={taken?.missing ?? []} onAction={onAction} />;
+  const props = { model, state, frame, lines };
+  const warnings = <MissingStrip missing={taken?.missing ?? []} onAction={model.act} />;
   return (
     <MenuContext.Provider value={setMenu}>
-      <main class={`panel ${side} ${hasWideDetails ? "few-rows" : ""}`} ref={top} aria-label={frame.title}>
-        <Header model={model} state={state} frame={frame} lines={lines} />
-        <ProblemStrip status={state.status} takenAt={taken?.at} onAction={onAction} onRetry={() => model.retry()} />
+      <main class={`panel ${side} ${fitsRows ? "few-rows" : ""}`} ref={top} aria-label={frame.title}>
+        <Header {...props} />
+        {overview || sections ? null : (
+          <div class="toolbar">{frame.searches ? <SearchTools {...props} /> : <Toolbar {...props} />}</div>
+        )}
+        <ProblemStrip status={state.status} takenAt={taken?.at} onAction={model.act} onRetry={() => model.retry()} />
         {frame.searches ? null : warnings}
         <div class="panes">
-          <div class="list" ref={list}>
-            {groups ? (
+          <div class="list" ref={list} key={frame.tabs?.selected}>
+            {overview ? (
+              <div class="scroller">
+                <OverviewSection model={model} overview={overview} />
+              </div>
+            ) : sections ? (
+              <Sections sections={sections} onAction={model.act} />
+            ) : groups ? (
               <GroupTable
                 view={groups}
                 words={frame.words}
@@ -116,25 +139,18 @@ function Panel({ model, state }: { readonly model: PanelModel; readonly state: P
                 onOpen={(group) => count && model.count(openGroup(count, group))}
                 onCopy={(format, group) => model.post({ type: "copy", format, rows: [group] })}
               />
-            ) : taken?.overview?.button ? null : (
-              <MainTable
-                model={model}
-                state={state}
-                frame={frame}
-                lines={lines}
-                onFold={(row, isOpen) => setFolded(new Map(folded).set(row, !isOpen))}
-              />
+            ) : (
+              <MainTable {...props} onFold={(row, isOpen) => setFolded(new Map(folded).set(row, !isOpen))} />
             )}
           </div>
-          {open === undefined ? null : (
+          {open === undefined || overview || sections ? null : (
             <Details
-              sash={hasWideDetails ? null : <Sash side={side} label={frame.words.resize} kept={vscode} />}
+              sash={fitsRows ? null : <Sash side={side} initial={share} label={frame.words.resize} kept={vscode} />}
               key={open}
-              row={state.store.byId.get(open)}
+              row={store.byId.get(open)}
               message={state.details}
-              theme={theme}
               onClose={close}
-              onAction={(action, row) => model.post({ type: "action", action, row })}
+              onAction={model.act}
             />
           )}
         </div>
@@ -171,6 +187,20 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
   );
 }
 
+/** Below this height in pixels, details that nobody has asked for would take the table's room. */
+const MIN_SUGGESTING_HEIGHT = 400;
+
+/** Opens the row that the host suggests, unless one has been open before. */
+function useSuggestedRow({ model, state: { taken, choices }, lines }: LinesProps): void {
+  const hasOpened = useRef(false);
+  hasOpened.current ||= choices.open !== undefined;
+  const suggested = taken?.suggested;
+  useLayoutEffect(() => {
+    if (hasOpened.current || window.innerHeight < MIN_SUGGESTING_HEIGHT) return;
+    if (lines.some(({ row }) => row.id === suggested)) model.choose({ open: suggested });
+  }, [suggested]);
+}
+
 function useLines(
   { store, choices: { filter, facets, sort: chosen }, frame }: PanelState,
   folded: ReadonlyMap<string, boolean>,
@@ -185,106 +215,6 @@ function useLines(
   return useMemo(
     () => buildLines(narrowed, { sort, locale, isOpen: (row) => !folded.get(row) }),
     [narrowed, sort, locale, folded],
-  );
-}
-
-function MainTable({
-  model,
-  state,
-  frame,
-  lines,
-  onFold,
-}: HeaderProps & { onFold(row: string, isOpen: boolean): void }) {
-  const { words, locale } = usePanel();
-  const scroller = useRef<HTMLDivElement>(null);
-  const { store, choices, taken } = state;
-  const { open } = choices;
-  const columns = useMemo(
-    () => withoutEmptyColumns(selectColumns(frame, choices), store.rows),
-    [frame, choices.search?.fields, choices.view, store],
-  );
-  const shapes = useRef(new Shapes()).current.learn(store.rows, columns);
-  const reporter = useMemo(() => new VisibleRowsReporter((rows) => model.post({ type: "inSight", rows })), [model]);
-  useEffect(() => () => reporter.dispose(), [reporter]);
-
-  const [all, shown] = [store.rows.length, lines.length];
-  const hasRows = all > 0 || Boolean(taken?.overview?.totals.length);
-  const count =
-    all === shown
-      ? fill(all === 1 ? words.oneRow : words.rows, figure(all, locale))
-      : fill(all === 1 ? words.rowsOfOne : words.rowsOf, ...[shown, all].map((n) => figure(n, locale)));
-  return (
-    <>
-      <div class="scroller" ref={scroller}>
-        <div>
-          <Table
-            id="row"
-            label={frame.title}
-            columns={columns}
-            lines={lines}
-            scroller={scroller}
-            shapes={shapes}
-            sort={choices.sort ?? frame.sort}
-            onSort={(sort) => model.choose({ sort })}
-            getColumnItems={({ field }) =>
-              field === undefined || frame.withoutCount
-                ? []
-                : buildCountItems(field, { count: choices.search?.count, words, onChange: (next) => model.count(next) })
-            }
-            open={open}
-            onOpen={(row) => model.choose({ open: row })}
-            onFold={onFold}
-            onAction={(action, row) => model.post({ type: "action", action, row })}
-            onCopy={(format, row) => model.post({ type: "copy", format, rows: [row] })}
-            onSight={(rows) =>
-              taken && reporter.update(open === undefined || rows.includes(open) ? rows : [...rows, open])
-            }
-          />
-          {taken ? null : <Skeleton rows={12}>{words.waiting}</Skeleton>}
-          {taken && !hasRows ? <p class="empty">{words.noRows}</p> : null}
-          {hasRows && shown === 0 ? <NoMatch model={model} /> : null}
-        </div>
-      </div>
-      {/* The status line of a search has the number of all rows. */}
-      {(frame.searches && all === shown) || taken?.overview?.footer === "" ? null : (
-        <footer>
-          <span>{taken ? (taken.overview?.footer ?? count) : ""}</span>
-          <Legend shapes={shapes} />
-        </footer>
-      )}
-    </>
-  );
-}
-
-/** The chosen fields of records stand before the whole value, which is the last column. */
-function selectColumns(
-  { columns: all, views }: Frame,
-  { search, view = views?.[0]?.id ?? "" }: Choices,
-): readonly Column[] {
-  const columns = all.filter((column) => column.views?.includes(view) ?? true);
-  const { fields = [] } = search ?? {};
-  const own = fields.map((field) => ({
-    id: FIELD + field,
-    label: field,
-    field,
-    sortable: true,
-    grow: 2,
-    minWidth: 90,
-    priority: 4,
-    showsMatches: true,
-  }));
-  return fields.length ? [...columns.slice(0, -1), ...own, ...columns.slice(-1)] : columns;
-}
-
-function NoMatch({ model }: { readonly model: PanelModel }) {
-  const { words } = usePanel();
-  return (
-    <p class="empty">
-      {words.noMatch}{" "}
-      <button type="button" class="link" onClick={() => model.choose({ filter: "", facets: {} })}>
-        {words.clearFilter}
-      </button>
-    </p>
   );
 }
 

@@ -1,9 +1,8 @@
 import type { CountChoices } from "../shared/count";
-import type { Choices, Frame, FromPanel, SavedTab, Scan, Status, ToPanel } from "./protocol/messages";
-import type { Overview } from "./protocol/overview";
-import type { SearchChoices, SearchView } from "./protocol/search";
-import type { Sentence } from "./protocol/sections";
-import type { Facet, Row } from "./protocol/table";
+import type { Line } from "./lines";
+import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
+import type { SearchChoices } from "./protocol/search";
+import type { CellEdit, Row } from "./protocol/table";
 import { buildQuery, EVERYTHING, staysPaused } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;
@@ -14,20 +13,33 @@ export interface PanelState {
   readonly choices: Choices;
   readonly store: RowStore;
   /** absent until the first rows have come */
-  readonly taken?: {
-    readonly at?: number;
-    readonly summary: string;
-    readonly scan?: Scan;
-    readonly search?: SearchView;
-    readonly overview?: Overview;
-    readonly facets: readonly Facet[];
-    readonly missing: readonly Sentence[];
-  };
+  readonly taken?: Omit<Content, "takenAt"> & { readonly at?: number };
+  /** The IDs of the rows whose box is checked. */
+  readonly checked?: ReadonlySet<string>;
+  readonly editing?: Editing;
   /** milliseconds that the host's clock is ahead of the reader's */
   readonly skew: number;
   readonly status: Status;
   /** of the open row; absent until they have come */
   readonly details?: DetailsMessage;
+}
+
+/** The cell that the user is typing in. */
+export interface Editing extends CellEdit {
+  /** True while the host asks for confirmation, or writes. */
+  readonly isSaving?: boolean;
+}
+
+/** What the main parts of a panel are drawn from. */
+export interface PanelProps {
+  readonly model: PanelModel;
+  readonly state: PanelState;
+  readonly frame: Frame;
+}
+
+export interface LinesProps extends PanelProps {
+  /** The rows that the table shows, which are also those that are copied and exported. */
+  readonly lines: readonly Line[];
 }
 
 /** What the user has typed into the search box of a panel, in place of the searched text. */
@@ -84,22 +96,24 @@ export class PanelModel {
         this.set({ frame: message.frame, choices: message.choices });
         // Without saved state, a panel that the user never touched could not be restored.
         this.host.keep(message.choices);
-        if (message.frame.searches) {
-          const { search = EVERYTHING, paused } = message.choices;
-          this.begin(search, paused && staysPaused(search), true);
-        }
+        if (message.frame.searches) this.restoreSearch();
+        break;
+      case "frameChanged":
+        this.changeFrame(message.frame);
         break;
       case "rows": {
-        const { takenAt: at, sentAt, summary, scan, search, overview, facets, missing } = message;
-        const { frame = this.state.frame } = message;
+        const { type, whole, rows, gone, order, frame, takenAt: at, sentAt, ...content } = message;
         const store = applyRows(this.state.store, message);
         const skew = sentAt === undefined ? this.state.skew : sentAt - now;
-        this.set({
-          frame,
-          store,
-          taken: { at, summary, scan, search, ...(overview && { overview }), facets, missing },
-          skew,
-        });
+        // A row that comes back, such as a job that has failed again, is not checked any longer.
+        const checked = new Set([...(this.state.checked ?? [])].filter((id) => store.byId.has(id)));
+        this.set({ store, taken: { at, ...content }, skew, checked });
+        if (frame) this.changeFrame(frame);
+        break;
+      }
+      case "edited": {
+        const { editing } = this.state;
+        this.edit(editing && !message.isSaved ? { ...editing, isSaving: false } : undefined);
         break;
       }
       case "details":
@@ -112,6 +126,7 @@ export class PanelModel {
         this.set({ status: message.status });
         break;
       case "show": {
+        if (message.tab !== undefined) this.selectTab(message.tab);
         const { choices } = this.state;
         const { open = choices.open, filter = choices.filter, view } = message;
         this.choose({ open, filter, ...(view ? { view } : {}), facets: { ...choices.facets, ...message.facets } });
@@ -130,6 +145,46 @@ export class PanelModel {
     clearTimeout(this.pendingSend);
     this.pendingSend = setTimeout(() => this.sendChoices(), TYPING_PAUSE);
     if (!later) this.sendChoices();
+  }
+
+  readonly act = (action: string, row: string): void => this.post({ type: "action", action, row });
+
+  /** Another tab has other rows, so what narrowed or ordered the old ones is dropped. */
+  selectTab(tab: string): void {
+    if (tab === (this.state.choices.tab ?? this.state.frame?.tabs?.selected)) return;
+    this.choose({ tab, open: undefined, filter: "", sort: undefined, facets: {} });
+  }
+
+  check(rows: readonly string[], isChecked: boolean): void {
+    const checked = new Set(this.state.checked);
+    for (const row of rows) checked[isChecked ? "add" : "delete"](row);
+    this.set({ checked });
+  }
+
+  /** Begins, changes or ends the edit of a cell. */
+  edit(editing: Editing | undefined): void {
+    this.set({ editing });
+  }
+
+  /** Sends the typed text. It stays in its cell until the host has saved it. */
+  saveEdit(): void {
+    const { editing } = this.state;
+    if (!editing || editing.isSaving) return;
+    const { row, column, before, text } = editing;
+    this.edit(text === before ? undefined : { ...editing, isSaving: true });
+    if (text !== before) this.post({ type: "edit", row, column, before, text });
+  }
+
+  private changeFrame(frame: Frame): void {
+    const before = this.state.frame;
+    const isOtherTab = frame.tabs?.selected !== before?.tabs?.selected;
+    this.set({ frame, ...(isOtherTab && { checked: undefined, editing: undefined }) });
+    if (frame.searches && !before?.searches) this.restoreSearch();
+  }
+
+  private restoreSearch(): void {
+    const { search = EVERYTHING, paused } = this.state.choices;
+    this.begin(search, paused && staysPaused(search), true);
   }
 
   /** The text of the search box. */

@@ -1,15 +1,14 @@
-import { Icon, IconButton } from "../shared/controls";
+import { IconButton } from "../shared/controls";
+import { Icon } from "../shared/icons";
 import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import type { Choices } from "./protocol/messages";
 import type { Differences, Overview, Selector } from "./protocol/overview";
 import { OPEN_RULE, type Sentence } from "./protocol/sections";
 
 interface OverviewProps {
   readonly model: PanelModel;
   readonly overview: Overview;
-  readonly chosen: Choices["facets"];
 }
 
 function Remark({ text, tone, note }: Sentence) {
@@ -29,7 +28,8 @@ function Remark({ text, tone, note }: Sentence) {
 }
 
 /** What stands above the table: a note, the findings, and the totals of the groups. */
-export function OverviewSection({ model, overview, chosen }: OverviewProps) {
+export function OverviewSection({ model, overview }: OverviewProps) {
+  const chosen = model.state.choices.facets;
   const { note, help, links, findings, verdict, evidence, differences, totals, moreTotals, button } = overview;
   const { words, actions } = usePanel();
   const act = (action: string, row: string) => model.post({ type: "action", action, row });

@@ -1,11 +1,10 @@
-import { useRef, useState } from "preact/hooks";
-import { ColumnMenuButton, hasIcon, Icon, isMenuKey, type MenuItem, useMenu } from "../shared/controls";
-import { fill } from "../shared/text";
+import { hasIcon, Icon } from "../shared/icons";
 import { CellContent, cellTitle, type Shapes } from "./cell";
+import { CellEditor, type Editor, findEditText, listEdits } from "./cell-editor";
 import { type FittedColumn, INDENT } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
-import type { Column, Row, Sort } from "./protocol/table";
+import type { Row } from "./protocol/table";
 
 interface RowProps {
   readonly id: string;
@@ -17,39 +16,70 @@ interface RowProps {
   readonly selected: boolean;
   readonly tree: boolean;
   readonly hasActions: boolean;
+  /** Undefined: the table has no check boxes. */
+  readonly isChecked?: boolean;
+  readonly editor?: Editor;
 }
 
+/** Milliseconds for which a changed row is highlighted, as in the style sheet. */
+const FRESH_MS = 4_000;
+
 /** One row. The table handles its clicks, by the `data-…` attributes. */
-export function TableRow({ id, index, line, columns, shapes, active, selected, tree, hasActions }: RowProps) {
+export function TableRow(props: RowProps) {
+  const { id, index, line, columns, shapes, active, selected, tree, hasActions, isChecked, editor } = props;
   const { row, level, position, size, open } = line;
-  const { highlight } = usePanel();
+  const { highlight, words, skew } = usePanel();
+  const isFresh = row.changedAt !== undefined && Date.now() + skew - row.changedAt < FRESH_MS;
+  const edits = listEdits(row, columns);
+  const editing = editor?.editing?.row === row.id ? editor.editing : undefined;
   const treeAttributes = tree
     ? { "aria-level": level, "aria-posinset": position, "aria-setsize": size, "aria-expanded": open }
     : undefined;
   return (
     <tr
       id={id}
-      class={`${active ? "active" : ""} row-${row.link ? "link" : (row.tone ?? "none")}`}
+      class={`${active ? "active" : ""} ${isFresh ? "fresh" : ""} row-${row.link ? "link" : (row.tone ?? "none")}`}
       aria-rowindex={index + 2}
       aria-selected={selected}
       data-index={index}
       {...treeAttributes}
     >
-      {columns.map((column, at) => (
-        <td key={column.id} class={`align-${column.align ?? "start"}`} title={cellTitle(row.cells[column.id])}>
-          {at === 0 && tree ? <Twistie level={level} open={open} /> : null}
-          {at === 0 && row.check ? <Check {...row.check} /> : null}
-          <CellContent
-            cell={row.cells[column.id]}
-            shapes={shapes}
-            isNarrow={column.isNarrow}
-            highlight={column.showsMatches ? highlight : undefined}
-          />
+      {isChecked === undefined ? null : (
+        <td class="check-cell" data-check>
+          <input type="checkbox" tabIndex={-1} checked={isChecked} aria-label={words.selectRow} />
         </td>
-      ))}
+      )}
+      {columns.map((column, at) => {
+        const cell = row.cells[column.id];
+        const isEditable = findEditText(cell) !== undefined;
+        return (
+          <td
+            key={column.id}
+            class={`align-${column.align ?? "start"} ${isEditable ? "editable" : ""}`}
+            style={column.span ? { gridColumn: `span ${column.span}` } : undefined}
+            colSpan={column.span}
+            title={isEditable ? `${cellTitle(cell)}\n${words.editHint}` : cellTitle(cell)}
+            data-cell={column.id}
+          >
+            {at === 0 && tree ? <Twistie level={level} open={open} /> : null}
+            {at === 0 && row.check ? <Check {...row.check} /> : null}
+            {editor && editing?.column === column.id ? (
+              <CellEditor {...editor} editing={editing} label={column.label} siblings={edits} />
+            ) : (
+              <CellContent
+                cell={cell}
+                shapes={shapes}
+                isNarrow={column.isNarrow}
+                highlight={column.showsMatches ? highlight : undefined}
+              />
+            )}
+          </td>
+        );
+      })}
       {hasActions ? (
         <td class="row-actions">
-          <RowActions ids={row.actions ?? []} />
+          {/* The buttons would cover a cell that is edited by a double click. */}
+          {edits.length ? null : <RowActions ids={row.actions ?? []} />}
         </td>
       ) : null}
     </tr>
@@ -97,117 +127,5 @@ function RowActions({ ids }: { readonly ids: readonly string[] }) {
         </button>
       ) : null}
     </>
-  );
-}
-
-interface HeadProps {
-  readonly columns: readonly FittedColumn[];
-  readonly sort?: Sort;
-  readonly onSort: (column: Column) => void;
-  readonly getItems?: (column: Column) => readonly MenuItem[];
-  /** moves the focus into the rows */
-  readonly onLeave: () => void;
-  readonly hasActions: boolean;
-}
-
-/** The column headers: one tab stop, with arrow keys to move between them. */
-export function TableHead({ columns, sort, onSort, getItems, onLeave, hasActions }: HeadProps) {
-  const { words } = usePanel();
-  const [stop, setStop] = useState(0);
-  const row = useRef<HTMLTableRowElement>(null);
-  const sortable = columns.filter((column) => column.sortable);
-  const current = Math.min(stop, sortable.length - 1);
-
-  const onKeyDown = (event: KeyboardEvent) => {
-    const last = sortable.length - 1;
-    const next = { ArrowRight: current + 1, ArrowLeft: current - 1, Home: 0, End: last }[event.key];
-    if (next !== undefined) {
-      const to = Math.min(last, Math.max(0, next));
-      setStop(to);
-      row.current?.querySelectorAll<HTMLElement>(".sort")[to]?.focus();
-    } else if (event.key === "ArrowDown") onLeave();
-    else return;
-    event.preventDefault();
-  };
-
-  return (
-    <thead>
-      <tr ref={row} aria-rowindex={1} onKeyDown={onKeyDown}>
-        {columns.map((column) => (
-          <Head
-            key={column.id}
-            column={column}
-            sort={sort?.column === column.id ? sort : undefined}
-            tabIndex={column === sortable[current] ? 0 : -1}
-            hint={column.help ?? (column.sortable ? fill(words.sortBy, column.label) : undefined)}
-            items={getItems?.(column) ?? []}
-            onPress={() => {
-              setStop(sortable.indexOf(column));
-              onSort(column);
-            }}
-          />
-        ))}
-        {hasActions ? (
-          <th scope="col" class="hidden">
-            {words.more}
-          </th>
-        ) : null}
-      </tr>
-    </thead>
-  );
-}
-
-interface OneHeadProps {
-  readonly column: FittedColumn;
-  readonly sort?: Sort;
-  readonly tabIndex: number;
-  readonly hint?: string;
-  /** the entries of its menu; empty: it has none */
-  readonly items: readonly MenuItem[];
-  readonly onPress: () => void;
-}
-
-function Head({ column, sort, tabIndex, hint, items, onPress }: OneHeadProps) {
-  const { id, label, align = "start", sortable } = column;
-  const shownLabel = (column.isNarrow && column.narrow?.label) || label;
-  const order = sort && (sort.descending ? "descending" : "ascending");
-  const { words } = usePanel();
-  const head = useRef<HTMLTableCellElement>(null);
-  const menu = useMenu();
-  const menuLabel = fill(words.columnMenu, label);
-  const openMenu = (event: Event) => {
-    if (!head.current || !items.length) return;
-    event.preventDefault();
-    event.stopPropagation();
-    const { left, bottom } = head.current.getBoundingClientRect();
-    menu({ label: menuLabel, items, x: left, y: bottom, from: head.current.querySelector("button") });
-  };
-  return (
-    <th
-      scope="col"
-      class={`align-${align}`}
-      ref={head}
-      aria-sort={sortable ? (order ?? "none") : undefined}
-      title={hint}
-      onContextMenu={openMenu}
-      onKeyDown={(event) => isMenuKey(event) && openMenu(event)}
-    >
-      {sortable ? (
-        <button
-          type="button"
-          class="sort"
-          aria-label={shownLabel === label ? undefined : label}
-          tabIndex={tabIndex}
-          onClick={onPress}
-          data-column={id}
-        >
-          <span class="text">{shownLabel}</span>
-          {sort ? <Icon name={sort.descending ? "arrow-down" : "arrow-up"} /> : null}
-        </button>
-      ) : (
-        <span class="text">{shownLabel}</span>
-      )}
-      {items.length ? <ColumnMenuButton label={menuLabel} onPress={openMenu} /> : null}
-    </th>
   );
 }

@@ -1,14 +1,26 @@
 import type { RefObject } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { type MenuItem, useMenu } from "../shared/controls";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { type MenuItem, useMenu } from "../shared/menu";
 import { keyTarget, ROW_HEIGHT } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
 import { Shapes } from "./cell";
-import { fitAroundName, gridTemplate, measureNames, widenNumberColumns } from "./column-widths";
+import { type Editor, listEdits } from "./cell-editor";
+import {
+  fitAroundName,
+  gridTemplate,
+  isField,
+  listRowColumns,
+  measureNames,
+  narrowToFit,
+  sumWidths,
+  widenNumberColumns,
+} from "./column-widths";
 import { usePanel } from "./hooks";
 import { foldEffect, type Line, nextSort } from "./lines";
 import type { Column, Sort } from "./protocol/table";
-import { TableHead, TableRow } from "./table-row";
+import { CheckAll, type RowSelection, useToggle } from "./row-selection";
+import { TableHead } from "./table-head";
+import { TableRow } from "./table-row";
 
 interface TableProps {
   /** unique on the page */
@@ -31,17 +43,24 @@ interface TableProps {
   /** called after drawing and scrolling with the ids of the visible rows */
   readonly onSight?: (rows: readonly string[]) => void;
   readonly shapes?: Shapes;
+  /** The column that the fields have replaced. */
+  readonly valueColumn?: Column;
+  readonly selection?: RowSelection;
+  readonly editor?: Editor;
 }
 
 /** pixels, left and right together: as in the style sheet */
-const ROW_PADDING = 12;
+const ROW_PADDING = 16;
+/** Pixels of the column of check boxes, and of a step sideways with an arrow key. */
+const CHECK_WIDTH = 30;
+const SCROLL_STEP = 120;
 
 /**
  * A table that renders only its visible rows. It is one tab stop: the arrow keys move the active row, which
  * `aria-activedescendant` announces, since a focused row would disappear when it is scrolled away.
  */
 export function Table(props: TableProps) {
-  const { id, label, lines, scroller, sort, onSort, open, onOpen, onFold } = props;
+  const { id, label, lines, scroller, sort, onSort, open, onOpen, onFold, selection, editor } = props;
   const grid = useRef<HTMLTableElement>(null);
   const body = useRef<HTMLTableSectionElement>(null);
   const ownShapes = useRef(new Shapes());
@@ -50,7 +69,7 @@ export function Table(props: TableProps) {
   const lastIndex = useRef(-1);
   const widths = useRef(new Map<string, number>());
   const { actions } = usePanel();
-  const openMenu = useRowMenu(props, grid);
+  const toggle = useToggle(selection, lines);
   const showDetails = useDetails(props);
 
   const { drawn, view, page, reveal } = useScroller({
@@ -64,7 +83,33 @@ export function Table(props: TableProps) {
   // It only grows, so that columns do not jitter as rows come and go.
   const nameWidth = useRef(0);
   nameWidth.current = useMemo(() => Math.max(nameWidth.current, measureNames(props.columns, lines)), [widened]);
-  const columns = view.width ? fitAroundName(widened, view.width - ROW_PADDING, nameWidth.current) : widened;
+  const margin = ROW_PADDING + (selection ? CHECK_WIDTH : 0);
+  const editing = editor?.editing;
+  const scrolls = widened.some(isField);
+  const fitColumns = () =>
+    scrolls
+      ? narrowToFit(widened, (scroller.current?.clientWidth ?? 0) - margin)
+      : fitAroundName(
+          widened.map((column) => (column.id === editing?.column ? { ...column, essential: true } : column)),
+          view.width - margin,
+          nameWidth.current,
+        );
+  const columns = view.width ? fitColumns() : widened;
+
+  /** Returns what starts the edit of a cell, by default the row's first. Nothing replaces a text that was typed. */
+  const findEdit = (row: Line["row"], column?: string | null) => {
+    const edits = listEdits(row, listRowColumns(widened, row, props.valueColumn));
+    const edit = edits.find((one) => column === undefined || one.column === column);
+    return edit && editing?.text === editing?.before ? () => editor?.onChange(edit) : undefined;
+  };
+  const openMenu = useRowMenu(props, grid, findEdit);
+  const wasEditing = useRef(false);
+  useLayoutEffect(() => {
+    // The input has taken the focus with it.
+    const isLost = wasEditing.current && !editing && document.activeElement === document.body;
+    if (isLost && document.hasFocus()) grid.current?.focus({ preventScroll: true });
+    wasEditing.current = editing !== undefined;
+  });
   const tree = lines.some((line) => line.open !== undefined);
   const hasActions = lines.some(({ row }) => row.actions?.length);
 
@@ -104,6 +149,10 @@ export function Table(props: TableProps) {
     } else if (fold && "open" in fold && line) onFold?.(line.row.id, fold.open);
     // Browsers on macOS have no key for the context menu.
     else if (event.key === "F10" && event.shiftKey) openMenu(activeIndex);
+    else if (event.key === "F2" && line) findEdit(line.row)?.();
+    else if (event.key === "ArrowLeft" || event.key === "ArrowRight")
+      scroller.current?.scrollBy(event.key === "ArrowLeft" ? -SCROLL_STEP : SCROLL_STEP, 0);
+    else if (event.key === " " && selection) toggle(activeIndex, event.shiftKey);
     else if (event.key === " " && line?.row.check) props.onAction?.(line.row.check.action, line.row.id);
     else if (line && action) props.onAction?.(action, line.row.id);
     else if (line && (event.key === "Enter" || event.key === " ")) press(line);
@@ -112,7 +161,7 @@ export function Table(props: TableProps) {
   };
 
   const onClick = (event: MouseEvent) => {
-    if (!(event.target instanceof Element)) return;
+    if (!(event.target instanceof Element) || isInEditor(event)) return;
     const index = Number(event.target.closest("[data-index]")?.getAttribute("data-index") ?? -1);
     const line = lines[index];
     if (!line) return;
@@ -122,25 +171,27 @@ export function Table(props: TableProps) {
     const action = event.target.closest("[data-action]")?.getAttribute("data-action");
     const menuButton = event.target.closest("[data-menu]")?.getBoundingClientRect();
     if (action) props.onAction?.(action, line.row.id);
+    else if (event.target.closest("[data-check]")) toggle(index, event.shiftKey);
     else if (menuButton) openMenu(index, { x: menuButton.left, y: menuButton.bottom });
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
     else {
       press(line);
       const link = event.target.closest("[data-link]")?.getAttribute("data-link");
       if (link) props.onAction?.(link, line.row.id);
-      else awaitDoubleClick(line);
+      else awaitDoubleClick(line, event.target.closest("[data-cell]")?.getAttribute("data-cell") ?? null);
     }
   };
 
   // The first click opens the details and moves everything, so the second may land on a button or outside the table.
-  const awaitDoubleClick = ({ row }: Line) => {
+  const awaitDoubleClick = ({ row }: Line, column: string | null) => {
     const action = findDefault(row);
-    if (!action) return;
+    const run = findEdit(row, column) ?? (action && (() => props.onAction?.(action, row.id)));
+    if (!run) return;
     const onNextClick = (event: MouseEvent) => {
       if (event.detail !== 2) return;
       event.preventDefault();
       event.stopPropagation();
-      props.onAction?.(action, row.id);
+      run();
     };
     window.addEventListener("click", onNextClick, { capture: true, once: true });
   };
@@ -148,7 +199,7 @@ export function Table(props: TableProps) {
   const onContextMenu = (event: MouseEvent) => {
     const pressed = event.target instanceof Element ? event.target.closest("[data-index]") : null;
     const index = pressed ? Number(pressed.getAttribute("data-index")) : activeIndex;
-    if (!lines[index]) return;
+    if (!lines[index] || isInEditor(event)) return;
     event.preventDefault();
     openMenu(index, pressed ? { x: event.clientX, y: event.clientY } : undefined);
   };
@@ -169,7 +220,7 @@ export function Table(props: TableProps) {
     tabIndex: 0,
     "aria-label": label,
     "aria-rowcount": lines.length + 1,
-    "aria-colcount": columns.length + (hasActions ? 1 : 0),
+    "aria-colcount": columns.length + (hasActions ? 1 : 0) + (selection ? 1 : 0),
     "aria-activedescendant": activeIsDrawn ? `${id}-${activeIndex}` : undefined,
   };
   return (
@@ -177,7 +228,10 @@ export function Table(props: TableProps) {
       class={`grid ${tree ? "tree" : ""}`}
       ref={grid}
       {...aria}
-      style={{ "--columns": gridTemplate(columns) }}
+      style={{
+        "--columns": `${selection ? `${CHECK_WIDTH}px ` : ""}${gridTemplate(columns)}`,
+        minWidth: scrolls ? `${sumWidths(columns) + margin}px` : undefined,
+      }}
       onKeyDown={onKeyDown}
       onClick={onClick}
       onFocus={onFocus}
@@ -187,6 +241,7 @@ export function Table(props: TableProps) {
         columns={columns}
         sort={sort}
         hasActions={hasActions}
+        check={selection && <CheckAll {...selection} lines={lines} />}
         onSort={(column) => onSort(nextSort(sort, column.id, largestFirst(column, lines)))}
         getItems={props.getColumnItems}
         onLeave={() => grid.current?.focus()}
@@ -203,7 +258,9 @@ export function Table(props: TableProps) {
               id={`${id}-${index}`}
               index={index}
               line={line}
-              columns={columns}
+              columns={listRowColumns(columns, line.row, props.valueColumn)}
+              isChecked={selection?.checked.has(line.row.id)}
+              editor={editor}
               shapes={shapes}
               active={index === activeIndex}
               selected={line.row.id === open}
@@ -216,6 +273,8 @@ export function Table(props: TableProps) {
     </table>
   );
 }
+
+const isInEditor = ({ target }: Event): boolean => target instanceof Element && target.matches(".cell-editor");
 
 /** Numbers are sorted from the largest, names from the first. */
 function largestFirst(column: Column, lines: readonly Line[]): boolean {
@@ -243,7 +302,11 @@ function useDetails({ open, onOpen }: Pick<TableProps, "open" | "onOpen">) {
 type Needs = Pick<TableProps, "lines" | "onOpen" | "onAction" | "onCopy">;
 
 /** Returns a function that opens the menu of a row: at a point, or else below the row. */
-function useRowMenu({ lines, onOpen, onAction, onCopy }: Needs, grid: RefObject<HTMLElement | null>) {
+function useRowMenu(
+  { lines, onOpen, onAction, onCopy }: Needs,
+  grid: RefObject<HTMLElement | null>,
+  findEdit: (row: Line["row"]) => (() => void) | undefined,
+) {
   const { words, actions } = usePanel();
   const open = useMenu();
   return (index: number, point?: { readonly x: number; readonly y: number }) => {
@@ -254,6 +317,8 @@ function useRowMenu({ lines, onOpen, onAction, onCopy }: Needs, grid: RefObject<
       const action = actions.get(id);
       return action ? [{ ...action, onPick: () => onAction?.(id, row.id) }] : [];
     });
+    const edit = findEdit(row);
+    if (edit) items.push({ id: "editCell", label: words.editCell, icon: "edit", onPick: edit });
     items.push(...offered);
     if (onCopy) {
       items.push(

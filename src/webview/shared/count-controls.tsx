@@ -1,6 +1,8 @@
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { Chip, Icon, type MenuItem, onEnter } from "./controls";
+import { Chip, onEnter } from "./controls";
 import type { CountChoices, CountWords } from "./count";
+import { Icon } from "./icons";
+import type { MenuItem } from "./menu";
 import { Popover } from "./popover";
 import { fill, visibleText } from "./text";
 

@@ -1,7 +1,8 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Note, useMenu } from "./controls";
+import { Note } from "./controls";
 import { type CountWords, formatFigures, formatShare, type GroupRow, type GroupsView } from "./count";
+import { useMenu } from "./menu";
 import { keyTarget, ROW_HEIGHT } from "./scroll-geometry";
 import { useScroller } from "./scroller";
 import { figure, fill, visibleText } from "./text";

@@ -9,6 +9,8 @@ export interface SashPositions {
 interface SashProps {
   readonly side: "beside" | "below";
   readonly label: string;
+  /** The part that the details take until the user moves the line. */
+  readonly initial?: number;
   /** where the size is kept over a reload */
   readonly kept: { getState(): SashPositions | undefined; setState(state: SashPositions): void };
 }
@@ -19,10 +21,10 @@ const MIN_SHARE = 0.2;
 const MAX_SHARE = 0.8;
 
 /** The draggable line between table and details, which the arrow keys move as well. Sets --details on their parent. */
-export function Sash({ side, label, kept }: SashProps) {
+export function Sash({ side, label, kept, initial = side === "beside" ? 0.35 : 0.45 }: SashProps) {
   const line = useRef<HTMLHRElement>(null);
   const dragging = useRef(false);
-  const [part, setPart] = useState(() => kept.getState()?.[side] ?? 0.45);
+  const [part, setPart] = useState(() => kept.getState()?.[side] ?? initial);
 
   const whole = (): DOMRect => line.current?.closest(".panes")?.getBoundingClientRect() ?? new DOMRect();
   const length = () => (side === "beside" ? whole().width : whole().height);
@@ -33,7 +35,7 @@ export function Sash({ side, label, kept }: SashProps) {
     kept.setState({ ...kept.getState(), [side]: now });
   };
 
-  useLayoutEffect(() => setPart(kept.getState()?.[side] ?? 0.45), [kept, side]);
+  useLayoutEffect(() => setPart(kept.getState()?.[side] ?? initial), [kept, side, initial]);
   useLayoutEffect(() => {
     line.current?.closest<HTMLElement>(".panes")?.style.setProperty("--details", `${(part * 100).toFixed(2)}%`);
   }, [part]);

@@ -1,5 +1,5 @@
 /** pixels; the style sheet's --row says the same */
-export const ROW_HEIGHT = 22;
+export const ROW_HEIGHT = 24;
 
 /** Rows from `from` up to, and without, `to`. */
 export interface RowRange {

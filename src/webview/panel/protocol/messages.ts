@@ -35,6 +35,8 @@ export interface Content {
   readonly isPartial?: boolean;
   /** True: the rows of the selected tab are still being read. */
   readonly isLoading?: boolean;
+  /** The row that the page opens by itself, such as the worst one. */
+  readonly suggested?: string;
   readonly scan?: Scan;
   readonly search?: SearchView;
   /** Shown instead of the toolbar and the table. */
@@ -76,10 +78,14 @@ export interface Frame {
   readonly profiler?: { readonly summary: string; readonly by: readonly string[] };
   /** true: the host finds the rows for the text of the filter, and the webview shows all that it gets */
   readonly finds?: boolean;
+  /** Says in the box how its text was understood, and sends "action" with an empty row id to change that. */
+  readonly filterMode?: Action;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */
   readonly views?: readonly { readonly id: string; readonly label: string }[];
   /** true: the table has a few long rows, so the details are always below it and take the remaining height */
   readonly hasFewRows?: boolean;
+  /** True: the details matter as much as the table, so they get half of the page, and more beside a few rows. */
+  readonly hasLongDetails?: boolean;
   /** true: it reads everything once, and not at intervals */
   readonly readsOnce?: boolean;
   /** true: there are too many rows to send all, so that the host filters and sorts them */

@@ -15,6 +15,7 @@ export type Section =
   | {
       readonly kind: "facts";
       readonly id: string;
+      readonly collapsed?: boolean;
       readonly title?: string;
       readonly facts: readonly { readonly label: string; readonly value: string }[];
       /** true: the searched text is highlighted in the values */
@@ -55,6 +56,7 @@ export type Section =
   | {
       readonly kind: "table";
       readonly id: string;
+      readonly collapsed?: boolean;
       readonly title: string;
       readonly columns: readonly Column[];
       readonly rows: readonly Row[];
@@ -71,12 +73,15 @@ export type Section =
       readonly id: string;
       readonly title: string;
       readonly unit: string;
+      /** Colors the first series, if it shows trouble. */
+      readonly tone?: Tone;
       readonly times: readonly number[];
       readonly series: readonly Series[];
     }
   | {
       readonly kind: "timeline";
       readonly id: string;
+      readonly collapsed?: boolean;
       readonly title: string;
       readonly note?: string;
       readonly events: readonly TimelineEvent[];

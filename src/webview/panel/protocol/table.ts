@@ -29,8 +29,6 @@ export interface Column {
   readonly field?: string;
   /** True: it has the whole value, and gives way to `Fields`. A row without any of them shows this cell across them. */
   readonly holdsFields?: boolean;
-  /** True: its cells have times of day, so the page offers to show them in UTC. */
-  readonly hasTimes?: boolean;
   /** ids of the views that have it; absent: all */
   readonly views?: readonly string[];
 }
@@ -94,6 +92,8 @@ export type Cell =
       readonly template?: string;
       /** the template in a narrow column */
       readonly short?: string;
+      /** True: only the largest unit is shown, as in "4 min ago". */
+      readonly isRough?: boolean;
       /** the whole text during the first second */
       readonly initial?: string;
       readonly title?: string;

@@ -1,6 +1,5 @@
-import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { Chip, Icon, onEnter, TextBox } from "../../shared/controls";
+import { Chip, onEnter, TextBox } from "../../shared/controls";
 import { CountChips, CountMenu, type CountProps } from "../../shared/count-controls";
 import { usePanel } from "../hooks";
 import type { PanelModel, PanelState } from "../model";
@@ -12,12 +11,10 @@ import { ColumnMenu, RangeMenu } from "./range-menu";
 interface SearchBarProps {
   readonly model: PanelModel;
   readonly state: PanelState;
-  /** what stands at its end */
-  readonly children: ComponentChildren;
 }
 
 /** What to search for. Enter begins a search; every other choice does at once. */
-export function SearchBar({ model, state: { choices, taken, status, frame }, children }: SearchBarProps) {
+export function SearchBar({ model, state: { choices, taken, status, frame } }: SearchBarProps) {
   const { words } = usePanel();
   const { search = EVERYTHING } = choices;
   const [typed, setTyped] = useState(model.typed);
@@ -35,7 +32,7 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
   }, []);
   const change = (to: Partial<SearchChoices>) => model.search({ ...search, ...to });
   const begin = () => change({ text: typed });
-  const { conditions, key, matchCase, live, count } = search;
+  const { conditions, key, matchCase, count } = search;
   // A count has no rows to take fields from, so those of the last rows are offered.
   const seen = useRef<readonly string[]>([]);
   if (taken?.search && !taken.search.groups) seen.current = taken.search.fields;
@@ -96,18 +93,6 @@ export function SearchBar({ model, state: { choices, taken, status, frame }, chi
         <ConditionMenu fields={fields} onAdd={change} search={search} />
         {count && !count.group ? null : <ColumnMenu fields={fields} search={search} onChange={change} />}
         {frame?.withoutCount ? null : <CountMenu fields={[...new Set([...fields, "key", "value"])]} {...counting} />}
-        {(count && !profiler) || (frame?.withoutLive && !live) ? null : (
-          <button
-            type="button"
-            class={`text-button ${live ? "chosen" : ""}`}
-            aria-pressed={live}
-            onClick={() => change({ live: !live })}
-          >
-            <Icon name="live" />
-            {words.live}
-          </button>
-        )}
-        {children}
       </div>
       {conditions.length || key || count ? (
         <ul class="tools conditions">

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { Icon } from "../../shared/controls";
+import { Icon } from "../../shared/icons";
 import { figure, fill } from "../../shared/text";
 import { moment, tick } from "../format";
 import { usePanel } from "../hooks";

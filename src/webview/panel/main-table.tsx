@@ -1,0 +1,116 @@
+import { useEffect, useMemo, useRef } from "preact/hooks";
+import { Note, Skeleton } from "../shared/controls";
+import { buildCountItems } from "../shared/count-controls";
+import { figure, fill } from "../shared/text";
+import { withoutEmptyColumns } from "./column-widths";
+import { usePanel } from "./hooks";
+import { isNarrowed } from "./lines";
+import type { LinesProps, PanelModel, PanelProps } from "./model";
+import type { Frame } from "./protocol/messages";
+import type { Column, Fields } from "./protocol/table";
+import { Table } from "./table";
+import { VisibleRowsReporter } from "./visible-rows-reporter";
+
+/** The table of a panel, or what it shows while it has no rows. */
+export function MainTable({
+  model,
+  state,
+  frame,
+  lines,
+  onFold,
+}: LinesProps & { onFold(row: string, isOpen: boolean): void }) {
+  const { words } = frame;
+  const scroller = useRef<HTMLDivElement>(null);
+  const { store, choices, taken, editing, checked = new Set<string>() } = state;
+  const { open } = choices;
+  const columns = useMemo(
+    () => withoutEmptyColumns(selectColumns(frame, choices.view, taken?.fields), store.rows),
+    [frame, taken?.fields, choices.view, store],
+  );
+  const reporter = useMemo(() => new VisibleRowsReporter((rows) => model.post({ type: "inSight", rows })), [model]);
+  useEffect(() => () => reporter.dispose(), [reporter]);
+  // The rows stand still during an edit, since a row that moves away would take the typed text with it.
+  const shown = useRef({ columns, lines });
+  if (!editing) shown.current = { columns, lines };
+
+  const isFiltered = store.rows.length > 0 || (frame.selects && !frame.finds && isNarrowed(choices));
+  const isLoading = !taken || taken.isLoading;
+  return (
+    <>
+      <div class="scroller" ref={scroller}>
+        <div>
+          <Table
+            id="row"
+            label={frame.title}
+            {...shown.current}
+            valueColumn={frame.columns.find((column) => column.holdsFields && !columns.includes(column))}
+            scroller={scroller}
+            sort={choices.sort ?? frame.sort}
+            onSort={(sort) => model.choose({ sort })}
+            getColumnItems={({ field }) =>
+              field === undefined || frame.withoutCount
+                ? []
+                : buildCountItems(field, { count: choices.search?.count, words, onChange: (next) => model.count(next) })
+            }
+            open={open}
+            selection={
+              frame.selection?.length ? { checked, onCheck: (rows, isOn) => model.check(rows, isOn) } : undefined
+            }
+            editor={{ editing, onChange: (next) => model.edit(next), onSave: () => model.saveEdit() }}
+            onOpen={(row) => model.choose({ open: row })}
+            onFold={onFold}
+            onAction={model.act}
+            onCopy={(format, row) => model.post({ type: "copy", format, rows: [row] })}
+            onSight={(rows) =>
+              taken && reporter.update(open === undefined || rows.includes(open) ? rows : [...rows, open])
+            }
+          />
+          {lines.length > 0 ? null : isLoading ? (
+            state.status.state !== "failed" && <Skeleton rows={12}>{words.waiting}</Skeleton>
+          ) : isFiltered ? (
+            <NoMatch model={model} />
+          ) : (
+            <p class="empty">{words.noRows}</p>
+          )}
+        </div>
+      </div>
+      <Note icon="info" content={editing ? words.editing : describePartial({ state, frame })} />
+    </>
+  );
+}
+
+/** The columns of a view, with the fields in the place of the whole value. */
+function selectColumns(
+  { columns, views }: Frame,
+  chosen: string | undefined,
+  fields: Fields | undefined,
+): readonly Column[] {
+  const view = chosen ?? views?.[0]?.id ?? "";
+  return columns
+    .filter((column) => column.views?.includes(view) ?? true)
+    .flatMap((column) =>
+      column.holdsFields && fields?.columns.length
+        ? [...fields.columns, ...(fields.keepsValue ? [column] : [])]
+        : column,
+    );
+}
+
+/** The caveat of a filter or sort that has not seen all rows. */
+function describePartial({ state: { taken, choices, store }, frame }: Omit<PanelProps, "model">): string | undefined {
+  if (!taken?.isPartial) return undefined;
+  const { words, locale, finds } = frame;
+  const caveats = [!finds && isNarrowed(choices) && words.filtersLoaded, choices.sort && words.sortsLoaded];
+  return fill(caveats.filter(Boolean).join(" "), figure(store.rows.length, locale));
+}
+
+function NoMatch({ model }: { readonly model: PanelModel }) {
+  const { words } = usePanel();
+  return (
+    <p class="empty">
+      {words.noMatch}{" "}
+      <button type="button" class="link" onClick={() => model.choose({ filter: "", facets: {} })}>
+        {words.clearFilter}
+      </button>
+    </p>
+  );
+}

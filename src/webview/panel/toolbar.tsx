@@ -1,0 +1,108 @@
+import { ActionButton, FilterBox, ModeButton } from "../shared/controls";
+import { Icon } from "../shared/icons";
+import { figure, fill } from "../shared/text";
+import { Ticking } from "./cell";
+import { FacetMenus } from "./facets";
+import { FieldMenu } from "./field-menu";
+import type { LinesProps } from "./model";
+import type { Scan } from "./protocol/messages";
+import { TrailingLink } from "./trailing-link";
+
+/** The row above a table: what narrows it, then which rows it has, and what can be done with them. */
+export function Toolbar(props: LinesProps) {
+  const { model, state, frame } = props;
+  const { words, views, filterMode } = frame;
+  const { filter, view = views?.[0]?.id } = state.choices;
+  const narrow = (to: string, isTyping: boolean) => model.choose({ filter: to }, isTyping);
+  return (
+    <div class="tools" role="toolbar" aria-label={frame.title}>
+      <FilterBox
+        value={filter}
+        words={words}
+        onChange={narrow}
+        onKeyDown={(event) => {
+          if (event.key !== "Escape" || filter === "") return;
+          narrow("", false);
+          event.stopPropagation();
+        }}
+      >
+        {filterMode ? <ModeButton action={filterMode} onPress={() => model.act(filterMode.id, "")} /> : null}
+      </FilterBox>
+      {views ? (
+        <select
+          aria-label={words.view}
+          title={words.view}
+          value={view}
+          onChange={(event) => model.choose({ view: event.currentTarget.value })}
+        >
+          {views.map(({ id, label }) => (
+            <option key={id} value={id}>
+              {label}
+            </option>
+          ))}
+        </select>
+      ) : null}
+      <FacetMenus model={model} state={state} />
+      <FieldMenu fields={state.taken?.fields} onChoose={(fields) => model.choose({ fields })} />
+      <div class="tools-end">
+        <Extent {...props} />
+        <Buttons {...props} />
+      </div>
+    </div>
+  );
+}
+
+/** Says nothing if the table has all rows. */
+function Extent({ model, state: { taken, store }, frame: { words, locale, isGrouped }, lines }: LinesProps) {
+  const { extent, scan } = taken ?? {};
+  const [all, shown] = [store.rows.length, lines.length];
+  return (
+    <>
+      {scan ? <ScanLine scan={scan} /> : null}
+      {all === shown || isGrouped ? null : (
+        <span class="muted extent">
+          {fill(all === 1 ? words.rowsOfOne : words.rowsOf, figure(shown, locale), figure(all, locale))}
+        </span>
+      )}
+      {extent ? (
+        <span class="muted extent" title={extent.note}>
+          {extent.tone ? <Icon name={extent.tone} /> : null}
+          {extent.text}
+          <TrailingLink link={extent.link} onAction={model.act} />
+        </span>
+      ) : null}
+    </>
+  );
+}
+
+/** The buttons for the checked rows, or else those of the table. A checked row that a filter hides is not acted on. */
+function Buttons({ model, state: { checked }, frame: { words, locale, toolbar, selection }, lines }: LinesProps) {
+  const rows = checked?.size ? lines.map(({ row }) => row.id).filter((id) => checked.has(id)) : [];
+  if (!selection || rows.length === 0)
+    return toolbar?.map((action) => (
+      <ActionButton key={action.id} action={action} onPress={() => model.act(action.id, "")} />
+    ));
+  const count = figure(rows.length, locale);
+  return (
+    <>
+      <span class="muted">{fill(words.selected, count)}</span>
+      {selection.map(({ id, label, labelForOne = label, ...action }) => (
+        <ActionButton
+          key={id}
+          action={{ ...action, label: fill(rows.length === 1 ? labelForOne : label, count) }}
+          onPress={() => model.post({ type: "actionOnAll", action: id, rows })}
+        />
+      ))}
+    </>
+  );
+}
+
+/** The progress of the scan, and the time since the last complete one. */
+function ScanLine({ scan: { text, complete } }: { readonly scan: Scan }) {
+  return (
+    <span class="muted scan">
+      {text}
+      {complete ? <Ticking at={complete.at} up say={(duration) => ` ${fill(complete.text, duration)}`} /> : null}
+    </span>
+  );
+}
