@@ -1,8 +1,8 @@
 // One line about all connections of a profile, such as "Locks · 2 leaked".
+
 import type { Address } from "../../core/address";
-import { groupBy } from "../../core/group-by";
-import { count, type Text, text } from "../../core/text";
-import { isProblem, RULE_LEVELS } from "../rules/level";
+import { type Text, text } from "../../core/text";
+import { bySeverity, countFindings } from "./counts";
 import type { Findings, TroubleState } from "./findings";
 
 export const TROUBLE_TOPICS = ["lag", "jobs", "locks"] as const;
@@ -45,30 +45,9 @@ export interface TroubleTarget {
 const CAUSES = {
   checking: text("checking…"),
   failed: text("unknown"),
-  trace: text("click to check (leaves a trace)"),
+  trace: text("click to check"),
   production: text("not checked in production"),
   unconfigured: text("not set up"),
-};
-
-const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
-  DATA_LOSS: (amount) => text("{0} with data loss", amount),
-  STOPPED: (amount) => text("{0} stopped", amount),
-  STALLED: (amount) => text("{0} stalled", amount),
-  TXN_BLOCKED: (amount) => text("{0} blocked", amount),
-  FALLING_BEHIND: (amount) => text("{0} falling behind", amount),
-  REWOUND: (amount) => text("{0} rewound", amount),
-  split: (amount) => text("{0} split", amount),
-  notLockShaped: (amount) => text("{0} not a lock", amount),
-  leaked: (amount) => text("{0} leaked", amount),
-  stuck: (amount) => text("{0} stuck", amount),
-  stalled: (amount) => text("{0} stalled", amount),
-  fragile: (amount) => text("{0} fragile", amount),
-  residue: (amount) => text("{0} residual", amount),
-  heldLong: (amount) => text("{0} held long", amount),
-  failed: (amount) => text("{0} failed", amount),
-  silent: (amount) => text("{0} silent", amount),
-  measuring: (amount) => text("{0} being measured", amount),
-  unknown: (amount) => text("{0} unknown", amount),
 };
 
 const isUnread = (result: Findings | Unread): result is Unread => "cause" in result;
@@ -83,22 +62,24 @@ export function summarizeTrouble(topic: TroubleTopic, all: readonly ConnectionFi
   if (!first) return summarizeUnread(topic, all, gaps);
   const findings = read
     .flatMap(({ connection, findings }) => findings.map((finding) => ({ connection, ...finding })))
-    .sort((one, other) => RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity));
+    .sort(bySeverity);
   const [worst] = findings;
-  // Beside real trouble, a verdict that is still to come is not worth the space.
-  const named = isProblem(worst?.severity) ? findings.filter(({ state }) => state !== "measuring") : findings;
-  const counts = [...groupBy(named, ({ state }) => state)].map(([state, own]) =>
-    STATES[state](count(own.reduce((sum, { amount = 1 }) => sum + amount, 0))),
-  );
+  const counts = countFindings(findings, topic === "jobs").map(({ words }) => words);
   const isSilent = findings.some(({ state }) => state === "silent");
   const quiet = isSilent ? "info" : worst || gaps.length ? "unknown" : "ok";
   const unread = all.flatMap(({ connection, result }) => (isUnread(result) ? connection.connection : []));
-  const calm = read.some(({ rows }) => rows > 0) ? [text("OK")] : unread.length ? [] : [text("none found")];
-  const caveat = unread.length ? text("{0} not checked", unread.join(", ")) : text("partial");
+  const hasRows = read.some(({ rows }) => rows > 0);
+  // "OK" would be false comfort about a connection that was read only in part.
+  const isPartial = read.some((one) => one.gaps.length > 0);
+  const calm = isPartial ? [] : hasRows ? [text("OK")] : unread.length ? [] : [text("none found")];
+  const caveats = [
+    ...(isPartial ? [text("not fully checked")] : []),
+    ...(unread.length ? [text("{0} not checked", unread.join(", "))] : []),
+  ];
   return {
     topic,
     level: worst && worst.severity !== "info" ? worst.severity : quiet,
-    words: [...(worst ? counts : calm), ...(gaps.length ? [caveat] : [])],
+    words: [...(worst ? counts : calm), ...caveats],
     gaps,
     target: worst
       ? { connection: worst.connection, id: worst.id, state: worst.state }

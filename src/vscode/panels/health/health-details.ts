@@ -8,6 +8,7 @@ import { connectionLabel } from "../../../systems/index";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { Row } from "../../../webview/panel/protocol/table";
 import type { Details } from "../kind";
+import { type Cause, collapse, withoutButton, writeCause } from "../monitors/cause";
 import { appendIgnored, NONE, TableWriter } from "../table-writer";
 import { healthDiagram } from "./health-diagram";
 import { criticalNodes, STATES, shortHeadline } from "./health-rows";
@@ -20,20 +21,41 @@ export function healthDetails(
   actions: readonly string[],
 ): Details {
   const write = new TableWriter(reader);
-  const loading: Section = { kind: "sentences", id: "verdict", lines: [{ text: write.say(text("Loading…")) }] };
-  return { title: connectionLabel(connection), sections: health ? buildSections(health, write) : [loading], actions };
+  const cause: Cause = health ? explainHealth(health) : { finding: text("Loading…"), tone: "muted" };
+  return {
+    title: connectionLabel(connection),
+    sections: [writeCause(cause, connection.name, write), ...(health ? listEvidence(health, write) : [])],
+    actions: withoutButton(actions, cause),
+  };
 }
 
-function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
-  const { level, headline, findings, missing, nodes, balance } = health;
-  const critical = criticalNodes(health);
-  const verdict: Sentence = {
-    text: write.say(appendIgnored(headline, health.ignored)),
-    tone: STATES[level].tone,
-    ...(critical && { note: write.say(text("Critical nodes: {0}", critical)) }),
+/** The finding that explains why a cluster is not simply available. Others are often consequences of a node that is down. */
+function findCulprit({ level, findings, isUnread }: Health): Finding | undefined {
+  if (isUnread) return findings[0];
+  const causes = findings.filter(({ impact }) => impact?.state === (level === "unknown" ? "unconfirmed" : level));
+  return causes.find(({ rule }) => rule === "node-down") ?? causes[0];
+}
+
+function explainHealth(health: Health): Cause {
+  const { level, headline, ignored, isUnread } = health;
+  const culprit = findCulprit(health);
+  const address = culprit?.address;
+  return {
+    finding: appendIgnored(culprit?.text ?? headline, ignored),
+    tone: level === "unknown" ? "info" : STATES[level].tone,
+    ...(culprit && { advice: culprit.fix, rules: [culprit.rule] }),
+    ...(address && { button: { id: "revealFinding", label: text("Show in Tree"), row: formatAddress(address) } }),
+    ...((isUnread || level === "unknown") && { button: { id: "test", label: text("Test Connection") } }),
   };
+}
+
+function listEvidence(health: HealthSnapshot, write: TableWriter): Section[] {
+  const { missing, nodes, balance } = health;
+  const culprit = findCulprit(health);
+  const findings = health.findings.filter((finding) => finding !== culprit);
+  const critical = criticalNodes(health);
   return [
-    ...(health.isUnread ? [] : [{ kind: "sentences", id: "verdict", lines: [verdict] } satisfies Section]),
+    ...(critical ? [write.facts("critical", [[text("Critical nodes"), critical]])] : []),
     ...(findings.length ? [write.sentences("findings", text("Findings"), findingLines(findings, write))] : []),
     // Without nodes, the only finding already says why nothing was read.
     ...(missing.length && nodes.length ? [write.sentences("missing", text("Not Read"), write.missing(missing))] : []),
@@ -41,7 +63,7 @@ function buildSections(health: HealthSnapshot, write: TableWriter): Section[] {
     ...balance
       .filter(({ shares }) => shares.length > 1)
       .map((one, index) => balanceTable(`balance-${index}`, one, health, write)),
-    timeline(health, write),
+    ...(health.events.length ? [timeline(health, write)] : []),
   ];
 }
 
@@ -111,18 +133,15 @@ function balanceTable(
     { ...write.figures("value", text("Value"), 70), priority: 1 },
     write.figures("factor", text("Of Mean"), 70),
   ];
-  return write.table(id, title, columns, rows);
+  const table = write.table(id, title, columns, rows);
+  return outlier ? table : collapse(table);
 }
 
 const timeline = (health: HealthSnapshot, write: TableWriter): Section => ({
   kind: "timeline",
   id: "timeline",
   title: write.say(text("Timeline")),
-  note: write.say(
-    health.events.length
-      ? text("Changes of leaders, nodes and state, with the time of the refresh that noticed them.")
-      : text("No change of leaders, nodes or state has been noticed yet."),
-  ),
+  note: write.say(text("Changes of leaders, nodes and state, with the time of the refresh that noticed them.")),
   events: health.events.map(({ at, text: message, severity }) => ({
     at,
     // The event gets its cause back when the finding is gone.

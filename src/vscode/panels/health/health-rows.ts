@@ -1,5 +1,5 @@
 import type { Connection, Fact } from "../../../core/contract/system";
-import { count, joinWithComma, type LocaleContext, type Text, text } from "../../../core/text";
+import { count, joinWithComma, type LocaleContext, plural, type Text, text } from "../../../core/text";
 import type { ConnectionHealth, ProfileHealth } from "../../../features/health/profile-subscription";
 import { HEALTH_STATES, type Health, type HealthState, type NodeHealth } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
@@ -7,6 +7,7 @@ import type { Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, Table } from "../kind";
 import { formatLowerBound, NONE, type StateWord, TableWriter } from "../table-writer";
 import type { WatchMessage } from "../watches";
+import { healthHeading } from "./health-heading";
 
 export const STATES: Readonly<Record<HealthState, StateWord>> = {
   unavailable: { word: text("Unavailable"), tone: "error" },
@@ -18,17 +19,18 @@ export const STATES: Readonly<Record<HealthState, StateWord>> = {
 /** Nodes that are named in one line. */
 const MAX_NAMES = 8;
 
-export function healthFrame(reader: LocaleContext): FrameParts {
+export function healthFrame(reader: LocaleContext, snapshot?: ProfileHealth): FrameParts {
   const write = new TableWriter(reader);
   const tolerates = text(
     "Further failures, in the worst case, after which all data can still be read and written. If there are several machines, each fails with all its nodes.",
   );
   return {
+    heading: healthHeading(write, snapshot?.connections),
     hasFewRows: true,
     columns: [
       write.column("connection", text("Connection"), { grow: 1, minWidth: 100, essential: true, isName: true }),
       write.column("health", text("Health"), { grow: 8, minWidth: 220, priority: 2, narrow: { minWidth: 150 } }),
-      write.figures("tolerates", text("Tolerates"), 80, tolerates),
+      write.column("tolerates", text("Fault Tolerance"), { minWidth: 150, help: tolerates }),
       write.figures("nodes", text("Nodes Up"), 80),
       { ...write.figures("findings", text("Findings"), 75), priority: 1 },
       write.figures("age", text("Age"), 70, text("Time since this connection was read. A node that hangs delays it.")),
@@ -49,7 +51,9 @@ export function healthTable(
   listActions: (connection: Connection) => readonly string[],
 ): Table {
   const write = new TableWriter(reader);
+  const worst = connections.find(({ health }) => health && health.level !== "available");
   return {
+    ...(worst && { suggested: worst.connection.name }),
     rows: connections.map((row) => ({ ...tableRow(row, write), actions: listActions(row.connection) })),
     facets: [],
     takenAt,
@@ -86,7 +90,7 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
     cells: {
       connection: label,
       health: write.state({ word: headline, tone }, { sort: HEALTH_STATES.indexOf(level) }),
-      tolerates: write.figure(toleranceFigure(health), tolerates),
+      tolerates: write.figure(formatTolerance(health), tolerates),
       nodes: up || (isExact && nodes.length) ? write.figure(nodesUp, up) : write.figure(NONE, undefined),
       age: { kind: "countup", from: health.takenAt, tone: "muted", sort: -health.takenAt },
       findings: write.cell(count(findings.length), {
@@ -99,7 +103,13 @@ function tableRow({ connection, health }: ConnectionHealth, write: TableWriter):
   };
 }
 
-const toleranceFigure = ({ tolerates }: Health): Text => (tolerates === undefined ? text("unknown") : count(tolerates));
+function formatTolerance({ state, tolerates, failureUnit }: Health): Text {
+  if (state === "unavailable") return NONE;
+  if (tolerates === undefined) return text("unknown");
+  if (failureUnit === "machine")
+    return tolerates ? plural(tolerates, "1 machine may fail", "{0} machines may fail") : text("No machine may fail");
+  return tolerates ? plural(tolerates, "1 node may fail", "{0} nodes may fail") : text("No node may fail");
+}
 
 /** "a, b, c (and 7 more)" */
 export function listText(first: readonly Text[], total = first.length): Text | undefined {

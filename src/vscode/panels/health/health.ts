@@ -94,7 +94,7 @@ function healthPanel(
     title: text("Cluster Health"),
     perProfile: true,
     gone: text("This no longer exists."),
-    frame: healthFrame,
+    frame: (reader, _profile, snapshot) => healthFrame(reader, snapshot),
     subscribe: ({ profile }, options) =>
       new ProfileSubscription(
         {

@@ -8,7 +8,7 @@ import type { GroupLag, PartitionLag, VerdictState } from "../../../features/lag
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import type { RecordState } from "./next-records";
-import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
+import { PARTITION_ACTIONS, partitionRowId } from "./partition-table";
 
 /** Returns the record at a position, and starts reading it if necessary. See `NextRecords.get`. */
 export type GetRecord = (position: Position, version: string) => RecordState;
@@ -43,28 +43,44 @@ export function listHeldUp({ sample, partitions }: GroupLag): readonly Partition
 const oldestFirst = (one: PartitionLag, other: PartitionLag): number =>
   (other.timeLag?.ms ?? 0) - (one.timeLag?.ms ?? 0) || Number((other.sample.lag ?? 0n) - (one.sample.lag ?? 0n));
 
+function readNext({ sample, verdict }: PartitionLag, getRecord: GetRecord): RecordState | undefined {
+  const { topic, partition } = sample;
+  const offset = nextReadableOffset(sample);
+  return offset === undefined
+    ? undefined
+    : getRecord({ topic, partition, offset }, String(verdict.inputs.nextRecordAt ?? ""));
+}
+
+/** The first partition that is held up at a malformed record, and that record. */
+export function findMalformed(group: GroupLag, getRecord: GetRecord) {
+  for (const partition of listHeldUp(group)) {
+    const state = readNext(partition, getRecord);
+    if (state?.is === "read" && state.record?.faults.length) return { sample: partition.sample, record: state.record };
+  }
+  return undefined;
+}
+
 /** The records that a stalled, silent or stopped group reads next. */
 export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: GetRecord): readonly Section[] {
   const held = listHeldUp(group);
-  return held.flatMap(({ sample, verdict }, index) => {
+  return held.flatMap((own, index) => {
+    const { sample, verdict } = own;
     const { topic, partition, member } = sample;
     // A consumer that hangs on one record stops reading all its partitions.
     const first =
       member === undefined ? undefined : held.slice(0, index).find((other) => other.sample.member === member);
     const behind = first && `${first.sample.topic}/${first.sample.partition}`;
-    const offset = nextReadableOffset(sample);
-    if (offset === undefined) return [];
-    const state = getRecord({ topic, partition, offset }, String(verdict.inputs.nextRecordAt ?? ""));
+    const state = readNext(own, getRecord);
+    if (!state) return [];
     const record = state.is === "read" ? state.record : undefined;
     // When a whole group stands still, most of its next records are not the cause.
     const isFirstOfTopic = held.findIndex((other) => other.sample.topic === topic) === index;
     if (!isFirstOfTopic && verdict.state !== "STALLED" && !record?.faults.length) return [];
     const row = partitionRowId(group.sample.id, sample);
-    const name = `${topic}/${partition}@${record?.offset ?? offset}`;
+    const name = `${topic}/${partition}@${record?.offset ?? nextReadableOffset(sample)}`;
     const title = text("Next Record {0}", name);
     const id = `record ${topic} ${partition}`;
-    if (record)
-      return recordSections(record, { id, title, row, behind, maySkip: hasEditableOffsets(group.sample) }, write);
+    if (record) return recordSections(record, { id, title, row, behind }, write);
     if (state.is === "read") return [];
     const message = state.is === "failed" ? text("Not read: {0}", formatReason(state.failure)) : text("Loading…");
     return [
@@ -81,12 +97,11 @@ interface RecordPlace {
   readonly row: string;
   /** another partition in which its consumer is held up */
   readonly behind?: string;
-  readonly maySkip: boolean;
 }
 
 function recordSections(
   record: NextRecord,
-  { id, title, row, behind, maySkip }: RecordPlace,
+  { id, title, row, behind }: RecordPlace,
   write: TableWriter,
 ): readonly Section[] {
   const { faults, obstacles, aborted, key, value, headers, format } = record;
@@ -103,7 +118,7 @@ function recordSections(
         ? [
             line(
               text(
-                "Its consumer also stands still in {0}. One record can hold up both, so skip only one at a time.",
+                "The same consumer is stuck in {0}, so this record may only be waiting. Skip at most one record, and then check again.",
                 behind,
               ),
               "warning",
@@ -115,7 +130,6 @@ function recordSections(
         : []),
       ...(faults.length ? [] : [line(MAY_BE_GOOD, "muted")]),
       link(PARTITION_ACTIONS.open.id, text("Open This Record")),
-      ...(maySkip ? [link(PARTITION_ACTIONS.skip.id, text("Skip This Record…"))] : []),
     ]),
     write.facts(`${id} facts`, [
       [text("Time"), record.timestamp === undefined ? undefined : timestamp(record.timestamp)],

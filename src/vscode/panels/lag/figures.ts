@@ -1,5 +1,5 @@
 import type { GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
-import { count, duration, type Text, text } from "../../../core/text";
+import { count, duration, plural, type Text, text } from "../../../core/text";
 import { isMemberless } from "../../../features/lag/facts";
 import { countFailedJobs } from "../../../features/lag/job-rows";
 import {
@@ -69,24 +69,24 @@ export function membersCell({ members, phase }: GroupSample, write: TableWriter,
 }
 
 export const VERDICT: Readonly<Record<VerdictState, StateWord>> = {
-  DATA_LOSS: { word: text("DATA LOSS"), tone: LAG_RULES.DATA_LOSS },
-  STOPPED: { word: text("STOPPED"), tone: LAG_RULES.STOPPED },
-  STALLED: { word: text("STALLED"), tone: LAG_RULES.STALLED },
-  TXN_BLOCKED: { word: text("TXN BLOCKED"), tone: LAG_RULES.TXN_BLOCKED },
-  FALLING_BEHIND: { word: text("FALLING BEHIND"), tone: LAG_RULES.FALLING_BEHIND },
-  REWOUND: { word: text("REWOUND"), tone: LAG_RULES.REWOUND },
-  SILENT: { word: text("SILENT"), tone: "info" },
-  REBALANCING: { word: text("REBALANCING"), tone: "info" },
-  NO_COMMIT: { word: text("NO COMMIT"), tone: "muted" },
-  UNKNOWN: { word: text("UNKNOWN"), tone: "muted" },
-  CATCHING_UP: { word: text("CATCHING UP"), tone: "info" },
-  IDLE: { word: text("IDLE"), tone: "muted" },
-  TXN_TAIL: { word: text("TXN TAIL"), tone: "ok" },
+  DATA_LOSS: { word: text("Data loss"), tone: LAG_RULES.DATA_LOSS },
+  STOPPED: { word: text("Stopped"), tone: LAG_RULES.STOPPED },
+  STALLED: { word: text("Stalled"), tone: LAG_RULES.STALLED },
+  TXN_BLOCKED: { word: text("Open transaction"), tone: LAG_RULES.TXN_BLOCKED },
+  FALLING_BEHIND: { word: text("Falling behind"), tone: LAG_RULES.FALLING_BEHIND },
+  REWOUND: { word: text("Rewound"), tone: LAG_RULES.REWOUND },
+  SILENT: { word: text("Silent"), tone: "info" },
+  REBALANCING: { word: text("Rebalancing"), tone: "info" },
+  NO_COMMIT: { word: text("No commit"), tone: "muted" },
+  UNKNOWN: { word: text("Unknown"), tone: "muted" },
+  CATCHING_UP: { word: text("Catching up"), tone: "info" },
+  IDLE: { word: text("Idle"), tone: "muted" },
+  TXN_TAIL: { word: text("Caught up"), tone: "ok" },
   OK: { word: text("OK"), tone: "ok" },
-  LEFT: { word: text("LEFT"), tone: "muted" },
+  LEFT: { word: text("Unsubscribed"), tone: "muted" },
 };
 
-const MEASURING: StateWord = { word: text("Measuring…"), tone: "muted" };
+const MEASURING: StateWord = { word: text("Measuring"), tone: "muted" };
 
 export const stateWord = (verdict: Verdict): StateWord => (isMeasuring(verdict) ? MEASURING : VERDICT[verdict.state]);
 
@@ -98,20 +98,20 @@ export function rowTone(group: GroupLag): Tone {
   return countFailedJobs(group.sample) && tone !== "error" ? "warning" : tone;
 }
 
-/** The verdict with a halted connector or the failed jobs: "STOPPED · 5 failed". Beside failures, "OK" would mislead. */
+/** The verdict with a halted connector or the failed jobs: "Stopped · 5 failed". Beside failures, "OK" would mislead. */
 export function rowWords({ verdict, sample }: GroupLag): Text {
-  if (sample.connector?.halt) return text("{0} · {1}", text("paused"), stateWord(verdict).word);
+  if (sample.connector?.halt) return text("{0} · {1}", text("Paused"), stateWord(verdict).word);
   const failed = countFailedJobs(sample);
   if (!failed) return verdictWords(verdict);
-  const failures = text("{0} failed", count(failed));
-  return verdict.state === "OK" ? failures : text("{0} · {1}", verdictWords(verdict), failures);
+  if (verdict.state === "OK") return plural(failed, "1 job failed", "{0} jobs failed");
+  return text("{0} · {1}", verdictWords(verdict), text("{0} failed", count(failed)));
 }
 
-/** The verdict, with the duration if it is SILENT: "SILENT 1 min 9 s", or "SILENT ≥ 41 s" for a lower bound. */
+/** The verdict, with the duration if it is SILENT: "Silent 1 min 9 s", or "Silent ≥ 41 s" for a lower bound. */
 function verdictWords(verdict: Verdict): Text {
   const { silentFor, isLowerBound } = verdict;
   if (silentFor === undefined) return stateWord(verdict).word;
-  return text("SILENT {0}", isLowerBound ? text("≥ {0}", duration(silentFor)) : duration(silentFor));
+  return text("Silent {0}", isLowerBound ? text("≥ {0}", duration(silentFor)) : duration(silentFor));
 }
 
 export const timeLagCell = ({ timeLag: lag }: GroupLag | PartitionLag, write: TableWriter, exact?: Text): Cell =>

@@ -1,17 +1,25 @@
+import type { Connection } from "../../../core/contract/system";
 import { type LocaleContext, text, verbatim } from "../../../core/text";
+import type { LagSnapshot } from "../../../features/lag/snapshot";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
-import { CONNECTOR_ACTIONS } from "./group-fixes";
+import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
+import { lagHeading } from "./heading";
 import type { KindView } from "./kind-view";
 import { PARTITION_ACTIONS } from "./partition-table";
-import { PENDING_EDITS, SET_POSITION } from "./pending-browser";
 
-export function lagFrame(reader: LocaleContext, views: readonly KindView[]): FrameParts {
+export function lagFrame(
+  reader: LocaleContext,
+  views: readonly KindView[],
+  snapshot?: LagSnapshot,
+  connection?: Connection,
+): FrameParts {
   const write = new TableWriter(reader);
   const join = (word: keyof KindView["words"], separator = " ") =>
     verbatim(views.map(({ words }) => write.say(words[word])).join(separator));
   const own = new Map(views.flatMap((view) => view.columns(write)).map((column) => [column.id, column]));
   return {
+    heading: lagHeading(write, views, snapshot, connection),
     columns: [
       write.column("group", join("name", " / "), {
         grow: 4,
@@ -30,18 +38,18 @@ export function lagFrame(reader: LocaleContext, views: readonly KindView[]): Fra
       { ...write.figures("lag", text("Lag"), 80, join("lag", "\n")), priority: 2, narrow: { minWidth: 50 } },
       { ...write.figures("timeLag", text("Time Lag"), 90, join("timeLag", "\n")), priority: 1 },
       write.column("trend", text("Trend"), { help: text("The lag over recent samples."), grow: 2, minWidth: 90 }),
+      write.column("cause", text("Cause"), { grow: 12, minWidth: 260, optional: true, sortable: false }),
       ...own.values(),
     ],
     actions: [
       ...write.watchActions(text("Watch Lag"), text("Stop Watching Lag")),
-      { id: "unread", label: write.say(text("Search Unread Records")), icon: "search" },
-      ...[...PENDING_EDITS, SET_POSITION].map(({ id, title }) => ({ id, label: write.say(title) })),
+      ...Object.values(GROUP_ACTIONS).map((action) => ({ ...action, label: write.say(action.label) })),
       ...Object.values(PARTITION_ACTIONS).map((action) => ({
         ...action,
         label: write.say(action.label),
         isDefault: action === PARTITION_ACTIONS.open,
       })),
-      ...CONNECTOR_ACTIONS.map((action) => ({ ...action, label: write.say(action.label), hasLabel: true })),
+      ...CONNECTOR_ACTIONS.map((action) => ({ ...action, label: write.say(action.label) })),
     ],
     noRows: write.say(join("noRows")),
   };

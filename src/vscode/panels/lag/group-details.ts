@@ -1,18 +1,21 @@
-import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
-import type { GroupLag, LagSnapshot, PartitionLag, TrendPoint, Verdict } from "../../../features/lag/snapshot";
+import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
+import type { GroupLag, LagSnapshot, Verdict } from "../../../features/lag/snapshot";
 import { listLagRules } from "../../../features/rules/catalog";
-import type { Section, Sentence, Series } from "../../../webview/panel/protocol/sections";
-import { writeFailureLink } from "../failure-link";
+import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
+import { OPEN_LINK, writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
+import { type Cause, collapse, withoutButton, writeCause, writeSentence } from "../monitors/cause";
 import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
-import { groupLag, rate, rowTone, timeLag, timeLagMethod, VERDICT } from "./figures";
+import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
+import { explainFailedJobs, explainVerdict } from "./group-cause";
 import { listFixes } from "./group-fixes";
-import { headline, isStoppedGroup } from "./group-rows";
+import { isStoppedGroup } from "./group-rows";
 import type { Extras } from "./kind-view";
 import { KIND_VIEWS } from "./kinds";
+import { lagChart } from "./lag-chart";
 
 export function groupDetails(
   { groups }: LagSnapshot,
@@ -26,29 +29,45 @@ export function groupDetails(
   const write = new TableWriter(reader);
   const view = KIND_VIEWS[group.sample.kind];
   const chart = lagChart(group, write);
+  const verdict = explainVerdict(group, actions, extras.getRecord);
+  const failed = explainFailedJobs(group);
+  const [cause, second] = failed && !isTrouble(groupTone(group)) ? [failed, verdict] : [verdict, failed];
+  const notes = [
+    ...(second && !hasOnlyFailures(group) ? [writeSentence(second, id, write)] : []),
+    ...listNotes(group, cause, write),
+  ];
+  const members = view.members(group.sample, write);
+  const facts = factsSection(group, write);
   return {
     title: view.formatName(id),
     sections: [
-      verdictSection(group, write),
-      write.why(listReasons(group)),
-      ...(view.sections?.(group, write, extras) ?? []),
-      factsSection(group, write),
+      writeCause(cause, id, write),
+      { kind: "sentences", id: "notes", lines: notes },
       ...(chart ? [chart] : []),
-      view.members(group.sample, write),
+      ...(view.sections?.(group, write, extras) ?? []),
+      // Where there are no partitions, the consumers are the evidence.
+      group.sample.kind === "group" ? collapse(members) : members,
+      view.sections ? collapse({ ...facts, title: write.say(text("Statistics")) }) : facts,
+      write.why(listReasons(group)),
     ],
-    actions: [...listFixes(group), ...actions],
+    actions: withoutButton([...actions, ...listFixes(group)], cause),
   };
 }
 
-/** The verdict, and what it does not cover: one sentence for each other kind of trouble, and the topics that were left. */
-function verdictSection(group: GroupLag, write: TableWriter): Section {
+/** Whether a job queue's verdict says no more than the number of its failed jobs. */
+function hasOnlyFailures({ verdict, sample }: GroupLag): boolean {
+  const { waiting, blocked, isPaused, mayLackOverdue } = jobFigures(sample) ?? {};
+  return verdict.state === "OK" && !(waiting || blocked || isPaused || mayLackOverdue);
+}
+
+/** What the verdict does not cover: one sentence for each other kind of trouble, and the topics that were left. */
+function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): readonly Sentence[] {
   const { verdict, partitions, sample } = group;
   const line = (message: Text | undefined, tone: Sentence["tone"], stated?: Verdict): Sentence[] =>
     message ? [{ text: write.say(message), tone, ...(stated && linkRules(listLagRules({ verdict: stated }))) }] : [];
   const verdicts = partitions.map((partition) => partition.verdict);
   const others = verdicts.filter(({ state }) => state !== verdict.state && isTrouble(VERDICT[state].tone));
-  const lines = [
-    ...line(headline(group), sample.failure ? "error" : rowTone(group), verdict),
+  return [
     ...[...groupBy(others, ({ state }) => state)].flatMap(([state, [first]]) =>
       line(first?.text, VERDICT[state].tone, first),
     ),
@@ -61,14 +80,18 @@ function verdictSection(group: GroupLag, write: TableWriter): Section {
         text("The group has left {0}, which does not count for its verdict.", sample.leftTopics.join(", ")),
       "muted",
     ),
-    ...(sample.link ? [{ text: "", ...writeFailureLink(sample.link, (title) => write.say(title)) }] : []),
+    ...(sample.link && button?.id !== OPEN_LINK
+      ? [{ text: "", ...writeFailureLink(sample.link, (title) => write.say(title)) }]
+      : []),
   ];
-  return { kind: "sentences", id: "verdict", lines };
 }
 
 /** The rule, and how the time lag was measured. */
 function listReasons({ verdict, timeLag: lag, sample }: GroupLag): readonly Text[] {
-  return [verdict.rule, ...(lag ? [timeLagMethod(lag, KIND_VIEWS[sample.kind].timeLagMethod)] : [])];
+  const failed = countFailedJobs(sample)
+    ? [text("The library keeps a job as failed when it will not try it again. Each job has its own error.")]
+    : [];
+  return [...failed, verdict.rule, ...(lag ? [timeLagMethod(lag, KIND_VIEWS[sample.kind].timeLagMethod)] : [])];
 }
 
 /** The figures that are known, and that the verdict does not state. */
@@ -86,68 +109,4 @@ function factsSection(group: GroupLag, write: TableWriter): Section {
     ],
     ...KIND_VIEWS[sample.kind].facts(sample),
   ]);
-}
-
-/** Largest number of lines, so that they can be told apart. */
-const LINES = 8;
-
-/**
- * The lag over time: one line for each topic. If there is only one topic, one line for each of its worst partitions.
- */
-function lagChart(group: GroupLag, write: TableWriter): Section | undefined {
-  const times = group.trend.map((point) => point.at);
-  if (times.length < 2) return undefined;
-  const byTopic = groupBy(group.partitions, (partition) => partition.sample.topic);
-  const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(group.partitions, times);
-  const { unit, total = text("Lag") } = KIND_VIEWS[group.sample.kind];
-  const all: Series = { label: write.say(total), values: valuesAt(times, group.trend) };
-  if ([all, ...lines].every(({ values }) => values.every((value) => !value))) return undefined;
-  return {
-    kind: "chart",
-    id: "chart",
-    title: write.say(text("Lag over time")),
-    unit: write.say(unit),
-    times,
-    series: lines.length > 1 ? [all, ...lines] : [all],
-  };
-}
-
-function topicLines(byTopic: ReadonlyMap<string, readonly PartitionLag[]>, times: readonly number[]): Series[] {
-  return worst(
-    [...byTopic].map(([topic, partitions]) => {
-      // Partitions without a commit have no lag, and are left out of the sum.
-      const known = partitions.filter(({ trend }) => trend.some((point) => point.lag !== null));
-      const none = times.map(() => null);
-      return {
-        label: shown(topic),
-        values:
-          known.map(({ trend }) => valuesAt(times, trend)).reduce<(number | null)[] | undefined>(plus, undefined) ??
-          none,
-      };
-    }),
-  );
-}
-
-function partitionLines(partitions: readonly PartitionLag[], times: readonly number[]): Series[] {
-  return worst(
-    partitions.map(({ sample, trend }) => ({ label: `P${sample.partition}`, values: valuesAt(times, trend) })),
-  );
-}
-
-const worst = (lines: readonly Series[]): Series[] =>
-  [...lines].sort((one, other) => last(other) - last(one)).slice(0, LINES - 1);
-
-const last = ({ values }: Series): number => values.findLast((value) => value !== null) ?? -1;
-
-/** The sum is unknown if one of the numbers is. */
-function plus(one: (number | null)[] | undefined, other: (number | null)[]): (number | null)[] {
-  return other.map((more, index) => {
-    const value = one ? (one[index] ?? null) : 0;
-    return value === null || more === null ? null : value + more;
-  });
-}
-
-function valuesAt(times: readonly number[], trend: readonly TrendPoint[]): (number | null)[] {
-  const known = new Map(trend.map((point) => [point.at, point.lag]));
-  return times.map((time) => known.get(time) ?? null);
 }

@@ -4,6 +4,14 @@ import type { GroupLag } from "../../../features/lag/snapshot";
 import { listHeldUp } from "./blocking-record";
 import { hasEditableOffsets, PARTITION_ACTIONS } from "./partition-table";
 
+/** The actions of a row that only some kinds have. */
+export const GROUP_ACTIONS = {
+  unread: { id: "unread", label: text("Search Unread Records"), icon: "search" },
+  jobs: { id: "showJobs", label: text("Show Jobs"), icon: "checklist", isDefault: true },
+  pending: { id: "showPending", label: text("Show Pending Entries"), icon: "checklist" },
+  setPosition: { id: "setPosition", label: text("Set Position…"), icon: "history" },
+} as const;
+
 /** The actions on the sink connector of a group. Their ids are those of their edits. */
 export const CONNECTOR_ACTIONS: readonly {
   readonly id: ConnectorEditId;

@@ -15,12 +15,17 @@ import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { Table } from "../kind";
 import { isTrouble, NONE, TableWriter, writeRows } from "../table-writer";
 import { groupLag, rowTone, rowWords, timeLagCell, VERDICT } from "./figures";
+import type { KindView } from "./kind-view";
 import { KIND_VIEWS, listViews } from "./kinds";
 
 /** Number of points in a row's line chart. */
 const SPARK = 60;
 
-const summarizeMixed = (all: number): Text => text("{0} queues and groups", count(all));
+export const formatRowCount = ([view, other]: readonly KindView[], all: number): Text =>
+  view && !other ? view.summarize(all) : text("{0} queues and groups", count(all));
+
+/** Whether a row is in trouble, or may be: a silent consumer can be one that hangs. */
+const needsLook = (group: GroupLag): boolean => isTrouble(rowTone(group)) || group.verdict.state === "SILENT";
 
 /** All rows of the panel, worst first, and their facets. Without the parts that only visible rows need. */
 export async function groupTable(
@@ -38,11 +43,15 @@ export async function groupTable(
     const rows = groups.filter(({ sample }) => KIND_VIEWS[sample.kind] === view);
     return view.facets.map(({ id, label, ...parts }) => write.facet(id, label, { rows, ...parts }));
   });
+  // The snapshot is sorted by verdict, which does not count failed jobs.
+  const urgent = groups.filter(needsLook);
+  const sorted = [...urgent, ...groups.filter((group) => !needsLook(group))];
   return {
-    rows: await writeRows(groups, (group) => groupRow(group, reader, actions(group.sample), false)),
+    ...(urgent[0] && { suggested: urgent[0].sample.id }),
+    rows: await writeRows(sorted, (group) => groupRow(group, reader, actions(group.sample), false)),
     facets: [write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts), ...facets],
     takenAt,
-    summary: write.summary(groups, rowTone, (views.length === 1 && views[0]?.summarize) || summarizeMixed),
+    summary: write.summary(groups, rowTone, (all) => formatRowCount(views, all)),
     missing: write.missing(listMissing(snapshot)),
   };
 }
@@ -54,7 +63,6 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
   const view = KIND_VIEWS[sample.kind];
   return {
     id: sample.id,
-    ...(view.hasWideDetails && { hasWideDetails: true }),
     cells: {
       group: view.formatName(sample.id),
       verdict: {
@@ -65,6 +73,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
       lag: write.figure(groupLag(group), group.lag.total?.toString(), sample.problem?.why ?? leftLag(group)),
       timeLag: timeLagCell(group, write, view.timeLagMethod),
       trend: trendCell(group, write, closely),
+      ...(needsLook(group) && { cause: write.say(headline(group)) }),
       eta: etaCell(group, write),
       ...view.cells(group, write, closely),
     },

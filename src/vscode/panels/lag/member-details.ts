@@ -7,6 +7,7 @@ import { count, text } from "../../../core/text";
 import { isMemberless } from "../../../features/lag/facts";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Row } from "../../../webview/panel/protocol/table";
+import { collapse } from "../monitors/cause";
 import type { TableWriter } from "../table-writer";
 
 /** Kafka's tool for each type of group, and its option for a topic. */
@@ -24,7 +25,7 @@ export function leftTopics({ id, type, leftTopics: topics }: GroupSample, write:
   const [tool, option] = DELETE_COMMANDS.get(type) ?? ["kafka-consumer-groups", "--topic"];
   const options = topics.map((topic) => `${option} ${topic}`).join(" ");
   const command = `${tool} --bootstrap-server BROKER --delete-offsets --group ${quote(shown(id))} ${options}`;
-  return [write.code("left", text("To Delete the Offsets of Left Topics"), command)];
+  return [collapse(write.code("left", text("To Delete the Offsets of Left Topics"), command))];
 }
 
 const areKnown = ({ members, phase }: GroupSample): boolean => members !== undefined || isMemberless(phase);

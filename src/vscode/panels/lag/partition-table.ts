@@ -11,7 +11,7 @@ import { offset, partitionLag, problemWord, rate, stateWord, timeLagCell } from 
 /** The actions on a partition's row. The ids of `skip` and `reset` are those of their edits. */
 export const PARTITION_ACTIONS = {
   open: { id: "openRecord", label: text("Open Next Record"), icon: "go-to-file" },
-  skip: { id: "skipRecord", label: text("Skip Next Record…"), icon: "debug-step-over", hasLabel: true },
+  skip: { id: "skipRecord", label: text("Skip Next Record…"), icon: "debug-step-over" },
   reset: { id: "resetOffset", label: text("Reset Offset…"), icon: "history" },
 } as const;
 

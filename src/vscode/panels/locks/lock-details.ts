@@ -4,25 +4,27 @@ import { listHolders, lockName, shortLockName } from "../../../features/locks/la
 import { clockDifference } from "../../../features/locks/observe";
 import { explainResult } from "../../../features/locks/plan-steps";
 import type { LockSnapshot, LockStatus, TimelineEntry } from "../../../features/locks/snapshot";
-import { listLockRules } from "../../../features/rules/catalog";
+import type { LockPoint } from "../../../features/locks/trends";
 import type { LockChange } from "../../../observer/edits/lock-edits";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Tone } from "../../../webview/shared/heading";
 import type { Details } from "../kind";
-import { linkRules } from "../rule-links";
+import { collapse, withoutButton, writeCause } from "../monitors/cause";
 import { type StateWord, TableWriter } from "../table-writer";
-import { databaseName, quorumText, stateWord, typeText, verdictText, waitersText } from "./lock-rows";
+import { explainLock, type LockOffer } from "./lock-cause";
+import { lockChart } from "./lock-chart";
+import { databaseName, quorumText, typeText, waitersText } from "./lock-rows";
 import { clientTable, holderTable, listHolderFacts, masterTable, queueTable } from "./lock-tables";
 
-export interface LockExtras {
-  readonly actions: readonly string[];
+export interface LockExtras extends LockOffer {
+  readonly trend?: readonly LockPoint[];
   /** the last change that was made to the lock, with its results */
   readonly change?: LockChange;
   /** whether the servers' own events are subscribed to */
   readonly listening?: "waiting" | "live";
 }
 
-/** The details of the open row: the verdict, what it does not say already, and its reasons. */
+/** The details of the open row: the cause, a chart, the evidence, and the folded rest. */
 export function lockDetails(
   snapshot: LockSnapshot,
   lock: LockStatus,
@@ -30,12 +32,9 @@ export function lockDetails(
   extras: LockExtras,
 ): Details {
   const write = new TableWriter(reader);
-  const { actions, change, listening } = extras;
-  const verdict: Section = {
-    kind: "sentences",
-    id: "rule",
-    lines: [{ text: write.say(verdictText(lock)), tone: stateWord(lock).tone, ...linkRules(listLockRules(lock)) }],
-  };
+  const { actions, change, listening, trend } = extras;
+  const cause = explainLock(lock, extras);
+  const verdict = writeCause(cause, lock.id, write);
   const holders = listHolders(lock);
   const masters = masterTable(lock, snapshot, write);
   // The values of a split lock are in the table of masters.
@@ -46,13 +45,14 @@ export function lockDetails(
       : [
           verdict,
           ...(change ? [changeSection(change, write)] : []),
+          ...(trend ? lockChart(lock, trend, write) : []),
+          ...masters,
           write.facts("facts", [
             ...(holderSections.length
               ? []
               : lock.holders.flatMap((holder) => listHolderFacts(holder, masters.length > 0))),
             ...listFacts(lock, snapshot),
           ]),
-          ...masters,
           ...holderSections,
           ...clientTable(holders, write),
           ...queueTable(lock, snapshot, write),
@@ -61,7 +61,7 @@ export function lockDetails(
         ];
   const database = databaseName(lock, snapshot);
   const title = database === undefined || database === "db0" ? lockName(lock) : `${database} › ${shortLockName(lock)}`;
-  return { title, sections, actions };
+  return { title, sections, actions: withoutButton(actions, cause) };
 }
 
 function listFacts(
@@ -116,7 +116,8 @@ function timelineSection({ timeline }: LockStatus, write: TableWriter, listening
       };
     }),
   };
-  return [section];
+  // Its other ID opens the section when the user subscribes.
+  return [listening ? { ...section, id: "events" } : collapse(section)];
 }
 
 const EVENT_TONES: Readonly<Record<TimelineEntry["what"], Tone | undefined>> = {

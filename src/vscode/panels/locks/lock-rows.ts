@@ -12,7 +12,7 @@ import {
 import { LOCK_RULES } from "../../../features/rules/catalog";
 import type { Scan } from "../../../webview/panel/protocol/messages";
 import type { Cell, Facet, Row } from "../../../webview/panel/protocol/table";
-import type { FrameParts, Table } from "../kind";
+import type { Table } from "../kind";
 import { chooseTone, formatLowerBound, isTrouble, NONE, type StateWord, TableWriter, writeRows } from "../table-writer";
 
 /** Number of holders that a cell names. */
@@ -22,7 +22,9 @@ const NAMED = 2;
 export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): Promise<Table> {
   const { locks, takenAt, missing, coverage } = snapshot;
   const write = new TableWriter(reader);
+  const worst = locks.find(inTrouble);
   return {
+    ...(worst && { suggested: worst.id }),
     rows: await writeRows(withSuspectsFirst(locks), (lock) => lockRow(lock, snapshot, reader)),
     facets: lockFacets(snapshot, write),
     takenAt,
@@ -189,81 +191,6 @@ export function databaseName(
   return database === undefined ? undefined : `db${database}`;
 }
 
-export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot): FrameParts {
-  // Rows of several databases may have the same name.
-  const essential = snapshot?.locks.some(({ database }) => database !== undefined);
-  const write = new TableWriter(reader);
-  return {
-    columns: [
-      write.column("lock", text("Lock"), {
-        grow: 4,
-        minWidth: 150,
-        essential: true,
-        isName: true,
-        narrow: { minWidth: 120 },
-      }),
-      write.column("state", text("State"), {
-        help: text("The status of the lock. Open a row for the evidence."),
-        grow: 2,
-        minWidth: 146,
-        priority: 3,
-        narrow: { minWidth: 130 },
-      }),
-      {
-        ...write.figures(
-          "heldFor",
-          text("Held For"),
-          150,
-          text("A lower bound for how long its holder has held it. Open a row to see how it is known."),
-        ),
-        priority: 1,
-        narrow: { minWidth: 110 },
-      },
-      { ...write.figures("ttl", text("Time to Live"), 100, text("Counts down between two samples.")), priority: 1 },
-      write.column("database", text("Database"), { minWidth: 80, optional: true, essential }),
-      write.column("holder", text("Holder"), {
-        help: text("The holder, as identified by the lock's library."),
-        grow: 4,
-        minWidth: 140,
-        priority: 2,
-        narrow: { minWidth: 100 },
-      }),
-      write.column("type", text("Type"), {
-        help: text("Its library or convention. Marked as a guess if other data could look the same."),
-        grow: 3,
-        minWidth: 120,
-      }),
-      write.optionalFigures(
-        "masters",
-        text("Masters"),
-        80,
-        text("Masters that agree on the holder, out of all masters in the profile."),
-      ),
-      write.optionalFigures(
-        "waiters",
-        text("Waiters"),
-        80,
-        text("Clients waiting for the lock, if the library records them; otherwise unknown."),
-      ),
-      write.optionalFigures(
-        "fencing",
-        text("Fencing Token"),
-        100,
-        text("Increases with each holder, so that a stale holder can be rejected."),
-      ),
-    ],
-    actions: [
-      ...write.watchActions(text("Watch"), text("Stop Watching")),
-      { id: "remove", label: write.say(text("Remove from List")), icon: "close" },
-      { id: "listen", label: write.say(text("Subscribe to Events")), icon: "broadcast" },
-      { id: "unlisten", label: write.say(text("Unsubscribe from Events")), icon: "circle-slash" },
-      { id: "extend", label: write.say(text("Extend…")), icon: "history" },
-      { id: "release", label: write.say(text("Release…")), icon: "unlock", hasLabel: true },
-    ],
-    noRows: write.say(text("No locks were found.")),
-  };
-}
-
 /** "3 of 5"; undefined for locks without a quorum. */
 export const quorumText = ({ quorum }: LockStatus): Text | undefined =>
   quorum && text("{0} of {1}", count(quorum.have), count(quorum.of));
@@ -302,22 +229,22 @@ export function stateWord(lock: LockStatus): StateWord {
 export const verdictText = ({ warning, rule }: LockStatus): Text => warning ?? rule;
 
 export const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
-  split: { word: text("SPLIT"), tone: LOCK_RULES.split },
-  notLockShaped: { word: text("NOT A LOCK"), tone: LOCK_RULES.notLockShaped },
-  leaked: { word: text("LEAKED"), tone: LOCK_RULES.leaked },
-  stuck: { word: text("STUCK"), tone: LOCK_RULES.stuck },
-  heldLong: { word: text("HELD LONG"), tone: LOCK_RULES.heldLong },
-  stalled: { word: text("STALLED"), tone: LOCK_RULES.stalled },
-  fragile: { word: text("FRAGILE"), tone: LOCK_RULES.fragile },
-  residue: { word: text("RESIDUE"), tone: LOCK_RULES.residue },
-  unknown: { word: text("UNKNOWN"), tone: "muted" },
-  expiring: { word: text("EXPIRING"), tone: "info" },
-  handedOver: { word: text("HANDED OVER"), tone: "info" },
-  coolingDown: { word: text("COOLING DOWN"), tone: "info" },
-  renewing: { word: text("RENEWING"), tone: "ok" },
-  held: { word: text("HELD"), tone: "ok" },
-  free: { word: text("FREE"), tone: "muted" },
-  plain: { word: text("PLAIN KEY"), tone: "muted" },
+  split: { word: text("Split"), tone: LOCK_RULES.split },
+  notLockShaped: { word: text("Not a lock"), tone: LOCK_RULES.notLockShaped },
+  leaked: { word: text("Leaked"), tone: LOCK_RULES.leaked },
+  stuck: { word: text("Stuck"), tone: LOCK_RULES.stuck },
+  heldLong: { word: text("Held long"), tone: LOCK_RULES.heldLong },
+  stalled: { word: text("Stalled"), tone: LOCK_RULES.stalled },
+  fragile: { word: text("Fragile"), tone: LOCK_RULES.fragile },
+  residue: { word: text("Residue"), tone: LOCK_RULES.residue },
+  unknown: { word: text("Unknown"), tone: "muted" },
+  expiring: { word: text("Expiring"), tone: "info" },
+  handedOver: { word: text("Handed over"), tone: "info" },
+  coolingDown: { word: text("Cooling down"), tone: "info" },
+  renewing: { word: text("Renewing"), tone: "ok" },
+  held: { word: text("Held"), tone: "ok" },
+  free: { word: text("Free"), tone: "muted" },
+  plain: { word: text("Plain key"), tone: "muted" },
 };
 
 /** Whether the lock needs attention. */

@@ -3,25 +3,31 @@ import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
+import { getOrCreate } from "../../../core/group-by";
 import { plural, text } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
 import { holderText, listHolders } from "../../../features/locks/labels";
+import type { LockMonitor } from "../../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import { formatLockId } from "../../../features/locks/tracker";
+import { LockTrends } from "../../../features/locks/trends";
 import { LockChanges } from "../../../observer/edits/lock-changes";
 import { lockRecords } from "../../../observer/exports/lock-export";
 import type { LockEvents } from "../../../observer/monitors/lock-events";
 import { type LockService, locksById } from "../../../observer/monitors/lock-service";
+import { allowEditing } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";
 import type { InitialChoices, PanelKind } from "../kind";
 import type { Watches } from "../watches";
+import { ALLOW_RELEASE } from "./lock-cause";
 import { changeCommands, runLockEdit } from "./lock-commands";
 import { type LockExtras, lockDetails } from "./lock-details";
+import { lockFrame } from "./lock-frame";
 import type { Seen } from "./lock-notices";
 import { buildLockNotice, isSeen, lockOfId, noticeText } from "./lock-notices";
-import { inTrouble, lifeText, lockFrame, lockRow, lockTable, stateWord, typeText, verdictText } from "./lock-rows";
+import { inTrouble, lifeText, lockRow, lockTable, stateWord, typeText, verdictText } from "./lock-rows";
 
 export function activateLocks(context: FeatureContext, service: LockService, events: LockEvents): TroublePanel {
   const changes = new LockChanges(service);
@@ -56,7 +62,7 @@ export function activateLocks(context: FeatureContext, service: LockService, eve
     },
   });
   const panels = addPanel(context, feature, {
-    kind: lockPanel({ service, watches, events, changes, editor, reveal: context.reveal }),
+    kind: lockPanel({ service, watches, events, changes, editor, services: context.services, reveal: context.reveal }),
     noConnection: text("No profile has a connection with locks yet."),
     wanted: (address) => chooseInitialView(address, service),
     // A database that an earlier row has selected would hide the locks of the others.
@@ -112,25 +118,37 @@ interface PanelParts {
   readonly events: LockEvents;
   readonly changes: LockChanges;
   readonly editor: FeatureContext["editor"];
+  readonly services: FeatureContext["services"];
   reveal(address: Address): Promise<void>;
 }
 
 function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
-  const { service, watches, events, changes } = parts;
+  const { service, watches, events, changes, services } = parts;
+  // A connection that gets other servers gets another monitor, and so starts without trends.
+  const trends = new WeakMap<LockMonitor, LockTrends>();
+  const record = (connection: Address, lock: LockStatus, { takenAt }: LockSnapshot) =>
+    getOrCreate(trends, service.monitor(connection), () => new LockTrends()).record(lock, takenAt);
   return {
     id: feature.id,
     title: text("Lock Status"),
     gone: text("This lock no longer exists."),
-    frame: (reader, _connection, snapshot) => lockFrame(reader, snapshot),
+    frame: (reader, connection, snapshot) => lockFrame(reader, snapshot, services.observer.connection(connection)),
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader }) => lockTable(snapshot, reader),
     visibleRow: (snapshot, id, { reader, connection }) => {
       const lock = locksById(snapshot).get(id);
+      if (lock) record(connection, lock, snapshot);
       return lock && lockRow(lock, snapshot, reader, buildExtras(parts, connection, lock));
     },
     details: (snapshot, id, { reader, connection }) => {
       const lock = locksById(snapshot).get(id);
-      return lock && lockDetails(snapshot, lock, reader, buildExtras(parts, connection, lock));
+      return (
+        lock &&
+        lockDetails(snapshot, lock, reader, {
+          ...buildExtras(parts, connection, lock),
+          trend: record(connection, lock, snapshot),
+        })
+      );
     },
     exported: (snapshot, ids) => ({
       ...lockRecords(snapshot, ids),
@@ -139,7 +157,7 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
     act: async (action, id, connection, snapshot) => {
       const lock = snapshot && locksById(snapshot).get(id);
       // The webview may send anything, so only actions that the row offers are accepted.
-      if (!lock || !buildExtras(parts, connection, lock).actions.includes(action)) throw notOffered();
+      if (!lock || !isOffered(action, buildExtras(parts, connection, lock))) throw notOffered();
       await act(parts, action, lock, connection);
     },
     onDidChange: (listener) => {
@@ -151,18 +169,27 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
   };
 }
 
-function buildExtras({ watches, events, changes }: PanelParts, connection: Address, lock: LockStatus): LockExtras {
+const isOffered = (action: string, { actions, needsEditAccess }: LockExtras): boolean =>
+  action === ALLOW_RELEASE ? needsEditAccess || actions.includes("release") : actions.includes(action);
+
+function buildExtras(
+  { service, services, watches, events, changes }: PanelParts,
+  connection: Address,
+  lock: LockStatus,
+): LockExtras {
   const listening = events.of(connection, lock);
   const isWatched = watches.isWatched(connection, lock.id);
+  const hasEdits = services.observer.connection(connection)?.system === feature.editSystem;
   const change = changes.of(connection, lock.id);
   return {
     actions: [
+      ...(hasEdits ? changes.offered(connection, lock).toReversed() : []),
       "reveal",
       isWatched ? "unwatch" : "watch",
       ...(lock.asked && !isWatched ? ["remove"] : []),
       ...(events.canListen(connection) ? [listening ? "unlisten" : "listen"] : []),
-      ...changes.offered(connection, lock),
     ],
+    needsEditAccess: hasEdits && !service.mayEdit(connection) && lock.release !== undefined,
     ...(listening ? { listening } : {}),
     ...(change ? { change } : {}),
   };
@@ -185,6 +212,11 @@ async function act(parts: PanelParts, action: string, lock: LockStatus, connecti
       return events.listen(connection, lock);
     case "unlisten":
       return events.stop(connection, lock);
+    case ALLOW_RELEASE: {
+      const profile = parts.services.profiles.byId(connection.profile);
+      if (profile?.access === "observe") await allowEditing(profile);
+      return service.mayEdit(connection) ? runLockEdit(parts, "release", connection, lock) : undefined;
+    }
     case "release":
     case "extend":
       return runLockEdit(parts, action, connection, lock);

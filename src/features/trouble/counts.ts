@@ -1,0 +1,57 @@
+import { groupBy } from "../../core/group-by";
+import { count, plural, type Text, text } from "../../core/text";
+import { isProblem, RULE_LEVELS, type Severity } from "../rules/level";
+import type { TroubleFinding, TroubleState } from "./findings";
+
+/** The findings of one state, such as "2 leaked". */
+export interface TroubleCount {
+  readonly severity: Severity;
+  readonly words: Text;
+  /** The groups, queues or locks that have this state. */
+  readonly rows: number;
+}
+
+const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
+  DATA_LOSS: (amount) => text("{0} with data loss", amount),
+  STOPPED: (amount) => text("{0} stopped", amount),
+  STALLED: (amount) => text("{0} stalled", amount),
+  TXN_BLOCKED: (amount) => text("{0} blocked", amount),
+  FALLING_BEHIND: (amount) => text("{0} falling behind", amount),
+  REWOUND: (amount) => text("{0} rewound", amount),
+  split: (amount) => text("{0} split", amount),
+  notLockShaped: (amount) => text("{0} not a lock", amount),
+  leaked: (amount) => text("{0} leaked", amount),
+  stuck: (amount) => text("{0} stuck", amount),
+  stalled: (amount) => text("{0} stalled", amount),
+  fragile: (amount) => text("{0} fragile", amount),
+  residue: (amount) => text("{0} residual", amount),
+  heldLong: (amount) => text("{0} held long", amount),
+  failed: (amount) => text("{0} failed", amount),
+  silent: (amount) => text("{0} silent", amount),
+  measuring: (amount) => text("{0} being measured", amount),
+  unknown: (amount) => text("{0} unknown", amount),
+};
+
+/** Job queues have counts of jobs and of queues, so each count names what it counts. */
+function formatJobCount(state: TroubleState, amount: number): Text {
+  if (state === "failed") return plural(amount, "1 job failed", "{0} jobs failed");
+  return STATES[state](plural(amount, "1 queue", "{0} queues"));
+}
+
+export const bySeverity = (one: { severity: Severity }, other: { severity: Severity }): number =>
+  RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity);
+
+/** Counts findings by their state, worst first. */
+export function countFindings(findings: readonly TroubleFinding[], areJobQueues = false): readonly TroubleCount[] {
+  const sorted = [...findings].sort(bySeverity);
+  // Beside real trouble, a verdict that is still to come is not worth the space.
+  const named = isProblem(sorted[0]?.severity) ? sorted.filter(({ state }) => state !== "measuring") : sorted;
+  return [...groupBy(named, ({ state }) => state)].map(([state, own]) => {
+    const total = own.reduce((sum, { amount = 1 }) => sum + amount, 0);
+    return {
+      severity: own[0]?.severity ?? "info",
+      rows: own.length,
+      words: areJobQueues ? formatJobCount(state, total) : STATES[state](count(total)),
+    };
+  });
+}

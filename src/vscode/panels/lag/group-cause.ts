@@ -1,0 +1,121 @@
+// Chooses the advice and the one button for a verdict. An edit is the button only where the evidence shows that it is the fix.
+
+import { formatAddress } from "../../../core/address";
+import type { LagKind } from "../../../core/contract/lag";
+import { plural, type Text, text } from "../../../core/text";
+import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
+import { type GroupLag, streamFigures, type VerdictState } from "../../../features/lag/snapshot";
+import { listLagRules } from "../../../features/rules/catalog";
+import { OPEN_LINK } from "../failure-link";
+import type { Cause, NextStep } from "../monitors/cause";
+import { linkRules } from "../rule-links";
+import { findMalformed, type GetRecord, listHeldUp } from "./blocking-record";
+import { groupTone } from "./figures";
+import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
+import { headline } from "./group-rows";
+import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
+
+const ADVICE: Partial<Record<VerdictState, Text>> = {
+  DATA_LOSS: text("Send the lost data again from its source, and raise the retention."),
+  STOPPED: text("Start a consumer, or look in its log for why it has stopped."),
+  STALLED: text("The consumer may hang or keep failing. Look for an error in its log."),
+  SILENT: text("The consumer may hang, or only be busy with a large batch."),
+  TXN_BLOCKED: text("Restart the producer that began the transaction, or wait for the transaction to time out."),
+  FALLING_BEHIND: text("Add consumers, or make them faster."),
+  REWOUND: text("Records are read a second time. If that is not intended, stop the group and reset its offsets."),
+};
+
+/** The button for trouble that must be fixed outside of the editor. It notifies the user of the recovery. */
+const WATCH = { id: "watch", label: text("Watch Lag") };
+
+const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
+
+/** The verdict of a row, and what to do about it. @param actions those that the row offers */
+export function explainVerdict(group: GroupLag, actions: readonly string[], getRecord?: GetRecord): Cause {
+  const { sample, verdict } = group;
+  const { link } = sample;
+  const advice = ADVICE[verdict.state];
+  return {
+    finding: headline(group),
+    tone: sample.failure ? "error" : groupTone(group),
+    ...linkRules(listLagRules({ verdict })),
+    advice,
+    ...(advice && actions.includes(WATCH.id) && { button: WATCH }),
+    ...(link && { button: { id: OPEN_LINK, label: link.title, row: formatAddress(link.address) } }),
+    ...STEPS[sample.kind]?.(group, getRecord),
+  };
+}
+
+/** The failed jobs of a queue, which its verdict does not count. */
+export function explainFailedJobs({ sample }: GroupLag): Cause | undefined {
+  const failed = countFailedJobs(sample);
+  if (!failed) return undefined;
+  return {
+    finding: plural(failed, "1 job has failed.", "{0} jobs have failed."),
+    tone: "warning",
+    button: { id: "failed", label: text("Show Failed Jobs") },
+  };
+}
+
+const STEPS: Partial<Record<LagKind, (group: GroupLag, getRecord?: GetRecord) => NextStep>> = {
+  group: chooseGroupStep,
+  stream: chooseStreamStep,
+  jobs: chooseJobStep,
+};
+
+function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
+  const { sample, verdict } = group;
+  const skip = getRecord && verdict.state !== "DATA_LOSS" ? chooseMalformedStep(group, getRecord) : undefined;
+  if (skip) return skip;
+  const edit = sample.connector?.halt ? "resumeConnector" : "restartConnector";
+  if (sample.connector?.edits.includes(edit))
+    return { advice: undefined, button: CONNECTOR_ACTIONS.find(({ id }) => id === edit) };
+  const [held] = listHeldUp(group);
+  if (held && isStanding(group))
+    return { button: { ...PARTITION_ACTIONS.open, row: partitionRowId(sample.id, held.sample) } };
+  return verdict.state === "STOPPED" || verdict.state === "DATA_LOSS" ? { button: GROUP_ACTIONS.unread } : {};
+}
+
+function chooseMalformedStep(group: GroupLag, getRecord: GetRecord): NextStep | undefined {
+  const malformed = findMalformed(group, getRecord);
+  if (!malformed) return undefined;
+  const { sample, record } = malformed;
+  const name = `${sample.topic}/${sample.partition}@${record.offset}`;
+  const row = partitionRowId(group.sample.id, sample);
+  if (!hasEditableOffsets(group.sample))
+    return { advice: text("The next record, {0}, is malformed.", name), button: { ...PARTITION_ACTIONS.open, row } };
+  return {
+    advice: text(
+      "The next record, {0}, is malformed. If the consumer fails on it, fix the consumer or skip the record.",
+      name,
+    ),
+    button: { ...PARTITION_ACTIONS.skip, row },
+  };
+}
+
+function chooseStreamStep(group: GroupLag): NextStep {
+  if (!isStanding(group) || !streamFigures(group.sample)?.pending) return {};
+  return {
+    advice: text("If a consumer has died, claim its pending entries for one that is running."),
+    button: GROUP_ACTIONS.pending,
+  };
+}
+
+/** The ID of a state's action is the state itself. */
+function chooseJobStep(group: GroupLag): NextStep {
+  const { verdict, sample, lag } = group;
+  const active = { id: "active", label: text("Show Active Jobs") };
+  const waiting = { id: "waiting", label: text("Show Waiting Jobs") };
+  if (isStanding(group))
+    return {
+      advice: text("A worker may hang, or be busy with a long job. Look for an error in its log."),
+      button: jobFigures(sample)?.active ? active : waiting,
+    };
+  if (verdict.state === "FALLING_BEHIND") return { advice: text("Add workers, or make them faster."), button: waiting };
+  if (verdict.state !== "STOPPED") return { button: GROUP_ACTIONS.jobs };
+  // If a scheduler is missing, the verdict itself says how to start one.
+  const advice = jobFigures(sample)?.schedulerOption
+    ? undefined
+    : text("Start a worker, or look in its log for why it has stopped.");
+  return { advice, button: lag.total ? waiting : active };
+}

@@ -1,0 +1,40 @@
+import type { Text } from "../../../core/text";
+import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
+import type { TableWriter } from "../table-writer";
+
+/** What the user can do about the state of a group, a lock or a cluster. */
+export interface NextStep {
+  readonly advice?: Text;
+  /** Absent if nothing in the editor helps. Its `row` is needed only if that is not the open row. */
+  readonly button?: { readonly id: string; readonly label: Text; readonly row?: string };
+}
+
+export interface Cause extends NextStep, Pick<Sentence, "tone" | "rules"> {
+  readonly finding: Text;
+}
+
+/** The box that the details of a monitored row begin with. */
+export const writeCause = (cause: Cause, row: string, write: TableWriter): Section => ({
+  kind: "cause",
+  id: "cause",
+  ...writeSentence(cause, row, write),
+});
+
+/** A cause as a line with a link, for one that is not the row's main one. */
+export const writeSentence = (
+  { finding, advice, button, ...more }: Cause,
+  row: string,
+  write: TableWriter,
+): Sentence => ({
+  text: write.say(finding),
+  ...more,
+  ...(advice && { note: write.say(advice) }),
+  ...(button && { link: { label: write.say(button.label), action: button.id, row: button.row ?? row } }),
+});
+
+/** The actions of the details without the cause's button, so that none is offered twice. */
+export const withoutButton = (actions: readonly string[], { button }: NextStep): readonly string[] =>
+  actions.filter((action) => action !== button?.id);
+
+/** A section that shows only its title until it is clicked. */
+export const collapse = <S extends Section>(section: S): S => ({ ...section, collapsed: true });
