@@ -44,13 +44,13 @@ describe("consumer lag in the workbench", () => {
     await workbench.runCommand("Cluster Observer: Consumer Lag");
     await workbench.page.getByPlaceholder("Select an environment").waitFor();
     await workbench.quickInput.pick("local", "kafka");
-    await panel.has("lag-ui-audit", "DATA LOSS");
-    await panel.has("lag-ui-archive", "STOPPED");
-    await panel.has("lag-ui-import", "NO COMMIT");
+    await panel.has("lag-ui-audit", "Data loss");
+    await panel.has("lag-ui-archive", "Stopped");
+    await panel.has("lag-ui-import", "No commit");
     await panel.has("lag-ui-mail", "OK");
-    await panel.has("lag-ui-checkout", "STALLED");
+    await panel.has("lag-ui-checkout", "Stalled");
     const [first, second] = await panel.rows();
-    assert.deepEqual([first?.group, second?.verdict], ["lag-ui-checkout", "DATA LOSS"]);
+    assert.deepEqual([first?.group, second?.verdict], ["lag-ui-checkout", "Data loss"]);
   });
 
   const detailsText = async () => (await panel.details.textContent()) ?? "";
@@ -70,7 +70,7 @@ describe("consumer lag in the workbench", () => {
     await workbench.dismiss("lag-ui-checkout continues at offset 110");
     assert.deepEqual(await groups.checkoutOffsets(), ["110", "2000", "2000"]);
 
-    await panel.has("lag-ui-checkout", "STOPPED");
+    await panel.has("lag-ui-checkout", "Stopped");
     await eventually("the next record", detailsText, (text) => text.includes("Next Record lag-ui-checkout/0@110"));
     const table = panel.details.getByRole("treegrid", { name: "Topics and Partitions" });
     await table.focus();
@@ -88,7 +88,7 @@ describe("consumer lag in the workbench", () => {
   });
 
   it("explains a group: rule, chart, partitions, members", async () => {
-    await panel.has("lag-ui-statistics", "FALLING BEHIND");
+    await panel.has("lag-ui-statistics", "Falling behind");
     await panel.open("lag-ui-statistics");
     assert.doesNotMatch(await detailsText(), /The group is committing, but/);
     await panel.details.getByRole("button", { name: "Why?" }).click();
@@ -100,7 +100,7 @@ describe("consumer lag in the workbench", () => {
   });
 
   it("shows a consumer that catches up", async () => {
-    await panel.has("lag-ui-index", "CATCHING UP");
+    await panel.has("lag-ui-index", "Catching up");
   });
 
   it("sorts by a column", async () => {
@@ -136,12 +136,12 @@ describe("consumer lag in the workbench", () => {
   it("survives a reload of the window, with what was chosen, and also if nothing was", async () => {
     await openFromPalette("second");
     await panel.details.waitFor({ state: "hidden" });
-    await panel.has("lag-ui-archive", "STOPPED");
+    await panel.has("lag-ui-archive", "Stopped");
     await workbench.reload();
-    await panel.has("lag-ui-archive", "STOPPED");
+    await panel.has("lag-ui-archive", "Stopped");
     await workbench.page.locator(".tab.active", { hasText: "second" }).click({ button: "middle" });
     await panel.opened("lag-ui-statistics");
-    await panel.has("lag-ui-archive", "STOPPED");
+    await panel.has("lag-ui-archive", "Stopped");
     const order = own(await panel.rows());
     assert.deepEqual(
       order,
@@ -153,7 +153,7 @@ describe("consumer lag in the workbench", () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("local", "Consumer Groups");
     const description = async () => (await view.find(["local", "Consumer Groups", "lag-ui-archive"])).description;
-    await eventually("the verdict", description, (said) => /^lag 1,300 · STOPPED · no members$/.test(said));
+    await eventually("the verdict", description, (said) => /^lag 1,300 · Stopped · no members$/.test(said));
     const badge = workbench.page.locator(".activitybar .badge-content:visible");
     await eventually(
       "the badge",
@@ -184,8 +184,8 @@ describe("consumer lag in the workbench", () => {
     const description = async () => (await view.find(["local", "Consumer Groups", "lag-ui-index"])).description;
     await eventually("the row to say so", description, (said) => said.includes("watched"));
     await groups.rewind();
-    await workbench.notification("lag-ui-index is REWOUND.");
-    await workbench.dismiss("lag-ui-index is REWOUND.", "Show");
+    await workbench.notification("lag-ui-index is Rewound.");
+    await workbench.dismiss("lag-ui-index is Rewound.", "Show");
     await panel.opened("lag-ui-index");
     await view.menu(["local", "Consumer Groups", "lag-ui-index"], "Stop Watching Lag");
     await eventually("the row to say nothing", description, (said) => !said.includes("watched"));

@@ -35,22 +35,22 @@ describe("locks in the workbench", () => {
 
   it("opens from the palette, worst first, with the state of each lock", async () => {
     await show("quorum");
-    await panel.has("locks:stock:7", "SPLIT");
-    await panel.has("locks:inbox", "NOT A LOCK");
-    await panel.has("locks:invoices", "LEAKED");
-    await panel.has("locks:payments:7", "FRAGILE");
-    await panel.has("locks:import", "RESIDUE");
-    await panel.has("locks:heartbeat", "EXPIRING");
-    await panel.has("locks:leader", "HANDED OVER");
-    await panel.has("locks:orders:42", "RENEWING");
-    await panel.has("locks:reports", "HELD");
-    await panel.has("locks:nightly", "FREE");
+    await panel.has("locks:stock:7", "Split");
+    await panel.has("locks:inbox", "Not a lock");
+    await panel.has("locks:invoices", "Leaked");
+    await panel.has("locks:payments:7", "Fragile");
+    await panel.has("locks:import", "Residue");
+    await panel.has("locks:heartbeat", "Expiring");
+    await panel.has("locks:leader", "Handed over");
+    await panel.has("locks:orders:42", "Renewing");
+    await panel.has("locks:reports", "Held");
+    await panel.has("locks:nightly", "Free");
     await holders.cool();
     await panel.shows("a lock that cools down, and one that is stuck", (rows) =>
-      ["COOLING DOWN", "STUCK"].every((wanted) => rows.some(({ state }) => state === wanted)),
+      ["Cooling down", "Stuck"].every((wanted) => rows.some(({ state }) => state === wanted)),
     );
     const [first] = await panel.rows();
-    assert.equal(first?.state, "SPLIT");
+    assert.equal(first?.state, "Split");
   });
 
   it("says what it has scanned", async () => {
@@ -66,7 +66,7 @@ describe("locks in the workbench", () => {
     await panel.press("Why?");
     await panel.says(/It is listed in the profile/);
     await workbench.view("Redis", { alone: true });
-    await panel.has("locks:leader", "HANDED OVER");
+    await panel.has("locks:leader", "Handed over");
     await workbench.picture("locks");
   });
 
@@ -126,11 +126,11 @@ describe("locks in the workbench", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("shop");
     await view.menu(["shop", "db2"], "Lock Status");
-    await panel.shows("only the forgotten lock", (rows) => rows.length === 1 && rows[0]?.state === "HELD LONG");
+    await panel.shows("only the forgotten lock", (rows) => rows.length === 1 && rows[0]?.state === "Held long");
     const [row] = await panel.rows();
     assert.match(
       row?.cells.join("|") ?? "",
-      /^lock:customer:17\|HELD LONG\|at least .*\|db2\|.*\|SET NX lock \(guess\)/,
+      /^lock:customer:17\|Held long\|at least .*\|db2\|.*\|SET NX lock \(guess\)/,
     );
     await workbench.picture("locks-forgotten-row");
     await panel.row(FORGOTTEN).locator("td").first().click();
@@ -143,17 +143,17 @@ describe("locks in the workbench", () => {
   it("survives a reload of the window, with what was open and how long it has been held", async () => {
     await workbench.reload();
     await panel.opened(`db2 › ${FORGOTTEN}`);
-    await panel.has(FORGOTTEN, "HELD LONG");
+    await panel.has(FORGOTTEN, "Held long");
   });
 
   it("opens from a key in the tree, and marks locks there with their state", async () => {
     const view = await workbench.view("Redis", { alone: true });
     await show("shop");
-    await panel.has("shop:lock:refunds", "LEAKED");
+    await panel.has("shop:lock:refunds", "Leaked");
     await view.expand("shop", "db0", "shop:", "lock:");
     const path = ["shop", "db0", "shop:", "lock:", "refunds"];
     const description = async () => (await view.find(path)).description;
-    await eventually("the state in the tree", description, (said) => said.startsWith("LEAKED"));
+    await eventually("the state in the tree", description, (said) => said.startsWith("Leaked"));
     await view.menu(path, "Lock Status");
     await panel.opened("shop:lock:refunds");
     await workbench.picture("locks-tree");
@@ -161,7 +161,7 @@ describe("locks in the workbench", () => {
 
   it("shows a lock that a program takes while the panel is open", async () => {
     await holders.takeAtShop("shop:order:7");
-    await panel.has("shop:order:7", "HELD");
+    await panel.has("shop:order:7", "Held");
     await workbench.picture("locks-later");
   });
 
@@ -172,12 +172,12 @@ describe("locks in the workbench", () => {
     // A document that opens late would cover the panel.
     await workbench.editorText("a mail");
     await view.press("Lock Status");
-    await panel.has("shop:lock:refunds", "LEAKED");
+    await panel.has("shop:lock:refunds", "Leaked");
     assert.ok(!(await panel.rows()).some(({ lock }) => lock === "shop:inbox"));
     // Only the menu of the key's own row offers this. A plain key raises no alarm and can be removed again.
     await view.menu(inbox, "Lock Status");
     await panel.opened("shop:inbox");
-    await panel.has("shop:inbox", "PLAIN KEY");
+    await panel.has("shop:inbox", "Plain key");
     await workbench.picture("locks-plain");
     await panel.press("Remove from List");
     await panel.shows("no plain key", (rows) => rows.length > 0 && !rows.some(({ lock }) => lock === "shop:inbox"));
@@ -241,7 +241,7 @@ describe("locks in the workbench", () => {
   it("goes on with a master that is away, and says so", async () => {
     await holders.endMaster();
     await show("quorum");
-    await panel.has("locks:reports", "FRAGILE");
+    await panel.has("locks:reports", "Fragile");
     await panel.open("locks:reports");
     await panel.says(/unreachable/);
     await panel.says(/4 of 5/);

@@ -99,8 +99,8 @@ describe("other systems in the workbench", () => {
     const queues = await workbench.view("RabbitMQ", { alone: true });
     await queues.menu("shop", "Consumer Lag");
     const panel = new LagPanel(workbench);
-    await panel.has("payments.failed", "STOPPED");
-    assert.equal((await panel.rows())[0]?.verdict, "STOPPED");
+    await panel.has("payments.failed", "Stopped");
+    assert.equal((await panel.rows())[0]?.verdict, "Stopped");
     await panel.open("payments.failed");
     await workbench.picture("queues");
   });

@@ -34,6 +34,8 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
   const isSingleNode = nodes.length === 1 && areAllKnown;
   const hasOneNodePerRole = sample.hasOneNodePerRole === true && areAllKnown;
   const setup = isSingleNode ? text("single node") : hasOneNodePerRole ? text("one node per role") : undefined;
+  const noFailure = failureUnit === "machine" ? text("but no machine may fail") : text("but no node may fail");
+  const noRedundancy = state === "available" && tolerates === 0 ? noFailure : undefined;
   const verdict = { state, tolerates, findings };
   return {
     takenAt: sample.takenAt,
@@ -48,7 +50,7 @@ export async function judgeHealth(sample: HealthSample, signal: AbortSignal): Pr
       tolerance,
       sample,
     ),
-    headline: summarize({ ...verdict, failureUnit }, tolerance, sample, setup),
+    headline: summarize({ ...verdict, failureUnit }, tolerance, sample, setup ?? noRedundancy),
     isSingleNode,
     hasOneNodePerRole,
     nodes,

@@ -14,7 +14,7 @@ export function pickSubjects(all: ReadonlySet<Text> = new Set()): Subjects {
 
 /**
  * The one line about a connection.
- * @param setup replaces the failure tolerance of a system that has no redundancy by design
+ * @param setup replaces the failure tolerance of a system that has no redundancy
  */
 export function summarize(
   { state, tolerates, failureUnit, findings }: Pick<Health, "state" | "tolerates" | "failureUnit" | "findings">,

@@ -3,8 +3,12 @@ import type { ActionResult, ExtendPlan, Guard, ReleasePlan, WakeSignal } from ".
 import { duration, type Text, text, verbatim } from "../../core/text";
 import { masterName } from "./labels";
 
-/** What releasing will do, one sentence for each step: on the masters, to related keys, for waiting clients. */
-export function releaseSteps({ at, remove, wake, database }: ReleasePlan): readonly Text[] {
+/** The related keys that a release deletes, if there are any. */
+export const describeRemoved = ({ remove }: ReleasePlan): readonly Text[] =>
+  remove.length ? [text("If the lock is deleted, these are deleted as well: {0}.", listNames(remove))] : [];
+
+/** What releasing will do on each master, and for waiting clients. */
+export function releaseSteps({ at, wake, database }: ReleasePlan): readonly Text[] {
   return [
     ...at.map(({ master, guard }) =>
       text(
@@ -14,7 +18,6 @@ export function releaseSteps({ at, remove, wake, database }: ReleasePlan): reado
         contentText(guard),
       ),
     ),
-    ...(remove.length ? [text("If the lock is deleted, these are deleted as well: {0}.", listNames(remove))] : []),
     ...wake.map(wakeStep),
   ];
 }

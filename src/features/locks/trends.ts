@@ -5,8 +5,8 @@ import type { LockStatus } from "./snapshot";
 export const MAX_TRENDS = 300;
 /** The samples that are kept of one lock. */
 export const MAX_POINTS = 150;
-/** Milliseconds without a sample after which a trend starts again, since a line across that time would be invented. */
-const MAX_GAP_MS = 90_000;
+/** Milliseconds by which a sample may be late. Then the trend starts again, since a line across the pause would be invented. */
+const MAX_DELAY_MS = 60_000;
 
 /** The figures of a lock in one sample. Each is null if it is unknown, or if the lock has none. */
 export interface LockPoint {
@@ -23,7 +23,7 @@ export class LockTrends {
   private readonly trends = new BoundedMap<string, readonly LockPoint[]>(MAX_TRENDS);
 
   /** Adds a sample unless it is known already, and returns the lock's samples, oldest first. */
-  record({ id, state, ttlMs, heldForMs, waiters }: LockStatus, at: number): readonly LockPoint[] {
+  record({ id, state, ttlMs, heldForMs, waiters }: LockStatus, at: number, intervalMs: number): readonly LockPoint[] {
     const known = this.trends.get(id) ?? [];
     const last = known.at(-1);
     if (last?.at === at) return known;
@@ -33,7 +33,7 @@ export class LockTrends {
       heldForMs: heldForMs ?? (state === "free" ? 0 : null),
       waiters: waiters === "unknown" ? null : waiters.count,
     };
-    const continues = last && at > last.at && at - last.at <= MAX_GAP_MS;
+    const continues = last && at > last.at && at - last.at <= intervalMs + MAX_DELAY_MS;
     const points = continues ? [...known.slice(1 - MAX_POINTS), point] : [point];
     this.trends.set(id, points);
     return points;

@@ -8,7 +8,7 @@ import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
 import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
-import { explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
+import { describeRemoved, explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
 import { parseDuration } from "../../systems/kit/keys/ttl";
@@ -62,10 +62,14 @@ const release: EditKind<Context> = {
     if (!plan) throw notAtomic(lock);
     return {
       question: text("Release {0}?", nameText(lock)),
-      destroys: knownLoss(...releaseSteps(plan)),
+      summary: text("Another client can then acquire it."),
+      destroys: knownLoss(describeLoss(lock), ...describeRemoved(plan)),
+      warnings: lock.holders.length
+        ? [text("The holder is not told. If it is still working, two clients can work at once.")]
+        : [],
       sideEffects: [],
       writes: [],
-      detail: [describeHolders(lock)],
+      detail: releaseSteps(plan),
       button: text("Release"),
       run: await prepareChange(context, "release", (actions, signal) => actions.release(plan, signal)),
     };
@@ -87,10 +91,11 @@ const extend: EditKind<Context> = {
     if (typeof ttl !== "number") throw unusable(typed, ttl);
     return {
       question: text("Extend {0} to {1} from now?", nameText(lock), duration(ttl)),
+      summary: text("{0} keeps it until then, unless it is released or renewed earlier.", formatHolders(lock)),
       destroys: NO_LOSS,
       sideEffects: [],
       writes: [],
-      detail: [describeHolders(lock), ...extendSteps(plan, ttl)],
+      detail: extendSteps(plan, ttl),
       button: text("Extend"),
       run: await prepareChange(context, "extend", (actions, signal) => actions.extend({ ...plan, ttl }, signal)),
     };
@@ -158,7 +163,8 @@ function buildOutcome(what: LockEditId, lock: LockStatus, results: readonly Acti
   const done = results.filter(({ result }) => result === "done");
   const warnings = done.flatMap(({ master, why }) => (why ? [text("{0}: {1}", master, why)] : []));
   return {
-    done: done.length ? [describeDone(what, name, done.length, results.length), ...warnings] : [],
+    done: done.length ? [describeDone(what, name, done.length, results.length)] : [],
+    warnings,
     failed: results.filter(({ result }) => result !== "done").map((result) => toFailure(name, result)),
     left: [],
     changed: [key],
@@ -187,12 +193,15 @@ function toFailure(name: Text, atMaster: ActionResult): Failure {
 
 const nameText = (lock: LockStatus): Text => verbatim(lockName(lock));
 
-function describeHolders(lock: LockStatus): Text {
+function formatHolders(lock: LockStatus): Text {
   const holders = listHolders(lock).map(holderText);
-  if (!holders.length) return text("Nobody holds it.");
-  const list = holders.reduce(joinWithComma);
-  return text("Holder: {0}", list);
+  return holders.length ? holders.reduce(joinWithComma) : text("unknown");
 }
+
+const describeLoss = (lock: LockStatus): Text =>
+  lock.holders.length
+    ? text("Deletes the lock of {0}, unless it has changed hands.", formatHolders(lock))
+    : text("Nobody holds it. Deletes what is left on the masters by {0}.", formatHolders(lock));
 
 const notAtomic = (lock: LockStatus): Failure =>
   new Failure({

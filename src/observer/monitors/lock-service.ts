@@ -2,12 +2,13 @@ import { connectionKey, type SessionPool } from "../../connections/session-pool"
 import type { Address } from "../../core/address";
 import type { LockName } from "../../core/contract/locks";
 import type { Scope } from "../../core/contract/search";
-import { indexBy } from "../../core/group-by";
+import { getOrCreate, indexBy } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
 import { WARN_AFTER } from "../../features/features";
 import { LockMonitor } from "../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";
 import { formatLockId } from "../../features/locks/tracker";
+import { LockTrends } from "../../features/locks/trends";
 import type { ObserverHost } from "../host";
 import { FeatureService } from "./feature-service";
 import { HoldMemories, type HoldsHost } from "./hold-memories";
@@ -25,9 +26,10 @@ const isTaken = ({ state }: LockStatus): boolean => state !== "free" && state !=
 /** The locks of each connection. */
 export class LockService extends FeatureService<"locks", LockSnapshot, LockMonitor> {
   readonly memories: HoldMemories;
+  private readonly trends = new WeakMap<object, LockTrends>();
 
   constructor(
-    pool: SessionPool,
+    private readonly pool: SessionPool,
     report: (error: unknown) => void,
     host: HoldsHost & Partial<Pick<ObserverHost, "setting">> = {},
   ) {
@@ -51,6 +53,12 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
   override dispose(): void {
     this.memories.flush();
     super.dispose();
+  }
+
+  /** The samples for a connection's charts. They start again when it gets other servers. */
+  getTrends(connection: Address): LockTrends | undefined {
+    const key = this.pool.historyKey(connection);
+    return key && getOrCreate(this.trends, key, () => new LockTrends());
   }
 
   /** The lock at an address of the tree, if it has been read. */

@@ -197,7 +197,7 @@ describe("the verdict on a cluster", () => {
       "Available, tolerates 1 failure (all nodes on one machine)",
     );
     assert.equal((await judge("db1", "db1", "db1")).failureUnit, "node");
-    assert.equal(await headline("localhost", "127.0.0.1", "127.0.0.2"), "Available, tolerates 0 machine failures");
+    assert.equal(await headline("localhost", "127.0.0.1", "127.0.0.2"), "Available, but no machine may fail");
     for (const hosts of [
       ["a", "b", "c"],
       ["a", "a", undefined],

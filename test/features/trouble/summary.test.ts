@@ -51,7 +51,7 @@ describe("the line about a profile's trouble", () => {
   it("adds up failed jobs apart from the groups, and says if some cannot be counted", () => {
     const rows = [jobQueue("mail", 2), jobQueue("receipts", 3), judged("STALLED")];
     assert.deepEqual([say(jobs(...rows)), say(groups(...rows))], ["warning: 5 failed", "error: 1 stalled"]);
-    assert.equal(say(jobs(jobQueue("celery", undefined))), "unknown: OK · partial");
+    assert.equal(say(jobs(jobQueue("celery", undefined))), "unknown: not fully checked");
   });
 
   it("names a connection that was not read, and absent if none is in use", () => {
@@ -73,8 +73,8 @@ describe("the line about a profile's trouble", () => {
           coverage: { read: 1, gaps: [IN_PROGRESS], text: why, ...more },
         }),
       );
-    assert.equal(scanned({}), "unknown: none found · partial");
+    assert.equal(scanned({}), "unknown: not fully checked");
     assert.equal(scanned({ completeAt: 1 }), "ok: none found");
-    assert.equal(scanned({ completeAt: 1, gaps: [gap(why)] }), "unknown: none found · partial");
+    assert.equal(scanned({ completeAt: 1, gaps: [gap(why)] }), "unknown: not fully checked");
   });
 });

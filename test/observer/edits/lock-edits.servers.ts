@@ -62,7 +62,10 @@ describe("the edits of a lock", () => {
     const edit = await editLock(watching, "release");
     assert.deepEqual(await edit.form(), []);
     const plan = await edit.plan();
-    assert.equal(planned(plan), `Release job? ${master}: deletes job if it still holds exactly first. Holder: first`);
+    assert.equal(
+      planned(plan),
+      `Release job? Another client can then acquire it. Deletes the lock of first, unless it has changed hands. The holder is not told. If it is still working, two clients can work at once. ${master}: deletes job if it still holds exactly first.`,
+    );
     assert.equal(await client.get("job"), "first");
     const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual([told(outcome), outcome.changed], [["job was released."], [keyAt(0, "job")]]);

@@ -16,7 +16,7 @@ import { type OwnServer, ownServer, writer } from "../../systems/redis/own-serve
 /** With these settings and an LFU policy, each access raises the frequency of a key. */
 const COUNTS_USES = ["--lfu-decay-time", "0", "--lfu-log-factor", "0"];
 const REDIS = root("dev", "redis");
-const TROUBLE = ["lag: 1 stopped", "jobs: 5 failed", "locks: 2 leaked"];
+const TROUBLE = ["lag: 1 stopped", "jobs: 5 jobs failed", "locks: 2 leaked"];
 const forAll = (words: string) => ["lag", "jobs", "locks"].map((topic) => `${topic}: ${words}`);
 
 describe("the trouble of a profile", () => {
@@ -75,10 +75,10 @@ describe("the trouble of a profile", () => {
     const uses = await readUses();
     await observer.check(REDIS, NEVER);
     board.setPolled(["dev"]);
-    await shows(forAll("click to check (leaves a trace)"));
+    await shows(forAll("click to check"));
     assert.deepEqual([await readUses(), isPolling()], [uses, false]);
     (await observer.monitors()).locks.subscribe(REDIS, { intervalMs: 1_000, listener: () => {} });
-    await shows([...forAll("click to check (leaves a trace)").slice(0, 2), "locks: 2 leaked"]);
+    await shows([...forAll("click to check").slice(0, 2), "locks: 2 leaked"]);
     assert.notDeepEqual(await readUses(), uses);
   });
 

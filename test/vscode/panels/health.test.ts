@@ -7,9 +7,10 @@ import { healthAfter } from "../../../src/features/health/failed";
 import { judgeHealth } from "../../../src/features/health/judge";
 import { exportedHealth } from "../../../src/observer/exports/health-export";
 import { healthDetails } from "../../../src/vscode/panels/health/health-details";
-import { buildNotice, healthTable } from "../../../src/vscode/panels/health/health-rows";
+import { buildNotice, healthFrame, healthTable } from "../../../src/vscode/panels/health/health-rows";
 import { degraded, node, quorum, requirement, sample } from "../../features/health/samples";
 import { NEVER, say } from "../../support/session";
+import { sayFacts } from "./monitors/say-facts";
 
 async function rowOf(given: HealthSample, name = "kafka") {
   const connection = { profile: { id: "p", name: "P", access: "observe" }, name, system: "kafka", values: {} } as const;
@@ -44,7 +45,7 @@ describe("the Cluster Health panel", () => {
     assert.equal(await summaryOf(single()), "Available, single node");
     assert.equal(say((await rowOf(single())).health.summary), "Available, tolerates 0 failures");
     const missing = [{ what: verbatim("Nodes"), why: verbatim("denied"), hides: "tolerance" } as const];
-    assert.equal(await summaryOf(single({ missing })), "Available, tolerates 0 failures");
+    assert.equal(await summaryOf(single({ missing })), "Available, but no node may fail");
   });
 
   it("says one node per role as calmly, unless nodes may be hidden", async () => {
@@ -56,7 +57,7 @@ describe("the Cluster Health panel", () => {
     assert.doesNotMatch(JSON.stringify(healthDetails(row, english(), [])), /Critical nodes/);
     const missing = [{ what: verbatim("Nodes"), why: verbatim("denied"), hides: "tolerance" } as const];
     for (const given of [sample(pair), { ...calm, missing }])
-      assert.equal(await summaryOf(given), "Available, tolerates 0 failures");
+      assert.equal(await summaryOf(given), "Available, but no node may fail");
   });
 
   it("gives the cause of a failed read once in the table and once in the details", async () => {
@@ -69,6 +70,22 @@ describe("the Cluster Health panel", () => {
     assert.deepEqual([table.summary, mentions(table.rows) > 0], ["Unknown", true]);
     assert.equal(mentions(healthDetails(row, english(), [])), 1);
     assert.equal(mentions(healthDetails({ connection, health: { ...recovered, events } }, english(), [])), 1);
+  });
+
+  it("leads with the node that is down, and says in words how many more may fail", async () => {
+    const [weak, well] = [await rowOf(degraded(), "weak"), await rowOf(sample(), "well")];
+    const snapshot = { takenAt: 0, connections: [weak, well] };
+    const [cause] = healthDetails(weak, english(), []).sections;
+    assert.equal(cause?.kind, "cause");
+    assert.deepEqual([cause.rules, cause.tone], [["node-down"], "warning"]);
+    assert.deepEqual(
+      healthTable(snapshot, english(), () => []).rows.map(({ cells }) => cells.tolerates),
+      [
+        { text: "No node may fail", sort: 0 },
+        { text: "1 node may fail", sort: 1 },
+      ],
+    );
+    assert.deepEqual(sayFacts(healthFrame(english(), snapshot)), ["1 degraded", "1 available"]);
   });
 
   it("draws no node of an unavailable system green", async () => {

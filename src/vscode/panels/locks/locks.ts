@@ -3,14 +3,11 @@ import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { plural, text } from "../../../core/text";
 import { locks as feature } from "../../../features/features";
 import { holderText, listHolders } from "../../../features/locks/labels";
-import type { LockMonitor } from "../../../features/locks/monitor";
 import type { LockSnapshot, LockStatus } from "../../../features/locks/snapshot";
 import { formatLockId } from "../../../features/locks/tracker";
-import { LockTrends } from "../../../features/locks/trends";
 import { LockChanges } from "../../../observer/edits/lock-changes";
 import { lockRecords } from "../../../observer/exports/lock-export";
 import type { LockEvents } from "../../../observer/monitors/lock-events";
@@ -19,7 +16,7 @@ import { allowEditing } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";
-import type { InitialChoices, PanelKind } from "../kind";
+import type { InitialChoices, PanelKind, RowView } from "../kind";
 import type { Watches } from "../watches";
 import { ALLOW_RELEASE } from "./lock-cause";
 import { changeCommands, runLockEdit } from "./lock-commands";
@@ -124,10 +121,8 @@ interface PanelParts {
 
 function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
   const { service, watches, events, changes, services } = parts;
-  // A connection that gets other servers gets another monitor, and so starts without trends.
-  const trends = new WeakMap<LockMonitor, LockTrends>();
-  const record = (connection: Address, lock: LockStatus, { takenAt }: LockSnapshot) =>
-    getOrCreate(trends, service.monitor(connection), () => new LockTrends()).record(lock, takenAt);
+  const record = (lock: LockStatus, { takenAt }: LockSnapshot, { connection, choices }: RowView) =>
+    service.getTrends(connection)?.record(lock, takenAt, choices.intervalMs);
   return {
     id: feature.id,
     title: text("Lock Status"),
@@ -135,18 +130,20 @@ function lockPanel(parts: PanelParts): PanelKind<LockSnapshot> {
     frame: (reader, connection, snapshot) => lockFrame(reader, snapshot, services.observer.connection(connection)),
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader }) => lockTable(snapshot, reader),
-    visibleRow: (snapshot, id, { reader, connection }) => {
+    visibleRow: (snapshot, id, view) => {
+      const { reader, connection } = view;
       const lock = locksById(snapshot).get(id);
-      if (lock) record(connection, lock, snapshot);
+      if (lock) record(lock, snapshot, view);
       return lock && lockRow(lock, snapshot, reader, buildExtras(parts, connection, lock));
     },
-    details: (snapshot, id, { reader, connection }) => {
+    details: (snapshot, id, view) => {
+      const { reader, connection } = view;
       const lock = locksById(snapshot).get(id);
       return (
         lock &&
         lockDetails(snapshot, lock, reader, {
           ...buildExtras(parts, connection, lock),
-          trend: record(connection, lock, snapshot),
+          trend: record(lock, snapshot, view),
         })
       );
     },

@@ -268,7 +268,7 @@ describe("a Kafka Connect worker with a failing sink", () => {
     assert.deepEqual(await states(WORKING), ["PAUSED", "PAUSED"]);
     await assert.rejects(apply(second), { code: "changed" });
     await eventually(async () =>
-      assert.match(await shownInLag(TOPIC), /^paused · OK \| .* is paused\..* \| resumeConnector$/),
+      assert.match(await shownInLag(TOPIC), /^Paused · OK \| .* is paused\..* \| resumeConnector$/),
     );
     await check();
 
@@ -295,7 +295,7 @@ describe("a Kafka Connect worker with a failing sink", () => {
     assert.deepEqual(told(await skipping), [`${TOPIC} continues at offset 7 of ${TOPIC}/0.`]);
     await eventually(async () => assert.deepEqual(await states(WORKING), ["STOPPED"]));
     await eventually(async () =>
-      assert.match(await shownInLag(TOPIC), /^paused · .* \| .* is stopped\..* \| resumeConnector$/),
+      assert.match(await shownInLag(TOPIC), /^Paused · .* \| .* is stopped\..* \| resumeConnector$/),
     );
     assert.deepEqual(told(await editor.do("resumeConnector", at("connectors", WORKING))), [
       `Connect reports ${WORKING} as RUNNING · 1/1 tasks running.`,

@@ -16,6 +16,7 @@ function section<K extends Section["kind"]>(lag: GroupLag, kind: K, id: string) 
   assert.ok(found?.kind === kind, id);
   return found as Extract<Section, { kind: K }>;
 }
+const listSentences = (lag: GroupLag) => [section(lag, "cause", "cause"), ...section(lag, "sentences", "notes").lines];
 const said = (cell: Cell | undefined): string | undefined =>
   typeof cell === "object" ? ("text" in cell ? cell.text : cell.kind) : cell;
 
@@ -29,11 +30,11 @@ describe("an open group", () => {
       },
     );
     assert.deepEqual(
-      section(lag, "sentences", "verdict").lines.map((line) => line.text),
+      listSentences(lag).map((line) => line.text),
       ["why it is STALLED", "why it is REWOUND"],
     );
     assert.deepEqual(
-      section(lag, "sentences", "verdict").lines.map((line) => line.rules),
+      listSentences(lag).map((line) => line.rules),
       [["lag-stalled"], ["lag-rewound"]],
     );
     const why = section(lag, "sentences", "why");
@@ -47,7 +48,7 @@ describe("an open group", () => {
   it("gives the whole lag of a group without members once, and leaves out what is unknown", () => {
     const partitions = [partition({ lag: 40n }), partition({ partition: 1, lag: 2n })];
     const lag = group("g", partitions, { verdict: verdict("STOPPED") }, { phase: "empty", state: "Empty" });
-    assert.equal(section(lag, "sentences", "verdict").lines[0]?.text, "The group has no members; 42 records waiting.");
+    assert.equal(listSentences(lag)[0]?.text, "The group has no members; 42 records waiting.");
     assert.deepEqual(
       section(lag, "facts", "facts").facts.map(({ label }) => label),
       ["State", "Type"],
@@ -60,14 +61,14 @@ describe("an open group", () => {
     const lag = group("mail", [backlog], { verdict: verdict("OK", { caveat: verbatim("unseen") }) }, { kind: "queue" });
     const facts = section(lag, "facts", "facts").facts.map(({ label, value }) => `${label} ${said(value)}`);
     assert.deepEqual(facts.slice(0, 2), ["Ready 30", "Unacknowledged 10"]);
-    assert.equal(section(lag, "sentences", "verdict").lines.at(-1)?.text, "unseen");
+    assert.equal(listSentences(lag).at(-1)?.text, "unseen");
   });
 
   it("names the topics that it has left, and the command that deletes their offsets", () => {
     const left = partition({ topic: "old", lag: 9n }, { verdict: verdict("LEFT") });
     const lag = group("it's", [left], { leftLag: 9n }, { leftTopics: ["old"] });
     assert.deepEqual(
-      section(lag, "sentences", "verdict").lines.map((line) => line.text),
+      listSentences(lag).map((line) => line.text),
       ["it is OK", "The group has left old, which does not count for its verdict."],
     );
     assert.match(
@@ -244,10 +245,10 @@ describe("the next record of an open group", () => {
     );
     const getRecord = () => ({ is: "read", record: valid }) as const;
     const shown = JSON.stringify(groupDetails(snapshot([group("g", stalled)]), "g", english(), [], { getRecord }));
-    assert.deepEqual(shown.match(/\w+ Record orders\/\d|still in orders\/\d/g), [
+    assert.deepEqual(shown.match(/\w+ Record orders\/\d|stuck in orders\/\d/g), [
       "Next Record orders/0",
       "Next Record orders/1",
-      "still in orders/0",
+      "stuck in orders/0",
       "Next Record orders/2",
     ]);
   });
@@ -256,7 +257,7 @@ describe("the next record of an open group", () => {
     const { state, show } = setUp(() => valid);
     assert.deepEqual([await show("OK"), await show("REBALANCING"), state.reads], ["[]", "[]", []]);
     for (const held of ["SILENT", "STALLED", "STOPPED"] as const)
-      assert.match(await show(held), /Record orders\/0@109(?!.*Malformed).*may be a good record.*Skip This Record…/);
+      assert.match(await show(held), /Record orders\/0@109(?!.*Malformed).*may be a good record/);
     assert.deepEqual(state.reads, [108n]);
   });
 
@@ -275,7 +276,7 @@ describe("the next record of an open group", () => {
         sections.flatMap(({ id }) => (/^record \S+ \d+$/.test(id) ? id : [])),
         ["record orders 3"],
       );
-      assert.deepEqual(actions, ["skipRecord", "reveal"]);
+      assert.deepEqual(actions, ["reveal", "skipRecord"]);
     }
   });
 
@@ -297,7 +298,7 @@ describe("the next record of an open group", () => {
       detailsOf(stalled, "share"),
     ]) {
       assert.deepEqual(details?.actions, ["reveal"]);
-      assert.doesNotMatch(JSON.stringify(details), /Skip This Record/);
+      assert.doesNotMatch(JSON.stringify(details), /"action":"skipRecord"/);
     }
   });
 

@@ -19,10 +19,9 @@ function section<K extends Section["kind"]>(sections: readonly Section[], id: st
 describe("the details of a lock", () => {
   it("begin with the rule of its state, and end with the facts behind it", () => {
     const sections = details(held("a", "x", null));
-    assert.deepEqual(section(sections, "rule", "sentences").lines, [
-      { text: "why it is leaked", tone: "error", rules: ["lock-leaked"] },
-    ]);
-    assert.deepEqual([sections[0]?.id, sections.at(-1)?.id], ["rule", "why"]);
+    const { text, tone, rules } = section(sections, "cause", "cause");
+    assert.deepEqual([text, tone, rules], ["why it is leaked", "error", ["lock-leaked"]]);
+    assert.deepEqual([sections[0]?.id, sections.at(-1)?.id], ["cause", "why"]);
     const { lines, collapsed } = section(sections, "why", "sentences");
     assert.deepEqual([lines, collapsed], [[{ text: "a fact" }], true]);
   });
@@ -33,7 +32,7 @@ describe("the details of a lock", () => {
     const sections = details(held("a", "", 1, { holders, timeline, masters: [at("m1:6379", "token-7")] }));
     assert.deepEqual(
       sections.map(({ id }) => id),
-      ["rule", "facts", "why"],
+      ["cause", "facts", "why"],
     );
     assert.equal(JSON.stringify(sections).split("token-7").length, 2);
   });
@@ -64,7 +63,7 @@ describe("the details of a lock", () => {
       sampled.events.map(({ text }) => text),
       ["x acquired it.", "m1: extended."],
     );
-    const live = section(details(held("a", "x", 1, { timeline }), { listening: "live" }), "timeline", "timeline");
+    const live = section(details(held("a", "x", 1, { timeline }), { listening: "live" }), "events", "timeline");
     assert.match(live.note ?? "", /^The servers report/);
     assert.deepEqual(
       live.events.map(({ text }) => text),

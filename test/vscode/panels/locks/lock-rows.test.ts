@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { english, verbatim } from "../../../../src/core/text";
 import type { LockStatus } from "../../../../src/features/locks/snapshot";
-import { lockRow as buildRow, lockFrame, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
+import { lockFrame } from "../../../../src/vscode/panels/locks/lock-frame";
+import { lockRow as buildRow, lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
 import { columnsThatFit } from "../../../../src/webview/panel/column-widths";
 import { held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
 
@@ -82,8 +83,8 @@ describe("a lock's row", () => {
     assert.deepEqual(
       rows.map((row) => [textOf(row, "state"), row.facets?.state]),
       [
-        ["HELD LONG", ["heldLong", "held"]],
-        ["HELD", ["held"]],
+        ["Held long", ["heldLong", "held"]],
+        ["Held", ["held"]],
       ],
     );
   });
