@@ -67,7 +67,9 @@ describe("Cluster Health of replicated servers", () => {
     await panel.shows(/^Kafka \| Degraded: broker 3 is down; the next failure stops writes to orders/);
     await panel.select(/^broker 1/, /If broker 1 fails, this stops: writes to orders/);
     await panel.details.locator(".timeline").getByText("Down: broker 3").waitFor();
-    const finding = panel.details.locator(".sentences li", { hasText: "at-min-isr" }).filter({ hasText: "orders" });
+    const finding = panel.details
+      .locator(".sentences li", { has: panel.frame.getByTitle("at-min-isr") })
+      .filter({ hasText: "orders" });
     await finding.getByRole("button", { name: "Show in Tree" }).click();
     await workbench.page.locator(".monaco-list-row.selected", { hasText: "orders" }).waitFor();
     await workbench.picture("health");

@@ -6,6 +6,7 @@ import { freePort } from "../../dev/servers/process";
 import { redisCli } from "../../dev/servers/redis";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { HealthPanel } from "./health-panel";
@@ -79,8 +80,9 @@ describe("Cluster Health", () => {
     await workbench.page.getByPlaceholder(/^Connected/).waitFor();
     await workbench.page.getByRole("option", { name: /Show Cluster Health/ }).click();
     await panel.shows(new RegExp(`^cache \\| ${FULL}`), /^away \| Unknown: unreachable from here/);
-    await panel.frame.getByRole("heading", { name: `cache · ${FULL}` }).waitFor();
-    await panel.details.getByText("out-of-memory").waitFor();
+    await panel.frame.locator(".heading-facts").getByText("1 unavailable").waitFor();
+    await panel.details.locator(".cause").getByTitle("out-of-memory").waitFor();
+    await assertAccessible(panel.frame);
     await workbench.picture("health-unavailable");
   });
 

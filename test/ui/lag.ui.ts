@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { LagGroups } from "./lag-groups";
@@ -62,6 +63,7 @@ describe("consumer lag in the workbench", () => {
     assert.match(said, /Malformed: Not valid JSON at character 22/);
     assert.match(said, /The group has left lag-ui-orders/);
     await workbench.picture("lag-stalled");
+    await assertAccessible(panel.frame);
     await panel.details.getByText("Skip Next Record…").click();
     assert.match(await workbench.dialog("Wait and Skip"), /offset 109 of lag-ui-checkout\/0.*NaN.*from 109 to 110/s);
     await workbench.notification("Waiting for you to stop lag-ui-checkout-1");
@@ -91,12 +93,12 @@ describe("consumer lag in the workbench", () => {
     await panel.has("lag-ui-statistics", "Falling behind");
     await panel.open("lag-ui-statistics");
     assert.doesNotMatch(await detailsText(), /The group is committing, but/);
-    await panel.details.getByRole("button", { name: "Why?" }).click();
+    await workbench.picture("lag");
+    for (const name of ["Members", "Why?"]) await panel.details.getByRole("button", { name }).click();
     const said = await eventually("the rule", detailsText, (text) => text.includes("The group is committing, but"));
     assert.doesNotMatch(said, /inPerSecond/);
     assert.match(said, /lag-ui-statistics-1/);
     await panel.details.locator("canvas").first().waitFor();
-    await workbench.picture("lag");
   });
 
   it("shows a consumer that catches up", async () => {
@@ -135,7 +137,7 @@ describe("consumer lag in the workbench", () => {
 
   it("survives a reload of the window, with what was chosen, and also if nothing was", async () => {
     await openFromPalette("second");
-    await panel.details.waitFor({ state: "hidden" });
+    await panel.opened("lag-ui-audit");
     await panel.has("lag-ui-archive", "Stopped");
     await workbench.reload();
     await panel.has("lag-ui-archive", "Stopped");
@@ -184,8 +186,8 @@ describe("consumer lag in the workbench", () => {
     const description = async () => (await view.find(["local", "Consumer Groups", "lag-ui-index"])).description;
     await eventually("the row to say so", description, (said) => said.includes("watched"));
     await groups.rewind();
-    await workbench.notification("lag-ui-index is Rewound.");
-    await workbench.dismiss("lag-ui-index is Rewound.", "Show");
+    await workbench.notification("lag-ui-index: Rewound.");
+    await workbench.dismiss("lag-ui-index: Rewound.", "Show");
     await panel.opened("lag-ui-index");
     await view.menu(["local", "Consumer Groups", "lag-ui-index"], "Stop Watching Lag");
     await eventually("the row to say nothing", description, (said) => !said.includes("watched"));
@@ -242,7 +244,7 @@ describe("consumer lag in the workbench", () => {
       await sortBy("Retention");
       await startsWith(short);
       await table.frame.getByText(short, { exact: true }).click();
-      await workbench.page.getByRole("tab", { name: /^Messages: local › lag-ui-short/ }).waitFor();
+      await workbench.page.getByRole("tab", { name: /^Topic: local › lag-ui-short/ }).waitFor();
       await workbench.runCommand("View: Close All Editors");
     } finally {
       await tools.cleanUp();

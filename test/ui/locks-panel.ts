@@ -50,7 +50,7 @@ export class LocksPanel {
   /** Waits until the details of a lock are shown. */
   async opened(lock: string): Promise<void> {
     await this.details.getByRole("heading", { name: lock, exact: true }).waitFor();
-    await this.details.locator(".sentences").first().waitFor();
+    await this.details.locator(".cause").first().waitFor();
   }
 
   async says(pattern: RegExp): Promise<void> {

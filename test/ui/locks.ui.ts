@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { FORGOTTEN, LockHolders } from "./lock-holders";
@@ -68,6 +69,7 @@ describe("locks in the workbench", () => {
     await workbench.view("Redis", { alone: true });
     await panel.has("locks:leader", "Handed over");
     await workbench.picture("locks");
+    await assertAccessible(panel.frame);
   });
 
   it("counts down between two samples", async () => {
@@ -215,7 +217,7 @@ describe("locks in the workbench", () => {
     await panel.press("Release…");
     const said = await workbench.dialog("Release");
     assert.match(said, /Release shop:lock:checkout\?.*shop › Redis/s);
-    assert.match(said, /deletes shop:lock:checkout if it still holds exactly/);
+    assert.match(said, /Deletes the lock of .*, unless it has changed hands.*two clients can work at once/s);
     await workbench.quickInput.answer("shopp");
     await workbench.quickInput.message("The profile name does not match.");
     assert.notEqual(await holders.atShop("shop:lock:checkout"), null);
@@ -245,5 +247,14 @@ describe("locks in the workbench", () => {
     await panel.open("locks:reports");
     await panel.says(/unreachable/);
     await panel.says(/4 of 5/);
+  });
+
+  it("releases a leaked lock of a read-only profile once editing is allowed", async () => {
+    await panel.open("locks:invoices");
+    await workbench.picture("locks-read-only");
+    await panel.press("Allow Editing to Release…");
+    await workbench.dialog("Allow Editing");
+    assert.match(await workbench.dialog("Release"), /Release locks:invoices\?/);
+    await panel.has("locks:invoices", "Free");
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import { english, render } from "../../../src/core/text";
-import { extendSteps, releaseSteps } from "../../../src/features/locks/plan-steps";
+import { describeRemoved, extendSteps, releaseSteps } from "../../../src/features/locks/plan-steps";
 
 const key = encodeUtf8("lk");
 const said = (sentences: ReturnType<typeof releaseSteps>) => sentences.map((sentence) => render(sentence, english()));
@@ -24,15 +24,13 @@ describe("what a release will do", () => {
       { how: "publish", channel: encodeUtf8("redisson_lock__channel:{lk}"), message: encodeUtf8("0") },
       { how: "push", key: encodeUtf8("lock-signal:lk"), item: encodeUtf8("1"), ttl: 1_000 },
     ] as const;
-    assert.deepEqual(
-      said(releaseSteps({ name: key, at: [{ master: "m1", guard }], remove: [encodeUtf8("side")], wake })),
-      [
-        "m1: deletes lk if it still holds exactly uuid:1 = 2.",
-        "If the lock is deleted, these are deleted as well: side.",
-        "Waiters are notified: 0 is published on redisson_lock__channel:{lk}.",
-        "Waiters are notified: one item is pushed to lock-signal:lk.",
-      ],
-    );
+    const plan = { name: key, at: [{ master: "m1", guard }], remove: [encodeUtf8("side")], wake };
+    assert.deepEqual(said(describeRemoved(plan)), ["If the lock is deleted, these are deleted as well: side."]);
+    assert.deepEqual(said(releaseSteps(plan)), [
+      "m1: deletes lk if it still holds exactly uuid:1 = 2.",
+      "Waiters are notified: 0 is published on redisson_lock__channel:{lk}.",
+      "Waiters are notified: one item is pushed to lock-signal:lk.",
+    ]);
   });
 
   it("does not let a value disguise itself or fill the dialog", () => {

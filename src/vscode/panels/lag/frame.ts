@@ -20,6 +20,7 @@ export function lagFrame(
   const own = new Map(views.flatMap((view) => view.columns(write)).map((column) => [column.id, column]));
   return {
     heading: lagHeading(write, views, snapshot, connection),
+    hasLongDetails: true,
     columns: [
       write.column("group", join("name", " / "), {
         grow: 4,

@@ -7,8 +7,8 @@ import { hasEditableOffsets, PARTITION_ACTIONS } from "./partition-table";
 /** The actions of a row that only some kinds have. */
 export const GROUP_ACTIONS = {
   unread: { id: "unread", label: text("Search Unread Records"), icon: "search" },
-  jobs: { id: "showJobs", label: text("Show Jobs"), icon: "checklist", isDefault: true },
-  pending: { id: "showPending", label: text("Show Pending Entries"), icon: "checklist" },
+  jobs: { id: "jobs", label: text("Show Jobs"), icon: "checklist", isDefault: true },
+  pending: { id: "pending", label: text("Show Pending Entries"), icon: "checklist" },
   setPosition: { id: "setPosition", label: text("Set Position…"), icon: "history" },
 } as const;
 

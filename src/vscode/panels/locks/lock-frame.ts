@@ -11,6 +11,7 @@ export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot, connec
   const write = new TableWriter(reader);
   return {
     heading: lockHeading(write, snapshot, connection),
+    hasLongDetails: true,
     columns: [
       write.column("lock", text("Lock"), {
         grow: 4,

@@ -85,7 +85,7 @@ describe("Consumer Lag at first sight", () => {
   it("puts a queue with failed jobs above healthy rows, and opens it", async () => {
     const failed = jobQueue("mail", 6);
     const table = await groupTable(snapshot([judged("OK"), failed]), english(), () => []);
-    assert.equal(table.rows[0]?.id, failed.sample.id);
+    assert.deepEqual([table.rows[0]?.id, table.suggested], [failed.sample.id, failed.sample.id]);
   });
 
   it("counts the trouble, and marks a total that is only a lower bound", () => {

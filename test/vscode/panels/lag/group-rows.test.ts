@@ -26,7 +26,7 @@ describe("a group as a row of the lag panel", () => {
       const { cells } = row(jobQueue("receipts", failed));
       return [said(cells.verdict), typeof cells.verdict === "object" && "tone" in cells.verdict && cells.verdict.tone];
     };
-    assert.deepEqual(verdictOf(5), ["5 failed", "warning"]);
+    assert.deepEqual(verdictOf(5), ["5 jobs failed", "warning"]);
     assert.deepEqual(verdictOf(0), ["OK", "ok"]);
   });
 
@@ -67,27 +67,27 @@ describe("a group as a row of the lag panel", () => {
     assert.equal(said(row(group("g", [], { verdict: far })).cells.eta), "2 min");
   });
 
-  it("says Measuring… only if waiting will bring a verdict", async () => {
+  it("says Measuring only if waiting will bring a verdict", async () => {
     const wordAt = async (committed: number) => {
       const scenario = new Scenario();
       await scenario.run(5_000, [[committed, 200]]);
       return said(row(scenario.group()).cells.verdict);
     };
-    assert.deepEqual([await wordAt(100), await wordAt(300)], ["Measuring…", "UNKNOWN"]);
+    assert.deepEqual([await wordAt(100), await wordAt(300)], ["Measuring", "Unknown"]);
   });
 
   it("names an open transaction as the verdict", () => {
-    assert.equal(said(row(group("g", [], { verdict: verdict("TXN_BLOCKED") })).cells.verdict), "TXN BLOCKED");
+    assert.equal(said(row(group("g", [], { verdict: verdict("TXN_BLOCKED") })).cells.verdict), "Open transaction");
   });
 
   it("says for how long nothing was committed, and that it is no trouble", async () => {
     const silent = group("g", [partition({ lag: 1n })], { verdict: verdict("SILENT", { silentFor: 69_000 }) });
-    assert.equal(said(row(silent).cells.verdict), "SILENT 1 min 9 s");
+    assert.equal(said(row(silent).cells.verdict), "Silent 1 min 9 s");
     const atLeast = group("g", [], { verdict: verdict("SILENT", { silentFor: 41_000, isLowerBound: true }) });
-    assert.equal(said(row(atLeast).cells.verdict), "SILENT ≥ 41 s");
+    assert.equal(said(row(atLeast).cells.verdict), "Silent ≥ 41 s");
     const { summary, facets } = await groupTable(snapshot([silent]), english(), () => []);
     assert.equal(summary, "1 group");
-    assert.equal(facets[0]?.options[0]?.label, "SILENT");
+    assert.equal(facets[0]?.options[0]?.label, "Silent");
   });
 
   it("knows its members only when they were read, or nobody is there", () => {
@@ -168,7 +168,7 @@ describe("the table of the lag panel", () => {
     assert.deepEqual(
       facets.map(({ id, options }) => [id, options.map(({ value, label, count }) => `${value}=${label} ${count}`)]),
       [
-        ["verdict", ["STALLED=STALLED 1", "OK=OK 1"]],
+        ["verdict", ["STALLED=Stalled 1", "OK=OK 1"]],
         ["type", ["=unknown 1", "classic=classic 1"]],
         ["topic", ["logs=logs 1", "orders=orders 2"]],
       ],
