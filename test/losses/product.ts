@@ -270,13 +270,19 @@ async function applyPlan(
   signal: AbortSignal,
   progress: (step: EditStep) => void,
 ): Promise<Report> {
-  const { done, failed, left, changed } = await plan.apply(progress, signal).catch((error: unknown): EditOutcome => {
+  const {
+    done,
+    warnings = [],
+    failed,
+    left,
+    changed,
+  } = await plan.apply(progress, signal).catch((error: unknown): EditOutcome => {
     if (!isFailure(error)) throw error;
     return { ...NO_OUTCOME, failed: [error] };
   });
   const isUnconfirmed = failed.some(({ unconfirmed }) => unconfirmed);
   return {
-    done: done.map(inEnglish),
+    done: [...done, ...warnings].map(inEnglish),
     failed: failed.map(({ message }) => message),
     left: left.map(inEnglish),
     hasOnlyConflicts: failed.every(({ message }) => /unique index|the plan has changed/.test(message)),
@@ -303,7 +309,7 @@ function readCounts(done: string): Report["counts"] {
       deleted: countDocuments("Deleted"),
     },
     kafka: { appended: sum(/Sent (\d+)/g) },
-    hdfs: { deleted: sum(/Moved (\d+) files? and (\d+) director/g) },
+    hdfs: { deleted: sum(/Moved (\d+) file/g) + sum(/Moved (?:\d+ files? and )?(\d+) director/g) },
   };
 }
 

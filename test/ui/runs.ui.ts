@@ -16,9 +16,10 @@ import { startRedis, stopRedis } from "../../dev/servers/redis";
 import { type Servers, servers } from "../../dev/servers/shared";
 import { HdfsWriter } from "../../dev/shop/logs";
 import { eventually } from "../support/eventually";
+import { assertAccessible } from "../workbench/accessibility";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
-import { SearchPanel } from "./search-panel";
+import { ChangesPanel } from "./changes-panel";
 
 /** The shared windows have no debugger and no Markdown preview. */
 describe("F5 with the example service", () => {
@@ -29,21 +30,20 @@ describe("F5 with the example service", () => {
   let service: string;
   let dir: string;
   let workbench: OpenedWorkbench;
-  let panel: SearchPanel;
+  let panel: ChangesPanel;
 
-  const heading = (name: RegExp) => panel.frame.getByRole("heading", { name, level: 1 }).waitFor();
-  const finding = (hasText: RegExp) => panel.frame.locator(".findings li", { hasText }).first().waitFor();
+  const finding = (hasText: RegExp) => panel.card(hasText).waitFor();
   const isChecked = () => panel.button("Stop").waitFor({ state: "hidden" });
   const readSetting = (name: string): unknown =>
     JSON.parse(readFileSync(join(folder, ".vscode", "settings.json"), "utf8"))[`clusterObserver.changes.${name}`];
 
   /** Unlike the mark of F5, this one has no time limit, so it is complete on a busy machine too. */
-  async function markAndRun(button: string): Promise<void> {
-    await panel.button(button).click();
-    await heading(/^Marked$/);
+  async function markAndRun(button: string, { isInMenu = false } = {}): Promise<void> {
+    await (isInMenu ? panel.pickFromMenu(button) : panel.button(button).click());
+    await panel.heading("Now run your program");
     await runCheckout(folder);
     await panel.button("Show Changes").click();
-    await heading(/findings/);
+    await panel.heading(/\d findings/);
     await isChecked();
   }
 
@@ -57,7 +57,7 @@ describe("F5 with the example service", () => {
     await panel.button("Read New Records").waitFor();
     await panel.button("Restore…").click();
     await workbench.dialog("Restore");
-    await workbench.notification("The offsets of checkout were reset");
+    await workbench.notification("The checkpoint was restored.");
     await workbench.runCommand("Notifications: Clear All Notifications");
   }
 
@@ -86,7 +86,7 @@ describe("F5 with the example service", () => {
       settings: { "clusterObserver.profiles": [profile] },
       viewport: { width: 1440, height: 900 },
     });
-    panel = new SearchPanel(workbench);
+    panel = new ChangesPanel(workbench);
   });
 
   afterEach(screenshotOnFailure(() => workbench));
@@ -121,9 +121,10 @@ describe("F5 with the example service", () => {
     await workbench.editorText("order service");
     await workbench.runCommand("Debug: Start Debugging");
     await workbench.dismiss("Show what this run changes", "Show Changes of Each Run");
-    await heading(/change/);
+    await panel.fact(/change/);
     await isChecked();
-    await panel.frame.getByText("local › redis/2, kafka/topics/checkout.orders").waitFor();
+    await panel.heading("service");
+    await panel.frame.getByTitle("local › redis/2, kafka/topics/checkout.orders").first().waitFor();
     await panel.frame.getByText("The next run will be compared with this one.").waitFor();
     await workbench.picture("runs-first");
   });
@@ -149,6 +150,9 @@ describe("F5 with the example service", () => {
       await finding(/will read up to 30 records/);
       await panel.button("Skip New Records").click();
       await finding(/start after up to 30 records/);
+      await assertAccessible(panel.frame);
+      await workbench.picture("runs-plan-summary");
+      await panel.openTab("All Differences");
       await panel.frame.getByRole("textbox", { name: "Filter" }).fill("mine");
       await panel.has("only that group", (rows) => rows.length === 2);
       await panel.frame.locator(".list tbody tr", { hasText: "mine:*" }).getByText("Leave Out").click();
@@ -161,7 +165,7 @@ describe("F5 with the example service", () => {
       // Each run adds 10 orders to each partition, and must get as far as the first one.
       await eventually(async () => assert.deepEqual(await readCommits(), commits));
       await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
-      await heading(/change/);
+      await panel.fact(/change/);
       await isChecked();
       assert.deepEqual([await redis.hgetall("checkout:revenue"), await redis.get("left-over")], [revenue, null]);
       assert.equal(await redis.del("mine:note"), 1);
@@ -173,7 +177,8 @@ describe("F5 with the example service", () => {
 
   it("has room for 13 rows with their whole names, beside an editor and above the Debug Console", async () => {
     await restore();
-    await markAndRun("Mark Again");
+    await markAndRun("Mark Again", { isInMenu: true });
+    await panel.openTab("All Changes");
     await workbench.picture("runs-again");
     await workbench.page.locator(".part.panel .repl").waitFor();
     const names = await panel.frame.locator(".list .scroller").evaluate((scroller) =>
@@ -193,7 +198,7 @@ describe("F5 with the example service", () => {
     await group.getByRole("button", { name: "Exclude from This and Future Runs" }).click();
     await group.waitFor({ state: "detached" });
     assert.deepEqual(readSetting("exclude"), ["local/kafka/topics/checkout.results"]);
-    await panel.button("Change…").click();
+    await panel.button("Change Marked Places…").click();
     await workbench.quickInput.asks("Marked Places");
     await workbench.picture("runs-places");
     await workbench.quickInput.widget.getByRole("button", { name: "OK" }).click();
@@ -205,9 +210,17 @@ describe("F5 with the example service", () => {
     );
   });
 
-  it("says after a reload which findings are still there", async () => {
+  it("keeps the result over a reload, and then says which findings are still there", async () => {
     await workbench.reload();
-    await markAndRun("Mark Now");
+    await panel.frame.getByText("Single changes, values and hints are not kept").waitFor();
+    await panel.frame.getByRole("row", { name: /checkout.orders records.* 30$/ }).waitFor();
+    await panel.fact(/\d+ excluded/);
+    await workbench.picture("runs-kept-counts");
+    await panel.openTab("Summary");
+    await finding(/lock:customer/);
+    await assertAccessible(panel.frame);
+    await workbench.picture("runs-kept");
+    await markAndRun("Mark Current State");
     await finding(/still there.*chekout:/);
     await finding(/still there.*lock:customer/);
     await workbench.page.locator(".statusbar-item", { hasText: "still there" }).waitFor();
@@ -217,11 +230,12 @@ describe("F5 with the example service", () => {
   it("opens the manual at the rule of a finding, and then at another rule of that page", async () => {
     const changes = workbench.panelFrame("cluster-observer");
     const manual = workbench.panelFrame("markdown-language-features");
-    for (const rule of ["similar-name", "lock-left"]) {
-      await changes
-        .getByRole("button", { name: `Show ${rule} in the Manual` })
-        .first()
-        .click();
+    for (const [rule, hasText] of [
+      ["similar-name", "misspelling"],
+      ["lock-left", "lock:customer"],
+    ]) {
+      await changes.locator(".block-card", { hasText }).first().getByRole("button", { name: "More Actions" }).click();
+      await changes.getByRole("menuitem", { name: `Show ${rule} in the Manual` }).click();
       const title = manual.getByRole("heading", { name: rule, exact: true });
       // The preview replaces its frame for each link, which can interrupt a reading.
       const readTop = () => title.evaluate((element) => element.getBoundingClientRect().top).catch(() => Number.NaN);
@@ -239,13 +253,14 @@ describe("F5 with the example service", () => {
     await files.file("/tmp/checkout/receipts.csv", "order,customer,total\n", { owner: "hadoop" });
     await markAndRun("Mark Again");
     await finding(/gone.*chekout:/);
-    await panel.frame.getByRole("button", { name: /^\d+ excluded$/ }).click();
+    await panel.button("Include Again…").click();
     await workbench.quickInput.pick("local/kafka/topics/checkout.results");
     await finding(/checkout.results/);
     await workbench.picture("runs-third");
   });
 
   it("shows the lines of a file", async () => {
+    await panel.openTab("All Changes");
     await panel.frame.getByRole("textbox", { name: "Filter names and values" }).fill("receipts");
     // The row exists before the filter applies, and then moves.
     await eventually(async () => assert.equal(await panel.frame.locator(".list tbody tr").count(), 2));
@@ -262,20 +277,17 @@ describe("F5 with the example service", () => {
     await workbench.runCommand("Cluster Observer: Save Checkpoint");
     await workbench.notification("Saved a checkpoint of local › redis/2");
     await workbench.runCommand("Cluster Observer: Clear Mark");
-    await heading(/no mark/);
+    await panel.heading("See what your program changes");
     await workbench.runCommand("Cluster Observer: Run Task and Show Changes…", "Run checkout");
-    await heading(/findings/);
+    await panel.heading(/\d findings/);
     // A task is not compared with a launch.
     await panel.frame.getByText("The next run will be compared with this one.").waitFor();
     const commits = (await readCommits())?.map((offset) => `${Number(offset) + 10}`);
     await panel.button("Restore and Run Again").click();
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
-    await heading(/findings/);
-    await panel.frame
-      .locator(".differences")
-      .getByText(/previous/)
-      .waitFor();
+    await panel.heading(/\d findings/);
+    await panel.heading(/from the last run/);
   });
 
   it("restores and launches after a reload", async () => {
@@ -286,13 +298,34 @@ describe("F5 with the example service", () => {
     await workbench.dialog("Restore and Run");
     await eventually(async () => assert.deepEqual(await readCommits(), commits));
     await workbench.page.locator(".debug-toolbar").waitFor({ state: "hidden" });
-    await heading(/change/);
+    await panel.fact(/change/);
     // The launch is compared with its own run before the reloads.
-    await panel.frame
-      .locator(".differences")
-      .getByText(/previous/)
-      .waitFor();
+    await panel.heading(/from the last run/);
     await workbench.picture("runs-differences");
+  });
+
+  it("says first why a restore is incomplete, and offers to undo it", async () => {
+    const redis = new Redis({ port: shop.redis.port, db: 2 });
+    try {
+      await isChecked();
+      await workbench.runCommand("Notifications: Clear All Notifications");
+      await redis.multi().set("left-over", "1").acl("SETUSER", "default", "-rename").exec();
+      await panel.button("Restore and Run Again").click();
+      assert.match(await workbench.dialog("Restore and Run"), /Replaces .*checkout:revenue/);
+      await workbench.notification("The restore is incomplete, so service was not started.");
+      await workbench.picture("runs-incomplete");
+      await workbench.dismiss("The restore is incomplete", "Try Again");
+      await workbench.dialog("Restore and Run");
+      await workbench.notification("The restore is incomplete");
+      assert.equal(await redis.get("left-over"), null);
+      await redis.acl("SETUSER", "default", "+rename");
+      await workbench.dismiss("The restore is incomplete", "Undo");
+      assert.match(await workbench.dialog("Restore"), /Undo the restore of/);
+      await workbench.notification("The restore was undone.");
+      assert.equal(await redis.get("left-over"), "1");
+    } finally {
+      redis.disconnect();
+    }
   });
 
   it("deletes both checkpoints and the undo copies of five restores", async () => {

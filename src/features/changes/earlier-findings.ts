@@ -1,5 +1,5 @@
 // The findings of earlier runs, as they are listed beside those of the last one.
-import { count, type Text, text } from "../../core/text";
+import { plural, type Text } from "../../core/text";
 import type { JudgedFinding, JudgedReport, PreviousFinding } from "./judge";
 
 export type EarlierStatus = PreviousFinding["status"];
@@ -14,15 +14,16 @@ export const listOpenFindings = (report: JudgedReport): readonly JudgedFinding[]
   ...listEarlier(report, "stillThere"),
 ];
 
-/** `2 still there`, `1 not checked`, `3 gone` */
+/** `2 findings still there`, `1 earlier finding not checked`, `3 findings gone` */
 export function countEarlier({ previous }: JudgedReport): Text[] {
-  const describe = (status: EarlierStatus, format: (number: Text) => Text) => {
+  const describe = (status: EarlierStatus, format: (number: number) => Text) => {
     const { length } = previous.filter((one) => one.status === status);
-    return length ? [format(count(length))] : [];
+    return length ? [format(length)] : [];
   };
   return [
-    ...describe("stillThere", (number) => text("{0} still there", number)),
-    ...describe("unknown", (number) => text("{0} not checked", number)),
-    ...describe("gone", (number) => text("{0} gone", number)),
+    ...describe("stillThere", (number) => plural(number, "1 finding still there", "{0} findings still there")),
+    ...describe("unknown", (number) =>
+      plural(number, "1 earlier finding not checked", "{0} earlier findings not checked")),
+    ...describe("gone", (number) => plural(number, "1 finding gone", "{0} findings gone")),
   ];
 }

@@ -17,6 +17,9 @@ export interface ExcludedCounts {
   readonly consumers: number;
 }
 
+export const sumExcluded = (counts: ExcludedCounts | undefined): number =>
+  counts ? counts.changes + counts.findings + counts.gaps + counts.consumers : 0;
+
 export class Exclusion {
   /** The partial reports of a comparison share their changes, which are filtered once. */
   private readonly kept = new WeakMap<readonly Change[], readonly Change[]>();

@@ -71,8 +71,7 @@ export async function takeCopyMark(
   reading: Reading,
   traceFix: Text = SET_ALLOW_TRACE,
 ): Promise<PlaceMark> {
-  const { budget, signal } = reading;
-  const { trace, files, ...source } = await withItems(signal, async (items, inner) => ({
+  const { trace, files, ...source } = await withItems(reading.signal, async (items, inner) => ({
     nameItem: items.nameItem,
     describeChange: items.describeChange,
     confirmsDeleted: items.confirmDeleted !== undefined,
@@ -84,6 +83,12 @@ export async function takeCopyMark(
     trace && !(await allowTrace(trace)) ? gap([trace, NAMES_ONLY, traceFix].reduce(joinSentences)) : undefined;
   const texts = files && (await allowTrace(files.trace)) ? createFileTexts(withItems) : undefined;
   const place = { ...source, address, withItems, texts, isSameFile: files?.isSameFile, readsValues: !refused };
+  return copyPlace(place, reading, refused);
+}
+
+/** @param refused says why values are not read */
+async function copyPlace(place: Place, reading: Reading, refused?: Gap): Promise<PlaceMark> {
+  const [{ texts }, { budget }] = [place, reading];
   await announceSize(place, reading, TOO_MANY_ITEMS);
   const copy = new Copy();
   const scan = await scanAll(place, reading, (item) => {
@@ -167,6 +172,10 @@ class CopyMark implements PlaceMark {
       if (found.push(this.toItem(index)) === max) break;
     }
     return found;
+  }
+
+  markAgain(reading: Reading): Promise<PlaceMark> {
+    return copyPlace({ ...this.place, texts: undefined }, reading);
   }
 
   async compare(reading: Reading): Promise<Comparison> {

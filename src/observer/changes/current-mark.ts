@@ -52,6 +52,10 @@ export class CurrentMark<M extends Pick<Mark, "compare" | "coverage"> = Mark> {
   /** @param chooseShapes says how the run of a mark is compared with the previous one; absent: it is not */
   constructor(private readonly chooseShapes?: (mark: M) => CompareOptions["shapes"]) {}
 
+  get excludedPlaces(): readonly Address[] {
+    return this.exclusion.places;
+  }
+
   /** Replaces the mark. If that fails or is canceled, the old one stays. Resolves with undefined if it is canceled. */
   take(takeMark: TakeMark<M>): Promise<M | undefined> {
     const taken = this.run("marking", async (update, signal) => {

@@ -50,6 +50,10 @@ export class LogMark implements PlaceMark {
       yield { address, name: { path: name }, state: { type: "topic" } };
   }
 
+  markAgain(reading: Reading): Promise<PlaceMark> {
+    return takeLogMark(this.address, this.withLog, reading);
+  }
+
   async compare(reading: Reading): Promise<Comparison> {
     const topics = await this.listTopics(this.address, reading);
     const before = new Map(this.marked.topics.map((topic) => [topic.name, topic]));

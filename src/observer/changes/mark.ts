@@ -15,6 +15,7 @@ import type { Observer } from "../observer";
 import { CHECKS } from "./check-list";
 import { CheckedPlace, type Marked, type ProgramState } from "./checked-place";
 import type { ErrorCounter } from "./error-counter";
+import type { PlaceMark } from "./place-mark";
 import { PreviousRuns } from "./previous-runs";
 import { readShapes } from "./read-shapes";
 import { type ReadingListener, startReading, sumCoverage } from "./reading";
@@ -59,6 +60,11 @@ export class Mark {
       marked.map(({ mark }) => mark.address),
     );
     this.previousRuns = new PreviousRuns(observer, places);
+  }
+
+  /** Those of the places that could be marked. */
+  get placeMarks(): readonly PlaceMark[] {
+    return this.marked.map(({ mark }) => mark);
   }
 
   /** Reads what has changed since the mark, by anyone, and applies the rules. A place that fails is a gap. */

@@ -48,6 +48,13 @@ export type OpenFinding = v.InferOutput<typeof OPEN_FINDING>;
 export const toFingerprint = (state: ItemState | undefined): string =>
   Buffer.from((state?.value ? hashValue(state.value) : state?.digest) ?? []).toString("base64url", 0, 9);
 
+/** Stands in for the sentence of a finding, which may quote values and so is never stored. */
+export function describeWithoutValues({ rule, subject, symptom }: Pick<Finding, "rule" | "subject" | "symptom">): Text {
+  const summary = text("{0} · {1}", formatName(subject), CHANGE_RULES[rule].summary);
+  const paths = typeof symptom?.paths === "object" ? symptom.paths : [];
+  return paths.length ? text("{0} ({1})", summary, nameFields(paths)) : summary;
+}
+
 const byObserver = new WeakMap<Observer, OpenFindings>();
 
 export const getOpenFindings = (observer: Observer): OpenFindings =>
@@ -92,9 +99,7 @@ export class OpenFindings {
   }
 
   restore({ id, rule, subject, searchText, isWarning, symptom, items }: OpenFinding, place: Address): Finding {
-    const summary = text("{0} · {1}", formatName(subject), CHANGE_RULES[rule].summary);
-    const paths = typeof symptom?.paths === "object" ? symptom.paths : [];
-    const sentence = this.sentences.get(id) ?? (paths.length ? text("{0} ({1})", summary, nameFields(paths)) : summary);
+    const sentence = this.sentences.get(id) ?? describeWithoutValues({ rule, subject, symptom });
     return {
       rule,
       subject,

@@ -24,6 +24,8 @@ export interface PlaceMark {
   readonly caveat?: ItemPage["caveat"];
   /** The first marked items whose last name passes a test. It is much faster than `listMarked`. */
   findKeys?(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]>;
+  /** Marks the same place as it is now. It reads values only if this mark did, and never the contents of files. */
+  markAgain?(reading: Reading): Promise<PlaceMark>;
   /** Rejects with a `Failure` if nothing can be read. */
   compare(reading: Reading): Promise<Comparison>;
   /** The value of a change as `decode` would have read it; undefined if it was not read or not kept. */

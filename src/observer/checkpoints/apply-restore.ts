@@ -8,7 +8,7 @@ import type { RestoreWarning } from "../../core/contract/restore";
 import { joinOutcomes, NO_OUTCOME } from "../../core/edit-plan";
 import { asFailure, Failure, formatReason } from "../../core/failure";
 import type { Difference, Differences } from "../../core/restore-groups";
-import { joinSentences, plural, type Text, text, time } from "../../core/text";
+import { plural, type Text, text, time } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";
 import { getPartFile } from "./checkpoint-store";
@@ -26,6 +26,8 @@ export interface RestoreOutcome extends EditOutcome {
   readonly state: "restored" | "overtaken" | "failed";
   /** The undo copy from before the first attempt at this restore; absent if no attempt has changed anything. */
   readonly firstCopy?: Checkpoint;
+  /** What to do next, unless all is restored. It is also the last entry of `left`. */
+  readonly advice?: Text;
 }
 
 /** A part as it was confirmed, and its plan from the undo copy. */
@@ -67,26 +69,29 @@ export async function applyRestore(call: CheckpointCall, planned: PlannedRestore
   // A failure to tidy up must not hide what was written.
   await tidyUp().catch(() => {});
   const outcome = { ...written, state, firstCopy } as const;
-  if (state === "restored") return { ...outcome, done: describeSuccess(written, planned) };
-  // A notification shows only the first entry of `left`.
-  const lists = [written.left, remaining];
-  const summary = [...lists.flatMap((list) => list.slice(0, 1)), advise(state, firstCopy)].reduce(joinSentences);
-  return { ...outcome, left: [summary, ...lists.flatMap((list) => list.slice(1))] };
+  if (state === "restored") return { ...outcome, ...describeSuccess(written, planned) };
+  const advice = advise(state, firstCopy);
+  return { ...outcome, advice, left: [...written.left, ...remaining, advice] };
 }
 
-function describeSuccess({ done, changed }: EditOutcome, planned: PlannedRestore): readonly Text[] {
+function describeSuccess(
+  { done, warnings = [], changed }: EditOutcome,
+  planned: PlannedRestore,
+): Pick<EditOutcome, "done" | "warnings"> {
   const kept = listDifferences(planned).filter(({ group, action }) => action === "keep" && !group.isLeftOut);
-  return [
-    ...(changed.length ? done : [text("Nothing was changed.")]),
-    ...(kept.length ? [text("Not restored, as the plan said: {0}.", formatAmount(kept))] : []),
-  ];
+  return {
+    done: changed.length ? done : [text("Nothing was changed.")],
+    warnings: [...warnings, ...(kept.length ? [text("Not restored, as the plan said: {0}.", formatAmount(kept))] : [])],
+  };
 }
 
 function advise(state: RestoreOutcome["state"], firstCopy: Checkpoint | undefined): Text {
   const next =
     state === "failed"
       ? text("To finish, remove the cause and restore again.")
-      : text("Before the next restore, stop the programs that write there, or leave out their groups.");
+      : text(
+          "If another program writes there, stop it before the next restore, or exclude its data in the Changes panel.",
+        );
   return firstCopy ? text("{0} To go back, restore the undo copy of {1}.", next, time(firstCopy.savedAt)) : next;
 }
 
@@ -154,7 +159,7 @@ async function writeAll({ observer, progress, signal }: CheckpointCall, steps: S
     "1 more item differed than the plan had shown. The undo copy has it.",
     "{0} more items differed than the plan had shown. The undo copy has them.",
   );
-  return { ...outcome, done: [...outcome.done, note] };
+  return { ...outcome, warnings: [...(outcome.warnings ?? []), note] };
 }
 
 /** The actions that change more than a time to live. */

@@ -102,7 +102,7 @@ function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
       ...say("trash", (what) => text("Moves {0} to the trash.", what), formatLocated),
     ],
     [
-      ...say("replace", (what) => text("Replaces {0}.", what), formatWrites),
+      ...say("replace", (what) => text("Replaces {0}.", what), formatReplaced),
       ...say("add", (what) => text("Brings back {0}.", what), formatWrites),
       ...say("move", (what) => text("Moves {0}.", what), formatLocated),
     ],
@@ -145,6 +145,21 @@ function formatWrites(differences: readonly LocatedDifference[]): Text {
   if (!differences.some(({ isAnywhere }) => isAnywhere)) return formatAmount(differences);
   const places = sortBySize(groupBy(differences, ({ place }) => place));
   return abbreviate(places.map(([place, own]) => text("{0} in {1}", formatAmount(own), place)));
+}
+
+/**
+ * `12 keys (upnext:42, ratelimit:*)`. The smallest groups come first and name their items, since a single key among
+ * many is the one that somebody has edited by hand. The ID of a document says less than its collection.
+ */
+function formatReplaced(differences: readonly LocatedDifference[]): Text {
+  const names = differences
+    .toSorted((one, other) => one.count - other.count)
+    .flatMap(({ group, noun, count: total, items }) =>
+      (total <= MAX_NAMES && noun !== "documents" ? items.map(({ name }) => name).sort() : [group.name]).map((name) =>
+        nameGroup({ ...group, name: clip(name, MAX_NAME_LENGTH) }),
+      ),
+    );
+  return text("{0} ({1})", formatWrites(differences), abbreviate(names, names.length, 2 * MAX_NAMES));
 }
 
 const sortBySize = <K, D extends Difference>(groups: ReadonlyMap<K, D[]>): [K, D[]][] =>

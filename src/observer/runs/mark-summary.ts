@@ -61,7 +61,8 @@ function formatAge(time: number, now: number): Text {
   return passed < 1_000 || passed >= 60_000 ? age(time) : text("{0} ago", duration(passed));
 }
 
-function countKinds(changes: readonly Change[]): Counts {
+/** Leaves out what has only expired. */
+export function countKinds(changes: readonly Change[]): Counts {
   let counts = knownCounts.get(changes);
   if (!counts) {
     counts = { added: 0, changed: 0, deleted: 0 };

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { debug, l10n, window, workspace } from "vscode";
+import { l10n, workspace } from "vscode";
 import { CHECKPOINTS_FOLDER } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
 import { Failure } from "../../core/failure";
-import { type Text, text } from "../../core/text";
+import { type Text, text, verbatim } from "../../core/text";
 import { listMarkedPlaces } from "../../observer/changes/marked-places";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isCovered, listPlaces, refuseProduction } from "../../observer/checkpoints/checkpoint";
@@ -11,8 +11,8 @@ import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
 import { hasCheckpoints, noCheckpoints } from "../../observer/checkpoints/offers";
 import { describeGaps } from "../../observer/checkpoints/restore-texts";
 import { findCheckpoint, saveCheckpoint } from "../../observer/checkpoints/save-checkpoint";
+import { notify } from "../dialogs";
 import { withStepsIfSlow } from "../edits/step-progress";
-import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";
 import { pickMarkedPlaces } from "../panels/changes/place-choices";
@@ -30,6 +30,8 @@ export interface MarkedRun {
   allowsTrace(place: Address): boolean | undefined;
   /** Marks the same places again, and shows that in the panel. */
   markAndShow(): Promise<void>;
+  /** Keeps the writes of a restore from being taken for those of another program. */
+  stopWatching(): void;
 }
 
 /** The commands of checkpoints. */
@@ -73,11 +75,7 @@ export class EditorCheckpoints {
 
   async restore(): Promise<void> {
     const checkpoint = await this.pick(l10n.t("Select the state to return to"));
-    const warnings = debug.activeDebugSession
-      ? [text("A debug session is running. Its program may write again, or fail.")]
-      : [];
-    if (checkpoint)
-      await this.restores.start(checkpoint, { button: text("Restore"), skipsNewRecords: false, warnings });
+    if (checkpoint) await this.restores.startAlone(checkpoint);
   }
 
   /** @param run undefined if the user starts the program */
@@ -100,6 +98,7 @@ export class EditorCheckpoints {
       skipsNewRecords: this.isSkipping,
       warnings: lacking.length ? [text("The checkpoint lacks all or part of {0}.", formatPlaces(lacking))] : [],
       assertReady,
+      program: run && (run.name ? verbatim(run.name) : text("the program")),
       next: ({ skipsNewRecords }) => {
         this.isSkipping = skipsNewRecords;
         return run ? run.start() : this.mark.markAndShow();
@@ -155,8 +154,13 @@ export class EditorCheckpoints {
     );
     // That a system has no checkpoints is no news before a run; the restore says it.
     const omitted = saved.omitted.filter(({ why }) => !isAutomatic || why !== undefined);
-    const gaps = describeGaps({ ...saved, omitted }).map(localize);
-    if (gaps.length) void window.showWarningMessage(escapeMarkup([done, ...gaps].join(" ")));
+    const gaps = describeGaps({ ...saved, omitted });
+    if (gaps.length)
+      void notify({
+        severity: "warning",
+        lines: [text("The checkpoint is partial."), ...gaps],
+        details: [verbatim(done)],
+      });
     else if (isAutomatic) confirmDone(done);
     else void inform(done);
   }
@@ -169,6 +173,7 @@ export class EditorCheckpoints {
         what: text("A checkpoint is being saved or restored. Wait until that has ended."),
       });
     this.isBusy = true;
+    this.mark.stopWatching();
     this.host.services.observer.allowRetry();
     try {
       return await work();

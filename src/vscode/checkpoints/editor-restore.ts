@@ -1,6 +1,6 @@
-import { l10n, window } from "vscode";
+import { debug, l10n } from "vscode";
 import { root } from "../../core/address";
-import { text } from "../../core/text";
+import { type Text, text } from "../../core/text";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { applyRestore, type RestoreOutcome } from "../../observer/checkpoints/apply-restore";
 import type { Checkpoint } from "../../observer/checkpoints/checkpoint";
@@ -12,24 +12,28 @@ import {
   planAgain,
   planRestore,
 } from "../../observer/checkpoints/plan-restore";
+import { describeOutcome } from "../../observer/checkpoints/restore-report";
 import { describeRestore, formatQuestion } from "../../observer/checkpoints/restore-texts";
 import type { CheckpointCall } from "../../observer/checkpoints/save-checkpoint";
 import { parsePlace } from "../../observer/runs/run-places";
+import { ask, notify } from "../dialogs";
 import { ensureEditable } from "../edits/allow-editing";
 import { withStepsIfSlow } from "../edits/step-progress";
-import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, report } from "../notifications";
 import type { FeatureHost } from "../panels/context";
 import { Panels } from "../panels/panels";
 import { settings } from "../settings";
-import { PlanPanel, type ShownPlan } from "./plan-panel";
+import type { ShownPlan } from "./plan-overview";
+import { PlanPanel } from "./plan-panel";
 
 /** What a command wants of a restore. */
 export interface RestoreRequest extends Pick<ShownPlan, "button" | "warnings"> {
   readonly skipsNewRecords: boolean;
   /** Throws if the restore must not begin now. The plan may have been open for long. */
   assertReady?(): void;
+  /** The program that `next` starts. */
+  readonly program?: Text;
   /** Runs after a restore in which no write has failed. */
   readonly next?: (planned: PlannedRestore) => Promise<void>;
 }
@@ -67,6 +71,14 @@ export class EditorRestore {
     host.extension.subscriptions.push(this.panels);
   }
 
+  /** Restores without running anything afterwards. */
+  startAlone(checkpoint: Checkpoint): Promise<void> {
+    const warnings = debug.activeDebugSession
+      ? [text("A debug session is running. Its program may write again, or fail.")]
+      : [];
+    return this.start(checkpoint, { button: text("Restore"), skipsNewRecords: false, warnings });
+  }
+
   async start(checkpoint: Checkpoint, request: RestoreRequest): Promise<void> {
     const { observer, profiles } = this.host.services;
     assertRestorable(observer, checkpoint);
@@ -87,19 +99,19 @@ export class EditorRestore {
     if (!restore) return;
     const { planned, warnings } = restore;
     const [button, showPlan] = [localize(restore.button), l10n.t("Show Plan")];
-    const chosen = await window.showWarningMessage(
-      escapeMarkup(localize(formatQuestion(planned.checkpoint))),
-      { modal: true, detail: escapeMarkup(describeRestore(planned, warnings).map(localize).join("\n")) },
-      button,
-      showPlan,
-    );
+    const chosen = await ask({
+      question: formatQuestion(planned.checkpoint),
+      lines: describeRestore(planned, warnings),
+      buttons: [button, showPlan],
+    });
     if (chosen === button) return this.apply(restore);
     if (chosen !== showPlan) return;
     this.show(restore);
     this.panels.show(PANEL);
   }
 
-  private async apply({ planned, assertReady, next }: PendingRestore): Promise<void> {
+  private async apply(restore: PendingRestore): Promise<void> {
+    const { planned, assertReady, next } = restore;
     const { host, store } = this;
     assertReady?.();
     const profile = root(planned.parts[0]?.part.places[0].profile ?? "", "");
@@ -109,14 +121,28 @@ export class EditorRestore {
       ),
     );
     this.closePanel();
-    if (next && (await this.mayGoOn(outcome))) await next(planned);
+    if (await this.tell(restore, outcome)) await next?.(planned);
   }
 
-  /** Where other programs write all the time, something always differs again. That must not prevent every run. */
-  private async mayGoOn({ state, left }: RestoreOutcome): Promise<boolean> {
-    if (state !== "overtaken") return state === "restored";
-    const question = l10n.t("The data is not as at the checkpoint. Continue anyway?");
-    return confirm(question, left.map(localize).join("\n"), l10n.t("Continue"));
+  /** Reports the outcome. Resolves with true if the program may start. */
+  private async tell(restore: PendingRestore, outcome: RestoreOutcome): Promise<boolean> {
+    const { planned, next, program } = restore;
+    const { checkpoint, skipsNewRecords } = planned;
+    const { state, firstCopy } = outcome;
+    const { severity, lines, details } = describeOutcome(outcome, { isUndo: checkpoint.isUndo, program }, localize);
+    // Where other programs write all the time, something always differs again. That must not prevent every run.
+    if (next && state === "overtaken") {
+      const question = program ? text("Run {0} anyway?", program) : text("Continue anyway?");
+      return (
+        (await ask({ question, lines, details, buttons: [program ? l10n.t("Run") : l10n.t("Continue")] })) !== undefined
+      );
+    }
+    // Both buttons lead to a new plan and its confirmation, since a notification can stay open for long.
+    const retry = { title: l10n.t("Try Again"), run: () => this.start(checkpoint, { ...restore, skipsNewRecords }) };
+    const undo = firstCopy && { title: l10n.t("Undo"), run: () => this.startAlone(firstCopy) };
+    const actions = [...(state === "failed" ? [retry] : []), ...(undo ? [undo] : [])];
+    notify({ severity, lines, details, actions }).catch((error: unknown) => report(error, this.host.services.log));
+    return state === "restored";
   }
 
   private async acceptServer({ id }: Checkpoint, { places, identity, why }: DoubtedServer): Promise<boolean> {

@@ -1,27 +1,14 @@
-import type { RestoreWarning } from "../../core/contract/restore";
-import { countBy } from "../../core/group-by";
 import { Listeners } from "../../core/listeners";
-import { sumCounts } from "../../core/restore-groups";
-import { count, type LocaleContext, type Text, text } from "../../core/text";
+import { type LocaleContext, type Text, text } from "../../core/text";
 import type { MonitorState, SubscribeOptions } from "../../features/subscription";
-import { formatPlaces } from "../../observer/changes/place-names";
-import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
-import { formatQuestion, listWarnings, nameGroup } from "../../observer/checkpoints/restore-texts";
+import { formatQuestion } from "../../observer/checkpoints/restore-texts";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import type { Overview } from "../../webview/panel/protocol/overview";
-import type { Tone } from "../../webview/shared/heading";
+import type { Choices } from "../../webview/panel/protocol/messages";
+import { ROWS_TAB } from "../panels/changes/run-context";
 import type { FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../panels/kind";
 import { TableWriter } from "../panels/table-writer";
-import { buildRows, listGroups, type PlanGroup, toGroupId } from "./plan-table";
-
-/** A restore that waits for its confirmation. */
-export interface ShownPlan {
-  readonly planned: PlannedRestore;
-  /** Those of the editor, beside the plan's own. */
-  readonly warnings: readonly Text[];
-  /** What confirming does, as a button says it. */
-  readonly button: Text;
-}
+import { buildHeading, buildOverview, buildTabs, type ShownPlan } from "./plan-overview";
+import { buildRows, listGroups, toGroupId } from "./plan-table";
 
 export interface PlanPanelHost {
   /** Plans again, and asks for the confirmation. */
@@ -31,9 +18,6 @@ export interface PlanPanelHost {
   narrow(choices: InitialChoices): void;
   report(error: unknown): void;
 }
-
-const TONES: Readonly<Record<RestoreWarning["level"], Tone>> = { loss: "error", warning: "warning", note: "info" };
-const MAX_TOTALS = 12;
 
 /** The Restore Plan panel. It changes no server: its button leads back to the confirmation. */
 export class PlanPanel implements PanelKind<ShownPlan> {
@@ -50,14 +34,13 @@ export class PlanPanel implements PanelKind<ShownPlan> {
     this.changed.fire();
   }
 
-  frame(reader: LocaleContext, _: unknown, plan?: ShownPlan): FrameParts {
+  frame(reader: LocaleContext, _: unknown, plan = this.state.snapshot, choices?: Choices): FrameParts {
     const write = new TableWriter(reader);
     const column: TableWriter["column"] = (id, label, parts) => write.column(id, label, { ...parts, sortable: false });
-    const action = (id: string, label: Text, icon?: string) => ({ id, label: write.say(label), icon });
-    const records = plan?.planned.skipsNewRecords
-      ? action("readRecords", text("Read New Records"))
-      : action("skipRecords", text("Skip New Records"));
+    const action = (id: string, label: Text) => ({ id, label: write.say(label) });
     return {
+      heading: buildHeading(plan, write),
+      tabs: plan && buildTabs(plan, choices?.tab, write),
       selects: true,
       isGrouped: true,
       readsOnce: true,
@@ -71,11 +54,11 @@ export class PlanPanel implements PanelKind<ShownPlan> {
         action("include", text("Include")),
         action("showGroup", text("Show Only This Group")),
       ],
-      toolbar: [
-        ...(plan ? [action("confirm", text("{0}…", plan.button), "play")] : []),
-        ...(plan?.planned.parts.some(({ hasNewRecords }) => hasNewRecords) ? [records] : []),
-      ],
-      noRows: write.say(text("Nothing differs from the checkpoint.")),
+      noRows: write.say(
+        plan && listGroups(plan.planned).length
+          ? text("No difference matches.")
+          : text("Nothing differs from the checkpoint."),
+      ),
     };
   }
 
@@ -96,12 +79,14 @@ export class PlanPanel implements PanelKind<ShownPlan> {
   async table(plan: ShownPlan, { reader, choices }: RowView): Promise<Table> {
     const write = new TableWriter(reader);
     const groups = listGroups(plan.planned);
+    const link = { label: write.say(text("Show All")), action: "showAll", row: "" };
     return {
       rows: buildRows(groups, choices, write),
       facets: [],
       summary: write.say(formatQuestion(plan.planned.checkpoint)),
       missing: [],
-      overview: buildOverview(plan, groups, write),
+      ...(choices.facets.group?.length && { extent: { text: write.say(text("Only one group is shown")), link } }),
+      ...(choices.tab !== ROWS_TAB && { overview: buildOverview(plan, groups, write) }),
     };
   }
 
@@ -127,39 +112,10 @@ export class PlanPanel implements PanelKind<ShownPlan> {
     if (action === "confirm") return this.host.confirm();
     if (action === "skipRecords" || action === "readRecords") return this.host.refresh(action === "skipRecords");
     if (action === "showGroup") return this.host.narrow({ facets: { group: [toGroupId(row)] } });
+    if (action === "showAll") return this.host.narrow({ facets: { group: [] } });
     const found = plan && listGroups(plan.planned).find(({ id }) => id === row);
     if (!found) return;
     found.group.isLeftOut = action === "leaveOut";
     this.show(plan);
   }
-}
-
-function buildOverview({ planned, warnings }: ShownPlan, groups: readonly PlanGroup[], write: TableWriter): Overview {
-  const all = groups.flatMap(({ differences }) => differences);
-  const names = countBy(groups, ({ group }) => [group.name]);
-  const places = formatPlaces(planned.parts.flatMap(({ part }) => part.places));
-  const more = groups.length - MAX_TOTALS;
-  const leftOut = sumCounts(all.filter(({ group }) => group.isLeftOut));
-  return {
-    note: write.say(text("Nothing has been changed yet in {0}.", places)),
-    help: places,
-    findings: listWarnings(planned, warnings).map(({ text: sentence, level }, at) => ({
-      facet: "warning",
-      value: `${at}`,
-      label: write.say(sentence),
-      help: "",
-      tone: TONES[level],
-      actions: [],
-    })),
-    totals: groups.slice(0, MAX_TOTALS).map(({ id, group, place, differences }) => ({
-      facet: "group",
-      value: id,
-      label: write.say(names.get(group.name) === 1 ? nameGroup(group) : text("{0} › {1}", place, nameGroup(group))),
-      counts: write.say(count(sumCounts(differences))),
-      title: place,
-      ...(group.isLeftOut && { tone: "muted" }),
-    })),
-    ...(more > 0 && { moreTotals: write.say(text("and {0} more", count(more))) }),
-    footer: write.say(text("Differences: {0}. Left out: {1}.", count(sumCounts(all)), count(leftOut))),
-  };
 }

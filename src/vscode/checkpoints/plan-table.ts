@@ -7,7 +7,7 @@ import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
 import { type LocatedDifference, listDifferences, nameGroup } from "../../observer/checkpoints/restore-texts";
 import type { Choices } from "../../webview/panel/protocol/messages";
 import type { Row } from "../../webview/panel/protocol/table";
-import type { Tone } from "../../webview/shared/heading";
+import type { Action, Tone } from "../../webview/shared/heading";
 import type { TableWriter } from "../panels/table-writer";
 
 /** Items that a group shows for each action, until the table is narrowed to it. */
@@ -65,20 +65,28 @@ function selectItems(difference: LocatedDifference, matches: (name: string) => b
   return { ...difference, items, count: items.length };
 }
 
-function buildGroupRow({ id, group, place, differences }: PlanGroup, write: TableWriter): Row {
-  const counts = [...groupBy(differences, ({ action }) => action)].map(([action, own]) =>
-    write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))),
-  );
-  const [action, label] = group.isLeftOut ? ["include", text("Include")] : ["leaveOut", text("Leave Out")];
+/** `delete: 3 · replace: 1` */
+export const formatActions = ({ differences }: PlanGroup, write: TableWriter): string =>
+  [...groupBy(differences, ({ action }) => action)]
+    .map(([action, own]) => write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))))
+    .join(" · ");
+
+export const toChoice = ({ isLeftOut }: RestoreGroup, write: TableWriter): Action =>
+  isLeftOut
+    ? { id: "include", label: write.say(text("Include")) }
+    : { id: "leaveOut", label: write.say(text("Leave Out")) };
+
+function buildGroupRow(planGroup: PlanGroup, write: TableWriter): Row {
+  const { id, group, place } = planGroup;
+  const counts = formatActions(planGroup, write);
+  const { id: action, label } = toChoice(group, write);
   const tone = group.isLeftOut ? "muted" : undefined;
   return {
     id,
     cells: {
       name: { ...write.cell(nameGroup(group), { tone }), suffix: `· ${place}` },
-      action: group.isLeftOut
-        ? write.cell(LEFT_OUT.word, { tone, title: counts.join(" · ") })
-        : { text: counts.join(" · "), title: counts.join(" · ") },
-      choice: { text: write.say(label), link: action },
+      action: group.isLeftOut ? write.cell(LEFT_OUT.word, { tone, title: counts }) : { text: counts, title: counts },
+      choice: { text: label, link: action },
     },
     actions: [action],
   };

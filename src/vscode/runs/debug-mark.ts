@@ -43,7 +43,7 @@ export async function markForLaunch(
     refuse: (place) => checkConsent(services.observer, place),
     isSilent: true,
     isFromSetting: true,
-    getRunName,
+    getRun: () => ({ name: getRunName(), isTask: false }),
   });
   return mark !== undefined;
 }

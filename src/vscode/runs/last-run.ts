@@ -3,6 +3,8 @@ import { settings } from "../settings";
 
 /** The program that the window's mark was taken for. */
 export interface LastRun {
+  /** Absent if only VS Code knows what it will start. */
+  readonly name?: string;
   isRunning(): boolean;
   /** Starts it again, which takes a new mark. */
   start(): Promise<void>;
@@ -13,6 +15,10 @@ export class DebugLaunches implements LastRun {
   private readonly sessions = new Map<string, DebugSession>();
 
   constructor(readonly isRunning: () => boolean) {}
+
+  get name(): string {
+    return [...this.sessions.values()].map(({ configuration }) => configuration.name).join(", ");
+  }
 
   add(session: DebugSession): void {
     this.sessions.set(`${session.workspaceFolder?.uri} ${session.configuration.name}`, session);

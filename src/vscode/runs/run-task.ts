@@ -27,16 +27,21 @@ async function runMarked(host: RunHost, task: Task, chosen?: readonly Address[])
   // VS Code would ask whether to restart it, and no event says what the user chose.
   if (isRunning()) {
     const what = text("The task “{0}” is already running.", formatLabel(task));
-    throw new Failure({ code: "invalid", what, fix: text("Stop it first, or use Mark Now and Show Changes.") });
+    throw new Failure({
+      code: "invalid",
+      what,
+      fix: text("Stop it first, or use “Mark Current State” and “Show Changes”."),
+    });
   }
   const listed = listRunPlaces(services);
   const places = listed.length ? listed : (chosen ?? (await chooseProfile(services)));
   if (places.length === 0) return;
   if (settings.checkpointBeforeFirstRun()) await saveFirstCheckpoint(host, places);
   const editorMark = await changes.load();
-  const options = { isSilent: true, isFromSetting: listed.length > 0, getRunName: () => `task ${formatLabel(task)}` };
+  const name = formatLabel(task);
+  const options = { isSilent: true, isFromSetting: listed.length > 0, getRun: () => ({ name, isTask: true }) };
   if (!(await editorMark.markNow(places, options))) return;
-  changes.lastRun = { isRunning, start: () => runMarked(host, task, editorMark.chosenPlaces) };
+  changes.lastRun = { name, isRunning, start: () => runMarked(host, task, editorMark.chosenPlaces) };
   if (task.isBackground)
     void inform(l10n.t("This task keeps running. To see its changes so far, click the mark in the status bar."));
   await runToEnd(task);

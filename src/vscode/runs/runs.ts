@@ -57,7 +57,7 @@ export function registerRuns(host: RunHost): Disposable[] {
       async resolveDebugConfiguration(_, configuration) {
         if (!isOn() && !debug.activeDebugSession && services.profiles.all.length > 0) offer();
         await offering;
-        if (isOn()) Promise.all([loadMarking(), changes.load()]).catch(reportError);
+        if (isOn()) Promise.all([loadMarking(), changes.load().then((mark) => mark.stopWatching())]).catch(reportError);
         return configuration;
       },
       // Called after the preLaunchTask, so that what a build or a reset writes is no change.

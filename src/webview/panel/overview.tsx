@@ -1,143 +1,173 @@
-import { IconButton } from "../shared/controls";
 import { Icon } from "../shared/icons";
+import { MoreButton } from "../shared/menu";
 import { fill, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
-import type { Differences, Overview, Selector } from "./protocol/overview";
+import type { Block, Card, Overview, OverviewLine, Selector } from "./protocol/overview";
 import { OPEN_RULE, type Sentence } from "./protocol/sections";
+
+interface Handlers {
+  readonly onAction: (action: string, row: string) => void;
+  readonly onShow: (selector: Selector) => void;
+}
 
 interface OverviewProps {
   readonly model: PanelModel;
   readonly overview: Overview;
 }
 
-function Remark({ text, tone, note }: Sentence) {
-  return (
-    <div class="verdict">
-      <Icon name={tone ?? "clock"} />
-      {note ? (
-        <details>
-          <summary>{text}</summary>
-          {note}
-        </details>
-      ) : (
-        text
-      )}
-    </div>
-  );
-}
-
-/** What stands above the table: a note, the findings, and the totals of the groups. */
+/** The Summary tab. No block scrolls by itself, so that none can hide a line. */
 export function OverviewSection({ model, overview }: OverviewProps) {
-  const chosen = model.state.choices.facets;
-  const { note, help, links, findings, verdict, evidence, differences, totals, moreTotals, button } = overview;
-  const { words, actions } = usePanel();
-  const act = (action: string, row: string) => model.post({ type: "action", action, row });
-  // A selector replaces all other choices, so that the table shows exactly its rows. A second press shows all again.
-  const toToggle = ({ facet, value }: Selector) => {
-    const isPressed = chosen[facet]?.includes(value) ?? false;
-    const onClick = () => model.choose({ filter: "", open: undefined, facets: isPressed ? {} : { [facet]: [value] } });
-    return { type: "button", "aria-pressed": isPressed, onClick } as const;
+  const handlers: Handlers = {
+    onAction: (action, row) => model.post({ type: "action", action, row }),
+    onShow({ tab, facet, value }) {
+      // The pressed button disappears, so the keyboard continues at the tab that replaces this one.
+      document.querySelector<HTMLElement>('[role="tab"][aria-selected="false"]')?.focus();
+      model.choose({ tab, filter: "", open: undefined, facets: { [facet]: [value] } });
+    },
   };
   return (
     <div class="overview">
-      <p class="places">
-        <span class={button ? "muted" : "muted text"} title={help}>
-          {note}
-        </span>
-        {links?.map(({ id, label, title }) => (
-          <button key={id} type="button" class="link after-text" title={title} onClick={() => act(id, "")}>
-            {label}
-          </button>
-        ))}
-      </p>
-      {button ? (
-        <button type="button" class="button" onClick={() => act(button.id, "")}>
-          {button.label}
-        </button>
-      ) : null}
-      {findings.length ? (
-        <ul class="findings" aria-label={words.findings}>
-          {findings.map(({ rule, ...finding }) => (
-            <li key={finding.value} class={`finding-${finding.tone}`}>
-              <button class="finding" title={`${finding.label}\n${finding.help}`} {...toToggle(finding)}>
-                <Icon name={finding.tone} />
-                <span class="sentence">
-                  {finding.tag ? <span class="finding-tag">{finding.tag}</span> : null} {finding.label}
-                  <span class="help">{finding.help}</span>
-                </span>
-              </button>
-              {finding.actions.map((id) => (
-                <IconButton
-                  key={id}
-                  icon={actions.get(id)?.icon ?? ""}
-                  label={actions.get(id)?.label ?? ""}
-                  onPress={() => act(id, finding.value)}
-                />
-              ))}
-              {rule ? (
-                <IconButton icon="book" label={fill(words.openRule, rule)} onPress={() => act(OPEN_RULE, rule)} />
-              ) : null}
-            </li>
-          ))}
-        </ul>
-      ) : null}
-      {verdict ? <Remark {...verdict} /> : null}
-      {evidence ? <Remark {...evidence} /> : null}
-      {differences ? <DifferenceList differences={differences} toToggle={toToggle} act={act} /> : null}
-      {totals.length ? (
-        <ul
-          class="totals"
-          aria-label={words.totals}
-          onWheel={({ currentTarget, deltaY }) => currentTarget.scrollBy(deltaY, 0)}
-        >
-          {totals.map((total) => (
-            <li key={total.value}>
-              <button title={total.title} class={total.tone === "muted" ? "muted" : undefined} {...toToggle(total)}>
-                <span class="text">{visibleText(total.label)}</span> <strong>{total.counts}</strong>
-              </button>
-            </li>
-          ))}
-          {moreTotals ? <li class="muted">{moreTotals}</li> : null}
-        </ul>
-      ) : null}
+      {overview.blocks.map((block) => (
+        <BlockView key={block.id} block={block} {...handlers} />
+      ))}
     </div>
   );
 }
 
-interface DifferenceProps {
-  readonly differences: Differences;
-  toToggle(selector: Selector): { readonly "aria-pressed": boolean; onClick(): void };
-  act(action: string, row: string): void;
+function BlockView({ block, ...handlers }: Handlers & { readonly block: Block }) {
+  const { id, title, help, link, cards, table, remarks } = block;
+  return (
+    <div class={`block block-${id}`}>
+      {title ? (
+        <div class="block-head">
+          <h2 title={help}>{title}</h2>
+          {link ? (
+            <button type="button" class="link" title={link.title} onClick={() => handlers.onAction(link.id, "")}>
+              {link.label}
+            </button>
+          ) : null}
+        </div>
+      ) : null}
+      {cards?.length ? (
+        <ul class="block-box" aria-label={title}>
+          {cards.map((card) => (
+            <CardView key={card.id} card={card} {...handlers} />
+          ))}
+        </ul>
+      ) : null}
+      {table?.lines.length ? (
+        <table class="block-box" aria-label={title}>
+          <thead>
+            <tr>
+              {table.columns.map((label) => (
+                <th key={label} scope="col">
+                  {label}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {table.lines.map((line) => (
+              <LineView key={line.id} line={line} {...handlers} />
+            ))}
+          </tbody>
+        </table>
+      ) : null}
+      {remarks?.map((remark) => (
+        <Remark key={remark.link?.action ?? remark.text} remark={remark} {...handlers} />
+      ))}
+    </div>
+  );
 }
 
-function DifferenceList({ differences: { heading, help, link, lines }, toToggle, act }: DifferenceProps) {
+/** A sentence that unfolds its note, if it has one. */
+function Statement({ tag, text, note }: Pick<Card, "tag" | "text" | "note">) {
+  const content = (
+    <>
+      {tag ? <span class="block-tag">{tag}</span> : null} {text}
+    </>
+  );
+  if (!note) return <p class="statement">{content}</p>;
   return (
-    <div class="differences">
-      <p>
-        <span class={lines.length ? undefined : "muted"} title={help}>
-          {heading}
-        </span>
-        <button type="button" class="link after-text" title={link.title} onClick={() => act(link.id, "")}>
+    <details class="statement">
+      <summary title={note}>
+        {content}
+        <Icon name="chevron-down" />
+      </summary>
+      <p>{note}</p>
+    </details>
+  );
+}
+
+function CardView({ card, onAction, onShow }: Handlers & { readonly card: Card }) {
+  const { words, actions } = usePanel();
+  const { id, tone, rule, show } = card;
+  const items = [
+    ...(card.actions ?? [])
+      .flatMap((action) => actions.get(action) ?? [])
+      .map((action) => ({ ...action, onPick: () => onAction(action.id, id) })),
+    ...(rule
+      ? [{ id: OPEN_RULE, icon: "book", label: fill(words.openRule, rule), onPick: () => onAction(OPEN_RULE, rule) }]
+      : []),
+  ];
+  return (
+    <li class="block-card">
+      <Icon name={tone} />
+      <Statement {...card} />
+      {show ? (
+        <button type="button" class="block-button" aria-description={card.text} onClick={() => onShow(show)}>
+          {show.label}
+        </button>
+      ) : null}
+      {items.length ? <MoreButton label={words.more} items={items} /> : null}
+    </li>
+  );
+}
+
+function LineView({ line, onAction, onShow }: Handlers & { readonly line: OverviewLine }) {
+  const { id, name, aspect, place, values, isMuted, show, link } = line;
+  const subject = (
+    <>
+      <span class="block-name">{visibleText(name)}</span> {aspect}
+    </>
+  );
+  return (
+    <tr class={isMuted ? "muted" : undefined}>
+      <th scope="row">
+        {show ? (
+          <button type="button" onClick={() => onShow(show)}>
+            {subject}
+          </button>
+        ) : (
+          <span>{subject}</span>
+        )}{" "}
+        <span class="block-place">{visibleText(place)}</span>
+      </th>
+      {values.map((value, column) => (
+        <td key={`column ${column + 1}`}>{value}</td>
+      ))}
+      {link ? (
+        <td>
+          <button type="button" class="link" aria-description={name} onClick={() => onAction(link.id, id)}>
+            {link.label}
+          </button>
+        </td>
+      ) : null}
+    </tr>
+  );
+}
+
+function Remark({ remark, onAction }: Handlers & { readonly remark: Sentence }) {
+  const { tone, link } = remark;
+  return (
+    <div class="block-remark">
+      {tone ? <Icon name={tone} /> : null}
+      <Statement {...remark} />
+      {link ? (
+        <button type="button" class="link" onClick={() => onAction(link.action, link.row)}>
           {link.label}
         </button>
-      </p>
-      {lines.length ? (
-        <ul aria-label={heading}>
-          {lines.map((line) => {
-            const content = (
-              <>
-                <span class="muted">{visibleText(line.place)}</span>
-                <strong>{visibleText(line.label)}</strong> {line.text}
-              </>
-            );
-            return (
-              <li key={line.value}>
-                {line.hasRows ? <button {...toToggle(line)}>{content}</button> : <span>{content}</span>}
-              </li>
-            );
-          })}
-        </ul>
       ) : null}
     </div>
   );

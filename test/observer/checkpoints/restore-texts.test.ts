@@ -56,6 +56,15 @@ describe("the confirmation of a restore", () => {
     fc.assert(property);
   });
 
+  it("names the one key that it replaces beside many of another prefix", () => {
+    const names = [...Array.from({ length: 11 }, () => "ratelimit:*"), "upnext:42"];
+    const plan = buildPlan(
+      names.map((prefix) => ({ db: 0, prefix, action: "replace" })),
+      [],
+    );
+    assert.equal(confirmationOf(plan)[0], "Replaces 12 keys in redis db0 (upnext:42, ratelimit:*).");
+  });
+
   it("counts every item, though it has a bounded number of groups and names", () => {
     const items = Array.from({ length: 50_000 }, (_, at) => ({
       db: 0,

@@ -40,7 +40,7 @@ describe("the mark in the status bar", () => {
     const state = { phase: "marked" as const, mark, report: createReport({ found, rechecked }) };
     assert.deepEqual(
       [describeAt(0, state), summarizeMark(state, 0)?.findings],
-      ["No changes · 2 still there · 1 gone", 2],
+      ["No changes · 2 findings still there · 1 finding gone", 2],
     );
   });
 

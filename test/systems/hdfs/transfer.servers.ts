@@ -6,12 +6,13 @@ import { join } from "node:path";
 import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
 import { servers } from "../../../dev/servers/shared";
 import { child, root } from "../../../src/core/address";
-import { inEnglish } from "../../../src/core/text";
+import { inEnglish, verbatim } from "../../../src/core/text";
+import { describeOutcome } from "../../../src/observer/checkpoints/restore-report";
 import type { Observer } from "../../../src/observer/observer";
 import { createPlainObserver } from "../../../src/observer/plain-host";
 import { planFileCopy } from "../../../src/observer/transfer/copy-files";
 import { openImportFile } from "../../../src/observer/transfer/import-file";
-import { Checkpoints, itemsOf } from "../../support/checkpoints";
+import { Checkpoints, confirmationOf, itemsOf } from "../../support/checkpoints";
 import { CutProxy } from "../../support/cut-proxy";
 import { planned, told } from "../../support/editor";
 import { applyPlan, useExportFiles } from "../../support/export-files";
@@ -111,6 +112,30 @@ describe("checkpoints and copies of a real HDFS", () => {
     assert.deepEqual([undone.state, await names("u")], ["restored", ["late", "old", "only-second", "out", "result"]]);
     assert.deepEqual([await content("u/result"), await content("u/out/part-0")], ["second", "second"]);
     assert.equal(await files.content(...trash, "u", "result"), "third");
+  });
+
+  it("warns of a move that its user may not make, and reports the refusal before all else", async () => {
+    const guest = new Checkpoints([{ system: "hdfs", url: servers().hdfs.url, user: "guest" }]);
+    try {
+      await write("theirs/old");
+      const [ofGuest, ofOwner] = [await guest.save(at("theirs", "p")), await saves.save(at("theirs", "p"))];
+      await write("theirs/new");
+      const plan = await guest.plan(ofGuest);
+      assert.match(confirmationOf(plan).join(" "), /HDFS will refuse to move the new files in \S+theirs,/);
+      const { lines } = describeOutcome(
+        await guest.apply(plan),
+        { isUndo: false, program: verbatim("Payouts") },
+        inEnglish,
+      );
+      const [headline, cause = ""] = lines.map(inEnglish);
+      assert.equal(headline, "The restore is incomplete, so Payouts was not started.");
+      assert.match(cause, /permission/i);
+      const allowed = await saves.plan(ofOwner);
+      assert.doesNotMatch(confirmationOf(allowed).join(" "), /refuse/);
+      assert.deepEqual(told(await saves.apply(allowed)), ["Moved 1 file (10 B) to the trash."]);
+    } finally {
+      await guest.close();
+    }
   });
 
   it("leaves an excluded directory, also inside a new one", async () => {

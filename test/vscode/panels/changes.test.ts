@@ -11,10 +11,11 @@ import type { ChangeValues } from "../../../src/observer/changes/change-values";
 import type { MarkState } from "../../../src/observer/changes/current-mark";
 import { hasCheckpoints } from "../../../src/observer/checkpoints/offers";
 import { systems } from "../../../src/systems/index";
-import type { ShownState } from "../../../src/vscode/panels/changes/change-overview";
 import { ChangesPanel } from "../../../src/vscode/panels/changes/changes-panel";
+import { ROWS_TAB, type RunContext, type ShownState } from "../../../src/vscode/panels/changes/run-context";
 import { cellText } from "../../../src/webview/panel/lines";
 import type { Choices } from "../../../src/webview/panel/protocol/messages";
+import type { Overview } from "../../../src/webview/panel/protocol/overview";
 import type { Cell } from "../../../src/webview/panel/protocol/table";
 import { createReport } from "../../features/changes/sample-report";
 import { eventually } from "../../support/eventually";
@@ -42,7 +43,16 @@ const createOrders = (length: number): Change[] =>
 const readExtras = (cell: Cell | undefined) =>
   typeof cell === "object" && "text" in cell ? [cell.suffix, cell.icon?.label] : [];
 
-function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {}, given: Partial<ShownState> = {}) {
+const findBlock = (overview: Overview | undefined, id: string) => overview?.blocks.find((block) => block.id === id);
+const listCards = (overview: Overview | undefined) => overview?.blocks.flatMap(({ cards = [] }) => cards) ?? [];
+const listTotals = (overview: Overview | undefined) => findBlock(overview, "totals")?.table?.lines ?? [];
+
+function openPanel(
+  changes: readonly Change[],
+  more: Partial<JudgedReport> = {},
+  given: Partial<ShownState> = {},
+  context: Partial<RunContext> = {},
+) {
   const report = createReport({ changes, checked: ["lock-left", "no-expiry"], ...more });
   const state: MarkState<typeof MARK> = { phase: "marked", mark: MARK, report, ...given };
   const calls: unknown[] = [];
@@ -62,12 +72,18 @@ function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {},
     },
     mark: record,
     refresh: record,
-    canRestore: (places) => places.some(({ connection }) => hasCheckpoints({ system: connection })),
+    getContext: () => ({
+      systems: ["Redis"],
+      busy: [],
+      excluded: [],
+      canRestore: (state.mark?.places ?? []).some(({ connection }) => hasCheckpoints({ system: connection })),
+      ...context,
+    }),
     runCommand: record,
     saveBaseline: record,
     narrow: record,
     ignoreFinding: record,
-    excludePlace: record,
+    excludePlaces: record,
     includePlace: record,
     changePlaces: record,
     findInWorkspace: record,
@@ -89,7 +105,8 @@ function openPanel(changes: readonly Change[], more: Partial<JudgedReport> = {},
   const shows = (expected: readonly string[], chosen?: Partial<Choices>) =>
     eventually(async () => assert.deepEqual(await lines(chosen), expected));
   const act = (action: string, row: string) => panel.act(action, row, REDIS, state, english());
-  return { panel, state, subscription, toView, table, lines, shows, act, calls, decoded };
+  const frame = () => panel.frame(english(), REDIS, state);
+  return { panel, frame, state, subscription, toView, table, lines, shows, act, calls, decoded };
 }
 
 describe("the Changes panel", () => {
@@ -141,8 +158,8 @@ describe("the Changes panel", () => {
     const { summary, overview, rows } = await table();
     assert.equal(summary, "303 changes · 1 finding");
     assert.deepEqual(
-      overview?.totals.map(({ label, counts }) => `${label} ${counts}`),
-      ["order: +301", "cart: ~1", "lock: +1", "session: 1 expired"],
+      listTotals(overview).map(({ name, values }) => [name, ...values].join("|")),
+      ["order:|301||", "cart:||1|", "lock:|1||", "session:|||1"],
     );
     assert.equal(rows.filter(({ tone }) => tone === "warning").length, 1);
   });
@@ -150,10 +167,10 @@ describe("the Changes panel", () => {
   it("narrows to a finding or a group, and ignores those of another run", async () => {
     const { table, act, calls } = openPanel(run, { found: [finding] });
     const { overview, rows } = await table();
-    const id = overview?.findings[0]?.value ?? "";
+    const id = listCards(overview)[0]?.show?.value ?? "";
     await act("find", id);
     await act("showGroup", rows.find(({ link }) => link)?.id ?? "");
-    const facets = { group: [overview?.totals[0]?.value ?? ""] };
+    const facets = { group: [listTotals(overview)[0]?.show?.value ?? ""] };
     assert.deepEqual(calls, ["lock:", { facets }]);
     assert.equal((await table({ facets })).rows.length, 302);
     assert.equal((await table({ facets: { finding: [id] } })).rows.length, 2);
@@ -173,7 +190,7 @@ describe("the Changes panel", () => {
     const { table, shows } = openPanel([...run, createChange("big:1", undefined, null)]);
     const filter = "total: null";
     await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], { filter });
-    assert.equal((await table({ filter })).overview?.footer, "1 row · 304 filtered out · 1 value not searched");
+    assert.equal((await table({ filter })).extent?.text, "1 row · 304 filtered out · 1 value not searched");
   });
 
   it("counts the values of each field in the details of a group", async () => {
@@ -182,7 +199,9 @@ describe("the Changes panel", () => {
     subscription.choose?.(toView({ open }).choices);
     subscription.setVisibleRows([open]);
     const readFields = async () =>
-      panel.details(state, open, toView())?.sections.flatMap((one) => (one.kind === "table" ? one.rows : [])) ?? [];
+      panel
+        .details(state, open, toView({ tab: ROWS_TAB }))
+        ?.sections.flatMap((one) => (one.kind === "table" ? one.rows : [])) ?? [];
     const fields = await eventually("the fields", readFields, (rows) => rows.length > 0);
     assert.deepEqual(Object.values(fields[1]?.cells ?? {}).map(cellText), ["total", "301", "2", "5 ×300, null"]);
   });
@@ -197,7 +216,7 @@ describe("the Changes panel", () => {
     subscription.choose?.(toView({ open }).choices);
     subscription.setVisibleRows([open]);
     await eventually(async () => {
-      const sections = panel.details(state, open, toView())?.sections ?? [];
+      const sections = panel.details(state, open, toView({ tab: ROWS_TAB }))?.sections ?? [];
       assert.deepEqual(
         sections.flatMap((one) => (one.kind === "sentences" ? one.lines.slice(1).map((line) => line.text) : [])),
         [
@@ -212,7 +231,10 @@ describe("the Changes panel", () => {
   it("has a total for a deletion, however small its group", async () => {
     const added = [..."abcdefghijkl"].map((prefix) => createChange(`${prefix}:1`, undefined, "1"));
     const { overview } = await openPanel([...added, createChange("tariff:1", "1")]).table();
-    assert.deepEqual([overview?.totals.at(-1)?.label, overview?.moreTotals], ["tariff:", "and 2 more"]);
+    assert.deepEqual(
+      [listTotals(overview).at(-1)?.name, findBlock(overview, "totals")?.remarks?.[0]?.text],
+      ["tariff:", "Showing 11 of 13"],
+    );
   });
 
   it("separates a note from the difference", async () => {
@@ -222,12 +244,12 @@ describe("the Changes panel", () => {
 
   it("sends and decodes only a few of many changes", async () => {
     const { table, decoded, subscription } = openPanel(createOrders(30_000));
-    const { rows, overview } = await eventually(
+    const { rows, extent } = await eventually(
       "the hints",
       () => table(),
-      (one) => one.overview?.findings.length === 1,
+      (one) => listCards(one.overview).length === 1,
     );
-    assert.deepEqual([rows.length, overview?.footer], [2_001, "2,000 of 30,000 rows · 28,000 not examined for hints"]);
+    assert.deepEqual([rows.length, extent?.text], [2_001, "2,000 of 30,000 rows · 28,000 not examined for hints"]);
     subscription.setVisibleRows([rows[1_501]?.id ?? ""]);
     await eventually("the visible row", async () => cellText((await table()).rows[1_501]?.cells.preview) !== "");
     assert.ok(decoded.size <= 2_051, `${decoded.size}`);
@@ -265,18 +287,22 @@ describe("the Changes panel", () => {
   it("calls a run clean only if everything was read and checked", async () => {
     const read = async (more: Partial<JudgedReport>, state: Partial<ShownState>) => {
       const { summary, overview } = await openPanel([paid], more, state).table();
-      return `${summary} | ${overview?.verdict?.text} | ${overview?.verdict?.tone}`;
+      const block = findBlock(overview, "findings");
+      return `${summary} | ${block?.title}. ${block?.remarks?.[0]?.text}`;
     };
     assert.equal(
       await read({}, {}),
-      "1 change | No findings. The changes were checked only for: forgotten locks, missing expiry. | info",
+      "1 change | No findings. The changes were checked only for: forgotten locks, missing expiry.",
     );
-    assert.equal(await read({}, { phase: "checking", isPartial: true }), "1 change | Checking the rules… | undefined");
-    assert.match(await read({}, { isPartial: true }), /Not all rules were checked.* info$/);
-    assert.match(await read({}, { isPaused: true }), /is paused.* info$/);
+    assert.equal(
+      await read({}, { phase: "checking", isPartial: true }),
+      "1 change | No findings so far. Checking the rules…",
+    );
+    assert.match(await read({}, { isPartial: true }), /so far. Not all rules were checked/);
+    assert.match(await read({}, { isPaused: true }), /so far. The program is paused/);
     assert.equal(
       await read({ coverage: coverageOf(1, gap(text("Refused."))) }, {}),
-      "1 change · partial result | No findings in what could be read. The changes were checked only for: forgotten locks, missing expiry. | info",
+      "1 change · partial result | No findings in what could be read. The changes were checked only for: forgotten locks, missing expiry.",
     );
   });
 
@@ -287,14 +313,20 @@ describe("the Changes panel", () => {
         rechecked: [{ ...finding, status, isRepeated }],
       });
       const { summary, overview } = await table();
-      assert.equal(overview?.findings[0]?.rule, finding.rule);
-      const listed = overview?.findings.map(({ tag, tone }) => `${tag} ${tone}`).join();
-      return [summary, listed, overview?.verdict?.text.split(".")[0]];
+      assert.equal(listCards(overview)[0]?.rule, finding.rule);
+      const listed = listCards(overview)
+        .map(({ tag, tone }) => `${tag} ${tone}`)
+        .join();
+      return [summary, listed, findBlock(overview, "findings")?.title];
     };
-    const still = ["1 change · 1 finding · 1 still there", "still there warning", undefined];
+    const still = ["1 change · 1 finding · 1 finding still there", "still there warning", "1 finding"];
     assert.deepEqual([await read("stillThere"), await read("stillThere", true)], [still, still]);
-    assert.deepEqual(await read("unknown"), ["1 change · 1 not checked", "not checked muted", "No new findings"]);
-    assert.deepEqual(await read("gone"), ["1 change · 1 gone", "gone muted", "No findings"]);
+    assert.deepEqual(await read("unknown"), [
+      "1 change · 1 earlier finding not checked",
+      "not checked muted",
+      "No new findings",
+    ]);
+    assert.deepEqual(await read("gone"), ["1 change · 1 finding gone", "gone muted", "No findings"]);
   });
 
   it("does not tag a finding about another field as still there", async () => {
@@ -304,7 +336,7 @@ describe("the Changes panel", () => {
       rechecked: [{ ...lacking("floor", "note"), status: "stillThere", isRepeated: true }],
     });
     assert.deepEqual(
-      (await table()).overview?.findings.map(({ tag }) => tag),
+      listCards((await table()).overview).map(({ tag }) => tag),
       ["still there", undefined, undefined],
     );
   });
@@ -314,11 +346,11 @@ describe("the Changes panel", () => {
     const { overview } = await eventually(
       "the hint",
       () => table(),
-      (one) => one.overview?.findings.length === 1,
+      (one) => listCards(one.overview).length === 1,
     );
-    assert.match(overview?.findings[0]?.label ?? "", /^total: null, but a number in 300 others/);
+    assert.match(listCards(overview)[0]?.text ?? "", /^total: null, but a number in 300 others/);
     await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], {
-      facets: { finding: [overview?.findings[0]?.value ?? ""] },
+      facets: { finding: [listCards(overview)[0]?.show?.value ?? ""] },
     });
   });
 
@@ -348,7 +380,7 @@ describe("the Changes panel", () => {
       ["Exclude redis/5", undefined],
     );
     for (const id of [rows[0]?.id, missing[0]?.link?.row]) await act("exclude", id ?? "");
-    assert.deepEqual(calls, [{ ...REDIS, path: ["0", "cart:", ""] }, other]);
+    assert.deepEqual(calls.flat(), [{ ...REDIS, path: ["0", "cart:", ""] }, other]);
   });
 
   it("compares the lines of a file, or its metadata if one side is unknown", async () => {
@@ -366,27 +398,61 @@ describe("the Changes panel", () => {
   it("offers to save and restore a checkpoint only if the marked places can have one", async () => {
     for (const system of systems) {
       const mark = { ...MARK, places: [root("local", system.id)] };
-      const tables = await Promise.all(
-        [{ mark }, { mark, report: undefined }].map((given) => openPanel(run, {}, given).table()),
-      );
-      const offers = tables
-        .flatMap(({ overview }) => overview?.links ?? [])
-        .filter(({ label }) => /Checkpoint|Restore/.test(label));
+      const { heading } = openPanel(run, {}, { mark }, { run: { name: "Payouts", isTask: false } }).frame();
+      const { overview } = await openPanel(run, {}, { mark, report: undefined }).table();
+      const offers = [
+        heading?.primary?.id,
+        ...(findBlock(overview, "next")?.remarks ?? []).map(({ link }) => link?.action),
+      ];
       assert.deepEqual(
-        offers.map(({ id }) => id),
+        offers.filter((id) => id && id !== "mark"),
         system.hasCheckpoints ? ["restoreAndRunAgain", "saveCheckpoint"] : [],
         system.id,
       );
     }
   });
 
-  it("offers Mark Now without a mark", async () => {
-    const { summary, overview } = await openPanel(
-      [],
-      {},
-      { phase: "none", mark: undefined, report: undefined },
-    ).table();
-    assert.deepEqual([summary, overview?.button?.label], ["There is no mark", "Mark Now"]);
+  it("offers to mark without a mark", async () => {
+    const { table, frame } = openPanel([], {}, { phase: "none", mark: undefined, report: undefined });
+    assert.deepEqual(
+      [(await table()).summary, frame().heading?.primary?.label],
+      ["There is no mark", "Mark Current State"],
+    );
+  });
+
+  it("excludes only the busy places that it has named, and says when they were seen", async () => {
+    const busy = [{ address: paid.address, name: "cart:1", wasBusyBefore: true }];
+    const { table, act, calls } = openPanel(run, {}, { hasEnded: true }, { busy });
+    const readOffer = async () => findBlock((await table()).overview, "others")?.remarks?.[0];
+    const offer = await readOffer();
+    assert.equal(offer?.text, "cart:1 was already changing before this run.");
+    busy.push({ address: lock.address, name: "lock:7", wasBusyBefore: false });
+    await act(offer?.link?.action ?? "", offer?.link?.row ?? "");
+    assert.deepEqual(calls, [[paid.address]]);
+    assert.equal((await readOffer())?.text, "cart:1, lock:7 kept changing after the program had ended.");
+  });
+
+  it("still says after a reload that a result is partial, and that something was excluded", async () => {
+    const none = { total: 0, lines: [] };
+    const kept = {
+      places: [],
+      comparedAt: 0,
+      changes: 4,
+      excluded: 2,
+      ignored: 0,
+      unchecked: 0,
+      isPartial: true,
+      findings: none,
+      counts: none,
+    };
+    const { table, frame } = openPanel([], {}, { phase: "none", mark: undefined, report: undefined }, { kept });
+    assert.deepEqual(
+      frame()
+        .heading?.facts.slice(0, 3)
+        .map((fact) => fact.text.replace("{0}", `${fact.value}`)),
+      ["4 changes", "Partial result", "2 excluded"],
+    );
+    assert.equal(findBlock((await table()).overview, "findings")?.title, "No findings in what could be read");
   });
 
   it("draws the user's level, counts what is ignored, and names an invalid setting", async () => {
@@ -401,7 +467,7 @@ describe("the Changes panel", () => {
       { report: createReport({ changes: [lock], found }, { rules }) },
     ).table();
     assert.equal(summary, "1 change · 1 finding · 1 ignored");
-    assert.equal(overview?.findings[0]?.tone, "error");
+    assert.equal(listCards(overview)[0]?.tone, "error");
     assert.match(missing?.[0]?.text ?? "", /findings\.rules\.typo/);
   });
 });

@@ -103,12 +103,12 @@ function describeCounts({ expected, actual }: Record<"expected" | "actual", Rang
     : text("{0} before, none now", name(expected));
 }
 
-function describeRange({ min, max }: Range, format: (end: number) => Text): Text {
+export function describeRange({ min, max }: Range, format: (end: number) => Text): Text {
   if (min === max) return format(min);
   return Number.isFinite(max) ? text("{0} to {1}", format(min), format(max)) : text("{0} or more", format(min));
 }
 
-const joinWithOr = (one: Text, other: Text): Text => text("{0} or {1}", one, other);
+export const joinWithOr = (one: Text, other: Text): Text => text("{0} or {1}", one, other);
 
 function describeTtl({ none, range }: TtlShape): Text {
   const some = range ? text("TTL {0}", describeRange(range, duration)) : text("TTL {0}", "kept");
@@ -138,5 +138,5 @@ const VALUE_TITLES: Readonly<Record<ValueType, Text>> = {
   any: verbatim("any"),
 };
 
-const describeTypes = ({ types }: FieldShape): Text =>
+export const describeTypes = ({ types }: FieldShape): Text =>
   VALUE_TYPES.flatMap((type) => (types.includes(type) ? VALUE_TITLES[type] : [])).reduce(joinWithOr);

@@ -1,5 +1,6 @@
 // A checkpoint has no contents. So a restore moves what is new to the trash, fetches from there what is missing, and
 // only lists all else.
+
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { RestoreInput } from "../../../core/contract/restore";
@@ -17,6 +18,7 @@ import { readTrashSettings } from "../edits/trash";
 import { type Absence, compareListings, type KeptReason, type ListingVisitor, listParents } from "./compare-listings";
 import type { ListedEntry } from "./lines";
 import { type Fetch, moveFiles } from "./restore-moves";
+import { warnOfRefusedMoves } from "./restore-permission";
 import { TrashSearch } from "./trash-search";
 
 const MAX_EXAMPLES = 3;
@@ -60,7 +62,11 @@ export async function draftRestore(
   return {
     differences: found.differences,
     warnings: [
-      ...toWarnings("warning", [...found.describeKept(), ...(await tableRemovalEffects(context, trashed))]),
+      ...toWarnings("warning", [
+        ...(await warnOfRefusedMoves(context, trashed)),
+        ...found.describeKept(),
+        ...(await tableRemovalEffects(context, trashed)),
+      ]),
       ...toWarnings("note", [
         additions.length > 0 &&
           joinSentences(text("What is new goes to the trash."), keptWords(await readTrashSettings(context))),

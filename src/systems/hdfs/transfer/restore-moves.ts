@@ -85,10 +85,8 @@ async function trashAddition(context: HdfsEditContext, top: Address, { entry, co
 
 function describeContent(additions: readonly Addition[]): Text {
   const sum = (figure: keyof Addition["content"]) => additions.reduce((all, { content }) => all + content[figure], 0n);
-  return text(
-    "{0} and {1} ({2})",
-    quantity(sum("files"), "files"),
-    quantity(sum("directories"), "directories"),
-    size(sum("bytes")),
-  );
+  const [files, directories] = [quantity(sum("files"), "files"), quantity(sum("directories"), "directories")];
+  if (sum("files") === 0n) return directories;
+  const bytes = size(sum("bytes"));
+  return sum("directories") ? text("{0} and {1} ({2})", files, directories, bytes) : text("{0} ({1})", files, bytes);
 }

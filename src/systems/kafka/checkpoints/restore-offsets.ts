@@ -185,7 +185,7 @@ const describeInput = (positions: Positions): readonly Text[] => [
   ),
   ...sayOf(listGroups(positions.filter(({ hadCommit, repeated }) => !hadCommit && repeated > 0n)), (names) =>
     text(
-      "Where {0} had no offset at the checkpoint, it starts at the oldest record, whatever its auto.offset.reset.",
+      "{0} will start at the oldest record of each partition in which it had not committed yet, even with auto.offset.reset=latest.",
       names,
     ),
   ),

@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
 import { isComplete } from "../../../core/coverage";
 import { groupBy } from "../../../core/group-by";
-import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import type { Consumption } from "../../../features/changes/consumption";
 import { findGroupPlace } from "../../../features/changes/exclusion";
@@ -14,10 +14,10 @@ import {
 } from "../../../features/changes/groups";
 import { describeJobCounts, formatQueueName, type QueueActivity } from "../../../features/changes/queue-activity";
 import type { Hint } from "../../../observer/changes/hints";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts } from "../kind";
-import { TableWriter } from "../table-writer";
-import type { ShownState } from "./change-overview";
+import type { TableWriter } from "../table-writer";
 import {
   dropSharedStart,
   findReadableKey,
@@ -31,6 +31,7 @@ import {
   spellCounts,
   toPlaceId,
 } from "./change-texts";
+import type { ShownState } from "./run-context";
 import type { Selected, SelectedGroup, Selection } from "./selection";
 
 /** begins the ID of the row that stands for the rest of a group */
@@ -50,11 +51,9 @@ export const listActions = ({ kind, name }: Change): readonly string[] => [
   ...(name.member === undefined ? ["exclude"] : []),
 ];
 
-export function buildFrame(reader: LocaleContext, state: ShownState | undefined): FrameParts {
-  const write = new TableWriter(reader);
+export function buildFrame(state: ShownState, write: TableWriter): Omit<FrameParts, "heading"> {
   const column: TableWriter["column"] = (id, label, parts) => write.column(id, label, { ...parts, sortable: false });
   const action = (id: string, label: Text, icon: string) => ({ id, label: write.say(label), icon });
-  const isPartial = state?.report && !isComplete(state.report.coverage);
   return {
     selects: true,
     isGrouped: true,
@@ -80,19 +79,17 @@ export function buildFrame(reader: LocaleContext, state: ShownState | undefined)
       action("copyName", text("Copy Name"), "copy"),
       action("showGroup", text("Show Only This Group"), "filter"),
     ],
-    toolbar: [
-      action("mark", text("Mark Again"), "bookmark"),
-      ...(state && state.phase !== "marked" ? [action("stop", text("Stop"), "debug-stop")] : []),
-    ],
     filterLabel: write.say(text("Filter names and values")),
-    noRows: write.say(
-      isPartial
-        ? text("Nothing has changed in what could be read.")
-        : state?.excluded?.changes
-          ? text("Only excluded places have changed.")
-          : text("Nothing has changed in the marked places."),
-    ),
+    noRows: write.say(explainNoRows(state)),
   };
+}
+
+function explainNoRows({ report, excluded }: ShownState): Text {
+  if (report?.changes.length) return text("No change matches.");
+  if (report && !isComplete(report.coverage)) return text("Nothing has changed in what could be read.");
+  return excluded?.changes
+    ? text("Only excluded places have changed.")
+    : text("Nothing has changed in the marked places.");
 }
 
 /** A filter by kind, if there are several or one is chosen. */
@@ -221,18 +218,25 @@ export function addPreview(row: Row, change: Change, preview: Text, write: Table
   return { ...row, cells: { ...row.cells, preview: { text: line.join(" · "), ...(isFaint && { tone: "muted" }) } } };
 }
 
-/** Empty if the table itself accounts for all changes. */
-export function formatFooter({ selection, unexamined }: Selected, total: number, write: TableWriter): string {
+/** Undefined if the table itself accounts for all changes. */
+export function describeExtent(
+  { selection, unexamined }: Selected,
+  total: number,
+  write: TableWriter,
+): Sentence | undefined {
   const { groups, matching, unsearched } = selection;
   const listed = groups.reduce((sum, { rows }) => sum + rows.size, 0);
   const hasLinks = groups.length > 1 || (selection.isWhole && groups[0]?.group.queue !== undefined);
   const reachable = hasLinks ? groups.reduce((sum, { matches }) => sum + matches.length, 0) : listed;
-  if (reachable === total && !unsearched && !unexamined) return "";
+  if (reachable === total && !unsearched && !unexamined) return undefined;
   const parts = [
     listed === matching ? plural(listed, "1 row", "{0} rows") : text("{0} of {1} rows", count(listed), count(matching)),
     ...(matching < total ? [text("{0} filtered out", count(total - matching))] : []),
     ...(unsearched ? [plural(unsearched, "1 value not searched", "{0} values not searched")] : []),
     ...(unexamined ? [text("{0} not examined for hints", count(unexamined))] : []),
   ];
-  return parts.map((part) => write.say(part)).join(" · ");
+  return {
+    text: parts.map((part) => write.say(part)).join(" · "),
+    ...(matching < total && { link: { label: write.say(text("Show All")), action: "showAll", row: "" } }),
+  };
 }

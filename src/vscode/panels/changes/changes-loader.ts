@@ -40,7 +40,7 @@ export class ChangesLoader {
         },
         markAndAsk: async (target?: Target | Uri) => (await this.load()).markTarget(target, true),
         showChanges: async (target?: Target | Uri) => (await this.load()).showTarget(target),
-        clearMark: () => this.loaded?.clear(),
+        clearMark: async () => (await this.load()).clear(),
         saveCheckpoint: async () => (await this.loadCheckpoints()).save(),
         restoreCheckpoint: async () => (await this.loadCheckpoints()).restore(),
         deleteCheckpoints: async () => (await this.loadCheckpoints()).delete(),

@@ -12,6 +12,7 @@ import type { MonitorState, SubscribeOptions } from "../../../features/subscript
 import type { ChangeValues } from "../../../observer/changes/change-values";
 import type { MarkState } from "../../../observer/changes/current-mark";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Row } from "../../../webview/panel/protocol/table";
 import type { Details, FrameParts, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
@@ -23,18 +24,15 @@ import {
   type SideTimes,
 } from "./change-details";
 import { exportChanges } from "./change-export";
-import {
-  buildIntroduction,
-  buildOverview,
-  buildWarnings,
-  formatHeading,
-  listAllGaps,
-  type ShownState,
-} from "./change-overview";
-import { addPreview, buildFacets, buildFrame, buildRows, formatFooter } from "./change-rows";
+import { buildHeading, buildTabs, formatAnnouncement } from "./change-heading";
+import { buildIntroduction, buildOverview } from "./change-overview";
+import { addPreview, buildFacets, buildFrame, buildRows, describeExtent } from "./change-rows";
 import { toPlaceId } from "./change-texts";
+import { buildWarnings, listAllGaps } from "./change-warnings";
 import { indexFindings } from "./finding-lines";
+import { buildKeptOverview } from "./kept-overview";
 import { ReportView } from "./report-view";
+import { ROWS_TAB, type RunContext, type ShownState } from "./run-context";
 
 type ShownMark = NonNullable<ShownState["mark"]>;
 
@@ -46,14 +44,13 @@ export interface ChangesHost<M extends ShownMark> {
   mark(): Promise<void>;
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;
-  /** Whether these places can have a checkpoint. Otherwise, the panel offers none. */
-  canRestore(places: readonly Address[]): boolean;
+  getContext(): RunContext;
   runCommand(name: "saveCheckpoint" | "restoreAndRunAgain"): Promise<void>;
   saveBaseline(run: RunShapes): Promise<void>;
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
   ignoreFinding(finding: Finding): Promise<void>;
-  excludePlace(place: Address): Promise<void>;
+  excludePlaces(places: readonly Address[]): Promise<void>;
   /** Asks which excluded place to show again. */
   includePlace(): Promise<void>;
   /** Asks which places to mark. */
@@ -69,6 +66,8 @@ const PROGRESS_INTERVAL = 500;
 /** Rows that are decoded before the webview has said which ones it shows. */
 const FIRST_SCREEN = 50;
 
+export const NO_FILTERS = { filter: "", facets: { group: [], finding: [], kind: [] } };
+
 const NEVER = new AbortController().signal;
 
 /** The Changes panel. It shows the window's mark, and starts nothing by itself. */
@@ -76,19 +75,32 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
   readonly id = "changes";
   readonly title = text("Changes");
   readonly perWindow = true;
-  private readonly decoded = new Listeners();
+  private readonly changed = new Listeners();
   private readonly previews = new WeakMap<Change, Text>();
   private view?: ReportView;
   private rows: readonly Row[] = [];
   private visible: readonly string[] = [];
   private open?: string;
 
-  readonly onDidChange = this.decoded.add;
+  readonly onDidChange = this.changed.add;
 
   constructor(private readonly host: ChangesHost<M>) {}
 
-  frame(reader: LocaleContext, _: unknown, state?: MarkState<M>): FrameParts {
-    return buildFrame(reader, state);
+  /** Draws the page again after its context has changed. */
+  update(): void {
+    this.changed.fire();
+  }
+
+  frame(reader: LocaleContext, _: unknown, state: MarkState<M> = this.host.current.state, choices?: Choices): FrameParts {
+    const [write, context] = [new TableWriter(reader), this.host.getContext()];
+    const patterns = this.view?.comparison?.patterns ?? [];
+    const differences =
+      context.kept?.differences?.total ?? patterns.reduce((sum, one) => sum + one.differences.length, 0);
+    return {
+      ...buildFrame(state, write),
+      heading: buildHeading(state, context, write),
+      tabs: buildTabs(state, context, differences, choices?.tab, write),
+    };
   }
 
   subscribe(_: unknown, { listener }: SubscribeOptions<MarkState<M>>): PanelSubscription<MarkState<M>> {
@@ -129,29 +141,34 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (mark && report && this.view?.report !== report) {
       this.closeView();
       this.view = new ReportView(report, (change, signal) => this.host.readValues(mark, change, signal), this.previews);
-      this.view.loadHints(() => this.decoded.fire()).catch(this.host.report);
+      this.view.loadHints(() => this.changed.fire()).catch(this.host.report);
     }
     const selected = report && (await this.view?.select(choices));
     const missing = buildWarnings(state, selected?.grouped, write);
-    const summary = write.say(formatHeading(state, selected?.grouped));
-    const canRestore = this.host.canRestore(mark?.places ?? []);
-    if (!report || !selected)
-      return { rows: [], facets: [], summary, missing, overview: buildIntroduction(state, canRestore, write) };
+    const context = this.host.getContext();
+    const summary = write.say(formatAnnouncement(state, context));
+    if (!report || !selected) {
+      const { kept } = context;
+      const overview = kept ? buildKeptOverview(kept, choices.tab, write) : buildIntroduction(state, context, write);
+      return { rows: [], facets: [], summary, missing, overview };
+    }
     const { grouped, selection } = selected;
     this.rows = buildRows(selection, { ...report, grouped, write });
     this.load();
-    const footer = formatFooter(selected, report.changes.length, write);
+    // The Summary has the rows too, so that they can be exported from there.
     return {
       rows: this.rows.map((row) => this.addKnownPreview(row, write)),
       facets: buildFacets(grouped, choices.facets.kind ?? [], write),
       takenAt: report.comparedAt,
       summary,
       missing,
-      overview: { ...buildOverview(state, selected, canRestore, write), footer },
+      extent: describeExtent(selected, report.changes.length, write),
+      ...(choices.tab !== ROWS_TAB && { overview: buildOverview(state, report, selected, context, write) }),
     };
   }
 
-  details(state: MarkState<M>, id: string, { reader }: RowView): Details | undefined {
+  details(state: MarkState<M>, id: string, { reader, choices }: RowView): Details | undefined {
+    if (choices.tab !== ROWS_TAB) return undefined;
     const { view } = this;
     const target = view?.find(id);
     const write = new TableWriter(reader);
@@ -179,9 +196,14 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     if (action === "stop") return host.current.stop();
     if (action === "places") return host.changePlaces();
     if (action === "include") return host.includePlace();
+    if (action === "showAll") return host.narrow({ ...NO_FILTERS, tab: ROWS_TAB });
+    if (action === "excludeBusy") {
+      const places = host.getContext().busy.map(({ address }) => address);
+      return host.excludePlaces(places.filter((place) => id.split(",").includes(toPlaceId(place))));
+    }
     if (action === "exclude") {
       const place = state && this.findPlace(state, id);
-      return place && host.excludePlace(place);
+      return place && host.excludePlaces([place]);
     }
     const finding = view?.selected && indexFindings(view.report, view.selected).get(id);
     if (action === "find" && finding?.searchText) return host.findInWorkspace(finding.searchText);
@@ -224,7 +246,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
 
   private load(): void {
     const ids = new Set([...this.visible, ...this.rows.slice(0, FIRST_SCREEN).map(({ id }) => id)]);
-    this.view?.load([...ids], this.open, () => this.decoded.fire()).catch(this.host.report);
+    this.view?.load([...ids], this.open, () => this.changed.fire()).catch(this.host.report);
   }
 
   private closeView(): void {

@@ -19,7 +19,7 @@ import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../..
 import type { Mark } from "../../../observer/changes/mark";
 import { listMarkedPlaces, withoutNested } from "../../../observer/changes/marked-places";
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
-import { canSaveCheckpoint } from "../../../observer/checkpoints/offers";
+import type { NamedRun } from "../../../observer/runs/last-result";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
 import type { Target } from "../../commands/command";
 import type { Reports } from "../../edits/reports";
@@ -32,11 +32,13 @@ import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../sett
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
 import { actOnChange, showDocuments } from "./change-actions";
-import { ChangesPanel } from "./changes-panel";
+import { ChangesPanel, NO_FILTERS } from "./changes-panel";
 import { ignoreFinding } from "./ignore-finding";
 import { MarkStatus } from "./mark-status";
 import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
-import { excludePlace, includePlace, pickMarkedPlaces } from "./place-choices";
+import { excludePlaces, includePlace, pickMarkedPlaces } from "./place-choices";
+import { SUMMARY_TAB } from "./run-context";
+import { RunMemory } from "./run-memory";
 import { TraceQuestions } from "./trace-questions";
 
 export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"> {
@@ -49,8 +51,8 @@ export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"
   readonly isSilent?: boolean;
   /** true: the addresses are those of `changes.markOnDebug`, so “Change…” edits that setting */
   readonly isFromSetting?: boolean;
-  /** Returns the name of the launch or task, which a launch has only after its start. Absent: the user starts the program. */
-  readonly getRunName?: () => string;
+  /** Returns the launch or task. A launch has its name only after its start. Absent: the user starts the program. */
+  readonly getRun?: () => NamedRun;
 }
 
 /** Without `isPaused`, the debugger is asked. */
@@ -62,7 +64,7 @@ export interface ShowChangesOptions extends RunState {
 /** The panel shows no connection, but its saved state needs an address. */
 const PANEL = root("window", "changes");
 
-const SHOW_ALL = { filter: "", facets: { group: [], finding: [], kind: [] } };
+const FIRST_CHOICES = { ...NO_FILTERS, tab: SUMMARY_TAB };
 
 /** The panel never reads by itself, but its saved state needs a valid interval. */
 const INTERVAL = 1_000;
@@ -71,6 +73,7 @@ const INTERVAL = 1_000;
 export class EditorMark implements Disposable {
   readonly current: CurrentMark = new CurrentMark((mark) => ({ runName: this.getRunName(mark) ?? "" }));
   private readonly status = new MarkStatus(this.current);
+  private readonly memory: RunMemory;
   private readonly traces: TraceQuestions;
   private readonly settingsListener: Disposable;
   private readonly panels: Panels<MarkState>;
@@ -81,7 +84,7 @@ export class EditorMark implements Disposable {
   private wasMarking = false;
   /** the ID of the mark that the panel's filters were chosen for */
   private shownMark?: string;
-  private readonly runNames = new WeakMap<Mark, MarkNowOptions["getRunName"]>();
+  private readonly runs = new WeakMap<Mark, MarkNowOptions["getRun"]>();
 
   constructor(
     private readonly host: FeatureHost,
@@ -90,6 +93,7 @@ export class EditorMark implements Disposable {
     const { observer, log } = host.services;
     const reportError = (error: unknown) => void report(error, log);
     this.traces = new TraceQuestions(host);
+    this.memory = new RunMemory(host, this.current, (mark) => this.getRun(mark));
     const panel = new ChangesPanel<Mark>({
       current: this.current,
       readValues: (mark, change, signal) => readValues(observer, mark, change, signal),
@@ -97,19 +101,20 @@ export class EditorMark implements Disposable {
       refresh: () =>
         this.showFailureInPanel(this.wasMarking && this.current.state.failure ? this.markAgain() : this.showChanges()),
       narrow: (choices) => this.panels.show(PANEL, choices),
-      canRestore: (places) => canSaveCheckpoint(observer, places),
+      getContext: () => this.memory.context,
       runCommand: async (name) => commands.executeCommand(`${SECTION}.${name}`),
       saveBaseline: async (run) =>
         (await import("../../baselines/save-baseline")).saveBaseline(run, this.getRunName(this.current.state.mark)),
       findInWorkspace,
       ignoreFinding,
-      excludePlace,
+      excludePlaces,
       includePlace,
       changePlaces: () => this.showFailureInPanel(this.changePlaces()),
       showDocuments: (change, documents) => showDocuments(reports, change, documents),
       actOnChange: (action, change) => actOnChange(host, action, change),
       report: reportError,
     });
+    this.memory.busy.onDidChange(() => panel.update());
     this.panels = new Panels(panel, { ...host, report: reportError }, () => INTERVAL);
     this.settingsListener = workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(`${SECTION}.findings`)) this.current.applySettings(observer.readFindingSettings());
@@ -127,7 +132,7 @@ export class EditorMark implements Disposable {
     const mark = await this.current.take(async (onProgress, signal) => {
       const own = { ...traces, timeLimit, timeSpent, refuse, onProgress };
       const taken = await takeMark(observer, this.listPlaces(addresses), own, signal);
-      this.runNames.set(taken, options.getRunName);
+      this.runs.set(taken, options.getRun);
       return taken;
     });
     if (!mark || isSilent) return mark;
@@ -138,7 +143,7 @@ export class EditorMark implements Disposable {
   }
 
   /**
-   * The command Mark Now.
+   * The command Mark Current State.
    * @param asksAgain true: forgets the answers about traces first
    */
   async markTarget(target: Target | Uri | undefined, asksAgain = false): Promise<void> {
@@ -158,15 +163,22 @@ export class EditorMark implements Disposable {
   }
 
   /** Opens the panel and compares. Resolves with undefined if there is no mark, or if it is canceled. */
-  showChanges(options: ShowChangesOptions = {}): Promise<JudgedReport | undefined> {
+  async showChanges(options: ShowChangesOptions = {}): Promise<JudgedReport | undefined> {
     const { isPaused = debug.activeStackItem instanceof DebugStackFrame, preserveFocus } = options;
     const { mark, phase } = this.current.state;
     // A filter from the last run would hide the changes of this one.
     const isNew = phase === "marking" || mark?.id !== this.shownMark;
     this.shownMark = mark?.id;
     this.wasMarking &&= !mark;
-    this.panels.show(PANEL, isNew ? SHOW_ALL : {}, preserveFocus);
-    return this.current.compare({ ...options, isPaused });
+    this.panels.show(PANEL, isNew ? FIRST_CHOICES : {}, preserveFocus);
+    const result = await this.current.compare({ ...options, isPaused });
+    if (result) this.memory.watchAfterRun();
+    return result;
+  }
+
+  /** Stops looking for what other programs write, because a launch or a restore is about to write. */
+  stopWatching(): void {
+    this.memory.busy.stop();
   }
 
   /** The command Show Changes. Without a mark, the panel offers to mark the target. */
@@ -190,12 +202,13 @@ export class EditorMark implements Disposable {
   markAndShow(): Promise<void> {
     const listed = this.addresses ? [] : listRunPlaces(this.host.services);
     if (listed.length) [this.addresses, this.isFromSetting] = [listed, true];
-    this.panels.show(PANEL, SHOW_ALL);
+    this.panels.show(PANEL, FIRST_CHOICES);
     return this.showFailureInPanel(this.markAgain());
   }
 
   clear(): void {
     [this.addresses, this.isFromSetting] = [undefined, false];
+    this.memory.forget();
     this.current.clear();
   }
 
@@ -205,13 +218,20 @@ export class EditorMark implements Disposable {
 
   dispose(): void {
     this.current.stop();
+    this.stopWatching();
     this.settingsListener.dispose();
     this.status.dispose();
     this.panels.dispose();
   }
 
+  /** The name under which the previous run is stored. */
   private getRunName(mark: Mark | undefined): string | undefined {
-    return mark && this.runNames.get(mark)?.();
+    const run = this.getRun(mark);
+    return run?.isTask ? `task ${run.name}` : run?.name;
+  }
+
+  private getRun(mark: Mark | undefined): NamedRun | undefined {
+    return mark && this.runs.get(mark)?.();
   }
 
   private async markAgain(): Promise<void> {

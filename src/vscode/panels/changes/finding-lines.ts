@@ -1,16 +1,23 @@
-// The list above the table: findings, what became of earlier ones, and hints.
-import { count, type Text, text } from "../../../core/text";
+// The blocks of findings, of what became of earlier ones, and of hints.
+import { isComplete } from "../../../core/coverage";
+import { count, plural, type Text, text } from "../../../core/text";
 import { type EarlierStatus, listEarlier } from "../../../features/changes/earlier-findings";
 import { repeatsFinding } from "../../../features/changes/finding";
-import type { JudgedFinding, JudgedReport } from "../../../features/changes/judge";
+import { countMade } from "../../../features/changes/groups";
+import { describeChecked, type JudgedFinding, type JudgedReport } from "../../../features/changes/judge";
 import { CHANGE_RULES } from "../../../features/rules/catalog";
-import type { FindingLine } from "../../../webview/panel/protocol/overview";
+import type { Block, Card } from "../../../webview/panel/protocol/overview";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import { describeHint } from "./change-texts";
+import { noteLimit } from "./difference-lines";
+import { ROWS_TAB, type ShownState } from "./run-context";
 import type { Selected } from "./selection";
 
-export const MAX_FINDINGS = 100;
+const MAX_FINDINGS = 100;
 const MAX_HINTS = 20;
+/** Number of rules up to which a run without findings names them. Otherwise a click does. */
+const MAX_NAMED_RULES = 3;
 
 const STATUS_WORDS: Readonly<Record<EarlierStatus, Text>> = {
   stillThere: text("still there"),
@@ -33,36 +40,117 @@ export const indexFindings = (report: JudgedReport, { grouped }: Selected): Read
     ),
   ]);
 
-export function buildFindingLines(report: JudgedReport, selected: Selected, write: TableWriter): FindingLine[] {
-  const findings = [...indexFindings(report, selected)].slice(0, MAX_FINDINGS).map(([value, finding]): FindingLine => {
+/** Calls a run clean only if everything was read, and no earlier finding may be left. */
+export function titleFindings(
+  total: number,
+  { isPartial, hasUnchecked }: Readonly<Record<"isPartial" | "hasUnchecked", boolean>>,
+): Text {
+  if (total) return plural(total, "1 finding", "{0} findings");
+  if (isPartial) return text("No findings in what could be read");
+  return hasUnchecked ? text("No new findings") : text("No findings");
+}
+
+export const noteIgnored = (ignored: number, write: TableWriter): Sentence[] =>
+  ignored
+    ? [
+        {
+          text: write.say(plural(ignored, "Your settings ignore 1 finding.", "Your settings ignore {0} findings.")),
+          tone: "muted",
+        },
+      ]
+    : [];
+
+export function buildFindings(state: ShownState, report: JudgedReport, selected: Selected, write: TableWriter): Block {
+  const { findings, counts } = selected.grouped;
+  const cards = buildCards([...findings], report, selected, write);
+  const caveat = findCaveat(state);
+  const isPartial = !isComplete(report.coverage) || report.unchecked.length > 0;
+  const title = titleFindings(findings.size, { isPartial, hasUnchecked: listEarlier(report, "unknown").length > 0 });
+  const isClean = !caveat && !findings.size && (countMade(counts) > 0 || report.consumed.length > 0);
+  return {
+    id: "findings",
+    title: write.say(caveat && !findings.size ? text("No findings so far") : title),
+    cards,
+    remarks: [
+      ...(caveat ? [{ text: write.say(caveat), tone: "info" as const }] : []),
+      ...(isClean ? [noteChecked(report, write)] : []),
+      ...noteLimit(cards.length, findings.size, write),
+      ...noteIgnored(report.ignored, write),
+    ],
+  };
+}
+
+/** Why findings may be missing. */
+function findCaveat({ phase, isPartial, isPaused }: ShownState): Text | undefined {
+  if (phase === "checking") return text("Checking the rules…");
+  if (isPartial) return text("Not all rules were checked. Refresh to check them.");
+  return isPaused ? text("The program is paused, so held locks and unread records are not reported.") : undefined;
+}
+
+function noteChecked({ checked }: JudgedReport, write: TableWriter): Sentence {
+  const all = write.say(describeChecked(checked));
+  if (checked.length <= MAX_NAMED_RULES) return { text: all };
+  return { text: write.say(text("The changes were checked for {0} kinds of bugs.", checked.length)), note: all };
+}
+
+/** The findings that are gone, or that this run could not check. */
+export function buildEarlierFindings(report: JudgedReport, selected: Selected, write: TableWriter): Block[] {
+  const all = [...indexFindings(report, selected)].slice(selected.grouped.findings.size);
+  if (all.length === 0) return [];
+  const cards = buildCards(all, report, selected, write);
+  const title = write.say(plural(all.length, "1 earlier finding", "{0} earlier findings"));
+  return [{ id: "earlier", title, cards, remarks: noteLimit(cards.length, all.length, write) }];
+}
+
+const toButton = (value: string, write: TableWriter): Card["show"] => ({
+  label: write.say(text("Show")),
+  tab: ROWS_TAB,
+  facet: "finding",
+  value,
+});
+
+function buildCards(
+  findings: readonly (readonly [string, JudgedFinding])[],
+  { previous }: JudgedReport,
+  { grouped }: Selected,
+  write: TableWriter,
+): Card[] {
+  // Changes with the same findings share their list, so there are few lists.
+  const withRows = new Set([...new Set(grouped.flagged.values())].flat());
+  return findings.slice(0, MAX_FINDINGS).map(([id, finding]) => {
     const { rule, searchText, severity } = finding;
     const earlier =
-      report.previous.find((one) => one === finding) ??
-      report.previous.find((one) => one.isRepeated && repeatsFinding(finding, one));
+      previous.find((one) => one === finding) ?? previous.find((one) => one.isRepeated && repeatsFinding(finding, one));
     const status = earlier?.status;
     const help = [status && STATUS_HELP[status], status !== "gone" && CHANGE_RULES[rule].fix];
     return {
-      facet: "finding",
-      value,
+      id,
       rule,
-      label: write.say(finding.text),
+      text: write.say(finding.text),
       ...(status && { tag: write.say(STATUS_WORDS[status]) }),
-      tone: selected.grouped.findings.has(value) ? severity : "muted",
-      help: help.flatMap((line) => (line ? write.say(line) : [])).join(" "),
+      tone: grouped.findings.has(id) ? severity : "muted",
+      note: help.flatMap((line) => (line ? write.say(line) : [])).join(" "),
+      ...(withRows.has(finding) && { show: toButton(id, write) }),
       actions: status === "gone" ? [] : searchText ? ["find", "ignore"] : ["ignore"],
     };
   });
-  const toHintLine = (value: string, label: Text): FindingLine => ({
-    facet: "finding",
-    value,
-    label: write.say(label),
-    tag: write.say(text("hint")),
-    tone: "info",
-    help: write.say(text("A few items differ from the rest of their group, which may be intended.")),
-    actions: [],
-  });
-  const hints = [...selected.hints].slice(0, MAX_HINTS).map(([value, hint]) => toHintLine(value, describeHint(hint)));
-  const rest = selected.hints.size - hints.length;
-  if (rest) hints.push(toHintLine("more hints", text("and {0} more", count(rest))));
-  return findings.toSpliced(selected.grouped.findings.size, 0, ...hints);
+}
+
+export function buildHints({ hints, unexamined }: Selected, write: TableWriter): Block[] {
+  if (hints.size === 0) return [];
+  const note = write.say(text("A few items differ from the rest of their group, which may be intended."));
+  const cards = [...hints].slice(0, MAX_HINTS).map(
+    ([id, hint]): Card => ({
+      id,
+      tone: "info",
+      text: write.say(describeHint(hint)),
+      note,
+      show: toButton(id, write),
+    }),
+  );
+  const remarks = [
+    ...noteLimit(cards.length, hints.size, write),
+    ...(unexamined ? [{ text: write.say(text("{0} not examined for hints", count(unexamined))) }] : []),
+  ];
+  return [{ id: "hints", title: write.say(plural(hints.size, "1 hint", "{0} hints")), cards, remarks }];
 }

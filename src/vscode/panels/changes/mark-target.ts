@@ -15,6 +15,6 @@ export function toMarkedAddress(target: Target | Uri | undefined): Address | und
 /** Asks only if there are several profiles. */
 export const pickMarkedProfile = (observer: Observer): Promise<Address | undefined> =>
   pickProfile(() => observer.connections(), {
-    title: l10n.t("Mark Now"),
+    title: l10n.t("Mark Current State"),
     none: l10n.t("No profile has a connection to mark."),
   });

@@ -50,22 +50,24 @@ export async function pickMarkedPlaces(
 /** The last write of the setting. A second click must wait for it, or it would overwrite the first. */
 let saving: Promise<unknown> = Promise.resolve();
 
-export function excludePlace(place: Address): Promise<void> {
+export function excludePlaces(places: readonly Address[]): Promise<void> {
   const save = () =>
-    saveProjectSetting(EXCLUDED_PLACES, [...new Set([...settings.excludedPlaces(), formatPlaceEntry(place)])]);
+    saveProjectSetting(EXCLUDED_PLACES, [...new Set([...settings.excludedPlaces(), ...places.map(formatPlaceEntry)])]);
   const saved = saving.then(save, save);
   saving = saved;
   return saved;
 }
 
 export async function includePlace(): Promise<void> {
-  const items = settings.excludedPlaces().map((entry) => ({ label: escapeMarkup(entry), entry }));
-  const picked = await window.showQuickPick(items.reverse(), {
+  const all = settings.excludedPlaces();
+  const items = all.map((entry) => ({ label: escapeMarkup(entry), entries: [entry] })).reverse();
+  if (all.length > 1) items.push({ label: l10n.t("Include All"), entries: [...all] });
+  const picked = await window.showQuickPick(items, {
     title: l10n.t("Excluded Places"),
     placeHolder: l10n.t("Select a place to show it again"),
     ignoreFocusOut: true,
   });
   if (!picked) return;
-  const rest = settings.excludedPlaces().filter((entry) => entry !== picked.entry);
+  const rest = settings.excludedPlaces().filter((entry) => !picked.entries.includes(entry));
   await saveProjectSetting(EXCLUDED_PLACES, rest);
 }

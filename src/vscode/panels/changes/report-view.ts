@@ -36,7 +36,7 @@ const NO_HINTS: ReportHints = { hints: [], unexamined: 0 };
 export class ReportView {
   /** of the latest choices for which selecting has ended */
   selected?: Selected;
-  private readonly comparison?: RunComparison;
+  readonly comparison?: RunComparison;
   private readonly closing = new AbortController();
   private grouping?: Promise<GroupedReport>;
   private selecting?: { readonly key: string; readonly stop: AbortController; readonly result: Promise<Selected> };

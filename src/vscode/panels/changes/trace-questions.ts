@@ -10,8 +10,6 @@ import { MAX_DELAY_MS } from "../../../observer/runs/debug-runs";
 import { findSystem } from "../../../systems/index";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
-import { report } from "../../notifications";
-import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { SECTION } from "../../settings";
 import type { FeatureHost } from "../context";
 
@@ -69,37 +67,38 @@ export class TraceQuestions {
   /** Resolves with undefined if the question is dismissed, which is not remembered. */
   private ask(traced: readonly TracedPlace[], isModal: boolean): Promise<boolean | undefined> {
     const keys = traced.map(({ place }) => this.toKey(place));
-    const { observer, log } = this.host.services;
     // A notification may stay unanswered for good, so a dialog does not wait for it.
     const id = `${isModal} ${keys}`;
     return getOrCreate(this.open, id, async () => {
       const chosen = await this.show(traced, isModal);
-      // A notification can stay open until the name belongs to another server.
-      for (const [at, { place }] of traced.entries())
-        if (chosen === "always" && keys[at] === this.toKey(place))
-          await saveAllowTrace(observer, place).catch((error) => void report(error, log));
-      if (typeof chosen === "boolean")
+      if (chosen !== undefined)
         await this.store({ ...this.answers, ...Object.fromEntries(keys.map((key) => [key, chosen])) });
       this.open.delete(id);
-      return chosen === "always" || chosen;
+      return chosen;
     });
   }
 
   /** @param traced connections of one profile */
-  private async show(traced: readonly TracedPlace[], isModal: boolean): Promise<boolean | "always" | undefined> {
+  private async show(traced: readonly TracedPlace[], isModal: boolean): Promise<boolean | undefined> {
     const id = traced[0]?.place.profile ?? "";
     const profile = this.host.services.profiles.byId(id)?.name ?? id;
     const names = traced.map(({ place }) => place.connection).join(", ");
-    const question = localize(text("Compare the values of {0} › {1} too?", profile, names));
+    const question = localize(text("Read the values in {0} › {1} to show how they change?", profile, names));
     const traces = [...new Set(traced.map(({ trace }) => localize(trace)))].join("\n");
-    const detail = localize(text("{0} Without values, only names, expiry and sizes are compared.", traces));
-    const always = traced.length > 1 ? l10n.t("Always for These Connections") : l10n.t("Always for This Connection");
-    const buttons = [l10n.t("Read Values"), always, l10n.t("Names Only")];
+    const detail = localize(text("{0} “Names Only” compares names, sizes and expiry instead.", traces));
+    const [read, namesOnly] = [{ title: l10n.t("Read Values") }, { title: l10n.t("Names Only") }];
+    // The mark is taken in any case, so “Cancel” would be the wrong word.
+    const later = { title: l10n.t("Not Now"), isCloseAffordance: true };
     const chosen = await (isModal
-      ? window.showWarningMessage(escapeMarkup(question), { modal: true, detail: escapeMarkup(detail) }, ...buttons)
-      : window.showWarningMessage(escapeMarkup(`${question} ${detail}`), ...buttons));
-    if (chosen === always) return "always";
-    return chosen === undefined ? undefined : chosen === buttons[0];
+      ? window.showWarningMessage(
+          escapeMarkup(question),
+          { modal: true, detail: escapeMarkup(detail) },
+          read,
+          namesOnly,
+          later,
+        )
+      : window.showWarningMessage(escapeMarkup(`${question} ${detail}`), read, namesOnly));
+    return chosen === undefined || chosen === later ? undefined : chosen === read;
   }
 
   findAnswer(place: Address): boolean | undefined {

@@ -62,7 +62,7 @@ describeMongodb("restoring MongoDB", () => {
     const plan = await saves.plan(checkpoint, { excluded: [child(DB, "audit")] });
     assert.deepEqual(confirmationOf(plan).slice(0, 3), [
       "Deletes 1 document in mongodb shop (items).",
-      "Replaces 2 documents. Brings back 1 document.",
+      "Replaces 2 documents (items). Brings back 1 document.",
       "Leaves out 1 document in mongodb shop (audit).",
     ]);
     assert.match(warningsOf(plan), /Cannot restore time series.*: shop.series/);

@@ -13,6 +13,7 @@ import type { RestoreOutcome } from "../../../../src/observer/checkpoints/apply-
 import type { Checkpoint } from "../../../../src/observer/checkpoints/checkpoint";
 import { getPartFile } from "../../../../src/observer/checkpoints/checkpoint-store";
 import { type DoubtedServer, planAgain } from "../../../../src/observer/checkpoints/plan-restore";
+import { describeOutcome } from "../../../../src/observer/checkpoints/restore-report";
 import { listDifferences } from "../../../../src/observer/checkpoints/restore-texts";
 import { findCheckpoint } from "../../../../src/observer/checkpoints/save-checkpoint";
 import { formatSummary } from "../../../../src/observer/edits/outcome";
@@ -111,7 +112,7 @@ describe("restoring Redis", () => {
     await run.exec();
     const plan = await saves.plan(checkpoint);
     assert.deepEqual(confirmationOf(plan).slice(0, -1), [
-      "Replaces 15 keys.",
+      "Replaces 15 keys (trip:*).",
       "Winds back the TTL of 1,202 keys, whose values stay.",
     ]);
     const sent = await monitored(server, async () => assert.equal((await saves.apply(plan)).state, "restored"));
@@ -138,7 +139,7 @@ describe("restoring Redis", () => {
     const plan = await saves.plan(checkpoint, { excluded: [namespaceAt(DB, "metrics:")] });
     assert.deepEqual(confirmationOf(plan).slice(0, -1), [
       "Deletes 321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*).",
-      "Replaces 1 key in redis db0.",
+      "Replaces 1 key in redis db0 (a).",
       "Leaves out 2 keys in redis db0 (metrics:*).",
     ]);
     for (const { group } of listDifferences(plan)) if (group.name === "trip:*") group.isLeftOut = true;
@@ -236,12 +237,12 @@ describe("restoring Redis", () => {
       await connectAs();
       const plan = await saves.plan(checkpoint);
       assert.deepEqual(confirmationOf(plan).slice(0, -1), [
-        "Replaces 1 key.",
+        "Replaces 1 key (list).",
         "Leaves out 1 key in redis db0 (user:*).",
       ]);
       await saves.apply(plan);
       assert.deepEqual(await read(), ["run", "saved", "saved"]);
-      assert.equal(confirmationOf(await saves.plan(checkpoint))[0], "Replaces 1 key.");
+      assert.equal(confirmationOf(await saves.plan(checkpoint))[0], "Replaces 1 key (user:1).");
       await client.set("user:1", "later");
       await saves.undo(first);
       assert.deepEqual(await read(), ["later", "run", "run"]);
@@ -298,7 +299,9 @@ describe("restoring Redis", () => {
     tunnel.onRequest = (request) => request.includes("\nSET\r") && client.mset("b", "late", "c", "late");
     const outcome = await saves.restore(checkpoint);
     assert.equal(outcome.state, "overtaken");
-    assert.match(told(outcome).join(" "), /Still different in p › redis\/0: 2 keys \((b, c|c, b)\)/);
+    const { severity, lines } = describeOutcome(outcome, { isUndo: false }, inEnglish);
+    assert.equal(severity, "warning");
+    assert.match(lines.map(inEnglish).join(" "), /Still different in p › redis\/0: 2 keys \((b, c|c, b)\)/);
   });
 
   it("keeps the first undo copy through all attempts, and advises it", async () => {
