@@ -11,6 +11,7 @@ import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { FileCopySource } from "../core/contract/file-copy";
 import type { JobQueueSource } from "../core/contract/job-queues";
 import type { ListTable } from "../core/contract/list-table";
+import type { PageSummary, TabContent } from "../core/contract/place-page";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type {
@@ -29,6 +30,8 @@ import type { ExportSource } from "../core/contract/transfer";
 import type { UsageStep } from "../core/contract/usage";
 import { Failure } from "../core/failure";
 import { type Text, text } from "../core/text";
+
+const NO_PAGES = text("This connection has no such page.");
 
 /**
  * The calls of all sessions, by address; `Session` describes each. A call checks consent, opens the session if
@@ -180,6 +183,14 @@ export class Sessions {
         required(diskUsage, NO_DISK_USAGE).measure(address, inner),
       ),
   };
+
+  readPageSummary(address: Address, signal: AbortSignal): Promise<PageSummary> {
+    return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readSummary(address, inner));
+  }
+
+  readPageTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined> {
+    return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readTab(address, tab, inner));
+  }
 
   listTable(connection: Address, signal: AbortSignal): Promise<ListTable> {
     return this.pool.run(connection, signal, ({ listTable }, inner) =>

@@ -19,6 +19,7 @@ import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { SystemMenus, TransferOffer } from "./menus";
 import type { CodeNames } from "./names";
+import type { PageSource, PlaceOffer, SearchUnit } from "./place-page";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
@@ -264,6 +265,8 @@ export interface Session {
   readonly hasFiles?: boolean;
   /** finds data by text, field, key and time, if the system has a search */
   readonly search?: SearchSource;
+  /** reads the facts and tabs of the places that have a `PlaceOffer.page` */
+  readonly pages?: PageSource;
   /** lists what a mark compares */
   readonly changes?: ChangeSource;
   /** measures how much memory the stored data takes, if the system reports it */
@@ -493,6 +496,10 @@ export interface PlacePrompt {
 }
 
 interface SearchOffer extends Offer {
+  /** What it finds. Absent: things of several kinds. */
+  readonly unit?: SearchUnit;
+  /** The heading, edits and tabs of the panel at an address, if it has more than a path. Never asks the server. */
+  placeAt?(address: Address): PlaceOffer | undefined;
   /** true: its items have times, so that a search can be limited to a range */
   readonly hasTimes?: boolean;
   /** Whether an address may be one collection, whose entries the editor searches. Never asks the server. */

@@ -25,6 +25,7 @@ export const hdfs: System = {
   offers: {
     health: HEALTH_OFFER,
     search: {
+      unit: "files",
       menu: ["hdfs.directory"],
       hasTimes: true,
       findsFiles: true,

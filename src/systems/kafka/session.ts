@@ -60,6 +60,16 @@ export async function openSession(connection: Connection, context: SessionContex
       const { readTopicTable } = await import("./tree/table/read-table");
       return run(signal, readTopicTable);
     },
+    pages: {
+      async readSummary(address, signal) {
+        const { readSummary } = await import("./tree/page/read-page");
+        return run(signal, (call) => readSummary(call, address));
+      },
+      async readTab(address, tab, signal) {
+        const { readTab } = await import("./tree/page/read-page");
+        return run(signal, (call) => readTab(call, address, tab));
+      },
+    },
     search: new KafkaSearch(run),
     children: (parent, request, signal) => run(signal, (call) => listChildren(call, requireTarget(parent), request)),
     probe: kafkaProbe(run),

@@ -6,6 +6,7 @@ import { declareListedNames } from "../kit/names/code-names";
 import { allowed } from "./allowed";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
+import { describePlace } from "./places";
 import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./tree/target";
 
 const ON_TOPICS = { places: ["kafka.topic"], lists: [] };
@@ -53,19 +54,22 @@ export const kafka: System = {
     },
     listTable: { title: text("Topics"), menu: ["kafka.topics"] },
     search: {
+      unit: "records",
+      placeAt: describePlace,
       hasTimes: true,
       isRecord: (address) => parseTarget(address)?.is === "record",
       follows: () => true,
       titleAt(address, isLive) {
         const kind = parseTarget(address)?.is;
         if (kind !== "topic" && kind !== "partition") return undefined;
-        return isLive ? text("Tail") : text("Messages");
+        if (isLive) return text("Tail");
+        return kind === "topic" ? text("Topic") : text("Records");
       },
       menu: ["kafka.topics", "kafka.partition", "kafka.group"],
       marked: ["kafka.topic", "kafka.topics", "kafka.partition"],
       canReplay: true,
       shortcuts: [
-        { id: "browseMessages", title: text("Browse Messages…"), asksPlace: true, rows: ON_TOPICS },
+        { id: "browseMessages", title: text("Browse Records…"), asksPlace: true, rows: ON_TOPICS },
         {
           id: "tailTopic",
           title: text("Tail Topic…"),

@@ -14,7 +14,11 @@ export const memcached: System = {
   ...connectionSchema,
   offers: {
     health: HEALTH_OFFER,
-    search: { menu: ["memcached.namespace"], shortcuts: [{ id: "search", title: text("Search Keys…") }] },
+    search: {
+      unit: "keys",
+      menu: ["memcached.namespace"],
+      shortcuts: [{ id: "search", title: text("Search Keys…") }],
+    },
     usage: {
       menu: ["memcached.namespace"],
       keyKind: "memcached.key",

@@ -24,6 +24,7 @@ export const mongodb: System = {
   offers: {
     health: HEALTH_OFFER,
     search: {
+      unit: "documents",
       menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],
       marked: ["mongodb.database", "mongodb.collection"],
       shortcuts: [{ id: "search", title: text("Search Documents…") }],

@@ -1,6 +1,7 @@
 import { segmentText, shownPath } from "../../core/address";
+import { shown } from "../../core/bytes";
 import type { System } from "../../core/contract/system";
-import { text } from "../../core/text";
+import { text, verbatim } from "../../core/text";
 import { HEALTH_OFFER } from "../kit/health-offer";
 import { declareKeyNames } from "../kit/names/code-names";
 import { declareKeys } from "../kit/names/name-address";
@@ -28,12 +29,19 @@ export const redis: System = {
     lag: lagOffer,
     locks: lockRows,
     search: {
+      unit: "keys",
       menu: ["redis.database", "redis.namespace"],
       shortcuts: [{ id: "search", title: text("Search Keys…") }, listenShortcut, profilerShortcut],
       onMarkedRows: "menu",
       hasEntries: (address) => parseTarget(address)?.kind === "key",
       follows: (address) => parseChannel(address) !== undefined || isProfiler(address),
       titleAt: (address) => (isProfiler(address) ? text("Profiler") : parseChannel(address) && text("Channel")),
+      placeAt(address) {
+        if (isProfiler(address)) return { name: text("Profiler"), icon: "pulse", unit: "commands" };
+        const channel = parseChannel(address);
+        const kind = channel?.kind === "pattern" ? text("Channels") : text("Channel");
+        return channel && { name: verbatim(shown(channel.name)), kind, icon: "broadcast", unit: "messages" };
+      },
       profilerAt: (address) => (isProfiler(address) ? profilerOffer : undefined),
     },
     usage: {

@@ -15,7 +15,12 @@ export const zookeeper: System = {
   offers: {
     health: HEALTH_OFFER,
     locks: lockRows,
-    search: { menu: ["zookeeper.znode"], hasTimes: true, shortcuts: [{ id: "search", title: text("Search Znodes…") }] },
+    search: {
+      unit: "znodes",
+      menu: ["zookeeper.znode"],
+      hasTimes: true,
+      shortcuts: [{ id: "search", title: text("Search Znodes…") }],
+    },
   },
   edits: EDITS_OF_ZOOKEEPER,
   allowed,

@@ -17,7 +17,10 @@ export interface CountSnapshot extends CountQuery {
   readonly state: "reading" | "partial" | "complete";
 }
 
-export function buildGroupsView(snapshot: CountSnapshot, reader: LocaleContext): GroupsView {
+const formatItems = (total: number): Text => plural(total, "1 item", "{0} items");
+
+/** @param formatTotal words the number of what was counted */
+export function buildGroupsView(snapshot: CountSnapshot, reader: LocaleContext, formatTotal = formatItems): GroupsView {
   const { by, measure, listed, state } = snapshot;
   const warning = listed && coverageWarning(coverageOf(0, ...listed.gaps));
   const cut = state === "reading" ? undefined : explainCut(listed);
@@ -26,7 +29,7 @@ export function buildGroupsView(snapshot: CountSnapshot, reader: LocaleContext):
     measure,
     groups: listed?.rows ?? [],
     total: listed?.total ?? 0,
-    summary: render(summarize(snapshot), reader),
+    summary: render(summarize(snapshot, formatTotal), reader),
     ...(state === "reading" && { isReading: true }),
     warning: warning && render(warning, reader),
     cut: cut && render(cut, reader),
@@ -37,10 +40,10 @@ export function buildGroupsView(snapshot: CountSnapshot, reader: LocaleContext):
 const isPartial = ({ state, listed }: CountSnapshot): boolean =>
   state === "partial" || (state === "complete" && Boolean(listed?.gaps.length));
 
-function summarize(snapshot: CountSnapshot): Text {
+function summarize(snapshot: CountSnapshot, formatTotal: typeof formatItems): Text {
   const { listed, state } = snapshot;
   if (!listed) return text("Counting…");
-  const total = plural(listed.total, "1 item", "{0} items");
+  const total = formatTotal(listed.total);
   const found = listed.onlyDuplicates
     ? plural(listed.matching, "1 repeated value in {1}", "{0} repeated values in {1}", total)
     : plural(listed.matching, "{1} in 1 group", "{1} in {0} groups", total);

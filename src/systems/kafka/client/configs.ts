@@ -32,6 +32,16 @@ export async function fetchTopicConfig(
   return readConfig(response, text("The configuration of the topic {0}", topic));
 }
 
+/** The settings of a topic, by name, each with the broker's description in HTML. Older brokers send none. */
+export async function fetchDocumentedConfig(cluster: Cluster, topic: string) {
+  const request = { ...buildRequest(TOPIC, topic, null), includeDocumentation: true };
+  const response = await cluster.ask("DescribeConfigs", request);
+  const entries = readConfig(response, text("The configuration of the topic {0}", topic));
+  const configs = response.list("results").flatMap((result) => result.list("configs"));
+  const described = new Map(configs.map((config) => [config.string("name"), config.optionalString("documentation")]));
+  return entries.map((entry) => ({ ...entry, documentation: described.get(entry.name) }));
+}
+
 export interface TopicSetting extends ConfigEntry {
   /** the value without a setting of the topic; absent if the broker does not report it */
   readonly inherited?: string;

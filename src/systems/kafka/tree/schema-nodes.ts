@@ -48,7 +48,7 @@ export async function schemaPage(call: CallContext, target: SchemaTarget, reques
 const subjectNames = (topic: string): readonly string[] => [`${topic}-key`, `${topic}-value`];
 
 /** Asks for both names, since the list of all subjects may be large, truncated or denied. */
-async function topicSubjects(call: CallContext, topic: string): Promise<readonly string[]> {
+export async function topicSubjects(call: CallContext, topic: string): Promise<readonly string[]> {
   const names = subjectNames(topic);
   const versions = await Promise.all(names.map((name) => requireSubjects(call).versions(name, call.cluster.signal)));
   const found = names.filter((_, index) => versions[index]?.length);

@@ -248,7 +248,7 @@ export function partitionNode(
   };
 }
 
-function describeTrouble(partition: Partition): Text | undefined {
+export function describeTrouble(partition: Partition): Text | undefined {
   if (!isLed(partition)) return text("offline");
   return isUnderReplicated(partition) ? text("under-replicated") : undefined;
 }

@@ -12,9 +12,10 @@ import type { Row } from "../../../webview/panel/protocol/table";
 import { formatCell, MAX_CELL_LENGTH } from "../field-columns";
 import type { Details, FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
-import { buildFieldCells } from "./hit-rows";
+import { buildHitFieldCells, selectFields } from "./hit-fields";
 import type { PlacesSnapshot } from "./panel-search";
-import { searchView, summarizeHits } from "./search-view";
+import { hasMoreHits, searchView, summarizeHits } from "./search-view";
+import { getUnitWords } from "./units";
 
 const SUMMARY_FIELDS = ["command", "pattern"];
 const FIELDS = [...SUMMARY_FIELDS, "key", "client", "database", "arguments"];
@@ -22,7 +23,7 @@ const MAX_FACET_VALUES = 30;
 /** Further arguments share one section of the details. */
 const MAX_ARGUMENT_SECTIONS = 10;
 
-export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | undefined): FrameParts {
+export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | undefined): Omit<FrameParts, "heading"> {
   const write = new TableWriter(reader);
   const isLive = snapshot?.places.some(({ live, failure }) => live && !failure);
   return {
@@ -32,7 +33,13 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
     filterLabel: write.say(text("Search Commands, Keys and Arguments")),
     profiler: { summary: write.say(text("Summary")), by: SUMMARY_FIELDS },
     columns: [
-      write.column("time", text("Time"), { grow: 0, minWidth: 190, narrow: { minWidth: 120 }, priority: 3 }),
+      write.column("time", text("Time"), {
+        grow: 0,
+        minWidth: 190,
+        narrow: { minWidth: 120 },
+        priority: 3,
+        hasTimes: true,
+      }),
       write.column("client", text("Client"), { field: "client", grow: 0, minWidth: 150, priority: 2 }),
       write.column("node", text("Node"), { field: "node", grow: 0, minWidth: 140, optional: true }),
       write.column("database", text("Database"), {
@@ -50,7 +57,14 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
           ["arguments", text("Arguments"), 6, 130],
         ] as const
       ).map(([id, title, grow, minWidth]) =>
-        write.column(id, title, { field: id, grow, minWidth, essential: true, showsMatches: true }),
+        write.column(id, title, {
+          field: id,
+          grow,
+          minWidth,
+          essential: true,
+          showsMatches: true,
+          holdsFields: id === "arguments",
+        }),
       ),
     ],
     actions: [
@@ -62,7 +76,7 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
         ? text("Waiting for commands…")
         : snapshot?.wanted?.live
           ? text("The profiler is not running.")
-          : text("No results found."),
+          : getUnitWords("commands").noMatch,
     ),
   };
 }
@@ -92,15 +106,13 @@ function formatArguments(all: readonly Decoded[], isCut: boolean): string {
 /** A live table is written again each second, mostly with the same rows. `style` has what they depend on. */
 const written = new WeakMap<SearchHit, { readonly style: string; readonly row: Row }>();
 
-export async function commandTable(
-  snapshot: PlacesSnapshot,
-  { reader, choices }: RowView,
-  offer: ProfilerOffer,
-): Promise<Table> {
+export async function commandTable(snapshot: PlacesSnapshot, view: RowView, offer: ProfilerOffer): Promise<Table> {
+  const { reader } = view;
   const write = new TableWriter(reader);
   const { hits, takenAt, count } = snapshot;
-  const { fields = [] } = choices.search ?? {};
-  const style = JSON.stringify([reader.timeZone, fields]);
+  // The other fields have fixed columns.
+  const fields = await selectFields([], view, ["pattern"], false);
+  const style = JSON.stringify([reader.timeZone, fields.columns]);
   const rows: Row[] = [];
   const slice = new TimeSlice();
   for (const hit of hits) {
@@ -122,6 +134,8 @@ export async function commandTable(
     write.facet(id, title, { rows, getValues: (row) => row.facets?.[id] ?? [], max: MAX_FACET_VALUES });
   return {
     rows,
+    fields,
+    isPartial: hasMoreHits(snapshot),
     facets: count ? [] : [facet("command", text("Command")), facet("client", text("Client"))],
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
@@ -145,7 +159,7 @@ export async function commandTable(
         command: risk ? write.cell(verbatim(name), { tone: "warning", badge: true, title: risk }) : name,
         key: key === null ? "" : { text: formatCell(key), ...(keyAddress && { link: "openKey" }) },
         arguments: formatArguments(listArguments(value), isCut),
-        ...(await buildFieldCells(hit.item, fields, write)),
+        ...(await buildHitFieldCells(hit.item, fields)),
       },
       actions: listActions(command),
       facets: { command: [name], client: [client] },

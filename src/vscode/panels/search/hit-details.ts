@@ -42,36 +42,38 @@ export function hitDetails(
   const isRecord = item.facts.has("offset");
   const form = describeForm(hit);
   const name = Buffer.from(item.key ?? []).toString();
+  const facts = write.facts("facts", [
+    [text("Topic"), isRecord ? verbatim(String(item.facts.get("topic"))) : undefined],
+    // The title of a message has its channel.
+    [text("Place"), item.facts.size ? undefined : verbatim(formatHitPlace(hit, formatPath))],
+    ...Object.entries(ENTRY_TITLES).map(
+      ([fact, title]) =>
+        [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,
+    ),
+    [text("Time"), time && describeHitTime(time)],
+    [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
+    [
+      text("Found"),
+      (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, compileHighlight(wanted))),
+    ],
+    [text("Stored As"), form?.title],
+    [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
+    [text("Format"), item.format === undefined ? undefined : verbatim(item.format)],
+    [text("Transaction"), outcome && (outcome === "aborted" ? text("aborted: consumers skip it") : text("still open"))],
+  ]);
   return {
     title: isRecord
-      ? `${["topic", "partition"].map((part) => String(item.facts.get(part))).join("/")}@${String(item.facts.get("offset"))}`
+      ? write.say(
+          text("Partition {0}, offset {1}", ...["partition", "offset"].map((part) => String(item.facts.get(part)))),
+        )
       : name,
     actions: listActions(hit),
     sections: [
       ...(jsonError
         ? [{ kind: "sentences", id: "json", lines: [{ text: write.say(jsonError), tone: "warning" }] } as const]
         : []),
-      write.facts("facts", [
-        // The title of a record or a message has its topic or channel.
-        [text("Place"), item.facts.size ? undefined : verbatim(formatHitPlace(hit, formatPath))],
-        ...Object.entries(ENTRY_TITLES).map(
-          ([fact, title]) =>
-            [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,
-        ),
-        [text("Time"), time && describeHitTime(time)],
-        [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
-        [
-          text("Found"),
-          (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, compileHighlight(wanted))),
-        ],
-        [text("Stored As"), form?.title],
-        [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],
-        [text("Format"), item.format === undefined ? undefined : verbatim(item.format)],
-        [
-          text("Transaction"),
-          outcome && (outcome === "aborted" ? text("aborted: consumers skip it") : text("still open")),
-        ],
-      ]),
+      // The row of a record already has its facts, so its value comes first.
+      ...(isRecord ? [] : [facts]),
       ...(problems.length
         ? [
             write.sentences(
@@ -81,7 +83,6 @@ export function hitDetails(
             ),
           ]
         : []),
-      ...(isRecord && item.key ? [code("key", text("Key"), key)] : []),
       ...(item.value
         ? [code("value", text("Value"), file && typeof value === "string" ? aroundMatch(value, wanted) : value)]
         : []),
@@ -92,6 +93,7 @@ export function hitDetails(
             ]),
           ]
         : []),
+      ...(isRecord && item.key ? [code("key", text("Key"), key)] : []),
       ...(headers.length
         ? [
             {
@@ -106,6 +108,7 @@ export function hitDetails(
             } as const,
           ]
         : []),
+      ...(isRecord ? [facts] : []),
     ],
   };
 }

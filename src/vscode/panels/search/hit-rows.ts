@@ -1,21 +1,22 @@
 import { type Address, formatAddress } from "../../../core/address";
-import { clip } from "../../../core/bytes";
 import type { Edit } from "../../../core/contract/edit";
-import { ENTRY_FACTS, type SearchedItem, type SearchHit } from "../../../core/contract/search";
+import { ENTRY_FACTS, type SearchHit } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
 import { type LocaleContext, type Text, text } from "../../../core/text";
-import { parseField } from "../../../features/search/fields";
 import { hitId, inOrder } from "../../../features/search/kept-hits";
 import { type HitParts, readParts } from "../../../observer/search/hit-parts";
-import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol/table";
+import { cellText } from "../../../webview/panel/lines";
+import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import { formatCell, MAX_CELL_LENGTH } from "../field-columns";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
+import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
-import { searchView, summarizeHits } from "./search-view";
+import { hasMoreHits, listSeenFields, searchView, summarizeHits } from "./search-view";
+import { getUnitWords } from "./units";
 
 /** what can be done with a hit; only records can be sent again */
 const ACTIONS = ["open", "compare", "copyAddress"];
@@ -38,7 +39,11 @@ const findEntryFact = ({ item }: SearchHit): string | undefined =>
   item.isEntry ? ENTRY_FACTS.find((name) => item.facts.has(name)) : undefined;
 
 /** @param mayEdit whether there is a profile that records can be sent to */
-export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: PlacesSnapshot): FrameParts {
+export function searchFrame(
+  reader: LocaleContext,
+  mayEdit: boolean,
+  snapshot?: PlacesSnapshot,
+): Omit<FrameParts, "heading"> {
   const write = new TableWriter(reader);
   const send = { id: "send", label: write.say(text("Send Again…")), icon: "export" };
   const hasSeveralPlaces = (snapshot?.places.length ?? 0) > 1;
@@ -56,6 +61,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
         minWidth: 190 + markWidth,
         narrow: { minWidth: 120 + markWidth },
         priority: 3,
+        hasTimes: true,
         optional: true,
       }),
       write.column("place", text("Place"), {
@@ -73,7 +79,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
         field: "partition",
       }),
       write.column("offset", text("Offset"), { ...position, minWidth: 64 }),
-      write.column("key", ENTRY_TITLES[keyField] ?? text("Key"), {
+      write.column("key", ENTRY_TITLES[keyField] ?? (snapshot?.unit === "files" ? text("File") : text("Key")), {
         field: keyField,
         grow: 2,
         minWidth: keyField === "id" ? 150 : keyWidth(snapshot),
@@ -83,6 +89,7 @@ export function searchFrame(reader: LocaleContext, mayEdit: boolean, snapshot?: 
       }),
       write.column("value", text("Value"), {
         field: "value",
+        holdsFields: true,
         grow: 8,
         minWidth: hasSeveralPlaces ? 160 : 200,
         narrow: { minWidth: 130 },
@@ -133,11 +140,11 @@ function keyWidth(snapshot: PlacesSnapshot | undefined): number {
 }
 
 function explainNoRows(snapshot: PlacesSnapshot | undefined): Text {
-  const { places = [], wanted } = snapshot ?? {};
+  const { places = [], wanted, unit } = snapshot ?? {};
   if (places.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
   const live = places.filter((place) => place.live);
   if (!live.length) {
-    if (!places.length || !places.every(hasNoRecords)) return text("No results found.");
+    if (!places.length || !places.every(hasNoRecords)) return getUnitWords(unit).noMatch;
     const hasRange = wanted?.from || wanted?.to || wanted?.partitions;
     return hasRange ? text("There are no records in this range.") : text("There are no records.");
   }
@@ -159,12 +166,15 @@ export const formatHitPlace = (hit: SearchHit, formatPath: (address: Address) =>
 /** @param formatPath writes the path of a place for the user */
 export async function searchTable(
   snapshot: PlacesSnapshot,
-  { reader, choices, connection }: RowView,
+  view: RowView,
   formatPath: (address: Address) => string,
 ): Promise<Table> {
+  const { reader, connection } = view;
   const write = new TableWriter(reader);
   const { hits, takenAt, places, wanted } = snapshot;
-  const { fields = [] } = choices.search ?? {};
+  // The values of different places have little in common, and their excerpts show why they were found.
+  const fields = await selectFields(hits, view, await listSeenFields(hits), places.length === 1);
+  let { keepsValue } = fields;
   const formatPlace = (hit: SearchHit) => formatHitPlace(hit, formatPath);
   const isOwnPlace = places.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
@@ -188,6 +198,8 @@ export async function searchTable(
       places.length > 1 && !snapshot.count
         ? [write.facet("place", text("Place"), { rows: hits, getValues: (hit) => [formatPlace(hit)] })]
         : [],
+    fields: { ...fields, keepsValue },
+    isPartial: hasMoreHits(snapshot),
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
     search,
@@ -206,7 +218,8 @@ export async function searchTable(
     const { item, outcome } = hit;
     const where = !isOwnPlace ? formatPlace(hit) : isNamedInTitle(connection, hit) ? "" : placeName(hit, formatPath);
     const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
-    const warning = jsonError ? write.say(jsonError) : undefined;
+    const fault = jsonError ?? (item.isPart ? undefined : item.problem("value"));
+    const warning = fault && write.say(fault);
     const offset = String(item.facts.get("offset") ?? "");
     const cells: Record<string, Cell> = {
       time: time ? buildTimeCell(time, write) : write.muted(),
@@ -223,7 +236,13 @@ export async function searchTable(
     };
     const form = describeForm(hit);
     if (form) cells.form = { text: write.say(form.title), title: form.excerpt };
-    Object.assign(cells, await buildFieldCells(item, fields, write));
+    const own = await buildHitFieldCells(item, fields);
+    // A row without field cells shows its value across their columns, and with it the warning of a malformed one.
+    if (fields.keepsValue || (!warning && hasValueField(own))) {
+      Object.assign(cells, own);
+      const showsMatch = (cell: Cell | undefined) => highlight?.test(cellText(cell));
+      keepsValue ||= showsMatch(cells.value) && ![cells.key, ...Object.values(own)].some(showsMatch);
+    }
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
       cells.offset = { text: offset, tone: "warning", title };
@@ -236,22 +255,6 @@ export async function searchTable(
       ...(places.length > 1 ? { facets: { place: [formatPlace(hit)] } } : {}),
     };
   }
-}
-
-/** The cells of the columns that the user has added. */
-export async function buildFieldCells(
-  item: SearchedItem,
-  fields: readonly string[],
-  write: TableWriter,
-): Promise<Row["cells"]> {
-  const cells: Record<string, Cell> = {};
-  for (const field of fields) {
-    const { values: all } = await parseField(field).read(item);
-    // A list is followed by its items.
-    const values = all.filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]));
-    cells[FIELD + field] = values.length ? clip(values.map(formatCell).join(", "), MAX_CELL_LENGTH) : write.muted();
-  }
-  return cells;
 }
 
 function buildTimeCell(time: HitTime, write: TableWriter): Cell {

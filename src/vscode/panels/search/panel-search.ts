@@ -1,5 +1,6 @@
 import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
+import type { SearchUnit } from "../../../core/contract/place-page";
 import type { ReadSource } from "../../../core/contract/read-source";
 import { hasConditions, type SearchFilter, type SearchHit, type Subscriber } from "../../../core/contract/search";
 import type { Clock } from "../../../core/deadline";
@@ -21,7 +22,6 @@ import type { MonitorState, SubscribeOptions } from "../../../features/subscript
 import { buildRangeHint, checkCountedRange } from "../../../observer/search/ranges";
 import type { Sessions } from "../../../observer/sessions";
 import type { Selection } from "../../../observer/transfer/export-items";
-import { findSystem } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Query } from "../../../webview/panel/protocol/search";
 import { staysPaused } from "../../../webview/panel/search/choices";
@@ -29,6 +29,7 @@ import type { CountChoices } from "../../../webview/shared/count";
 import type { CountSnapshot } from "../../count/groups-view";
 import type { PanelSubscription } from "../kind";
 import { PanelCount } from "./panel-count";
+import { findSearchOffer, findUnit } from "./place-offer";
 import { PROFILER_SHARE, ProfilerControl } from "./profiler-control";
 import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange } from "./queries";
 
@@ -37,8 +38,11 @@ export interface PlacesSnapshot {
   readonly takenAt: number;
   /** of all places, newest or oldest first */
   readonly hits: readonly SearchHit[];
+  /** What the hits are. Absent: things of several kinds. */
+  readonly unit?: SearchUnit;
   readonly order?: Query["order"];
-  readonly wanted?: Pick<Query, "text" | "matchCase"> & Partial<Pick<Query, "from" | "to" | "partitions" | "live">>;
+  readonly wanted?: Pick<Query, "text" | "matchCase"> &
+    Partial<Pick<Query, "from" | "to" | "partitions" | "live" | "conditions" | "key">>;
   readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;
@@ -342,7 +346,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   private hasEntries(address: Address): boolean {
-    return findSystem(this.sessions.connection(address)?.system ?? "")?.offers?.search?.hasEntries?.(address) ?? false;
+    return findSearchOffer(this.sessions, address)?.hasEntries?.(address) ?? false;
   }
 
   private get isReading(): boolean {
@@ -377,6 +381,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const snapshot = {
       takenAt: this.readAt,
       hits,
+      unit: findUnit(
+        this.sessions,
+        places.map(({ address }) => address),
+      ),
       order: this.query?.order,
       wanted: this.query,
       places,

@@ -39,8 +39,10 @@ export function withProfilers(
   return {
     ...search,
     needsRequest: (address) => findProfiler(services, address) !== undefined,
-    frame: (reader, address, snapshot) =>
-      findProfiler(services, address) ? commandFrame(reader, snapshot) : search.frame(reader, address, snapshot),
+    frame(reader, address, snapshot, choices) {
+      const frame = search.frame(reader, address, snapshot, choices);
+      return findProfiler(services, address) ? { ...commandFrame(reader, snapshot), heading: frame.heading } : frame;
+    },
     table(snapshot, view) {
       const offer = findProfiler(services, view.connection);
       return offer ? commandTable(snapshot, view, offer) : search.table(snapshot, view);

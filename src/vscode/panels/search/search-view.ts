@@ -3,7 +3,6 @@ import type { Coverage } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest, TimeSpan } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import { count, plural, size, type Text, text } from "../../../core/text";
-import { parseExpression } from "../../../features/search/expression";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol/search";
@@ -11,6 +10,7 @@ import { buildGroupsView } from "../../count/groups-view";
 import { writeFailureLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
 import type { PlacesSnapshot } from "./panel-search";
+import { getUnitWords } from "./units";
 
 /** hits whose fields are offered for columns and conditions */
 const SAMPLES = 50;
@@ -29,17 +29,24 @@ function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): T
     : text("Showing the newest {0}.", count(hits.length));
 }
 
-/** "9 results". If the only place has stopped at its limit, it says which ones they are, unless they have holes. */
-export function summarizeHits({ hits, places, order }: PlacesSnapshot): Text {
-  const number = count(hits.length);
-  let found = plural(hits.length, "1 result", "{0} results");
+/** "9 records". If the only place has stopped at its limit, it says which ones they are, unless they have holes. */
+export function summarizeHits({ hits, places, order, unit }: PlacesSnapshot): Text {
+  let found = getUnitWords(unit).count(hits.length);
   if (places.length === 1 && places[0]?.state === "enough" && !places[0].hasHoles) {
-    if (!areRecords(hits)) found = text("First {0} results", number);
-    else found = order === "oldest" ? text("Oldest {0} results", number) : text("Newest {0} results", number);
+    if (!areRecords(hits)) found = text("First {0}", found);
+    else found = order === "oldest" ? text("Oldest {0}", count(hits.length)) : text("Newest {0}", count(hits.length));
   }
   const dropped = places.reduce((sum, place) => sum + place.dropped, 0);
   return dropped ? plural(dropped, "{1}, 1 older one dropped", "{1}, {0} older ones dropped", found) : found;
 }
+
+/** Whether there may be matches that the table lacks, so that sorting it does not sort all. */
+export const hasMoreHits = ({ places }: PlacesSnapshot): boolean =>
+  places.some(({ state, why, dropped }) => state !== "complete" || why !== undefined || dropped > 0);
+
+/** The paths that the menus offer for columns and conditions. */
+export const listSeenFields = (hits: readonly SearchHit[]): Promise<readonly string[]> =>
+  seenFields(hits.slice(0, SAMPLES).map(({ item }) => item));
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
 export function placeWarning(
@@ -64,23 +71,16 @@ export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverag
 
 /** What the panel shows around its rows: the progress in each place, and the histogram. */
 export async function searchView(
-  { places, hits, hidden, hint, order, wanted, count: counted }: PlacesSnapshot,
+  { places, hits, hidden, hint, order, unit, count: counted }: PlacesSnapshot,
   times: readonly number[],
   write: TableWriter,
   formatPath: (address: Address) => string,
 ): Promise<SearchView> {
-  const sum = (of: "records" | "bytes" | "spent") => places.reduce((all, place) => all + place[of], 0);
+  const bytes = places.reduce((all, place) => all + place.bytes, 0);
   const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
   const isSearching = places.some(({ state }) => state === "searching");
-  const speed = (of: "records" | "bytes") => Math.round(sum(of) / seconds);
-  const rates = places.flatMap(({ rate }) => rate ?? []);
-  const rate = rates.length
-    ? plural(
-        rates.reduce((all, one) => all + one, 0),
-        "1 new record per second",
-        "{0} new records per second",
-      )
-    : undefined;
+  // In files, a count takes each row.
+  const formatTotal = unit && unit !== "files" ? getUnitWords(unit).count : undefined;
   return {
     places: places.map((place) => {
       const { address, searched, state, progress, canContinue, origin } = place;
@@ -102,41 +102,18 @@ export async function searchView(
         ...(place.asksAboutTrace && { traceAt: address.connection }),
       };
     }),
-    ...(isSearching && seconds > 0
-      ? {
-          speed: write.say(
-            plural(
-              speed("records"),
-              "1 record and {1} per second",
-              "{0} records and {1} per second",
-              size(speed("bytes")),
-            ),
-          ),
-        }
-      : rate && { speed: write.say(rate) }),
+    ...(isSearching && seconds > 0 && { speed: write.say(text("{0} a second", size(Math.round(bytes / seconds)))) }),
     ...(hidden
       ? { hidden: write.say(plural(hidden, "1 match hidden by your settings", "{0} matches hidden by your settings")) }
       : {}),
     ...(hint && { hint: write.say(hint) }),
-    ...(isCondition(wanted?.text ?? "") && { isExpression: true }),
-    fields: await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item)),
+    fields: await listSeenFields(hits),
     times: histogram(
       times,
       places.flatMap(({ unread }) => unread),
     ),
-    ...(counted && { groups: buildGroupsView(counted, write.reader) }),
+    ...(counted && { groups: buildGroupsView(counted, write.reader, formatTotal) }),
   };
-}
-
-/** Whether text in the search box compares a field, which only a condition does. */
-function isCondition(typed: string): boolean {
-  if (!/^[\s(]*(not\s+)?[\p{L}_$][^\s=<>]*(\s*!?[=<>]|\s+contains\s)/iu.test(typed)) return false;
-  try {
-    parseExpression(typed);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Round steps, so that bars begin at full minutes and hours. */

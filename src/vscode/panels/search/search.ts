@@ -8,7 +8,9 @@ import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/kept-hits";
 import { exportedHits } from "../../../observer/exports/hit-export";
-import { findSystem, labelPath, offering } from "../../../systems/index";
+import type { LagService } from "../../../observer/monitors/lag-service";
+import { SEARCH_TAB } from "../../../observer/pages/page-reading";
+import { labelPath, offering } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { type Command, pickProfile, type Target } from "../../commands/command";
@@ -25,14 +27,21 @@ import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
 import type { Panels } from "../panels";
+import { TableWriter } from "../table-writer";
 import { compare } from "./compare";
 import { hitDetails } from "./hit-details";
+import { getChosenFields } from "./hit-fields";
 import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
 import { jobCommands } from "./job-commands";
 import { openMatch } from "./open-match";
+import { createPageHost } from "./page/page-host";
+import type { PageSnapshot } from "./page/page-search";
+import { withPages } from "./page/with-pages";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
+import { findSearchOffer, isOnlyPlace } from "./place-offer";
 import { choosePlaces } from "./places";
 import { confirmProfiler, findProfiler, withProfilers } from "./profiler";
+import { buildSearchHeading, CHOOSE_PLACES } from "./search-heading";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
 import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
@@ -41,29 +50,44 @@ import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 export type OpenSearch = (address: Address, wanted?: string) => void;
 
 /** The Search panel: for records of a topic, for keys, for files, and for all of them at once. */
-export function activateSearch(context: FeatureContext) {
+export function activateSearch(context: FeatureContext, lag: LagService) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
-  const panels: Panels<PlacesSnapshot> = addPanel(context, feature, {
-    kind: withProfilers(
-      searchPanel(context, (address, failure) => void notify(address, failure).catch(context.report)),
-      context,
-    ),
+  const kind = searchPanel(
+    context,
+    (address, failure) => void notify(address, failure).catch(context.report),
+    askScope,
+  );
+  const pageHost = createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range }));
+  const panels: Panels<PageSnapshot> = addPanel(context, feature, {
+    kind: withPages(withProfilers(kind, context), pageHost),
     noConnection,
     wanted: initialChoices,
-    live: (address) => ({ search: { ...keptConditions(address), live: true } }),
+    live: (address) => ({ tab: SEARCH_TAB, search: { ...keptConditions(address), live: true } }),
   });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
+  function show(address: Address, search: SearchChoices): void {
+    panels.show(address, { tab: SEARCH_TAB, search });
+  }
+
+  async function askScope(address: Address): Promise<void> {
+    const search = panels.chosenAt(address)?.search ?? EVERYTHING;
+    const own = address.connection ? [address] : [];
+    const chosen = search.places.length ? search.places.flatMap((place) => parseAddress(place) ?? []) : own;
+    const places = await choosePlaces(services, address.profile, chosen);
+    if (places) show(address, { ...search, places: places.map(formatAddress) });
+  }
+
   /** The conditions and columns of the open panel at an address, without its range and places. */
   function keptConditions(address: Address): SearchChoices {
-    const { text, matchCase, conditions, key, fields } = panels.chosenAt(address)?.search ?? EVERYTHING;
-    return { ...EVERYTHING, text, matchCase, conditions, key, fields };
+    const { text, isCondition, matchCase, conditions, key, fields } = panels.chosenAt(address)?.search ?? EVERYTHING;
+    return { ...EVERYTHING, text, matchCase, conditions, key, fields, ...(isCondition && { isCondition }) };
   }
 
   function initialChoices(address: Address, wanted?: string): InitialChoices {
     const kept = keptConditions(address);
-    if (wanted) return { search: { ...EVERYTHING, text: wanted, fields: kept.fields } };
+    if (wanted) return { tab: SEARCH_TAB, search: { ...EVERYTHING, text: wanted, fields: kept.fields } };
     if (findProfiler(services, address)) return { search: kept };
     const [kind, group] = address.path;
     if (kind !== "groups" || !group) return {};
@@ -76,8 +100,8 @@ export function activateSearch(context: FeatureContext) {
     const message = failure
       ? text("The live search of {0} has stopped. {1}", subject, failure.what)
       : text("New match in {0}.", subject);
-    const show = l10n.t("Show");
-    if ((await inform(localize(message), show)) === show) panels.show(address);
+    const button = l10n.t("Show");
+    if ((await inform(localize(message), button)) === button) panels.show(address, { tab: SEARCH_TAB });
   }
 
   const findEverywhere: Command = async (target?: Target) => {
@@ -101,8 +125,10 @@ export function activateSearch(context: FeatureContext) {
   context.addCommands({ [feature.showProfile]: findEverywhere, ...jobCommands(context, panels) });
   /** The search of the active panel, with a name to suggest for it. */
   function active() {
-    const { panel: address, search = EVERYTHING } = panels.active?.chosen ?? {};
-    if (address === undefined) return undefined;
+    const chosen = panels.active?.chosen;
+    if (chosen?.panel === undefined) return undefined;
+    const address = chosen.panel;
+    const search = { ...(chosen.search ?? EVERYTHING), fields: getChosenFields(chosen) ?? [] };
     const place = shownPath(parseAddress(address)?.path.filter(Boolean).slice(-1) ?? []);
     const query = [search.text, search.key, ...search.conditions].filter(Boolean).join(", ");
     return { address, search, name: [place, query].filter(Boolean).join(": ") || l10n.t("Search") };
@@ -115,7 +141,7 @@ export function activateSearch(context: FeatureContext) {
         code: "invalid",
         what: text("This search was saved by another version, and cannot be read."),
       });
-    panels.show(address, { search: findProfiler(services, address) ? { ...search, live: false } : search });
+    show(address, findProfiler(services, address) ? { ...search, live: false } : search);
   }
 
   return { open, active, restore };
@@ -124,6 +150,7 @@ export function activateSearch(context: FeatureContext) {
 function searchPanel(
   context: FeatureContext,
   notify: (address: Address, failure?: Failure) => void,
+  askScope: (address: Address) => Promise<void>,
 ): PanelKind<PlacesSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
@@ -134,10 +161,11 @@ function searchPanel(
     title: text("Search"),
     titleAt,
     perAddress: true,
-    frame(reader, address, snapshot) {
+    frame(reader, address, snapshot, choices) {
       const { allActions = [], ...frame } = searchFrame(reader, mayEdit(), snapshot);
       return {
         ...frame,
+        heading: buildSearchHeading(new TableWriter(reader), services.observer, address, snapshot, choices?.search),
         ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
         allActions: [...allActions, ...listTransfers(services.observer, snapshot)],
       };
@@ -160,12 +188,8 @@ function searchPanel(
         : { ...exportedHits(chosenBy(ids, snapshot.hits, hitId)), coverage: exportCoverage(snapshot) }),
       fromReplica: snapshot.places.some(({ origin }) => origin?.isReplica),
     }),
-    async choosePlaces({ profile, ...address }, places) {
-      const own = address.connection ? [{ profile, ...address }] : [];
-      const chosen = places.length ? places.flatMap((place) => parseAddress(place) ?? []) : own;
-      return (await choosePlaces(services, profile, chosen))?.map(formatAddress);
-    },
-    async act(action, id, _, snapshot) {
+    async act(action, id, address, snapshot) {
+      if (action === CHOOSE_PLACES) return askScope(address);
       const hit = snapshot && find(snapshot, id);
       if (!hit) return;
       if (action === "open") await open(hit, snapshot);
@@ -184,13 +208,12 @@ function searchPanel(
   };
 
   function offerAt(place: Address) {
-    return findSystem(services.observer.connection(place)?.system ?? "")?.offers?.search;
+    return findSearchOffer(services.observer, place);
   }
 
   function titleAt(address: Address, { search = EVERYTHING }: InitialChoices): Text | undefined {
     if (!address.connection) return text("Find Everywhere");
-    const isOnlyOwn = search.places.every((place) => place === formatAddress(address));
-    return isOnlyOwn ? offerAt(address)?.titleAt?.(address, search.live) : undefined;
+    return isOnlyPlace(address, search) ? offerAt(address)?.titleAt?.(address, search.live) : undefined;
   }
 
   function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive" | "withoutCount"> {

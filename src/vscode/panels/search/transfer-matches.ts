@@ -56,7 +56,7 @@ export async function transferMatches(
     .filter(({ address }) => hasItems(observer, address))
     .map(({ address, hits }) => ({
       label: escapeMarkup(formatPlace(observer, address)),
-      description: localize(plural(hits.length, "1 result", "{0} results")),
+      description: localize(plural(hits.length, "1 match", "{0} matches")),
       address,
       hits,
     }));
@@ -77,10 +77,10 @@ export async function askMatches(
     detail: l10n.t("Searches the whole range again, without a limit."),
   };
   const loaded = {
-    label: l10n.t("Listed Results"),
-    description: localize(plural(listed.length, "1 result", "{0} results")),
+    label: l10n.t("Listed Matches"),
+    description: localize(plural(listed.length, "1 match", "{0} matches")),
   };
-  const some = { label: l10n.t("Select Results…") };
+  const some = { label: l10n.t("Select Matches…") };
   const chosen = await pickOne(listed.length ? [everything, loaded, some] : [everything], { title });
   if (chosen === everything) return all;
   const hits = chosen && (chosen === some ? await pickHits(title, listed, open) : listed);

@@ -10,6 +10,8 @@ export interface SearchChoices {
   readonly places: readonly string[];
   /** occurs in the key, the value or the headers */
   readonly text: string;
+  /** True: `text` is an expression, like those of `conditions`. Searches of earlier releases lack it. */
+  readonly isCondition?: boolean;
   readonly matchCase: boolean;
   /** expressions such as `value.amount > 100`; all have to hold */
   readonly conditions: readonly string[];
@@ -22,7 +24,7 @@ export interface SearchChoices {
   readonly order: "newest" | "oldest";
   /** true: what is written from now on is shown as well */
   readonly live: boolean;
-  /** fields with a column of their own: `value.customer` */
+  /** The columns of a favorite, such as `value.customer`. Unless it is empty, it overrides `Choices.fields`. */
   readonly fields: readonly string[];
   /** present if the matches are counted */
   readonly count?: CountChoices;
@@ -40,7 +42,7 @@ export type Bound =
   /** what a consumer group has read */
   | { readonly kind: "group"; readonly group: string };
 
-export interface Query extends Omit<SearchChoices, "from" | "to" | "fields"> {
+export interface Query extends Omit<SearchChoices, "from" | "to" | "fields" | "isCondition"> {
   readonly from?: Position;
   readonly to?: Position;
   /** of typed times; the host adds the zone in which it writes the rows */
@@ -57,14 +59,12 @@ export type Position =
 /** How far a search has come. */
 export interface SearchView {
   readonly places: readonly SearchedPlace[];
-  /** "1.2 million records and 300 MB per second", while it reads */
+  /** "300 MB a second", while it reads */
   readonly speed?: string;
   /** "12 hidden by your rules" */
   readonly hidden?: string;
   /** names a field of the conditions that no item has, or a range that is ignored */
   readonly hint?: string;
-  /** true: the text to find is also a valid condition */
-  readonly isExpression?: boolean;
   /** the fields that were seen, for columns and conditions */
   readonly fields: readonly string[];
   /** shown instead of rows */

@@ -18,9 +18,14 @@ export const EVERYTHING: SearchChoices = {
 };
 
 /** What to search for now. @param utc whether times are those of UTC, and not the reader's own */
-export function buildQuery({ fields: _, from, to, ...rest }: SearchChoices, utc: boolean, now = Date.now()): Query {
+export function buildQuery(
+  { fields: _, isCondition, from, to, ...rest }: SearchChoices,
+  utc: boolean,
+  now = Date.now(),
+): Query {
   const [first, last] = [from, to].map((bound) => resolvePosition(bound, utc, now));
-  return { ...rest, ...(first ? { from: first } : {}), ...(last ? { to: last } : {}) };
+  const typed = isCondition && rest.text.trim() ? { text: "", conditions: [...rest.conditions, rest.text] } : {};
+  return { ...rest, ...typed, ...(first ? { from: first } : {}), ...(last ? { to: last } : {}) };
 }
 
 /** undefined where the search is not bounded */

@@ -1,7 +1,10 @@
 import type { SearchChoices } from "../protocol/search";
 
 /** Finds the searched text, with any spaces around JSON's punctuation, as the search does; undefined if there is none. */
-export function compileHighlight(wanted: Pick<SearchChoices, "text" | "matchCase"> | undefined): RegExp | undefined {
+export function compileHighlight(
+  wanted: Pick<SearchChoices, "text" | "matchCase" | "isCondition"> | undefined,
+): RegExp | undefined {
+  if (wanted?.isCondition) return undefined;
   const parts = (wanted?.text ?? "").split(/([{}[\]:,])/).flatMap((part) => part.trim() || []);
   const source = parts.map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("\\s*");
   return source ? new RegExp(source, wanted?.matchCase ? "" : "i") : undefined;

@@ -102,7 +102,7 @@ export const configChange: KafkaEditKind = {
 const COMMON = ["retention.ms", "retention.bytes", "cleanup.policy", "max.message.bytes", "min.insync.replicas"];
 
 /** The common settings come first, then those that the topic sets. */
-const settingRank = ({ name, source }: TopicSetting): number =>
+export const settingRank = ({ name, source }: TopicSetting): number =>
   COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(source !== "topic");
 
 const CHOICES: ReadonlyMap<string, readonly string[]> = new Map([

@@ -7,9 +7,11 @@ import { POLICY } from "../../client/offset-gaps";
 import { parsePolicy } from "../../edits/config/cleanup-policy";
 import { WHY_BOUND } from "../topic-nodes";
 
+export const SIZE_HELP = text("On the leaders' disks, without other replicas and tiered storage.");
+
 export const COLUMNS: readonly ListColumn[] = [
   { id: "records", label: text("Records"), minWidth: 110 },
-  { id: "size", label: text("Size"), help: text("On the leaders' disks, without other replicas and tiered storage.") },
+  { id: "size", label: text("Size"), help: SIZE_HELP },
   { id: "partitions", label: text("Partitions") },
   {
     id: "retention",
@@ -25,7 +27,7 @@ export const COLUMNS: readonly ListColumn[] = [
   },
 ];
 
-const UNKNOWN: ListFigure = { text: text("unknown") };
+export const UNKNOWN: ListFigure = { text: text("unknown") };
 
 export const countFigure = (value: number | bigint): ListFigure => ({ text: count(value), value: BigInt(value) });
 
@@ -57,20 +59,28 @@ export const RETENTION_KEYS: readonly string[] = [POLICY, "retention.ms", "reten
 /** Kafka's "no limit" is -1, but the largest long is also common. */
 const isLimit = (value: bigint): boolean => value >= 0n && value < 2n ** 63n - 1n;
 
-export function retentionFigure(config: readonly ConfigEntry[]): ListFigure {
+/** The limits that are in effect; undefined if a setting is missing. */
+export function parseRetention(config: readonly ConfigEntry[]) {
   const [policy, ...limits] = RETENTION_KEYS.map((key) => config.find(({ name }) => name === key)?.value);
   const [ms, bytes] = limits.map((limit) => (limit && /^-?\d+$/.test(limit) ? BigInt(limit) : undefined));
-  if (policy === undefined || ms === undefined || bytes === undefined) return UNKNOWN;
+  if (policy === undefined || ms === undefined || bytes === undefined) return undefined;
   const { deletes, compacts } = parsePolicy(policy);
-  const hasTime = deletes && isLimit(ms);
+  const inEffect = (limit: bigint) => (deletes && isLimit(limit) ? limit : undefined);
+  return { ms: inEffect(ms), bytes: inEffect(bytes), compacts };
+}
+
+export function retentionFigure(config: readonly ConfigEntry[]): ListFigure {
+  const retention = parseRetention(config);
+  if (!retention) return UNKNOWN;
+  const { ms, bytes, compacts } = retention;
   const [first = text("unlimited"), ...more] = [
-    ...(hasTime ? [duration(Number(ms))] : []),
-    ...(deletes && isLimit(bytes) ? [size(bytes)] : []),
+    ...(ms === undefined ? [] : [duration(Number(ms))]),
+    ...(bytes === undefined ? [] : [size(bytes)]),
     ...(compacts ? [text("compacted")] : []),
   ];
   return {
     text: more.reduce<Text>((all, part) => text("{0} · {1}", all, part), first),
-    value: hasTime ? ms : "unlimited",
+    value: ms ?? "unlimited",
     note: verbatim(config.map(({ name, value }) => `${name}=${value}`).join(", ")),
   };
 }

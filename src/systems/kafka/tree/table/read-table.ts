@@ -95,7 +95,7 @@ interface Retention {
   readonly reasons: readonly Text[];
 }
 
-async function readRetention({ cluster, caches }: CallContext, topics: readonly Topic[]): Promise<Retention> {
+export async function readRetention({ cluster, caches }: CallContext, topics: readonly Topic[]): Promise<Retention> {
   const names = topics.map(({ name }) => name);
   const configs = await withDeadline(
     text("The configuration of the topics"),

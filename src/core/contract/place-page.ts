@@ -1,0 +1,128 @@
+// The page of a searched place, such as a topic. Its first tab is the search; the system adds facts, tabs and edits.
+import type { Address } from "../address";
+import type { Text } from "../text";
+import type { Answers } from "./edit";
+import type { Missing } from "./lag";
+import type { ListColumn, ListFigure } from "./list-table";
+
+/** What the users of a system call the things that its search finds. */
+export type SearchUnit = "records" | "keys" | "files" | "messages" | "commands" | "documents" | "rows" | "znodes";
+
+/** What is known of a place from its address alone, so that its heading is drawn before any request. */
+export interface PlaceOffer {
+  /** Its own name, safe to show. */
+  readonly name: Text;
+  /** What it is: "Topic". */
+  readonly kind?: Text;
+  /** A codicon's name. */
+  readonly icon: string;
+  /** Replaces the unit of the system's search. */
+  readonly unit?: SearchUnit;
+  /** The edit of the page's primary button. */
+  readonly primary?: PageEdit;
+  /** The edits in the page's menu. */
+  readonly edits?: readonly PageEdit[];
+  /** Present if `Session.pages` has facts and these tabs for it. */
+  readonly page?: PageOffer;
+}
+
+export interface PageOffer {
+  /** The label of the first tab: "Records". */
+  readonly label: Text;
+  /** Present if Consumer Lag knows who reads the place, which makes the second tab. The edits' target is a group. */
+  readonly consumers?: { readonly edits: readonly PageEdit[] };
+  readonly tabs: readonly TabOffer[];
+}
+
+export interface TabOffer {
+  /** It is stored with a panel's choices. */
+  readonly id: string;
+  readonly label: Text;
+  /** True: not every place has it. It is read once with the facts, and shown unless it has no content. */
+  readonly isOptional?: boolean;
+  /** The edits in its toolbar, whose target is the place. */
+  readonly edits?: readonly PageEdit[];
+  /** The edits of each of its rows. */
+  readonly rowEdits?: readonly PageEdit[];
+}
+
+/** One of `System.edits` as a button. */
+export interface PageEdit {
+  readonly id: string;
+  /** Absent: the edit's title. */
+  readonly label?: Text;
+  readonly icon: string;
+  /** True: a double click on its row starts it. */
+  readonly isDefault?: boolean;
+  /** The inputs that the page answers. */
+  readonly answers?: Answers;
+}
+
+/** A visible page repeats these calls. So they leave no trace, and their cost does not grow with other places. */
+export interface PageSource {
+  readSummary(address: Address, signal: AbortSignal): Promise<PageSummary>;
+  /** Undefined if the place lacks an optional tab. */
+  readTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined>;
+}
+
+export interface PageSummary {
+  /** The number of items first. A fact that the user may not read is left out. */
+  readonly facts: readonly PageFact[];
+  /** A counter of all items that were ever written, from which the page computes a rate. */
+  readonly written?: { readonly total: bigint; readonly isUpperBound: boolean };
+  /** By the ID of a tab. */
+  readonly tabs: Readonly<Record<string, { readonly count: number; readonly problem?: PageProblem }>>;
+}
+
+export interface PageFact {
+  /** A short phrase, whose first argument is emphasized. It has "≤" or "≥" if its figure is only a bound. */
+  readonly text: Text;
+  /** The tooltip. */
+  readonly note?: Text;
+  /** True: a failure has made it unknown or incomplete. */
+  readonly isMissing?: boolean;
+}
+
+export interface PageProblem {
+  readonly text: Text;
+  readonly severity: "warning" | "error";
+}
+
+export type TabContent = TabTable | { readonly documents: readonly TabDocument[] };
+
+export interface TabTable {
+  /** The first one names the row. */
+  readonly columns: readonly TabColumn[];
+  readonly rows: readonly TabRow[];
+  /** Why there are no rows. */
+  readonly empty?: Text;
+  readonly missing: readonly Missing[];
+}
+
+export interface TabColumn extends ListColumn {
+  /** "prose" is a long explanation, which takes the remaining width. Absent: figures. */
+  readonly content?: "text" | "prose";
+}
+
+export interface TabRow {
+  readonly id: string;
+  /** The title of its details. */
+  readonly title: Text;
+  /** By the ID of a column. */
+  readonly cells: Readonly<Record<string, ListFigure & { readonly isMuted?: boolean }>>;
+  readonly problem?: PageProblem;
+  /** The target of its edits, and the inputs that the row answers. */
+  readonly address: Address;
+  readonly answers?: Answers;
+  /** Present if the first tab can be narrowed to it; see `SearchRequest.partitions`. */
+  readonly partition?: number;
+}
+
+/** A text of many lines, such as a schema. */
+export interface TabDocument {
+  readonly address: Address;
+  readonly title: Text;
+  /** Follows the title: its format and version. */
+  readonly note: Text;
+  readonly content: string;
+}

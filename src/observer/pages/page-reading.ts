@@ -1,0 +1,192 @@
+// Reads what a page shows around its search. The facts, each tab and the consumers are read apart from each other, so
+// that a slow schema registry or coordinator delays only its own tab.
+import type { Address } from "../../core/address";
+import type { PageOffer, PageSummary, TabContent } from "../../core/contract/place-page";
+import { type Clock, systemClock } from "../../core/deadline";
+import type { Failure } from "../../core/failure";
+import { getOrCreate } from "../../core/group-by";
+import type { LagSnapshot } from "../../features/lag/snapshot";
+import { selectReaders, type TopicReaders } from "../../features/lag/topic-readers";
+import { Monitor } from "../../features/monitor";
+import type { Subscription } from "../../features/subscription";
+import type { LagService } from "../monitors/lag-service";
+import { chooseInterval } from "../monitors/trouble-board";
+import type { Sessions } from "../sessions";
+import { WriteRate } from "./write-rate";
+
+/** The IDs of the tabs that no system declares. */
+export const SEARCH_TAB = "search";
+export const CONSUMERS_TAB = "consumers";
+
+export const POLL_MS = 5_000;
+
+/** The last good result of one part of a page, and the failure of a later read. */
+export interface PagePart<T> {
+  readonly snapshot?: T & { readonly takenAt: number };
+  readonly failure?: Failure;
+}
+
+export interface PageState {
+  /** False: the page is read only on request, so it has to say how old it is. */
+  readonly isFollowing: boolean;
+  /** `rate` is in items per second. */
+  readonly summary: PagePart<PageSummary & { readonly rate?: number }>;
+  readonly consumers: PagePart<TopicReaders>;
+  readonly tabs: ReadonlyMap<string, PagePart<{ readonly content: TabContent | undefined }>>;
+}
+
+export interface PageReadingParts {
+  readonly sessions: Sessions;
+  readonly lag: LagService;
+  readonly address: Address;
+  readonly offer: PageOffer;
+  /** Whether the page may poll unasked, which it usually may not in production. */
+  mayPoll(): boolean;
+  lagIntervalMs(): number;
+  changed(): void;
+  readonly clock?: Clock;
+}
+
+type Timed<T> = NonNullable<PagePart<T>["snapshot"]>;
+
+/** It polls only while its connection is open, so it never reconnects or repeats a rejected login by itself. */
+export class PageReading {
+  /** Undefined while the page is hidden. */
+  private tab: string | undefined;
+  private summary: Subscription<NonNullable<PageState["summary"]["snapshot"]>> | undefined;
+  private lag: Subscription<LagSnapshot> | undefined;
+  private readonly tabs = new Map<string, Subscription<Timed<{ readonly content: TabContent | undefined }>>>();
+  private readonly readers = new WeakMap<LagSnapshot, TopicReaders>();
+  private readonly rate = new WriteRate();
+  private readonly clock: Clock;
+  private readonly stopListening: () => void;
+
+  constructor(private readonly parts: PageReadingParts) {
+    this.clock = parts.clock ?? systemClock;
+    this.stopListening = parts.sessions.onDidChangeState((connection) => {
+      if (connection === parts.sessions.connection(parts.address)) this.update();
+    });
+  }
+
+  get state(): PageState {
+    return {
+      isFollowing: this.isConnected && this.parts.mayPoll(),
+      summary: this.summary?.state ?? {},
+      consumers: this.getConsumers(),
+      tabs: new Map([...this.tabs].map(([id, { state }]) => [id, state])),
+    };
+  }
+
+  /** @param tab undefined: the page is hidden, and nothing is read for it */
+  show(tab: string | undefined): void {
+    const before = this.tab;
+    this.tab = tab;
+    if (tab !== undefined && tab !== before) {
+      const isReturning = before === undefined;
+      if (isReturning && this.isConnected) this.summary?.read();
+      if (!isReturning || this.isConnected) this.tabs.get(tab)?.read();
+      this.open(tab);
+    }
+    this.update();
+  }
+
+  /** Members and record times cost further requests, so they are read only for visible groups. */
+  setVisibleRows(ids: readonly string[]): void {
+    this.lag?.setVisibleRows(this.tab === CONSUMERS_TAB ? ids : []);
+  }
+
+  /** Reads the details of the groups that have become visible. */
+  readVisibleRows(): void {
+    if (this.tab === CONSUMERS_TAB && this.isConnected) this.lag?.read();
+  }
+
+  /** Reads what is shown, at the user's request or after an edit. */
+  refresh(): void {
+    if (this.tab === undefined) return;
+    this.summary?.read();
+    for (const { id, isOptional } of this.parts.offer.tabs)
+      if (isOptional || id === this.tab) this.tabs.get(id)?.read();
+    if (this.tab === CONSUMERS_TAB) this.lag?.refresh();
+  }
+
+  dispose(): void {
+    this.tab = undefined;
+    this.stopListening();
+    for (const part of [this.summary, this.lag, ...this.tabs.values()]) part?.dispose();
+  }
+
+  private get isConnected(): boolean {
+    const { sessions, address } = this.parts;
+    const connection = sessions.connection(address);
+    return connection !== undefined && sessions.state(connection).state === "connected";
+  }
+
+  /** Starts, pauses and resumes the polls. */
+  private update(): void {
+    const { offer, lag, address, mayPoll, lagIntervalMs } = this.parts;
+    const isActive = this.tab !== undefined && this.isConnected;
+    const polls = isActive && mayPoll();
+    if (isActive) this.summary ??= this.start((signal) => this.readSummary(signal));
+    this.summary?.set({ paused: !polls });
+    for (const { id, isOptional } of offer.tabs) {
+      if (isActive && isOptional) this.open(id);
+      this.tabs.get(id)?.set({ paused: !polls || id !== this.tab });
+    }
+    if (polls && offer.consumers) this.open(CONSUMERS_TAB);
+    // The count on the tab shares the slow poll of the sidebar. The open tab counts as a panel, also in production.
+    this.lag?.set(
+      this.tab === CONSUMERS_TAB
+        ? { paused: false, intervalMs: lagIntervalMs() }
+        : { paused: !polls, intervalMs: chooseInterval(lag.monitor(address).lastReadMs) },
+    );
+    if (this.tab !== CONSUMERS_TAB) this.lag?.setVisibleRows([]);
+  }
+
+  /** Begins to read a tab, unless that was done before. */
+  private open(tab: string): void {
+    const { sessions, lag, address, changed } = this.parts;
+    if (tab === CONSUMERS_TAB)
+      this.lag ??= lag.subscribe(address, {
+        intervalMs: chooseInterval(lag.monitor(address).lastReadMs),
+        listener: changed,
+        isSummary: true,
+      });
+    else if (tab !== SEARCH_TAB)
+      getOrCreate(this.tabs, tab, () =>
+        this.start(async (signal) => ({ content: await sessions.readPageTab(address, tab, signal) })),
+      );
+  }
+
+  /** Reads once, and polls when it is resumed. */
+  private start<T>(read: (signal: AbortSignal) => Promise<T>): Subscription<Timed<T>> {
+    const { clock } = this;
+    const monitor = new Monitor<Timed<T>>({
+      clock,
+      async read(signal) {
+        // Subscribing begins a read, which the pause below cancels before it has sent anything.
+        await Promise.resolve();
+        signal.throwIfAborted();
+        return { ...(await read(signal)), takenAt: clock.now() };
+      },
+    });
+    const subscription = monitor.subscribe({ intervalMs: POLL_MS, listener: this.parts.changed });
+    subscription.set({ paused: true });
+    subscription.read();
+    return subscription;
+  }
+
+  private async readSummary(signal: AbortSignal) {
+    const summary = await this.parts.sessions.readPageSummary(this.parts.address, signal);
+    return { ...summary, rate: summary.written && this.rate.add(this.clock.now(), summary.written.total) };
+  }
+
+  private getConsumers(): PageState["consumers"] {
+    const { lag, address, offer } = this.parts;
+    const { topic } = lag.target(address);
+    if (!offer.consumers || topic === undefined) return {};
+    const { snapshot: last, failure } = this.lag?.state ?? {};
+    // The monitor's last snapshot may be hours old, so it is shown only below a failure, which names its time.
+    const all = lag.current(address) ?? (failure && last);
+    return { snapshot: all && getOrCreate(this.readers, all, () => selectReaders(all, topic)), failure };
+  }
+}

@@ -1,0 +1,28 @@
+// The facts and tabs of a topic's page. Every request names the one topic.
+import type { Address } from "../../../../core/address";
+import type { PageSummary, TabContent } from "../../../../core/contract/place-page";
+import { nothingAt } from "../../../../core/failure";
+import type { CallContext } from "../../call-context";
+import { parseTarget } from "../target";
+import { readLogs } from "./logs";
+import { buildPartitionTable } from "./partitions";
+import { readSchemas } from "./schemas";
+import { readSettings } from "./settings";
+import { buildSummary } from "./summary";
+
+export async function readSummary(call: CallContext, address: Address): Promise<PageSummary> {
+  return buildSummary(await readLogs(call, requireTopicName(address)));
+}
+
+export async function readTab(call: CallContext, address: Address, tab: string): Promise<TabContent | undefined> {
+  const name = requireTopicName(address);
+  if (tab === "partitions") return buildPartitionTable(address, await readLogs(call, name));
+  if (tab === "configuration") return readSettings(call, name);
+  return tab === "schema" ? readSchemas(call, name) : undefined;
+}
+
+function requireTopicName(address: Address): string {
+  const target = parseTarget(address);
+  if (target?.is !== "topic") throw nothingAt(address);
+  return target.topic;
+}

@@ -1,0 +1,155 @@
+import type { PageOffer } from "../../../../core/contract/place-page";
+import { systemClock } from "../../../../core/deadline";
+import type { MonitorState } from "../../../../features/subscription";
+import {
+  CONSUMERS_TAB,
+  PageReading,
+  type PageReadingParts,
+  type PageState,
+  SEARCH_TAB,
+} from "../../../../observer/pages/page-reading";
+import type { Choices } from "../../../../webview/panel/protocol/messages";
+import type { Query } from "../../../../webview/panel/protocol/search";
+import type { PanelSubscription } from "../../kind";
+import type { PlacesSnapshot } from "../panel-search";
+
+/** A search with the page around it. Before its first step has ended, it has no places. */
+export interface PageSnapshot extends PlacesSnapshot {
+  readonly page?: PageState & { readonly tab: string };
+}
+
+const NOTHING_FOUND: PlacesSnapshot = { takenAt: 0, hits: [], places: [], hidden: 0 };
+
+/** Milliseconds from the first step of the search to the requests for facts, in which its rows are drawn. */
+export const FACTS_DELAY_MS = 100;
+
+/** The chosen tab, or the first one if the page has no such tab. */
+export function resolveTab(offer: PageOffer | undefined, chosen: string | undefined): string {
+  if (chosen === CONSUMERS_TAB && offer?.consumers) return chosen;
+  return offer?.tabs.find(({ id }) => id === chosen)?.id ?? SEARCH_TAB;
+}
+
+interface PageSearchParts extends Omit<PageReadingParts, "changed"> {
+  createSearch(listener: () => void): PanelSubscription<PlacesSnapshot>;
+  listener(state: MonitorState<PageSnapshot>): void;
+  onDispose?(): void;
+}
+
+/** The subscription of a page. Its search keeps its rows behind another tab, as it does in a hidden panel. */
+export class PageSearch implements PanelSubscription<PageSnapshot> {
+  state: MonitorState<PageSnapshot> = { status: "waiting" };
+  private readonly inner: PanelSubscription<PlacesSnapshot>;
+  private readonly reading: PageReading;
+  private tab = SEARCH_TAB;
+  private paused = false;
+  private isHidden = false;
+  private isLive = false;
+  /** False while the facts wait for the first rows. */
+  private mayRead = false;
+  private cancelDelay: (() => void) | undefined;
+  private isPublishing = false;
+  private isDisposed = false;
+
+  constructor(private readonly parts: PageSearchParts) {
+    this.reading = new PageReading({
+      ...parts,
+      // Whoever follows the records has asked for polling.
+      mayPoll: () => (this.isLive && !this.paused) || parts.mayPoll(),
+      changed: () => this.publishSoon(),
+    });
+    this.inner = parts.createSearch(() => {
+      this.cancelDelay ??= (parts.clock ?? systemClock).after(FACTS_DELAY_MS, () => {
+        this.mayRead = true;
+        this.updateReading();
+      });
+      if (this.tab === SEARCH_TAB) this.publish();
+    });
+  }
+
+  search(query: Query, isRestored: boolean): void {
+    this.isLive = query.live;
+    this.inner.search?.(query, isRestored);
+    if (this.tab !== SEARCH_TAB) this.updateSearch();
+    if (!isRestored) this.reading.refresh();
+    this.updateReading();
+  }
+
+  more(place: string, isAlways?: boolean): void {
+    this.inner.more?.(place, isAlways);
+  }
+
+  choose(choices: Choices): void {
+    this.inner.choose?.(choices);
+    const tab = resolveTab(this.parts.offer, choices.tab);
+    if (tab === this.tab) return;
+    this.tab = tab;
+    this.mayRead = true;
+    this.updateSearch();
+    this.updateReading();
+    this.publish();
+  }
+
+  set({ paused = this.paused, isHidden = false }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
+    this.paused = paused;
+    this.isHidden = isHidden;
+    this.updateSearch();
+    this.updateReading();
+  }
+
+  setVisibleRows(ids: readonly string[]): void {
+    this.reading.setVisibleRows(ids);
+  }
+
+  read(): void {
+    this.reading.readVisibleRows();
+  }
+
+  refresh(): void {
+    if (this.tab === SEARCH_TAB) this.inner.refresh();
+    this.reading.refresh();
+  }
+
+  /** Reads the facts and the shown tab after an edit. The search stays, since the user may be working through its rows. */
+  expire(): void {
+    this.reading.refresh();
+  }
+
+  dispose(): void {
+    this.isDisposed = true;
+    this.cancelDelay?.();
+    this.inner.dispose();
+    this.reading.dispose();
+    this.parts.onDispose?.();
+  }
+
+  private updateSearch(): void {
+    const isHidden = this.isHidden || this.tab !== SEARCH_TAB;
+    this.inner.set({ paused: this.paused || isHidden, isHidden });
+  }
+
+  private updateReading(): void {
+    if (this.mayRead && !this.isDisposed) this.reading.show(this.isHidden ? undefined : this.tab);
+  }
+
+  /** Each part of the page reports a change of its own, and they often change together. */
+  private publishSoon(): void {
+    if (this.isPublishing) return;
+    this.isPublishing = true;
+    queueMicrotask(() => {
+      this.isPublishing = false;
+      if (!this.isDisposed) this.publish();
+    });
+  }
+
+  private publish(): void {
+    const { tab } = this;
+    const page = { ...this.reading.state, tab };
+    const snapshot = { ...(this.inner.state.snapshot ?? NOTHING_FOUND), page };
+    const { snapshot: content, failure } = (tab === CONSUMERS_TAB ? page.consumers : page.tabs.get(tab)) ?? {};
+    this.state =
+      tab === SEARCH_TAB
+        ? { ...this.inner.state, snapshot }
+        : { status: failure ? "failed" : content ? "done" : "waiting", snapshot, failure };
+    this.parts.listener(this.state);
+  }
+}
