@@ -9,7 +9,7 @@ import type { Disclosure, KeyField } from "./disclosure";
 import type { DiskUsageSource } from "./disk-usage";
 import type { DocumentPart, DocumentStatus } from "./document";
 import type { Edit, EditSource } from "./edit";
-import type { EntrySource } from "./entries";
+import type { CollectionType, EntrySource } from "./entries";
 import type { FileCopySource } from "./file-copy";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
@@ -402,6 +402,8 @@ export interface Node {
   readonly offers?: readonly FeatureId[];
   /** true: a click opens the table of its entries instead of its document */
   readonly opensEntries?: boolean;
+  /** The type of such a collection. The user may prefer the document for some types. */
+  readonly collectionType?: CollectionType;
   /** true: a click opens the Search panel with its content, and only its twistie expands it */
   readonly opensSearch?: boolean;
   /** true: a click opens `Session.listTable`, and only its twistie expands it */

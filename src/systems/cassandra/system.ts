@@ -16,6 +16,7 @@ export const cassandra: System = {
     health: HEALTH_OFFER,
     locks: lockRows,
     search: {
+      unit: "rows",
       menu: ["cassandra.keyspace", "cassandra.table", "cassandra.partition"],
       shortcuts: [{ id: "search", title: text("Search Tables…") }],
     },

@@ -38,7 +38,6 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
         minWidth: 190,
         narrow: { minWidth: 120 },
         priority: 3,
-        hasTimes: true,
       }),
       write.column("client", text("Client"), { field: "client", grow: 0, minWidth: 150, priority: 2 }),
       write.column("node", text("Node"), { field: "node", grow: 0, minWidth: 140, optional: true }),

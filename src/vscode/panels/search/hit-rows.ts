@@ -61,7 +61,6 @@ export function searchFrame(
         minWidth: 190 + markWidth,
         narrow: { minWidth: 120 + markWidth },
         priority: 3,
-        hasTimes: true,
         optional: true,
       }),
       write.column("place", text("Place"), {

@@ -8,7 +8,6 @@ import { plural, type Text, text } from "../../../core/text";
 import { parseField } from "../../../features/search/fields";
 import { compileFilter } from "../../../features/search/filter";
 import { exportedHits } from "../../../observer/exports/hit-export";
-import { SEARCH_TAB } from "../../../observer/pages/page-reading";
 import { findSystem } from "../../../systems/index";
 import type { Bound } from "../../../webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../webview/panel/search/choices";
@@ -23,6 +22,7 @@ import { localize } from "../../localize";
 import { confirm, explain, inform, withProgress } from "../../notifications";
 import type { FeatureContext } from "../context";
 import type { Panels } from "../panels";
+import { FIRST_TAB } from "./page/page-search";
 import type { PlacesSnapshot } from "./panel-search";
 import { readAll } from "./read-all";
 import { exportCoverage } from "./search-view";
@@ -44,13 +44,13 @@ export function jobCommands(
     // Only in a log can a key occur twice. The rows of a file have only their columns.
     const usual = onlyDuplicates && !isLog(address) ? "value" : "key";
     const by = await askFields(title, findOffer(address)?.findsFiles ? "" : usual);
-    if (by) panels.show(address, { tab: SEARCH_TAB, search: { ...EVERYTHING, count: { by, onlyDuplicates } } });
+    if (by) panels.show(address, { ...FIRST_TAB, search: { ...EVERYTHING, count: { by, onlyDuplicates } } });
   }
 
   /** Asks how much of a place is meant, and reads it. Undefined if there is nothing to continue with. */
   async function read(title: Text, address: Address, panelHelp: string): Promise<PlacesSnapshot | undefined> {
     const range = await askRange(title, isLog(address), panelHelp);
-    if (range && !range.from) panels.show(address, { tab: SEARCH_TAB });
+    if (range && !range.from) panels.show(address, FIRST_TAB);
     if (!range?.from) return undefined;
     const query = buildQuery({ ...EVERYTHING, from: range.from, order: "oldest" }, false);
     const subject = panels.subject(address);
@@ -96,7 +96,7 @@ export function jobCommands(
     const help = l10n.t("Narrow the list there, then choose “Send All Again…” from its “…” menu.");
     const range = address && (await askRange(title, isLog(address), help));
     if (!address || !range) return;
-    if (!range.from) return void panels.show(address, { tab: SEARCH_TAB });
+    if (!range.from) return void panels.show(address, FIRST_TAB);
     const from = range.from.kind === "ago" ? { time: Date.now() - range.from.ms } : undefined;
     await sendAgain(context, { places: [address], search: from && { filter: compileFilter({}), from } });
   }

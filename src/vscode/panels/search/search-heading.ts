@@ -1,6 +1,6 @@
 import { type Address, parseAddress, shownPath } from "../../../core/address";
 import type { PlaceOffer } from "../../../core/contract/place-page";
-import { countBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/group-by";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Sessions } from "../../../observer/sessions";
 import { connectionLabel, labelPath } from "../../../systems/index";
@@ -66,6 +66,8 @@ function listFacts(write: TableWriter, sessions: Sessions, { places, unit }: Pla
       ...(origin ? [{ text: write.say(origin.label), ...(origin.isReplica && { tone: "info" as const }) }] : []),
     ];
   }
-  const found = countBy(places, ({ address, hits }) => new Array(hits.length).fill(findUnit(sessions, [address])));
-  return [...found].slice(0, MAX_FACTS).map(([own, number]) => write.fact(getUnitWords(own).count(number)));
+  const withHits = places.filter(({ hits }) => hits.length > 0);
+  return [...groupBy(withHits, ({ address }) => findUnit(sessions, [address]))]
+    .slice(0, MAX_FACTS)
+    .map(([own, all]) => write.fact(getUnitWords(own).count(all.reduce((sum, { hits }) => sum + hits.length, 0))));
 }

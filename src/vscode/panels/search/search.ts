@@ -9,7 +9,6 @@ import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/kept-hits";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
-import { SEARCH_TAB } from "../../../observer/pages/page-reading";
 import { labelPath, offering } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
@@ -35,7 +34,7 @@ import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
 import { jobCommands } from "./job-commands";
 import { openMatch } from "./open-match";
 import { createPageHost } from "./page/page-host";
-import type { PageSnapshot } from "./page/page-search";
+import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
 import { withPages } from "./page/with-pages";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
 import { findSearchOffer, isOnlyPlace } from "./place-offer";
@@ -63,12 +62,12 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     kind: withPages(withProfilers(kind, context), pageHost),
     noConnection,
     wanted: initialChoices,
-    live: (address) => ({ tab: SEARCH_TAB, search: { ...keptConditions(address), live: true } }),
+    live: (address) => ({ ...FIRST_TAB, search: { ...keptConditions(address), live: true } }),
   });
   const open: OpenSearch = (address, wanted) => panels.show(address, initialChoices(address, wanted));
 
   function show(address: Address, search: SearchChoices): void {
-    panels.show(address, { tab: SEARCH_TAB, search });
+    panels.show(address, { ...FIRST_TAB, search });
   }
 
   async function askScope(address: Address): Promise<void> {
@@ -87,7 +86,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
 
   function initialChoices(address: Address, wanted?: string): InitialChoices {
     const kept = keptConditions(address);
-    if (wanted) return { tab: SEARCH_TAB, search: { ...EVERYTHING, text: wanted, fields: kept.fields } };
+    if (wanted) return { ...FIRST_TAB, search: { ...EVERYTHING, text: wanted, fields: kept.fields } };
     if (findProfiler(services, address)) return { search: kept };
     const [kind, group] = address.path;
     if (kind !== "groups" || !group) return {};
@@ -101,7 +100,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
       ? text("The live search of {0} has stopped. {1}", subject, failure.what)
       : text("New match in {0}.", subject);
     const button = l10n.t("Show");
-    if ((await inform(localize(message), button)) === button) panels.show(address, { tab: SEARCH_TAB });
+    if ((await inform(localize(message), button)) === button) panels.show(address, FIRST_TAB);
   }
 
   const findEverywhere: Command = async (target?: Target) => {

@@ -18,7 +18,7 @@ type Sign = (typeof SIGNS)[number];
 export function ConditionMenu({ fields, search, onAdd }: ConditionMenuProps) {
   const { words } = usePanel();
   return (
-    <Popover label={words.addCondition} opens="dialog">
+    <Popover label={words.addCondition} icon="filter" opens="dialog">
       {(close) => (
         <ConditionForm
           fields={fields}

@@ -24,14 +24,15 @@ const AGO = [MINUTE, 10 * MINUTE, 60 * MINUTE, 24 * 60 * MINUTE];
 export function RangeMenu({ search, problem, onChange }: RangeMenuProps) {
   const { words } = usePanel();
   const { from, to, partitions, order } = search;
-  const isChosen = from.kind !== "open" || to.kind !== "open" || partitions !== "";
+  const isBounded = from.kind !== "open" || to.kind !== "open";
+  const isChosen = isBounded || partitions !== "";
   const says = [
-    isChosen ? `${boundText(from, words, words.beginning)} – ${boundText(to, words, words.end)}` : words.all,
+    ...(isBounded ? [`${boundText(from, words, words.beginning)} – ${boundText(to, words, words.end)}`] : []),
     ...(partitions ? [`${words.partitions} ${partitions}`] : []),
     order === "newest" ? words.newest : words.oldest,
   ].join(" · ");
   return (
-    <Popover label={words.range} says={says} isChosen={isChosen} opens="dialog">
+    <Popover label={words.range} says={says} hidesLabel isChosen={isChosen} opens="dialog">
       {() => (
         <fieldset class="facet-box form" aria-label={words.range}>
           <BoundField
@@ -191,42 +192,4 @@ function boundText(bound: Bound, words: Words, open: string): string {
     case "group":
       return bound.group || words.atGroup;
   }
-}
-
-interface ColumnProps extends RangeProps {
-  readonly fields: readonly string[];
-}
-
-/** Fields of the records that get a column of their own. */
-export function ColumnMenu({ fields, search, onChange }: ColumnProps) {
-  const { words } = usePanel();
-  const all = [...new Set([...search.fields, ...fields])];
-  if (!all.length) return null;
-  return (
-    <Popover
-      label={words.columns}
-      says={search.fields.length ? search.fields.join(", ") : undefined}
-      isChosen={search.fields.length > 0}
-      opens="dialog"
-    >
-      {() => (
-        <fieldset class="facet-box form" aria-label={words.columns}>
-          {all.map((field) => (
-            <label key={field} class="check-line">
-              <input
-                type="checkbox"
-                checked={search.fields.includes(field)}
-                onChange={({ currentTarget: { checked } }) =>
-                  onChange({
-                    fields: checked ? [...search.fields, field] : search.fields.filter((other) => other !== field),
-                  })
-                }
-              />
-              {field}
-            </label>
-          ))}
-        </fieldset>
-      )}
-    </Popover>
-  );
 }

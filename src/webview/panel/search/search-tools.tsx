@@ -1,38 +1,82 @@
-import { Icon } from "../../shared/icons";
+import { useRef, useState } from "preact/hooks";
+import { Chip } from "../../shared/controls";
+import { CountChips, CountMenu, type CountProps } from "../../shared/count-controls";
 import { FacetMenus } from "../facets";
-import { usePanel } from "../hooks";
-import type { PanelModel, PanelProps } from "../model";
-import { SearchBar } from "./search-bar";
-import { SearchProgress } from "./search-progress";
+import { FieldMenu } from "../field-menu";
+import type { LinesProps } from "../model";
+import type { SearchChoices } from "../protocol/search";
+import { EVERYTHING } from "./choices";
+import { ConditionMenu } from "./condition-menu";
+import { RangeMenu } from "./range-menu";
+import { SearchBox } from "./search-box";
+import { SearchCaveats } from "./search-progress";
+import { SearchStatus } from "./search-status";
 
-/** What stands between the heading and the table of a panel that searches. */
-export function SearchTools({ model, state, frame }: PanelProps) {
-  const { choices, taken } = state;
+/** The toolbar of a panel that searches: one row, and further ones only for added conditions and for caveats. */
+export function SearchTools(props: LinesProps) {
+  const { model, state, frame } = props;
+  const { choices, taken, status } = state;
+  const { words, profiler } = frame;
+  const { search = EVERYTHING } = choices;
+  const { conditions, key, count } = search;
+  const [listsPlaces, setListsPlaces] = useState(false);
+  const change = (to: Partial<SearchChoices>) => model.search({ ...search, ...to });
+  // A count has no rows to take fields from, so those of the last rows are offered.
+  const seen = useRef<readonly string[]>([]);
+  if (taken?.search && !taken.search.groups) seen.current = taken.search.fields;
+  const counting: CountProps = { count, words, onChange: (next) => model.count(next) };
+  const hasRange = !frame.withoutRange || search.from.kind !== "open" || search.to.kind !== "open";
+  const isSummary = count !== undefined && !count.group && count.by.join() === profiler?.by.join();
   return (
-    <>
-      <SearchBar model={model} state={state} />
-      <SearchProgress model={model} summary={taken?.summary ?? frame.title} search={taken?.search}>
+    <search>
+      <div class="tools">
+        <SearchBox {...props} />
+        <ConditionMenu fields={seen.current} onAdd={change} search={search} />
+        {hasRange ? <RangeMenu search={search} problem={status.problem} onChange={change} /> : null}
         <FacetMenus model={model} state={state} />
-        {choices.search?.live && !frame.withoutLive && !frame.profiler ? (
-          <NotifySwitch model={model} isOn={choices.notifies === true} />
+        {count && !count.group ? null : (
+          <FieldMenu
+            fields={taken?.fields}
+            onChoose={(fields) => model.choose({ fields, search: { ...search, fields: [] } })}
+          />
+        )}
+        {frame.withoutCount ? null : (
+          <CountMenu fields={[...new Set([...seen.current, "key", "value"])]} {...counting} />
+        )}
+        {profiler ? (
+          <button
+            type="button"
+            class={`text-button ${isSummary ? "chosen" : ""}`}
+            aria-pressed={isSummary}
+            onClick={() => model.count(isSummary ? undefined : { by: profiler.by, onlyDuplicates: false })}
+          >
+            {profiler.summary}
+          </button>
         ) : null}
-      </SearchProgress>
-    </>
-  );
-}
-
-function NotifySwitch({ model, isOn }: { readonly model: PanelModel; readonly isOn: boolean }) {
-  const { words } = usePanel();
-  return (
-    <button
-      type="button"
-      class="text-button notify"
-      aria-pressed={isOn}
-      title={words.notifyHelp}
-      onClick={() => model.choose({ notifies: !isOn })}
-    >
-      <Icon name="bell" />
-      {words.notify}
-    </button>
+        <SearchStatus {...props} listsPlaces={listsPlaces} onListPlaces={setListsPlaces} />
+      </div>
+      {conditions.length || key || count ? (
+        <ul class="tools conditions">
+          {key ? (
+            <Chip
+              text={`key = ${key}`}
+              title={words.exactKey}
+              removeLabel={words.removeChip}
+              onRemove={() => change({ key: "" })}
+            />
+          ) : null}
+          {conditions.map((condition) => (
+            <Chip
+              key={condition}
+              text={condition}
+              removeLabel={words.removeChip}
+              onRemove={() => change({ conditions: conditions.filter((other) => other !== condition) })}
+            />
+          ))}
+          <CountChips {...counting} />
+        </ul>
+      ) : null}
+      <SearchCaveats model={model} search={taken?.search} listsPlaces={listsPlaces} />
+    </search>
   );
 }

@@ -2,8 +2,12 @@ import { translate } from "../../shared/text";
 
 /** The words of panels that search. */
 export const SEARCH_WORDS = {
-  searchText: translate("Search Keys, Values and Headers"),
-  search: translate("Search"),
+  searchText: translate("Text, or a condition such as total > 100"),
+  clearSearch: translate("Clear Search"),
+  searchingNow: translate("searching…"),
+  searchedShare: translate("{0}% searched"),
+  incomplete: translate("incomplete"),
+  shownRows: translate("{0} shown"),
   stop: translate("Stop"),
   searchOn: translate("Continue"),
   searchValues: translate("Search Values"),
@@ -14,10 +18,10 @@ export const SEARCH_WORDS = {
   searchedSome: translate("Fully searched {0} of {1} places"),
   notify: translate("Notify on Match"),
   notifyHelp: translate("Keep reading while this panel is hidden, and show a notification for the first new match."),
-  asCondition: translate("This text is also a valid condition."),
-  runAsCondition: translate("Run as Condition"),
+  plainText: translate("Text"),
+  switchToText: translate("This is read as a condition on fields. Click to search for it as text."),
+  switchToCondition: translate("This is searched for as text. Click to read it as a condition on fields."),
   matchCase: translate("Match Case"),
-  places: translate("Scope…"),
   addCondition: translate("Add Condition"),
   condition: translate("Condition"),
   field: translate("Field"),

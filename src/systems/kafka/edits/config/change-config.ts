@@ -67,11 +67,11 @@ export const configChange: KafkaEditKind = {
         ...listSideEffects(name, after),
       ],
       writes: [],
-      detail: [
+      warnings: [
         text("Now: {0}.", currentText(setting)),
         ...(value === null ? [text("Default: {0}.", shownValue)] : []),
-        text("The other settings do not change."),
       ],
+      detail: [text("The other settings do not change.")],
       button: text("Change Configuration"),
       async run(now) {
         const refused = notChanged(topic.name);

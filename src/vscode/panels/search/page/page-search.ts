@@ -10,13 +10,16 @@ import {
 } from "../../../../observer/pages/page-reading";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { Query } from "../../../../webview/panel/protocol/search";
-import type { PanelSubscription } from "../../kind";
+import type { InitialChoices, PanelSubscription } from "../../kind";
 import type { PlacesSnapshot } from "../panel-search";
 
 /** A search with the page around it. Before its first step has ended, it has no places. */
 export interface PageSnapshot extends PlacesSnapshot {
   readonly page?: PageState & { readonly tab: string };
 }
+
+/** Selects the search of a page. The filter of another tab would narrow its rows without a box that shows it. */
+export const FIRST_TAB: InitialChoices = { tab: SEARCH_TAB, filter: "" };
 
 const NOTHING_FOUND: PlacesSnapshot = { takenAt: 0, hits: [], places: [], hidden: 0 };
 

@@ -1,0 +1,24 @@
+// Tells a condition from a text while the user types. It accepts less than the parser of expressions, for which any
+// single word is a test that a field exists. What it rejects can still be run as a condition with one click.
+
+const MAX_LENGTH = 2_000;
+
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'|“[^”]*”`;
+const FIELD = String.raw`(?:[\p{L}_$.][\p{L}\d_$.\-[\]]*(?<![-.])|${QUOTED})`;
+const VALUE = String.raw`(?:${QUOTED}|[^\s()=<>!&|"']+(?<![,;]))`;
+const SIGN = String.raw`\s*(?:={1,3}|!==?|<>|[<>]=?|[≠≤≥])\s*|\s+contains\s+`;
+const TYPE_TEST = String.raw`\s+is\s+(?:not\s+)?(?:null|boolean|number|text)`;
+const JOINT = String.raw`\s(?:and|or)(?=[\s(])|&&|\|\|`;
+/** A field with its comparison, if it has one, and what joins it to the next. */
+const TERM = new RegExp(
+  String.raw`(?:[\s(!]|not(?=[\s(]))*${FIELD}((?:${SIGN})${VALUE}|${TYPE_TEST})?[\s)]*?(${JOINT}|$)`,
+  "giuy",
+);
+
+/** Whether a typed text consists of comparisons, such as `total > 100 and city = Osaka`. */
+export function isCondition(typed: string): boolean {
+  if (typed.length > MAX_LENGTH) return false;
+  // Chinese input methods write full-width signs.
+  const terms = [...typed.normalize("NFKC").matchAll(TERM)];
+  return terms.at(-1)?.[2] === "" && terms.some(([, comparison]) => comparison !== undefined);
+}
