@@ -17,7 +17,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   const context = { ...loader, preview };
   context.extension.subscriptions.push(...preview.listen());
   context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
-  const search = activateSearch(context, monitors.lag);
+  const search = activateSearch(context);
   return {
     health: activateHealth(context, monitors.health),
     lag: activateLag(context, monitors.lag, search.open),
