@@ -9,6 +9,8 @@ import { mock } from "node:test";
 import { CancellationTokenSource, commands, EventEmitter, type QuickPickItem, Uri, window } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
+import { verbatim } from "../../src/core/text";
+import { ask, notify } from "../../src/vscode/dialogs";
 import type { Row } from "../../src/vscode/tree/rows";
 import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
@@ -193,6 +195,22 @@ describe("exporting, importing and copying", () => {
     await importAs("[1, 2]", "lines");
     await awaitMessage(/Import 2 records\?.*Import 1 record\?/);
     assert.deepEqual(await tools.offsets(topic, -1), { [`${topic}:0`]: "1" });
+  });
+
+  it("keeps the buttons of a question and of a report after their details were read", async () => {
+    const layout = { lines: [verbatim("cause")], details: [verbatim("background ".repeat(10))] };
+    const read = mock.fn(async () => {});
+    const resume = mock.fn(async () => {});
+    for (const openDetails of [undefined, read]) {
+      choices = ["Show Details", "Copy"];
+      assert.equal(await ask({ ...layout, question: verbatim("Copy?"), buttons: ["Copy"], openDetails }), "Copy");
+      choices = ["Show Details", "Cancel"];
+      assert.equal(await ask({ ...layout, question: verbatim("Copy?"), buttons: ["Copy"], openDetails }), undefined);
+      choices = ["Show Details", "Continue…"];
+      await notify({ ...layout, severity: "error", actions: [{ title: "Continue…", run: resume }], openDetails });
+      assert.deepEqual(choices, ["Continue…"]);
+    }
+    assert.deepEqual([read.mock.callCount(), resume.mock.callCount()], [3, 2]);
   });
 
   it("continues a cancelled copy of records, and then removes its file", async () => {

@@ -120,6 +120,22 @@ describe("the Redis console", () => {
     assert.equal(await client.get("second"), "42");
   });
 
+  it("lists many lost keys behind Show Details, and runs from there", async () => {
+    const keys = [..."abcdefg"].map((name) => `draft:${name}`);
+    await client.mset(keys.flatMap((key) => [key, "text"]));
+    await addLine(`DEL ${keys.join(" ")}`);
+    await press("ControlOrMeta+Enter");
+    assert.match(await workbench.dialog("Show Details"), /Deletes or overwrites 7 keys\..*is lost too/s);
+    await workbench.quickInput.asks("Run 1 command in db3?");
+    await workbench.page
+      .locator('.monaco-editor[data-uri^="cluster-report:"]', { hasText: "Deletes draft:g" })
+      .waitFor();
+    assert.equal(await client.exists(keys), 7);
+    await workbench.quickInput.pick("Run");
+    await waitForResponse("> DEL draft:a");
+    assert.equal(await client.exists(keys), 0);
+  });
+
   it("marks a refused line, and offers the pages of a huge collection", async () => {
     await run("BLPOP huge 0", "! Not run:");
     await run("LRANGE huge 0 -1", "// key huge");

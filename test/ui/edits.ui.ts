@@ -108,7 +108,8 @@ describe("edits in the workbench", () => {
     await quickInput.pick("returns.csv", "returns.csv");
     const tab = page.locator('.tabs-container .tab[data-resource-name="returns.csv"]');
     await tab.dragTo(await view.row("shop", TOP));
-    assert.match(await workbench.dialog("Upload"), /returns\.csv \(4 B\) to \/exports\?[\s\S]*shop › HDFS/);
+    assert.doesNotMatch(await workbench.dialog("Show Details"), /hidden file/);
+    assert.match(await workbench.dialog("Upload"), /returns\.csv \(4 B\) to \/exports\?.*hidden file.*shop › HDFS/s);
     await quickInput.answer("shop");
     await view.find(["shop", TOP, "returns.csv"]);
     assert.equal(await dfs("-cat", `/${TOP}/returns.csv`), "3,4\n");

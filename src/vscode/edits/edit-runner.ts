@@ -171,20 +171,9 @@ export class EditRunner {
     return outcome.rest ? following : outcome;
   }
 
-  /**
-   * Applies and reports a plan that the caller has guarded and the user has confirmed.
-   * @param offer gives the buttons of the report
-   */
-  async applyConfirmed<T extends EditOutcome>(
-    title: Text,
-    at: Address,
-    apply: LongTask<T>,
-    offer?: (outcome: T) => readonly Action[],
-  ): Promise<T> {
-    const edit = { id: inEnglish(title), title };
-    const outcome = await this.execute(edit, at, apply);
-    void this.tell(edit, outcome, offer?.(outcome) ?? []);
-    return outcome;
+  /** Applies a plan that the caller has guarded and the user has confirmed. The caller reports the outcome. */
+  applyConfirmed<T extends EditOutcome>(title: Text, at: Address, apply: LongTask<T>): Promise<T> {
+    return this.execute({ id: inEnglish(title), title }, at, apply);
   }
 
   private async plan(edit: EditAction, at: Address, planner: Planner): Promise<EditPlan> {

@@ -7,7 +7,7 @@ import type { ConsoleLanguage } from "../../../src/core/contract/console";
 import { inEnglish } from "../../../src/core/text";
 import { runScript } from "../../../src/observer/console/run-script";
 import { parseScript } from "../../../src/observer/console/script";
-import { Transcript } from "../../../src/observer/console/transcript";
+import { joinRuns, Transcript } from "../../../src/observer/console/transcript";
 import { createObserver, type Observer } from "../../../src/observer/observer";
 import { redis } from "../../../src/systems/redis/system";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
@@ -53,7 +53,7 @@ describe("the script of a console", () => {
     lines: readonly string[],
     { confirms = true, confirmed = new WeakSet(), signal = new AbortController().signal } = {},
   ) {
-    const transcript = new Transcript(inEnglish, (target) => `db${target?.path}`);
+    const transcript = new Transcript(inEnglish, (target) => `db${target.path}`);
     let plans = 0;
     await runScript(observer, parseScript(observer, language, lines.join("\n")), {
       show: (step) => transcript.add(step),
@@ -65,7 +65,7 @@ describe("the script of a console", () => {
       },
       apply: (_target, plan) => plan.apply(() => {}, signal),
     });
-    return { text: transcript.text, links: transcript.links, plans };
+    return { text: transcript.text, links: transcript.links, plans, transcript };
   }
 
   it("gives a line the nearest target and SELECT above it, with any line ends", () => {
@@ -94,6 +94,23 @@ describe("the script of a console", () => {
     assert.match(text, /^# db2\n> GET a\n.*^null$.*> SET b two.*^"one"$.*# db3/ms);
     assert.deepEqual(await client.mget("a", "b", "c"), ["one", "two", null]);
     assert.match(await client.info("keyspace"), /db3:keys=1/);
+  });
+
+  it("names a target only where it changes, and links each key in its command", async () => {
+    const runs: Transcript[] = [];
+    for (const lines of [
+      [DEV, "GET a"],
+      [DEV, "GET b"],
+      [`${DEV}/3`, "GET c"],
+      [DEV, 'GET "d e"'],
+    ])
+      runs.push((await run(lines)).transcript);
+    const { text, placed } = joinRuns(runs, (one) => one.text);
+    assert.deepEqual(text.match(/^(#|\/\/ key) .*/gm), ["# db2", "# db3", "# db2", "// key d e"]);
+    const linked = placed.flatMap(({ run: { links }, start }) =>
+      links.map(({ offset, length }) => text.slice(start + offset, start + offset + length)),
+    );
+    assert.deepEqual(linked, ["a", "b", "c", "d e"]);
   });
 
   it("asks once for a console, but always before a whole key is lost, and in production", async () => {

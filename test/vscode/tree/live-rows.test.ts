@@ -137,6 +137,17 @@ describe("a tree that follows its server", () => {
     assert.deepEqual([await rowsAfter(), view.repainted], ["b c+", ["top"]]);
   });
 
+  it("takes the badge from a folder that keeps changing, until it was quiet", async () => {
+    const { server, view, rowsAfter } = await openTree("a");
+    const seen: string[] = [];
+    for (const [index, pause] of [0, 0, 0, 0, MINUTE].entries()) {
+      await rowsAfter(pause);
+      server.set("a", count(index + 2));
+      seen.push(await rowsAfter());
+    }
+    assert.deepEqual([seen, view.repainted.length], [["a~", "a~", "a", "a", "a~"], 5]);
+  });
+
   it("sends nothing while it is hidden, and catches up at once", async () => {
     const { server, clock, show, rowsAfter } = await openTree("a");
     show(false);
