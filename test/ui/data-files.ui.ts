@@ -5,6 +5,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { saveLakeTable } from "../decoders/tables/lake-tables";
 import { eventually } from "../support/eventually";
+import { assertAccessible } from "../workbench/accessibility";
 import { chooseFromMenu } from "../workbench/pointer";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
@@ -53,14 +54,17 @@ describe("data files as tables", () => {
   it("shows rows, nested values folded, and a row as a whole", async () => {
     await open("orders.orc");
     await frame()
-      .getByRole("heading", { name: /60 rows · 17 columns/ })
+      .locator(".heading-facts", { hasText: /^60 rows\s*17 columns/ })
       .waitFor();
     await eventually(async () => assert.deepEqual((await numbers()).slice(0, 3), [1, 2, 3]));
     await cell("order 7919").dblclick();
     await frame().locator(".code", { hasText: '"text": "order 7919"' }).waitFor();
     await workbench.picture("data-orc");
-    await frame().getByRole("button", { name: "Schema" }).click();
+    await assertAccessible(frame());
+    await frame().getByRole("tab", { name: "Schema" }).click();
     await frame().locator(".data-schema").getByText("decimal(30,2)").waitFor();
+    await assertAccessible(frame());
+    await workbench.picture("data-schema");
   });
 
   it("opens a folder of the Explorer as the current snapshot of its table", async () => {
@@ -105,7 +109,7 @@ describe("data files as tables", () => {
     await frame().getByPlaceholder("Go to Row").press("Enter");
     await cell(`P-${(ROWS - 1) * 7}`).waitFor();
     await frame()
-      .getByRole("heading", { name: /150,000 rows ·/ })
+      .locator(".heading-facts", { hasText: /^150,000 rows/ })
       .waitFor();
   });
 

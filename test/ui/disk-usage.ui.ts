@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
 import { Files } from "../systems/hdfs/files";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -47,6 +48,7 @@ describe("the Disk Usage panel", () => {
     await view.menu(["mine", TOP], "Disk Usage…");
     await shows("shop/", "logs/", "readme.txt");
     await row("≥ 879 KB").getByText(`Permission denied to read /${TOP}/shop/payroll.`).waitFor();
+    await assertAccessible(panel.frame);
     await workbench.picture("disk-usage");
   });
 

@@ -5,6 +5,7 @@ import type { Redis } from "ioredis";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { writer } from "../systems/redis/own-server";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -58,7 +59,7 @@ describe("the Keys panel", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.menu(["mine", `db${DB}`], "Analyze Keys…");
     await panel.has("the biggest key", ([first]) => first?.[0] === "report");
-    await panel.frame.getByRole("heading", { name: /^5,301 keys/ }).waitFor();
+    await panel.frame.locator(".heading-facts").getByText("5,301 keys", { exact: true }).waitFor();
     await panel.frame.getByText("Showing 2,000 of 5,301").waitFor();
     await workbench.picture("keys");
   });
@@ -70,18 +71,18 @@ describe("the Keys panel", () => {
   });
 
   it("leads from the keys that never expire to their list", async () => {
-    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("expiry");
+    await panel.frame.getByRole("tab", { name: "Expiry" }).click();
     await panel.has("the buckets by time", (rows) => rows[0]?.[0] === "within 1 min" && rows[5]?.[0] === "never");
     await panel.frame.locator("main tbody tr").last().locator("td").first().click();
     await workbench.picture("keys-expiry");
     await panel.frame.locator("section.details").getByRole("button", { name: "Show Keys" }).click();
-    await panel.frame.getByText("301 rows", { exact: true }).waitFor();
+    await panel.frame.locator(`.list table[aria-rowcount="${301 + 1}"]`).waitFor();
     await workbench.picture("keys-never");
-    await panel.button("Close").click();
+    await assertAccessible(panel.frame);
   });
 
   it("sums them up by pattern, and leads to the keys of one", async () => {
-    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("patterns");
+    await panel.frame.getByRole("tab", { name: "Patterns" }).click();
     await panel.has(
       "three patterns",
       (rows) =>
@@ -99,7 +100,8 @@ describe("the Keys panel", () => {
   it("deletes a key of a profile that allows it, after a question", async () => {
     await panel.frame.locator("main tbody tr").first().locator("td").first().click();
     const name = (await panel.rows())[0]?.[0] ?? "";
-    await panel.frame.locator("section.details").getByRole("button", { name: "Delete…" }).click();
+    await panel.button("Other Actions").click();
+    await panel.frame.getByRole("menuitem", { name: "Delete…" }).click();
     assert.match(await workbench.dialog("Delete"), new RegExp(name));
     await eventually(
       "the key to be gone",

@@ -11,8 +11,8 @@ export interface ListTable {
   /** the columns after the name; in a narrow panel, the last ones are hidden first */
   readonly columns: readonly ListColumn[];
   readonly rows: readonly ListRow[];
-  /** one line about all rows */
-  readonly summary: Text;
+  /** Totals of all rows: "6 topics". */
+  readonly facts: readonly Text[];
   /** why figures are unknown, or rows may be missing */
   readonly missing: readonly Missing[];
 }

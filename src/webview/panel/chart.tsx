@@ -4,7 +4,8 @@ import uPlot from "uplot";
 import { Folding, IconButton } from "../shared/controls";
 import { useWidth } from "../shared/hooks";
 import { figure } from "../shared/text";
-import { type Clock, moment, tick } from "./format";
+import { chartOptions, colorVariable, dashPattern } from "./chart-options";
+import { moment } from "./format";
 import { usePanel } from "./hooks";
 import { buildLines } from "./lines";
 import type { Section } from "./protocol/sections";
@@ -77,11 +78,11 @@ interface ChartProps {
   readonly theme: number;
 }
 
-const HEIGHT = 150;
+const HEIGHT = 120;
 
 export function Chart({ section, theme }: ChartProps) {
   const { locale, utc } = usePanel();
-  const { title, unit, times, series } = section;
+  const { title, unit, times, series, tone } = section;
   const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(undefined);
   const width = useWidth(container);
@@ -102,6 +103,7 @@ export function Chart({ section, theme }: ChartProps) {
       chartOptions({
         element,
         theme,
+        tone,
         labels: JSON.parse(labels),
         clock: { locale, utc },
         width: element.clientWidth,
@@ -113,7 +115,7 @@ export function Chart({ section, theme }: ChartProps) {
     );
     plot.current = made;
     return () => made.destroy();
-  }, [theme, labels, locale, utc]);
+  }, [theme, tone, labels, locale, utc]);
 
   useLayoutEffect(() => plot.current?.setData(data), [data]);
   useLayoutEffect(() => {
@@ -145,7 +147,7 @@ interface ChartLegendProps {
   readonly onToggle: (label: string) => void;
 }
 
-function ChartLegend({ section: { times, series }, point, hidden, onToggle }: ChartLegendProps) {
+function ChartLegend({ section: { times, series, tone }, point, hidden, onToggle }: ChartLegendProps) {
   const panel = usePanel();
   const index = point ?? times.length - 1;
   const at = times[index];
@@ -159,7 +161,7 @@ function ChartLegend({ section: { times, series }, point, hidden, onToggle }: Ch
               x2="24"
               y1="2"
               y2="2"
-              style={{ stroke: `var(${colorVariable(order)}, currentColor)` }}
+              style={{ stroke: `var(${colorVariable(order, tone)}, currentColor)` }}
               stroke-dasharray={dashPattern(order).join(" ")}
             />
           </svg>
@@ -173,87 +175,3 @@ function ChartLegend({ section: { times, series }, point, hidden, onToggle }: Ch
 
 const show = (value: number | null | undefined, locale: string): string =>
   value === null || value === undefined ? "–" : figure(value, locale);
-
-/** Dash patterns by series, which tell the lines apart without colours. */
-const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3], [4, 4], [1, 2]];
-
-const COLORS = ["blue", "green", "purple", "yellow", "red"] as const;
-
-const dashPattern = (index: number): readonly number[] => DASHES[index % DASHES.length] ?? [];
-/** The name of the variable in the style sheet. */
-const colorVariable = (index: number): string => `--vscode-charts-${COLORS[index % COLORS.length]}`;
-
-/** A canvas has no style sheet, so its colours are read from the theme. */
-function inks(element: HTMLElement) {
-  const style = getComputedStyle(element);
-  const read = (name: string, other: string) => style.getPropertyValue(name).trim() || other;
-  const text = style.color;
-  return {
-    text,
-    font: `11px ${style.fontFamily}`,
-    grid: read("--chart-grid", text),
-    line: (index: number) => read(colorVariable(index), text),
-  };
-}
-
-interface ChartOptions {
-  readonly element: HTMLElement;
-  /** the theme whose colours are read */
-  readonly theme: number;
-  readonly labels: readonly string[];
-  readonly clock: Clock;
-  readonly width: number;
-  readonly height: number;
-  /** which point the pointer is at */
-  readonly onPoint: (index: number | null) => void;
-}
-
-/** pixels: of a figure on the axis, and of its gap */
-const FIGURE = 6.5;
-const GAP = 14;
-
-function chartOptions({ element, labels, clock, width, height, onPoint }: ChartOptions): uPlot.Options {
-  const ink = inks(element);
-  const axis = {
-    stroke: ink.text,
-    font: ink.font,
-    grid: { stroke: ink.grid, width: 1 },
-    ticks: { show: false },
-    gap: 4,
-  };
-  return {
-    width,
-    height,
-    ms: 1,
-    padding: [8, 8, 0, 0],
-    legend: { show: false },
-    cursor: { drag: { x: false, y: false }, points: { size: 6 } },
-    scales: { y: { range: (_, min, max) => [Math.min(0, min ?? 0), Math.max(max ?? 0, 0) * 1.05 || 1] } },
-    axes: [
-      {
-        ...axis,
-        size: 24,
-        space: 70,
-        values: (_, splits, _axis, _space, step) => splits.map((at) => tick(at, clock, step)),
-      },
-      {
-        ...axis,
-        space: 28,
-        values: (_, splits) => splits.map((value) => figure(value, clock.locale, true)),
-        size: (_, values) => Math.max(0, ...(values ?? []).map((value) => value.length)) * FIGURE + GAP,
-      },
-    ],
-    series: [
-      {},
-      ...labels.map((label, index) => ({
-        label,
-        stroke: ink.line(index),
-        width: 1.5,
-        dash: [...dashPattern(index)],
-        points: { size: 4 },
-        spanGaps: false,
-      })),
-    ],
-    hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? null)] },
-  };
-}

@@ -78,7 +78,7 @@ describe("the Keys panel's times to live", () => {
     assert.deepEqual(await names(keysOfSum(table, "expiry 5")), ["config"]);
     assert.deepEqual(await names(keysOfSum(table, "expiry 0")), ["nevermore"]);
     assert.deepEqual(await names(keysOfSum(table, "type hash")), ["config"]);
-    assert.deepEqual(keysOfSum(table, "pattern s:*"), { view: "keys", filter: "s:*", facets: { type: [], ttl: [] } });
+    assert.deepEqual(keysOfSum(table, "pattern s:*"), { tab: "keys", filter: "s:*", facets: { type: [], ttl: [] } });
   });
 
   it("are summed up in the order of time, whatever facets were chosen for the keys", async () => {

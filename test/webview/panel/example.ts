@@ -9,6 +9,16 @@ export const choices: Choices = { filter: "", facets: {}, intervalMs: 5000, paus
 
 export const frame: Frame = {
   title: "Consumer Lag",
+  heading: {
+    name: "Consumer Lag",
+    icon: "graph-line",
+    badge: "Kafka",
+    facts: [
+      { text: "{0} groups", value: "200" },
+      { text: "{0} in trouble", value: "12", tone: "error" },
+    ],
+  },
+  hasLongDetails: true,
   columns: [
     { id: "group", label: "Group", grow: 4, minWidth: 140, sortable: true },
     { id: "verdict", label: "Verdict", grow: 2, minWidth: 130, sortable: true, help: "The assessment of the group." },
@@ -158,6 +168,14 @@ export function detailsMessage(row: string, more: readonly Section[] = []): ToPa
     title: "orders-billing-0",
     actions: ["reveal", "watch"],
     sections: [
+      {
+        kind: "cause",
+        id: "cause",
+        tone: "error",
+        text: "Stuck at offset 48 of orders/3.",
+        rules: ["lag-stalled"],
+        link: { label: "Skip Next Record…", action: "skip", row },
+      },
       {
         kind: "sentences",
         id: "why",

@@ -37,6 +37,7 @@ describe("a panel", () => {
   const names = () => find(".list tbody tr td:first-child").allInnerTexts();
   const active = () => text(".list tr.active td:first-child");
   const press = (key: string) => panel.page.keyboard.press(key);
+  const hasRows = (count: number) => find(`.list table[aria-rowcount="${count + 1}"]`).waitFor();
   /** waits for the element to say so */
   const says = async (selector: string, pattern: RegExp) => {
     await eventually(
@@ -48,9 +49,8 @@ describe("a panel", () => {
 
   it("draws only the rows in sight of 2,000, also after a refresh", async () => {
     await open({ rows: 2000 });
-    await says(".list footer", /2,000 rows/);
+    await hasRows(2000);
     assert.ok((await find(".list tbody tr").count()) < 100);
-    assert.equal(await table().getAttribute("aria-rowcount"), "2001");
     await panel.receive(rowsMessage(groupRows(2000, 20)));
     const lag = groupRow(0, 20).cells.lag;
     assert.ok(typeof lag === "object" && "text" in lag);
@@ -58,7 +58,7 @@ describe("a panel", () => {
     await find(".list th button").first().click();
     await find(".filter input").fill("topic-1*");
     await panel.receive(rowsMessage(groupRows(2000, 30)));
-    await says(".list footer", /1,111 of 2,000 rows/);
+    await says(".extent", /1,111 of 2,000 rows/);
   });
 
   it("draws what the host sends before the first paint", async () => {
@@ -68,7 +68,7 @@ describe("a panel", () => {
       `globalThis.toHost = ({ type }) => type === "ready" && ${messages}.forEach(receive)`,
     );
     await panel.page.reload();
-    await says(".list footer", /3 rows/);
+    await hasRows(3);
   });
 
   it("takes in what changed, and keeps what is scrolled to and what is open", async () => {
@@ -81,7 +81,7 @@ describe("a panel", () => {
     await panel.receive(detailsMessage("group-3"));
     assert.equal((await names())[0], "renamed");
     assert.equal(await ask(".details .scroller", "element.scrollTop"), 150);
-    await says(".list footer", /499 rows/);
+    await hasRows(499);
   });
 
   it("is walked through with the keyboard alone", async () => {
@@ -122,9 +122,9 @@ describe("a panel", () => {
     assert.equal(await ask(".list table", "element === document.activeElement"), true);
     await press("Control+f");
     await panel.page.keyboard.type("INDEXER-2?");
-    await says(".list footer", /0 of 2,000 rows/);
+    await says(".extent", /0 of 2,000 rows/);
     await press("Escape");
-    await says(".list footer", /2,000 rows/);
+    await hasRows(2000);
   });
 
   it("moves open details with the focus, and opens none by itself", async () => {
@@ -205,7 +205,7 @@ describe("a panel", () => {
     await find(".option").nth(1).click();
     await press("Escape");
     await says(".facet button", /Stopped/);
-    await says(".list footer", /3 of 2,000 rows/);
+    await says(".extent", /3 of 2,000 rows/);
     await find(".facet button").nth(1).click();
     await panel.page.keyboard.type("topic-29");
     await press("ArrowDown");
@@ -213,7 +213,8 @@ describe("a panel", () => {
     await press(" ");
     await press("Escape");
     await find('[aria-label="Pause"]').click();
-    await find(".tools select").selectOption("60000");
+    await find(`[aria-label="${words.more}"]`).click();
+    await panel.page.getByRole("menuitemcheckbox", { name: "Refresh Every 1 min" }).click();
     const { choices: told } = await panel.said("choices", (said) => said.choices.intervalMs === 60_000);
     assert.deepEqual(told, {
       ...choices,
@@ -231,7 +232,7 @@ describe("a panel", () => {
     await open({ rows: 2000, row: "group-1500", height: 400, width: 700 });
     const { rows } = await panel.said("inSight", (said) => said.rows.includes("group-0"));
     assert.ok(rows.length < 30 && rows.includes("group-1500"), `${rows}`);
-    await ask(".list .scroller", "{ element.scrollTop = 22_000; }");
+    await ask(".list .scroller", "{ element.scrollTop = 24_000; }");
     await panel.said("inSight", (said) => said.rows.includes("group-1001") && !said.rows.includes("group-0"));
     await find(".filter input").fill("group?");
     await find(".filter input").fill("-1??");
@@ -307,6 +308,15 @@ describe("a panel", () => {
     const options = evil.map((name) => ({ value: name, label: name }));
     await panel.receive(
       rowsMessage(rows, {
+        frame: {
+          ...frame,
+          heading: {
+            name: evil[0] ?? "",
+            badge: evil[0],
+            icon: "table",
+            facts: evil.map((value) => ({ text: "{0}", value })),
+          },
+        },
         summary: evil[0] ?? "",
         missing: evil.map((text) => ({ text })),
         facets: [{ id: "state", label: evil[0] ?? "", options }],
@@ -320,6 +330,7 @@ describe("a panel", () => {
       actions: [],
       sections: [
         { kind: "sentences", id: "s", title: evil[1], lines: evil.map((text) => ({ text })) },
+        { kind: "cause", id: "cause", text: evil[0] ?? "", note: evil[4] },
         { kind: "facts", id: "f", title: "f", facts: evil.map((value) => ({ label: value, value })) },
         {
           kind: "chart",

@@ -36,14 +36,14 @@ describe("the rows that are drawn", () => {
 
 describe("the scroll bar", () => {
   it("scrolls a small table by pixels", () => {
-    const view = { height: 440, count: 1_000 };
-    assert.equal(topAfter(0, 33, view), 1.5);
-    assert.equal(computeScrollTop(1.5, view), 33);
-    assert.equal(topAfter(0, tableHeight(1_000) - 440, view), 980);
+    const view = { height: 20 * ROW_HEIGHT, count: 1_000 };
+    assert.equal(topAfter(0, 1.5 * ROW_HEIGHT, view), 1.5);
+    assert.equal(computeScrollTop(1.5, view), 1.5 * ROW_HEIGHT);
+    assert.equal(topAfter(0, tableHeight(1_000) - 20 * ROW_HEIGHT, view), 980);
   });
 
   it("reaches every row of a table that no browser could draw", () => {
-    const view = { height: 440, count: 3_000_000_000 };
+    const view = { height: 20 * ROW_HEIGHT, count: 3_000_000_000 };
     const end = tableHeight(view.count) - view.height;
     assert.ok(end < 16_000_000);
     assert.equal(topAfter(0, end, view), view.count - 20);

@@ -1,7 +1,7 @@
 import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { isComplete, warningLines } from "../../../core/coverage";
-import { count, type LocaleContext, plural, size, type Text, text } from "../../../core/text";
+import { count, type LocaleContext, plural, renderAll, size, type Text, text } from "../../../core/text";
 import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
@@ -26,9 +26,15 @@ const CALCULATED = text(
 export const rowActions = ({ isDirectory }: DiskRow): readonly string[] =>
   isDirectory ? ["enter", "reveal", "copyPath"] : ["reveal", "copyPath"];
 
-export function diskFrame(reader: LocaleContext, directory: Address): FrameParts {
+export function diskFrame(reader: LocaleContext, directory: Address, snapshot?: DiskSnapshot): FrameParts {
   const write = new TableWriter(reader);
   return {
+    heading: {
+      name: formatPath(directory),
+      icon: "pie-chart",
+      badge: write.say(text("Disk Usage")),
+      facts: snapshot ? listFacts(snapshot.measurement).map((fact) => write.fact(fact)) : [],
+    },
     selects: true,
     readsOnce: true,
     columns: [
@@ -63,18 +69,11 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
   const sort = column === "name" ? column : (TOTALS.find((one) => one === column) ?? "bytes");
   const wanted = { filter: choices.filter, sort, descending, limit: MAX_SHOWN_ROWS } as const;
   // The measurement continues while the table is written in slices, so totals and rows are taken first.
-  const { totals, coverage, isDone, directory } = measurement;
+  const { coverage, isDone, directory } = measurement;
+  const summary = text("{0}: {1}", formatPath(directory), renderAll(listFacts(measurement), reader) ?? "");
   const selected = await selectRows([...measurement.rows.values()], wanted);
   const percent = new Intl.NumberFormat(reader.locale, { style: "percent", minimumFractionDigits: 1 });
   const rows = await writeRows(selected.rows, (row) => tableRow(row, measurement.totals.bytes, percent, write));
-  const bound = (figure: Text): Text => (isComplete(coverage) ? figure : text("≥ {0}", figure));
-  const summary = text(
-    "{0}: {1} · {2} with replicas · {3}",
-    formatPath(directory),
-    bound(size(totals.bytes)),
-    bound(size(totals.consumed)),
-    bound(plural(totals.files, "1 file", "{0} files")),
-  );
   const notes = [
     ...(isDone ? [] : [progressText(coverage.read, coverage.of)]),
     ...(selected.count > rows.length ? [text("Showing {0} of {1}", count(rows.length), count(selected.count))] : []),
@@ -88,8 +87,17 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
       ...warningLines(coverage).map((line): Sentence => ({ text: write.say(line), tone: "warning" })),
       ...limits(measurement).map((line): Sentence => ({ text: write.say(line), tone: "info" })),
     ],
-    ...(notes.length ? { scan: { text: notes.map((note) => write.say(note)).join(" · ") } } : {}),
+    ...(notes.length ? { extent: { text: notes.map((note) => write.say(note)).join(" · ") } } : {}),
   };
+}
+
+function listFacts({ totals, coverage }: Measurement): readonly Text[] {
+  const bound = (figure: Text): Text => (isComplete(coverage) ? figure : text("≥ {0}", figure));
+  return [
+    bound(size(totals.bytes)),
+    text("{0} with replicas", bound(size(totals.consumed))),
+    bound(plural(totals.files, "1 file", "{0} files")),
+  ];
 }
 
 const progressText = (read: number, of: number | undefined): Text =>

@@ -1,6 +1,7 @@
+import type { Edit } from "../../../core/contract/edit";
 import type { ListFigure, ListRow } from "../../../core/contract/list-table";
 import { coverageOf, missingGap } from "../../../core/coverage";
-import { english, type LocaleContext, render, renderAll, text } from "../../../core/text";
+import { english, type LocaleContext, render, renderAll, type Text, text } from "../../../core/text";
 import type { ListSnapshot } from "../../../features/list-reading";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Cell, Row } from "../../../webview/panel/protocol/table";
@@ -11,7 +12,13 @@ const FIGURE_WIDTH = 85;
 /** The sort key of "unlimited", which is above every 64-bit number. */
 const UNLIMITED = `${2n ** 64n}`;
 
-export function listFrame(reader: LocaleContext, snapshot?: ListSnapshot): FrameParts {
+export interface ListSubject {
+  readonly title: Text;
+  /** The edit that adds a row. */
+  readonly create?: Edit;
+}
+
+export function listFrame(reader: LocaleContext, { title, create }: ListSubject, snapshot?: ListSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const columns = snapshot && [
     write.column("name", snapshot.nameLabel, { grow: 4, minWidth: 150, isName: true }),
@@ -19,6 +26,12 @@ export function listFrame(reader: LocaleContext, snapshot?: ListSnapshot): Frame
     write.column("problem", text("Problem"), { grow: 2, minWidth: 170, optional: true, priority: 1 }),
   ];
   return {
+    heading: {
+      name: write.say(title),
+      icon: "table",
+      facts: snapshot?.facts.map((fact) => write.fact(fact)) ?? [],
+      primary: create && { id: "create", label: write.say(create.title) },
+    },
     readsOnce: true,
     columns: columns ?? [],
     actions: [{ id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" }],
@@ -26,13 +39,13 @@ export function listFrame(reader: LocaleContext, snapshot?: ListSnapshot): Frame
   };
 }
 
-export async function listRows({ rows, summary, missing, takenAt }: ListSnapshot, { reader }: RowView): Promise<Table> {
+export async function listRows({ rows, facts, missing, takenAt }: ListSnapshot, { reader }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
   return {
     rows: await writeRows(rows, (row) => buildRow(row, write)),
     facets: [],
     takenAt,
-    summary: write.say(summary),
+    summary: renderAll(facts, reader) ?? "",
     missing: write.missing(missing),
   };
 }

@@ -8,7 +8,7 @@ import { PREVIEW, SHOW_SEARCH, toUri } from "../../documents/uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
-import { exportedList, listFrame, listRows } from "./list-rows";
+import { exportedList, type ListSubject, listFrame, listRows } from "./list-rows";
 
 /** The open panels, by the addresses of their connections. */
 type OpenTables = Map<string, { readonly connection: Address; readonly reading: ListReading }>;
@@ -41,12 +41,23 @@ export function activateListTable(context: FeatureContext): void {
   );
 }
 
-function listPanel({ services: { observer }, reveal }: FeatureContext, open: OpenTables): PanelKind<ListSnapshot> {
+function listPanel(
+  { services: { observer }, reveal, editor }: FeatureContext,
+  open: OpenTables,
+): PanelKind<ListSnapshot> {
+  const describe = (address: Address): ListSubject => {
+    const { offers, edits } = findSystem(observer.connection(address)?.system ?? "") ?? {};
+    const { title = text("Table"), menu = [] } = offers?.listTable ?? {};
+    return {
+      title,
+      create: edits?.find(({ group, on }) => group === "create" && menu.some((kind) => on.includes(kind))),
+    };
+  };
   return {
     id: feature.id,
     title: text("Table"),
-    titleAt: (address) => findSystem(observer.connection(address)?.system ?? "")?.offers?.listTable?.title,
-    frame: (reader, _, snapshot) => listFrame(reader, snapshot),
+    titleAt: (address) => describe(address).title,
+    frame: (reader, address, snapshot) => listFrame(reader, describe(address), snapshot),
     subscribe(connection, { listener }) {
       const key = getKey(connection);
       const read = (signal: AbortSignal) => observer.listTable(connection, signal);
@@ -57,7 +68,9 @@ function listPanel({ services: { observer }, reveal }: FeatureContext, open: Ope
     table: listRows,
     details: () => undefined,
     exported: exportedList,
-    async act(action, name, _, snapshot) {
+    async act(action, name, address, snapshot) {
+      const { create } = describe(address);
+      if (action === "create" && create) return editor.run(create, [address]);
       const row = snapshot?.rows.find((one) => one.name === name);
       if (!row) return;
       if (action === "open" && row.opensSearch) await commands.executeCommand(SHOW_SEARCH, toUri(row.address), PREVIEW);

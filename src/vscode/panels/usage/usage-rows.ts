@@ -6,6 +6,7 @@ import {
   count,
   duration,
   english,
+  joinWithComma,
   type LocaleContext,
   plural,
   render,
@@ -19,6 +20,7 @@ import { select } from "../../../features/usage/select";
 import type { UsageSum } from "../../../features/usage/usage-sum";
 import { EXPIRY, findExpiryBucket, LONGEST_TTL, MEASURES, type UsageTable } from "../../../features/usage/usage-table";
 import type { UsageSnapshot } from "../../../features/usage/usage-task";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../webview/panel/protocol/table";
 import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
@@ -29,14 +31,14 @@ export const MAX_ROWS = 2_000;
 
 const SORTS = [...MEASURES, "name"] as const;
 
-const VIEWS = {
+const TABS = {
   keys: text("Keys"),
   patterns: text("Patterns"),
   types: text("Types"),
   expiry: text("Expiry"),
 } as const;
 
-const [, ...SUMS] = Object.keys(VIEWS);
+const [, ...SUMS] = Object.keys(TABS);
 const KEYS = ["keys"];
 const SIZE = text("Memory used on the server. Redis estimates that of a large collection from 5 entries.");
 /** The expiry view has a size column of its own, so that the default order by size leaves its rows in the order of time. */
@@ -56,13 +58,28 @@ export const keyActions = (edits: readonly Edit[]): readonly string[] => [
   ...edits.map(({ id }) => EDIT + id),
 ];
 
-export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): FrameParts {
+/** Up to 0.5.0, the tab was stored as `view`. */
+const findTab = ({ tab, view }: Partial<Choices> = {}): string => SUMS.find((id) => id === (tab ?? view)) ?? "keys";
+
+export function usageFrame(
+  reader: LocaleContext,
+  edits: readonly Edit[],
+  snapshot?: UsageSnapshot,
+  choices?: Choices,
+): FrameParts {
   const write = new TableWriter(reader);
   const toAction = ({ id, title }: Edit) => ({ id: EDIT + id, label: write.say(title) });
+  const selected = findTab(choices);
+  const onMany = edits.filter(({ many }) => many).map(toAction);
   return {
     selects: true,
     readsOnce: true,
-    views: Object.entries(VIEWS).map(([id, label]) => ({ id, label: write.say(label) })),
+    heading: {
+      name: write.say(text("Key Analysis")),
+      icon: "graph",
+      facts: snapshot ? listFacts(snapshot).map((fact) => write.fact(fact)) : [],
+    },
+    tabs: { all: Object.entries(TABS).map(([id, label]) => ({ id, label: write.say(label) })), selected },
     columns: [
       write.column("name", text("Name"), {
         grow: 6,
@@ -78,37 +95,40 @@ export function usageFrame(reader: LocaleContext, edits: readonly Edit[]): Frame
       { ...write.figures("length", text("Length"), 90, LENGTH), views: KEYS, optional: true },
       { ...write.figures("ttl", text("Expires In"), 110), priority: 1 },
       write.figures("idle", text("Idle For"), 110, text("Time since it was last read or written.")),
-    ],
+    ].flatMap(({ views, ...column }) => (views?.includes(selected) === false ? [] : column)),
     sort: { column: "bytes", descending: true },
     actions: [
-      { id: "open", label: write.say(text("Open Document")), icon: "go-to-file" },
+      { id: "open", label: write.say(text("Open")), icon: "go-to-file", isDefault: true },
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "copyName", label: write.say(text("Copy Name")), icon: "copy" },
-      { id: "keysOf", label: write.say(text("Show Keys")), icon: "search" },
+      { id: "keysOf", label: write.say(text("Show Keys")), icon: "search", hasLabel: true, isDefault: true },
       ...edits.map(toAction),
     ],
-    allActions: edits.filter(({ many }) => many).map(toAction),
+    ...(selected === "keys" && { allActions: onMany }),
     noRows: write.say(text("No keys were found.")),
   };
 }
 
+function listFacts({ table: { total }, coverage, origin }: UsageSnapshot): readonly Text[] {
+  const { of = 0 } = coverage;
+  const hasAll = isComplete(coverage) || of <= total.count;
+  return [
+    hasAll ? plural(total.count, "1 key", "{0} keys") : text("{0} of about {1} keys", count(total.count), count(of)),
+    sizeText(total),
+    ...(origin ? [origin.label] : []),
+  ];
+}
+
 export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: readonly Edit[]): Promise<Table> {
   const write = new TableWriter(view.reader);
-  const { table, takenAt, coverage, origin } = snapshot;
-  const { of } = coverage;
-  const { total, size: kept, left } = table;
-  const seen = count(total.count);
-  const sum = plural(total.count, "1 key, {1}", "{0} keys, {1}", sizeText(total));
-  const summary =
-    isComplete(coverage) || of === undefined || of <= total.count
-      ? sum
-      : text("{0} of about {1} keys, {2}", seen, count(of), sizeText(total));
+  const { table, takenAt, coverage } = snapshot;
+  const { size: kept, left } = table;
   const { rows, note } = await buildRows(table, view, write, keyActions(edits));
   return {
     rows,
-    facets: KEYS.includes(view.choices.view ?? "keys") ? keyFacets(table, write) : [],
+    facets: findTab(view.choices) === "keys" ? keyFacets(table, write) : [],
     takenAt,
-    summary: write.say(origin ? text("{0} · {1}", summary, origin.label) : summary),
+    summary: write.say(listFacts(snapshot).reduce(joinWithComma)),
     missing: [
       ...warningLines(coverage).map((what): Sentence => ({ text: write.say(what), tone: "warning" })),
       ...(left
@@ -120,7 +140,7 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
           ]
         : []),
     ],
-    ...(note ? { scan: { text: write.say(note) } } : {}),
+    ...(note ? { extent: { text: write.say(note) } } : {}),
   };
 }
 
@@ -145,11 +165,11 @@ async function buildRows(
     rows: [...all].map(([id, name, sum]) => ({
       ...sumRow(`${of} ${id}`, name, sum, write),
       actions: sumActions(table, `${of} ${id}`),
-      // The facets of the keys view stay selected here, and must not hide any sum.
+      // The facets of the keys view can still be selected here, and must not hide any sum.
       facets: choices.facets,
     })),
   });
-  switch (choices.view) {
+  switch (findTab(choices)) {
     case "patterns":
       return sums("pattern", named(table.patterns));
     case "types":
@@ -223,7 +243,7 @@ export function keysOfSum(table: UsageTable, id: string): InitialChoices | undef
   const [, of, name = ""] = SUM_ID.exec(id) ?? [];
   if (!sumAt(table, id)?.sum.count || (of === "pattern" && name === OTHER_PATTERNS)) return undefined;
   const facets = { type: of === "type" ? [name] : [], ttl: of === "expiry" ? [name] : [] };
-  return { view: "keys", filter: of === "pattern" ? name : "", facets };
+  return { tab: "keys", filter: of === "pattern" ? name : "", facets };
 }
 
 export const sumActions = (table: UsageTable, id: string): readonly string[] =>

@@ -49,7 +49,7 @@ function usagePanel(
     scopeOf: ({ top }, { path }) => (path.length ? undefined : top),
     perAddress: true,
     gone: text("This key is no longer in the list."),
-    frame: (reader, address) => usageFrame(reader, editsAt(address)),
+    frame: (reader, address, snapshot, choices) => usageFrame(reader, editsAt(address), snapshot, choices),
     subscribe: (address, { listener }) => {
       const createTask = () => new UsageTask((...request) => observer.measureKeys(...request), address);
       return new PausableScan({ createTask, listener, updateIntervalMs: UPDATE_INTERVAL_MS });

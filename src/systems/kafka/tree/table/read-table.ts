@@ -71,7 +71,7 @@ export async function readTopicTable(call: CallContext): Promise<ListTable> {
     nameLabel: text("Topic"),
     columns: COLUMNS,
     rows,
-    summary: summarize(topics.length, topics.flatMap(listSizes)),
+    facts: summarize(topics.length, topics.flatMap(listSizes)),
     missing: [
       ...(isLimited ? [HIDDEN] : []),
       ...[...failures.values()].map(({ what }) => ({ what: text("Records"), why: what })),
@@ -83,10 +83,10 @@ export async function readTopicTable(call: CallContext): Promise<ListTable> {
 }
 
 /** @param sizes of all partitions */
-function summarize(topics: number, sizes: readonly (bigint | undefined)[]): Text {
-  const counts = text("{0} · {1}", plural(topics, "1 topic", "{0} topics"), partitionsText(sizes.length));
+function summarize(topics: number, sizes: readonly (bigint | undefined)[]): readonly Text[] {
+  const counts = [plural(topics, "1 topic", "{0} topics"), partitionsText(sizes.length)];
   const total = sizeFigure(sizes);
-  return total.value === undefined ? counts : text("{0} · {1}", counts, total.text);
+  return total.value === undefined ? counts : [...counts, total.text];
 }
 
 interface Retention {
