@@ -110,13 +110,13 @@ describe("“Copy To…” in the workbench", () => {
   }
 
   it("copies all matches of a search, also those that the panel has not loaded", async () => {
-    await workbench.runCommand("Kafka: Browse Messages…");
+    await workbench.runCommand("Kafka: Browse Records…");
     await workbench.quickInput.pick("staging");
-    await answer("Browse Messages: staging › kafka", FROM);
+    await answer("Browse Records: staging › kafka", FROM);
     await panel.has("the newest record", ([first]) => first?.includes("O-899") === true);
     await panel.search("failed");
     await panel.has("the newest match", ([first]) => first?.includes("O-897") === true);
-    await panel.frame.getByText("Newest 200 results").first().waitFor();
+    await panel.frame.getByText("Newest 200").first().waitFor();
     await chooseInPanel("All Matches");
     assert.equal(await finishCopy("Sent 300 records"), "300");
   });
@@ -124,7 +124,7 @@ describe("“Copy To…” in the workbench", () => {
   it("copies the selected match", async () => {
     await panel.frame.locator("main .list table tbody tr td").first().click();
     await panel.frame.locator("section.details").getByText("O-897").first().waitFor();
-    await chooseInPanel("Select Results…");
+    await chooseInPanel("Select Matches…");
     await workbench.quickInput.says("1 Selected");
     await workbench.picture("transfer-select");
     await workbench.quickInput.accept();

@@ -57,7 +57,10 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
       warnings: [text("This cannot be undone.")],
       detail: [],
       button: text("Delete"),
-      ...(keys.length > MAX_NAMED_KEYS ? { review: buildReview(keys.map(({ key }) => key)) } : {}),
+      // The list adds nothing if the loss names every key.
+      ...(keys.length > Math.min(existing.length, MAX_NAMED_KEYS)
+        ? { review: buildReview(keys.map(({ key }) => key)) }
+        : {}),
       run: (applying, progress) => deleteAll(removal, applying, keys, progress),
     };
   },

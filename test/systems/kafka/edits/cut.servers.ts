@@ -110,7 +110,10 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       if ((await committed(GROUP)) !== "1")
         await editor.do("resetOffsets", at("groups", GROUP), { to: "offset", offset: "1" });
       const plan = await editor.plan("resetOffsets", at("groups", GROUP), { to: "latest" });
-      assert.match(planned(plan), /\? Advances 1 partition\. Skips up to 2 unread records\./);
+      assert.match(
+        planned(plan),
+        /\? To the end of each partition\. Advances 1 partition\. Skips up to 2 unread records\./,
+      );
       arm();
       const outcome = await apply(plan).catch((error: unknown) => {
         assert.ok(isFailure(error));

@@ -158,7 +158,7 @@ describe("moving Redis keys", () => {
       await client.multi().set("a", "old").set("b", "old", "PX", DAY_MS).exec();
       const content = toLines(string("a"), list("b"), string("c"), list("d"));
       const [skipping, replacing] = [await transfers.plan(DB, content), await transfers.plan(DB, content, REPLACE)];
-      assert.match(planned(skipping), /^Import 2 keys into db0\?.* Adds 2 keys. Skips 2 keys/);
+      assert.match(planned(skipping), /^Import 2 keys into db0\?.* Skips 2 keys that already exist. Adds 2 keys/);
       assert.match(planned(replacing), /Replaces 2 existing keys, such as 0\/a/);
       await client.mset("c", "other", "d", "other");
       assert.equal(await apply(skipping), "No key was changed. 4 existing keys were skipped.");

@@ -72,7 +72,7 @@ describe("downloading from a real HDFS", () => {
       await files.mkdir(TOP, "tree", "nothing");
       assert.equal((await reader.form("download", at(TOP, "tree")))[0]?.type, "saveFolder");
       const plan = await reader.plan("download", [at(TOP, "tree"), at(TOP, "empty")], { folder });
-      assert.match(planned(plan), /^Download 6 files \(\d+ B\) to .*Includes 3 folders\. Changes 2 names/);
+      assert.match(planned(plan), /^Download 6 files \(\d+ B\) to .*Changes 2 names.* Includes 3 folders\./);
       assert.equal(plan.asks, true, "it says first which names are others here");
       assert.deepEqual(await readdir(folder), []);
       const outcome = await plan.apply(() => {}, NEVER);
