@@ -46,6 +46,7 @@ const REDIS_FEATURES_BUILD_ON: Record<string, string[]> = {
   tree: ["channels"],
   changes: ["documents"],
   search: ["documents", "tree"],
+  entries: ["search"],
   "command-files": ["transfer"],
   profiler: ["channels", "command-files"],
   edits: ["channels", "command-files", "documents", "lag", "transfer", "tree"],

@@ -181,7 +181,7 @@ describe("documents", () => {
           (lens) => lens.command?.title,
         );
       await eventually("the notice", async () => (await titles()).length > 1);
-      assert.match((await titles())[0] ?? "", /^string · no TTL · .* in memory · 3,500,000 bytes$/);
+      assert.match((await titles())[0] ?? "", /^no TTL · 3\.3 MB$/);
       assert.match((await titles())[1] ?? "", /^Bytes 1 to 1,048,575 of 3,500,000 \(Find searches only this part\)$/);
       assert.deepEqual((await titles()).slice(2), ["Next Part", "Last Part", "Edit…", "Set TTL…", "Delete…"]);
       const lenses = await commands.executeCommand<CodeLens[]>("vscode.executeCodeLensProvider", document.uri);

@@ -5,6 +5,8 @@ import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../dev/servers/valkey";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { assertAccessible } from "../workbench/accessibility";
+import { repeatUntil } from "../workbench/repeat";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
@@ -12,7 +14,11 @@ import { SearchPanel } from "./search-panel";
 
 const user = (n: number) => `{"id":${n},"plan":"free","total":1.50,"active":true}`;
 
-describe("the table of a collection, in the single tree", () => {
+const PRODUCTS = ["teapot", "grinder", "kettle", "moka-pot", "<b>cups</b>"];
+const item = (n: number, quantity = 1) =>
+  `{"product": "${PRODUCTS[n % 5]}", "quantity": ${quantity}, "price": ${4 + 3 * n}.50, "added": "2026-03-04 10:${31 + n}:00"}`;
+
+describe("the page of a collection, in the single tree", () => {
   let server: OwnServer;
   let client: Redis;
   let workbench: SharedWorkbench;
@@ -28,10 +34,13 @@ describe("the table of a collection, in the single tree", () => {
     await client.call("HEXPIRE", "tokens", 10 * 86_400 + 1_800, "FIELDS", 1, "phone");
     await client.geoadd("places", 10.75, 59.91, "oslo");
     await client.xadd("events", "1700000000250-0", "order", '{"id":7}', "state", "paid");
+    await client.rpush("cart", ...Array.from({ length: 11 }, (_, n) => item(n)));
+    await client.expire("cart", 7_100);
     const connections = [{ system: "redis", url: server.url }];
     const settings = {
       "clusterObserver.profiles": [{ name: "shop", access: "edit", connections }],
       "clusterObserver.singleTree": true,
+      "clusterObserver.liveTrees": "exceptProduction",
     };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
     panel = new SearchPanel(workbench);
@@ -53,26 +62,91 @@ describe("the table of a collection, in the single tree", () => {
   const firstRow = () => panel.frame.locator("main .list tbody tr").first();
   const starts = (...cells: string[]) => panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n] === cell));
   const press = async (action: string) => {
-    await firstRow().hover();
-    await firstRow().getByRole("button", { name: "All Actions" }).click();
+    await firstRow().locator("td").first().click({ button: "right" });
     await panel.frame.getByRole("menuitem", { name: action }).click();
   };
 
+  const hasFact = (fact: string | RegExp) => panel.frame.locator(".heading-facts", { hasText: fact }).waitFor();
+
+  it("opens a small list with its facts and its fields as columns, and follows it", async () => {
+    await click("cart");
+    await hasFact(/11 elements.*Expires in 1 h.*db0/);
+    await starts("0", "teapot", "1", "4.50");
+    await panel.frame.getByText("moka-pot").first().click();
+    await client.rpush("cart", item(11));
+    await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[1] === "<b>cups</b>");
+    await workbench.picture("key");
+    await assertAccessible(panel.frame);
+  });
+
+  it("changes one field in its cell, also after the list has shifted", async () => {
+    await panel.frame.locator('[data-cell="field:quantity"]').nth(3).dblclick();
+    const input = panel.frame.locator("input.cell-editor");
+    await input.fill("5");
+    await client.lpop("cart");
+    await hasFact("11 elements");
+    await input.press("Enter");
+    await workbench.page.locator(".monaco-dialog-box").waitFor();
+    await workbench.picture("key-plan");
+    assert.match(await workbench.dialog("Change"), /Change element 2 of cart\?[\s\S]*quantity: 1 → 5/);
+    await panel.frame.locator(".details pre", { hasText: '"quantity": 5' }).waitFor();
+    assert.deepEqual(await client.lrange("cart", 1, 3), [item(2), item(3, 5), item(4)]);
+  });
+
+  it("finds by a condition, or by the same words as text", async () => {
+    await find("Find in elements", "quantity > 1");
+    await starts("2", "moka-pot", "5");
+    await workbench.picture("key-condition");
+    await panel.frame.getByText("Condition", { exact: true }).click();
+    await panel.frame.getByText("Nothing matches.").waitFor();
+    await find("Find in elements", "");
+  });
+
+  it("remembers JSON for lists only, until the table is chosen again", async () => {
+    await panel.button("Open as JSON").click();
+    await workbench.editorText("grinder");
+    await workbench.runCommand("View: Close All Editors");
+    await click("tokens");
+    await hasFact("2 fields");
+    await click("cart");
+    await workbench.editorText("grinder");
+    const link = workbench.page.locator(".codelens-decoration a", { hasText: "Open as Table" });
+    // A link that is being redrawn ignores clicks.
+    await repeatUntil(
+      "clicking Open as Table",
+      () => link.click(),
+      () => link.isHidden(),
+    );
+    await hasFact("11 elements");
+    await workbench.runCommand("View: Close All Editors");
+    await click("cart");
+    await hasFact("11 elements");
+  });
+
+  it("changes the time to live, and says when the key has expired", async () => {
+    await panel.button("Set Time to Live…").click();
+    await workbench.quickInput.answer("3s");
+    await workbench.dialog("Set Time to Live");
+    await hasFact("No longer on the server");
+    await panel.frame.getByText("The key no longer exists.").waitFor();
+    await workbench.picture("key-gone");
+  });
+
   it("opens a large hash with a click, and loads more rows at the end", async () => {
     await click("users");
-    await panel.frame.getByText("hash · 50,000 entries").waitFor();
+    await hasFact("50,000 fields");
     const loaded = async () => {
       await panel.frame.locator("main .list table").press("End");
       return Number(
-        /([\d,]+) loaded/.exec(`${await panel.frame.locator(".scan").textContent()}`)?.[1]?.replace(",", ""),
+        /([\d,]+) loaded/.exec(`${await panel.frame.locator(".extent").textContent()}`)?.[1]?.replace(",", ""),
       );
     };
     await eventually("more rows", loaded, (rows) => rows > 600);
   });
 
   it("finds one field, and shows its JSON formatted and exact", async () => {
-    await find("Find Field", "user:41234");
-    await starts("user:41234", user(41_234));
+    await find("Find a field", "user:41234");
+    await starts("user:41234", "41234", "free", "1.50", "true");
     await panel.frame.getByText("1 match", { exact: true }).waitFor();
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details .json-number", { hasText: "1.50" }).waitFor();
@@ -96,13 +170,13 @@ describe("the table of a collection, in the single tree", () => {
     await press("Delete Field…");
     await workbench.notification(/has changed since it was read/);
     await workbench.runCommand("Cluster Observer: Refresh All");
-    await starts("user:41234", user(1));
+    await starts("user:41234", "1", "free");
   });
 
-  it("opens the value with a double click, and reveals its key", async () => {
-    await firstRow().locator("td").first().dblclick();
+  it("opens the value in an editor, and reveals its key", async () => {
+    await press("Open in Editor");
     await workbench.editorText('"total": 1.50,');
-    await click("places");
+    await view.menu(at("places"), "Open");
     await workbench.editorText("oslo");
     await workbench.runCommand("Cluster Observer: Go to Address…");
     await workbench.quickInput.answer("cluster://shop/redis/0/users/user:7");
@@ -113,7 +187,7 @@ describe("the table of a collection, in the single tree", () => {
 
   it("keeps the search over a reload, deletes the field and adds it again", async () => {
     await click("board");
-    await panel.frame.getByText("zset · 5,000 entries").waitFor();
+    await hasFact("5,000 members");
     await workbench.runCommand("Cluster Observer: Keep Panel Open");
     await click("users");
     await starts("user:41234");
@@ -133,7 +207,7 @@ describe("the table of a collection, in the single tree", () => {
   it("opens no second tab for a table that was hidden during that reload", async () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
-    await panel.frame.getByText("zset · 5,000 entries").waitFor();
+    await hasFact("5,000 members");
     const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
     await eventually(
       "one tab",
@@ -162,7 +236,7 @@ describe("the table of a collection, in the single tree", () => {
 
   it("shows the time to live of a field", async () => {
     await view.action(at("tokens"), "Open as Table");
-    await starts("phone", "a1", "10 d");
+    await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,10 d"));
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();
     await workbench.picture("field-ttl");
@@ -171,8 +245,9 @@ describe("the table of a collection, in the single tree", () => {
   it("shows a stream with its times", async () => {
     await click("events");
     await starts("1700000000250-0");
-    await panel.frame.getByRole("button", { name: /^Times/ }).click();
-    await starts("1700000000250-0", "2023-11-14 22:13:20.250", 'order: {"id":7} · state: paid');
+    await panel.button("More Actions").click();
+    await panel.frame.getByRole("menuitemcheckbox", { name: "Show Times in UTC" }).click();
+    await starts("1700000000250-0", "2023-11-14 22:13:20.250", "7", "paid");
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details .json-name").waitFor();
     await workbench.picture("stream");

@@ -27,6 +27,7 @@ describe("data files of HDFS", () => {
     await files.write([FOLDER, "part-00000"], orc);
     const log = Array.from({ length: 200_000 }, (_, line) => `line ${line} of the log\n`).join("");
     await files.write([FOLDER, "app.log.gz"], gzipSync(log));
+    await files.write([FOLDER, "plays.csv"], Buffer.from("show,plays\nDeep Sea,41\n"));
     workbench = await useSharedWindow({ settings: localSettings() });
     view = await workbench.view("HDFS", { alone: true });
     await view.expand("local", FOLDER);
@@ -65,6 +66,12 @@ describe("data files of HDFS", () => {
     assert.match(await workbench.editorText("line 0 of"), /line 0 of the log\nline 1 of the log/);
     await workbench.page.locator(".codelens-decoration a", { hasText: "Next Part" }).click();
     await eventually(async () => assert.match(await workbench.editorText(), /^line \d{5} of the log/));
+  });
+
+  it("offer their table above the text of a CSV file", async () => {
+    await workbench.openDocument(view, ["local", FOLDER, "plays.csv"]);
+    await workbench.page.locator(".codelens-decoration a", { hasText: "Open as Table" }).click();
+    await workbench.panelFrame().locator(".data-cell", { hasText: "Deep Sea" }).waitFor();
   });
 
   it("are compared by their schemas", async () => {

@@ -128,14 +128,15 @@ describe("saving and deleting in the workbench", () => {
   });
 
   it("saves a hash as JSON, and says what is wrong with one that is none", async () => {
-    await workbench.openDocument(view, ["shop", `db${DB}`, "user"]);
+    await view.menu(["shop", `db${DB}`, "user"], "Open");
+    await workbench.editorText("London");
     await rewrite('{ "name": "Ada", "city": 7 }');
     await save();
     await workbench.dismiss("put it in quotes");
     await rewrite('{ "name": "Ada", "city": "Paris" }');
     await save();
     const said = await workbench.dialog("Save");
-    assert.match(said, /Overwrites 1 of 2 fields\.\nField city \(5 B\): London → Paris/);
+    assert.match(said, /Overwrites 1 of 2 fields\.\nField city: London → Paris/);
     await eventually(
       "the field to be written",
       () => client.hget("user", "city"),
@@ -197,14 +198,14 @@ describe("saving and deleting in the workbench", () => {
 
     await view.menu(["shop", `db${DB}`, "tmp:"], "Delete Keys by Pattern…");
     await workbench.quickInput.answer("tmp:[ab]");
+    assert.match(await workbench.dialog("Show Details"), /Delete the 2 keys that match.*Keys to delete: tmp:a, tmp:b/s);
     assert.match(
-      await workbench.editorText("tmp:a"),
-      /^Delete the 2 keys that match tmp:\[ab\]\?\nshop › Redis\n *\ntmp:a\ntmp:b\n?$/,
+      await workbench.editorText("created later"),
+      /^Delete the 2 keys that match tmp:\[ab\]\?\nshop › Redis\n.*\ntmp:a\ntmp:b\n?$/s,
     );
     await workbench.picture("saving-review");
     await workbench.quickInput.asks("Delete the 2 keys that match tmp:[ab]?");
-    await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Delete"), /Delete the 2 keys that match/);
+    await workbench.quickInput.pick("Delete");
     await eventually(
       "the keys to be gone",
       () => client.exists("tmp:a", "tmp:b"),

@@ -53,7 +53,7 @@ describe("formatted and decoded values in the workbench", () => {
   });
 
   async function open(key: string, expected: string, profile = "shop"): Promise<void> {
-    await (await view.row(profile, `db${DB}`, key)).click();
+    await view.menu([profile, `db${DB}`, key], "Open");
     await workbench.editorText(expected);
   }
 
@@ -80,21 +80,27 @@ describe("formatted and decoded values in the workbench", () => {
     assert.equal(await client.get("order"), ORDER.replace("open", "paid"));
   });
 
+  it("keeps the edits of a string in sight in a split editor", async () => {
+    await workbench.runCommand("View: Split Editor Right");
+    const group = workbench.page.locator(".editor-group-container.active");
+    const link = await group.locator(".codelens-decoration").getByText("Delete…").boundingBox();
+    const editor = await group.boundingBox();
+    assert.ok(link && editor && link.x + link.width < editor.x + editor.width);
+    await workbench.picture("values-split");
+    await workbench.runCommand("View: Close Editor");
+  });
+
   it("saves a JSON field beside a writer of another, and shows what it would destroy of the same one", async () => {
     await open("driver", '"make": "Fiat"');
     await retype("Fiat", "Audi");
     await client.hset("driver", { trips: 698, car: DRIVER.car.replace("Fiat", "Opel") });
     await save();
-    await workbench.dismiss("has changed in the meantime");
-    await save();
-    await workbench.dismiss("newer", "Overwrite");
     await workbench.page.locator(".monaco-dialog-box").waitFor();
     await workbench.picture("values-plan");
-    await client.hincrby("driver", "trips", 1);
-    assert.match(await workbench.dialog("Save"), /make: "Opel" → "Audi"\nField trips \(3 B\): 698 → 697/);
-    await workbench.dismiss("Failed to save");
-    await client.hset("driver", "car", DRIVER.car);
-    assert.deepEqual(await client.hgetall("driver"), { ...DRIVER, trips: "699" });
+    assert.match(await workbench.dialog("Cancel"), /Another client has changed[\s\S]*make: "Opel" → "Audi"/);
+    await workbench.dismiss("has changed in the meantime");
+    assert.match(`${await client.hget("driver", "car")}`, /Opel/);
+    await client.hset("driver", { trips: 699, car: DRIVER.car });
 
     await workbench.runCommand("File: Revert File");
     await workbench.editorText("699");
@@ -104,6 +110,17 @@ describe("formatted and decoded values in the workbench", () => {
     await workbench.dialog("Save");
     await eventually("a clean editor", isClean);
     assert.deepEqual(await client.hgetall("driver"), { ...DRIVER, car: '{"make":"Audi","seats":4}', trips: "700" });
+  });
+
+  it("overwrites a field that a program keeps raising", async () => {
+    await retype("700", "5");
+    await client.hincrby("driver", "trips", 1);
+    await save();
+    await workbench.page.locator(".monaco-dialog-box").waitFor();
+    await client.hincrby("driver", "trips", 1);
+    assert.match(await workbench.dialog("Overwrite"), /trips: 701 → 5/);
+    await eventually("a clean editor", isClean);
+    assert.equal(await client.hget("driver", "trips"), "5");
   });
 
   it("saves the JSON field of a hash whose binary field is shown decoded", async () => {
@@ -134,12 +151,13 @@ describe("formatted and decoded values in the workbench", () => {
   it("shows the facts and edits of a key above it, and a date beside a time", async () => {
     await open("session", '"seen"');
     const header = workbench.page.locator(".codelens-decoration:visible");
-    await header.getByText(/^hash · no TTL · \d+ B in memory · 2 fields$/).waitFor();
+    await header.getByText(/^Hash · 2 fields · no TTL · \d+ B$/).waitFor();
+    assert.equal(await header.getByText("Edit…").count(), 0);
     await workbench.editorText(`, ${new Date(SEEN * 1_000).getFullYear()}, `);
     await workbench.followLens("Set TTL…", "Time to live");
     await workbench.quickInput.answer("3h");
     await workbench.dialog("Set Time to Live");
-    await header.getByText(/^hash · TTL 3 h · /).waitFor();
+    await header.getByText(/^Hash · 2 fields · TTL 3 h · /).waitFor();
     await workbench.picture("values-header");
     assert.ok((await client.ttl("session")) > 0);
   });

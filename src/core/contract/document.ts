@@ -28,6 +28,8 @@ export interface DocumentPart {
   readonly decodedFields?: ReadonlyMap<string, string>;
   /** true: a collection that `Session.entries` can list */
   readonly hasEntries?: boolean;
+  /** For display: the `CollectionType` of such a collection. */
+  readonly collectionType?: string;
   /** true: the document describes a binary value, whose bytes `Session.readValue` returns */
   readonly hasBinaryValue?: boolean;
   /** milliseconds since 1970 */

@@ -1,7 +1,9 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
+import type { DocumentPart } from "./document";
 import type { Edit } from "./edit";
 import type { ReadSource } from "./read-source";
+import type { SearchFilter } from "./search";
 
 /** Reads the entries of a collection of any size, one bounded step at a time. */
 export interface EntrySource {
@@ -11,9 +13,20 @@ export interface EntrySource {
 
 export type CollectionType = "hash" | "list" | "set" | "zset" | "stream";
 
+/** A collection of at most this many entries fits one document. Its page sorts and follows it as that does. */
+export const MAX_SMALL_ENTRIES = 1_000;
+
+/**
+ * As the `part` of an edited address: fields and scores are overwritten even if they have changed since they were
+ * read. An element of a list has no name to find it by, so it is always compared.
+ */
+export const ANY_VERSION = "any";
+
 export interface EntryRequest {
   /** only entries that match; see `matcher` */
   readonly find?: string;
+  /** Present if `find` is a condition: it decides which entries match. */
+  readonly filter?: SearchFilter;
   /** true: `find` also matches the values of a hash, which are then all read */
   readonly inValues?: boolean;
   /** true: the opposite of the default order, which is highest score, first element and newest entry first */
@@ -35,6 +48,11 @@ export interface EntryPage {
   readonly type: CollectionType;
   /** entries of the whole collection; undefined if the user may not ask */
   readonly total: number | undefined;
+  /** The bytes that the collection takes in the server's memory; undefined if the user may not ask. */
+  readonly memory?: number;
+  /** When the collection expires, in milliseconds since 1970; undefined if the user may not ask. */
+  readonly expiresAt?: number | "never";
+  readonly rereading?: DocumentPart["rereading"];
   /** An entry may come again on a later page, with the same `id`. */
   readonly entries: readonly Entry[];
   /** the part of the collection that this step has passed, from 0 to 1; an estimate */
@@ -44,13 +62,24 @@ export interface EntryPage {
   readonly origin?: ReadSource;
   /** absent on the last page */
   readonly cursor?: string;
-  /** the edits that the profile allows. `add` takes the collection as its target, the others `Entry.target`. */
-  readonly edits: { readonly add?: Edit; readonly change?: Edit; readonly delete?: Edit };
+  /**
+   * The edits of this type. `add` takes the collection as its target, the others `Entry.target`. The answers of `change`
+   * are `score`, or `value` and perhaps the `path` of the one JSON field that it replaces.
+   */
+  readonly edits: {
+    readonly add?: Edit;
+    readonly change?: Edit;
+    readonly delete?: Edit;
+    /** True: the profile has to allow editing first. */
+    readonly isReadOnly?: boolean;
+  };
 }
 
 export interface Entry {
   /** short, and unique in its collection */
   readonly id: string;
+  /** Changes with the value or the score. */
+  readonly version?: string;
   /** a field or a member */
   readonly name?: EntryContent;
   /** of a field, or an element of a list */
@@ -59,7 +88,7 @@ export interface Entry {
   readonly fields?: readonly (readonly [name: EntryContent, value: EntryContent])[];
   /** the rank in the requested order, or the index in a list */
   readonly position?: number;
-  /** as the server writes it */
+  /** The fewest digits that stand for the stored number. */
   readonly score?: string;
   /** of a field with its own time to live: milliseconds since 1970; "unknown" if the user may not read it */
   readonly expiresAt?: number | "unknown";

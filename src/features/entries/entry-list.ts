@@ -1,15 +1,28 @@
-import { type Entry, type EntryPage, type EntryRequest, listContents } from "../../core/contract/entries";
+import {
+  type Entry,
+  type EntryPage,
+  type EntryRequest,
+  listContents,
+  MAX_SMALL_ENTRIES,
+} from "../../core/contract/entries";
+import type { SearchFilter } from "../../core/contract/search";
 import { asFailure, Failure, hasCode } from "../../core/failure";
 import { same } from "../../core/same";
 import { type Text, text } from "../../core/text";
+import { compileFilter } from "../search/filter";
 import type { MonitorState, Subscription } from "../subscription";
+import { type ListedEntry, RowIdentities } from "./row-identities";
 
-export type EntryQuery = Omit<EntryRequest, "cursor">;
+export interface EntryQuery extends Omit<EntryRequest, "cursor" | "filter"> {
+  /** Present if `find` is a condition. Its times are in this zone. */
+  readonly condition?: { readonly timeZone?: string };
+}
 
-export interface EntriesSnapshot extends Pick<EntryPage, "type" | "total" | "edits"> {
+export interface EntriesSnapshot
+  extends Pick<EntryPage, "type" | "total" | "edits" | "memory" | "expiresAt" | "rereading" | "origin"> {
   readonly takenAt: number;
   readonly query: EntryQuery;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly ListedEntry[];
   /** number of earlier entries that were dropped to make room */
   readonly dropped: number;
   /** "end": nothing follows · "more": continues when the last row is visible · "full": continues with `nextRows` */
@@ -17,13 +30,17 @@ export interface EntriesSnapshot extends Pick<EntryPage, "type" | "total" | "edi
   /** how far a search has come, from 0 to 1 */
   readonly progress: number;
   readonly warning?: Text;
+  /** Names a field of the condition that no entry has. */
+  readonly hint?: Text;
+  /** When the collection was first found missing, in milliseconds since 1970. */
+  readonly goneAt?: number;
 }
 
 export const PAGE_ROWS = 200;
 export const MAX_ROWS = 10_000;
 const MAX_CHARACTERS = 32 * 1024 * 1024;
 
-const DELETED = { entries: [], total: 0, edits: {}, dropped: 0, rest: "end" } as const;
+const DELETED = { entries: [], total: 0, memory: 0, edits: {}, warning: undefined, dropped: 0, rest: "end" } as const;
 
 /** The entries that were read since the last restart. */
 class Rows {
@@ -32,6 +49,10 @@ class Rows {
   progress = 0;
   warning: Text | undefined;
   takenAt = Date.now();
+  origin: EntryPage["origin"];
+  filter: SearchFilter | undefined;
+  /** True while these rows replace an earlier read of the same ones. */
+  isReread = false;
   /** undefined until the first page */
   last: EntryPage | undefined;
 
@@ -54,6 +75,8 @@ class Rows {
     }
     this.progress += page.progress ?? 0;
     this.warning ??= page.warning;
+    // The rows of earlier pages stay in the table, so the label of a replica does, too.
+    if (!this.last || page.origin?.isReplica) this.origin = page.origin;
     this.last = page;
   }
 }
@@ -68,6 +91,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
   private shownFrom = 0;
   private running: AbortController | undefined;
   private paused = true;
+  private readonly identities = new RowIdentities();
 
   constructor(
     private readonly readPage: (request: EntryRequest, signal: AbortSignal) => Promise<EntryPage>,
@@ -94,9 +118,31 @@ export class EntryList implements Subscription<EntriesSnapshot> {
     this.restart(new Rows(), PAGE_ROWS, 0);
   }
 
-  refresh(): void {
+  /** @param edited an entry that the user has just changed, which keeps its row */
+  refresh(edited?: ListedEntry): void {
+    if (edited) this.identities.keep(edited);
+    this.prepareReread();
+    this.restart(this.rows, this.wanted, this.shownFrom);
+  }
+
+  /** Like `refresh`, but shows no progress, and leaves a read that is under way alone. */
+  async poll(): Promise<void> {
+    if (this.running || this.paused) return;
+    this.prepareReread();
+    await this.run(true);
+  }
+
+  private prepareReread(): void {
     const { first, dropped, byId } = this.rows;
-    this.restart(new Rows(first, dropped), this.wanted, Math.max(byId.size, this.shownFrom));
+    this.shownFrom = Math.max(byId.size, this.shownFrom);
+    this.rows = Object.assign(new Rows(first, dropped), { isReread: same(this.state.snapshot?.query, this.query) });
+  }
+
+  loadMore(): void {
+    const { snapshot } = this.state;
+    if (snapshot?.rest !== "more") return;
+    this.wanted = snapshot.entries.length + PAGE_ROWS;
+    if (!this.running) void this.run();
   }
 
   read(): void {
@@ -114,11 +160,9 @@ export class EntryList implements Subscription<EntriesSnapshot> {
   }
 
   setVisibleRows(ids: readonly string[]): void {
-    const { snapshot, failure } = this.state;
+    const { snapshot, failure, status } = this.state;
     const last = snapshot?.entries.at(-1);
-    if (this.running || this.paused || failure || this.rows.rest !== "more" || !last || !ids.includes(last.id)) return;
-    this.wanted = this.rows.byId.size + PAGE_ROWS;
-    void this.run();
+    if (status !== "searching" && !this.paused && !failure && last && ids.includes(last.rowId)) this.loadMore();
   }
 
   dispose(): void {
@@ -138,20 +182,25 @@ export class EntryList implements Subscription<EntriesSnapshot> {
     return this.rows.rest === "more" && this.rows.byId.size < this.wanted;
   }
 
-  private async run(): Promise<void> {
+  private async run(isQuiet = false): Promise<void> {
     this.dispose();
     if (!this.needsMore) return;
     this.running = new AbortController();
     const { signal } = this.running;
     const { rows } = this;
-    this.tell({ status: "searching", snapshot: this.state.snapshot });
+    if (!isQuiet) this.tell({ status: "searching", snapshot: this.state.snapshot });
     let failure: Failure | undefined;
     try {
+      const { condition, ...query } = this.query;
+      rows.filter ??= condition && compileFilter({ expression: query.find, ...condition });
       do {
-        const page = await this.readPage({ ...this.query, cursor: rows.last?.cursor ?? rows.first }, signal);
+        const page = await this.readPage(
+          { ...query, filter: rows.filter, cursor: rows.last?.cursor ?? rows.first },
+          signal,
+        );
         if (signal.aborted) return;
         rows.add(page);
-        if (this.needsMore && rows.byId.size >= this.shownFrom) this.publish("searching");
+        if (!isQuiet && this.needsMore && rows.byId.size >= this.shownFrom) this.publish("searching");
         // A paused or hidden panel reads one page, to have something to show.
       } while (this.needsMore && !this.paused);
     } catch (error) {
@@ -162,26 +211,35 @@ export class EntryList implements Subscription<EntriesSnapshot> {
     this.shownFrom = 0;
     if (rows.last && hasCode(failure, "notFound")) this.rows = new Rows();
     this.publish(failure ? "failed" : this.needsMore ? "paused" : "done", failure);
+    rows.isReread = false;
   }
 
   private publish(status: MonitorState<unknown>["status"], failure?: Failure): void {
-    const { last, byId, takenAt, dropped, rest, progress, warning } = this.rows;
+    const { last, byId, takenAt, dropped, rest, progress, warning, origin, filter, isReread } = this.rows;
     if (!last) {
       const { snapshot } = this.state;
       // The rows of a deleted collection must not stay on the screen.
+      const isGone = snapshot && hasCode(failure, "notFound");
+      if (isGone) this.identities.identify(snapshot.type, [], true);
       this.tell({
         status,
         failure,
-        snapshot: hasCode(failure, "notFound") && snapshot ? { ...snapshot, ...DELETED } : snapshot,
+        snapshot: isGone ? { goneAt: Date.now(), ...snapshot, ...DELETED, takenAt } : snapshot,
       });
       return;
     }
-    const entries = [...byId.values()];
+    const { type, total, edits, memory, expiresAt, rereading } = last;
+    const { query } = this;
+    const read = [...byId.values()];
     // A sorted set is searched in the order of its hash table.
-    if (last.type === "zset" && this.query.find)
-      entries.sort((one, other) => (one.position ?? 0) - (other.position ?? 0));
-    const { type, total, edits } = last;
-    const snapshot = { type, total, edits, takenAt, query: this.query, entries, dropped, rest, progress, warning };
+    if (type === "zset" && query.find) read.sort((one, other) => (one.position ?? 0) - (other.position ?? 0));
+    // A small collection has the order of its document. A search keeps its exact match first.
+    if ((type === "hash" || type === "set") && rest === "end" && read.length <= MAX_SMALL_ENTRIES && !query.find)
+      read.sort((one, other) => ((one.name?.text ?? "") < (other.name?.text ?? "") ? -1 : 1));
+    const entries = this.identities.identify(type, read, rest === "end", isReread ? Date.now() : undefined);
+    const hint = filter?.explainAbsentFields?.(entries.length > 0);
+    const facts = { type, total, edits, memory, expiresAt, rereading, origin };
+    const snapshot = { ...facts, takenAt, query, entries, dropped, rest, progress, warning, hint };
     this.tell({ status, failure, snapshot });
   }
 

@@ -1,4 +1,5 @@
 import type { DocumentPart } from "../../core/contract/document";
+import { type EntryPage, MAX_SMALL_ENTRIES } from "../../core/contract/entries";
 
 /** A larger value is followed only on request. */
 const MAX_AUTOMATIC_BYTES = 256 * 1024;
@@ -10,6 +11,13 @@ export type FollowMode = "follow" | "watch";
 export function chooseFollowMode(part: DocumentPart, allowsTrace: boolean): FollowMode | undefined {
   const { bytes, previous, next, rereading, revision } = part;
   const isSmall = previous === undefined && next === undefined && bytes.length <= MAX_AUTOMATIC_BYTES;
-  if (isSmall && (rereading === "noTrace" || (rereading === "trace" && allowsTrace))) return "follow";
+  if (isSmall && mayReread(rereading, allowsTrace)) return "follow";
   return revision === undefined ? undefined : "watch";
 }
+
+export const mayReread = (rereading: DocumentPart["rereading"], allowsTrace: boolean): boolean =>
+  rereading === "noTrace" || (rereading === "trace" && allowsTrace);
+
+/** Whether a collection is known to be as small as a document that is followed without being asked. */
+export const isSmallCollection = ({ total, memory }: Pick<EntryPage, "total" | "memory">): boolean =>
+  total !== undefined && total <= MAX_SMALL_ENTRIES && memory !== undefined && memory <= MAX_AUTOMATIC_BYTES;

@@ -19,6 +19,8 @@ export interface WrittenBytes extends ComparedBytes {
 
 /** Max length of a preview. It is more than a confirmation shows, even with four bytes per character. */
 const MAX_PREVIEW_BYTES = 2_048;
+/** A confirmation shows a text of this length in full, so its size would add nothing. */
+const MAX_UNSIZED_BYTES = 300;
 
 /**
  * Decodes bytes as the views will after the write. Rejects with an "invalid" failure if their rule or schema cannot
@@ -50,7 +52,9 @@ export async function readBack(value: WrittenBytes, decoder: ValueDecoder, signa
   return {
     label: isBrokenJson(bytes)
       ? text("{0} ({1}, NOT VALID JSON)", label, size(bytes.length))
-      : text("{0} ({1})", label, size(bytes.length)),
+      : bytes.length > MAX_UNSIZED_BYTES
+        ? text("{0} ({1})", label, size(bytes.length))
+        : label,
     text: shown(bytes.subarray(0, MAX_PREVIEW_BYTES)) || '""',
     ...(await compare(bytes)),
   };

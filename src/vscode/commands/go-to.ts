@@ -90,7 +90,7 @@ async function askProfile(observer: Observer, parsed: Address): Promise<Address 
 export async function show(view: ClusterView, address: Address): Promise<Row> {
   const row = await view.reveal(address, new AbortController().signal);
   if (row.type !== "node" || !row.node.readable || row.node.expandable) return row;
-  await openRow({ address, opensEntries: row.node.opensEntries && formatAddress(address) === rowId(row) });
+  await openRow(formatAddress(address) === rowId(row) ? row.node : { address });
   return row;
 }
 

@@ -3,12 +3,14 @@ import { formatAddress, SCHEME } from "../../core/address";
 import { BoundedMap } from "../../core/bounded-map";
 import type { Edit } from "../../core/contract/edit";
 import type { Node } from "../../core/contract/system";
+import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Sessions } from "../../observer/sessions";
 import { findSystem } from "../../systems/index";
 import { localize, localizeAll } from "../localize";
 import type { NodeRow } from "../tree/rows";
 import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
+import { canBeSaved } from "./saving";
 import { addressOfUri, sourceUri } from "./uris";
 
 const MAX_NODES = 500;
@@ -65,13 +67,25 @@ export class DocumentHeaders implements Disposable {
     const connection = node && this.sessions.connection(node.address);
     if (!connection || this.documents.isDeleted(source)) return [];
     const row: NodeRow = { type: "node", node, parent: { type: "connection", connection } };
+    const part = uri.scheme === SCHEME ? this.documents.part(uri) : undefined;
+    const takesTyping = part !== undefined && canBeSaved(part);
     return (findSystem(connection.system)?.edits ?? [])
-      .filter((edit) => edit.on.includes(node.kind) && isInHeader(edit))
+      .filter((edit) => edit.on.includes(node.kind) && isInHeader(edit) && !(edit.asDocument && takesTyping))
       .map(({ id, title }) => ({
         title: id === "setTtl" ? l10n.t("Set TTL…") : localize(title),
         command: `clusterObserver.${connection.system}.${id}`,
         arguments: [row],
       }));
+  }
+
+  /** The link to the table of a text file whose name says that it has rows, such as a CSV file. */
+  listTable(uri: Uri): readonly Command[] {
+    const source = sourceUri(uri);
+    if (!source || !this.findValueNode(source)?.tabular) return [];
+    const [, ...endings] = source.path.toLowerCase().split("/").at(-1)?.split(".") ?? [];
+    if (!TABLE_FORMATS.some((format) => format.endings.some((ending) => endings.includes(ending)))) return [];
+    const whole = source.with({ query: "", fragment: "" });
+    return [{ title: l10n.t("Open as Table"), command: "clusterObserver.openAsTable", arguments: [whole] }];
   }
 
   /** Reports and other generated documents have no header. */

@@ -30,12 +30,15 @@ import {
   type DecodedTarget,
   decodedTarget,
   decodedUri,
+  type FormChoice,
   formattedUri,
   HEX_SCHEME,
   isFormatted,
 } from "./uris";
 
 const TOP = new Range(0, 0, 0, 0);
+
+const OTHER_FORMS = ["clusterObserver.showBytes", "clusterObserver.decodeAs"];
 
 /** number of links to schemas, since the newest records of a topic may have many */
 const MAX_SCHEMAS = 3;
@@ -59,11 +62,16 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
   provideCodeLenses({ uri }: TextDocument): CodeLens[] {
     void this.headers.load(uri);
     const facts = this.headers.describe(uri);
+    const content = this.aboveContent(uri);
+    // A narrow editor cuts off the end of the line, so the links to other forms of the value come after its edits.
+    const isForm = ({ command }: Command) => OTHER_FORMS.includes(command);
     const commands = [
       ...this.headers.listUpdate(uri),
+      ...this.headers.listTable(uri),
       ...(facts ? [labelLens(facts)] : []),
-      ...this.aboveContent(uri),
+      ...content.filter((one) => !isForm(one)),
       ...this.headers.listEdits(uri),
+      ...content.filter(isForm),
       ...this.headers.listFollow(uri),
     ];
     return commands.map((command) => new CodeLens(TOP, command));
@@ -86,7 +94,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
       ...warningLenses(findValueWarning(part)),
       ...(title ? [{ title, command: "" }] : []),
       ...parts,
-      ...(part.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", uri)] : []),
+      ...tableLenses(uri, part),
       ...schemas.map((name) => command(l10n.t("Schema {0}", escapeMarkup(name)), "openSchema", uri, name)),
       ...this.missingField(uri, part),
       ...otherFormats(uri, part),
@@ -117,7 +125,7 @@ export class DocumentLenses implements CodeLensProvider, Disposable {
       ...warningLenses(decoding && findDecodedJsonError(decoding)),
       ...(notice ? [labelLens(localize(notice))] : []),
       ...otherParts(document).map(({ title, part }) => open(title, { source, part, as })),
-      ...(document.hasEntries ? [command(l10n.t("Open as Table"), "showEntries", source)] : []),
+      ...tableLenses(source, document),
       ...(schema ? [command(l10n.t("Open Schema"), "openSchema", uri, schemaTitle(schema))] : []),
       ...(as && isRead ? [command(l10n.t("Remember…"), "rememberFormat", uri)] : []),
       command(
@@ -145,6 +153,11 @@ function otherFormats(uri: Uri, part: DocumentPart): readonly Command[] {
   if (hasBinaryValue) return [open(l10n.t("Show Bytes"), { source: uri, as: AS_BYTES }), decodeAs(uri)];
   return decodable ? [open(l10n.t("Show Decoded"), { source: uri, part: uri.query })] : [];
 }
+
+const tableLenses = (uri: Uri, { hasEntries, collectionType }: DocumentPart): readonly Command[] =>
+  hasEntries
+    ? [command(l10n.t("Open as Table"), "showEntries", uri, { chosen: collectionType } satisfies FormChoice)]
+    : [];
 
 const readSourceLenses = (part: DocumentPart | undefined): readonly Command[] =>
   part?.origin ? [labelLens(localize(part.origin.label), "$(server) ")] : [];

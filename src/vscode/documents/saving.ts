@@ -17,7 +17,8 @@ import {
 import { type Address, SCHEME } from "../../core/address";
 import { survivesEditing } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/document";
-import { Failure } from "../../core/failure";
+import { ANY_VERSION } from "../../core/contract/entries";
+import { Failure, hasCode } from "../../core/failure";
 import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
@@ -79,7 +80,7 @@ export class Saving {
     if (open && !isUtf8(open)) throw otherEncoding(open.encoding);
     const content = isFormatted(uri) ? unformatValue(loaded, edited) : edited;
     if (Buffer.from(content).equals(loaded.bytes)) return;
-    const isConfirmed = await this.write(addressOfUri(uri), content, loaded.bytes).catch((error: unknown) => {
+    const isConfirmed = await this.writeOrOverwrite(addressOfUri(uri), content, loaded).catch((error: unknown) => {
       // Someone else may have written, and “Revert File” has to show that at once.
       this.documents.expire(uri);
       throw error;
@@ -90,6 +91,17 @@ export class Saving {
     }
     this.documents.saved(uri, content);
     if (reason === undefined) this.documents.refresh(uri);
+  }
+
+  /** A field that a program keeps writing never passes the comparison, so a conflict leads to a plan without it. */
+  private async writeOrOverwrite(address: Address, content: Uint8Array, loaded: DocumentPart): Promise<boolean> {
+    try {
+      return await this.write(address, content, loaded.bytes);
+    } catch (error) {
+      const mayOverwrite = loaded.savesByField && hasCode(error, "changed");
+      if (mayOverwrite && (await this.write({ ...address, part: ANY_VERSION }, content, loaded.bytes))) return true;
+      throw error;
+    }
   }
 }
 

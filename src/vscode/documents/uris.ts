@@ -70,13 +70,23 @@ export const PRESERVE_FOCUS = "preserveFocus";
 /** A further argument of a command that opens a panel: it may reuse the preview tab. */
 export const PREVIEW = "preview";
 
+/** A further argument of `SHOW_ENTRIES`, with the type of the collection. Users choose the page or JSON for each type. */
+export interface FormChoice {
+  /** The collection opens in the form that was last chosen for this type. */
+  readonly clicked?: string;
+  /** The user has chosen the page for this type. */
+  readonly chosen?: string;
+}
+
 /** Opens what a click on a readable row opens. */
 export async function openRow(
-  { address, opensEntries }: Pick<Node, "address" | "opensEntries">,
+  { address, opensEntries, collectionType }: Pick<Node, "address" | "opensEntries" | "collectionType">,
   options?: TextDocumentShowOptions,
 ): Promise<void> {
   if (opensEntries)
-    await commands.executeCommand(SHOW_ENTRIES, toUri(address), options?.preview === false ? undefined : PREVIEW);
+    await commands.executeCommand(SHOW_ENTRIES, toUri(address), options?.preview === false ? undefined : PREVIEW, {
+      clicked: collectionType,
+    } satisfies FormChoice);
   else await openDocument(toUri(address), options);
 }
 

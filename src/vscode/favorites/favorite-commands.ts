@@ -81,6 +81,9 @@ async function open({ services, features, reveal }: FavoriteHost, favorite: Stor
   if (favorite.search !== undefined) (await features.load()).search.restore(address, favorite.search);
   else if (favorite.isDocument) {
     services.documents.refreshAt(address);
-    await openRow({ address, opensEntries: favorite.opensEntries });
+    // The key may have another type by now, and earlier releases stored small collections as documents.
+    const mayBeCollection = findSystem(services.observer.connection(address)?.system ?? "")?.offers?.entries;
+    const node = mayBeCollection && (await services.observer.find(address, new AbortController().signal));
+    await openRow(node ?? { address, opensEntries: favorite.opensEntries });
   } else await reveal(address);
 }

@@ -8,7 +8,7 @@ import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
-import { PRESERVE_FOCUS, PREVIEW, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
+import { type FormChoice, PRESERVE_FOCUS, PREVIEW, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import { SECTION } from "../settings";
 import { supportsChildIds } from "./child-ids";
@@ -24,7 +24,7 @@ import {
   rowId,
   toNode,
 } from "./rows";
-import { getShownDetail } from "./same-node";
+import { getDrawnDetail } from "./same-node";
 
 export interface ConnectionLook {
   readonly label: string;
@@ -121,7 +121,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     node.expandable || node.hasTreeRows ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
-  item.description = localizeAll([...(extra.detail ?? []), ...readableName(node), ...getShownDetail(node)]);
+  item.description = localizeAll([...(extra.detail ?? []), ...readableName(node), ...getDrawnDetail(node)]);
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
@@ -131,7 +131,11 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
     const command = panel ?? (node.opensEntries ? SHOW_ENTRIES : "vscode.open");
     // The focus stays in the tree, so that keys such as Ctrl+C still apply to the clicked row.
-    const options = panel ? [PRESERVE_FOCUS, PREVIEW] : node.opensEntries ? [PREVIEW] : [];
+    const options = panel
+      ? [PRESERVE_FOCUS, PREVIEW]
+      : node.opensEntries
+        ? [PRESERVE_FOCUS, PREVIEW, { clicked: node.collectionType } satisfies FormChoice]
+        : [];
     item.command = { command, title: l10n.t("Open"), arguments: [toUri(node.address), ...options] };
   }
   const role = node.role ? localize(node.role) : "";

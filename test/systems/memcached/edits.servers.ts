@@ -93,7 +93,7 @@ describe("edits of a real Memcached", () => {
     const replace = (value: Buffer, flags = "") => editor.plan("replaceValue", at("packed"), { value, flags });
     await assert.rejects(replace(Buffer.from("new")), { code: "invalid", message: /its flags \(8\)/ });
     assert.deepEqual((await replace(deflateSync("new"))).sideEffects, []);
-    assert.match(planned(await replace(Buffer.from("new"), "16")), /\(\d+ B\)\. Its flags change from 8 to 16/);
+    assert.match(planned(await replace(Buffer.from("new"), "16")), /current value\. Its flags change from 8 to 16/);
   });
 
   it("warns of text in place of a value that only its flags tell from text", async () => {
@@ -198,10 +198,7 @@ describe("edits of a real Memcached", () => {
     await tell("touch touched 0");
     await plan.apply(() => {}, NEVER);
     assert.equal(await ttlOf("touched"), -1);
-    assert.match(
-      planned(plan),
-      /\? Overwrites the current value \(3 B\)\. Value \(5 B\): newer It keeps its flags \(2\)/,
-    );
+    assert.match(planned(plan), /\? Overwrites the current value\. Value: newer It keeps its flags \(2\)/);
   });
 
   it("ends with a timeout if the server stops responding", async () => {

@@ -73,8 +73,8 @@ describe("looking at a real Redis", () => {
         const part = await session.read(keyAt(0, "a:list"), { offset: 0, length: 1_000, lines: true }, NEVER);
         return part.facts?.map(say);
       });
-    assert.deepEqual(await readFacts("default"), ["list", "no TTL", `${memory} B in memory`, "2 elements"]);
-    assert.deepEqual(await readFacts("ann"), ["list", "TTL unknown", "2 elements"]);
+    assert.deepEqual(await readFacts("default"), ["List", "2 elements", "no TTL", `${memory} B`]);
+    assert.deepEqual(await readFacts("ann"), ["List", "2 elements", "TTL unknown"]);
   });
 
   it("asks for the facts of the rows of one page only, in one go", async () => {

@@ -28,7 +28,11 @@ export async function readKey(
 ): Promise<DocumentPart> {
   const type = await readType(reader);
   if (type === "none") throw keyNotFound(reader.key);
-  const describe = async (length?: number) => range.lines && { facts: await readKeyFacts(reader, type, length) };
+  const describe = async (length?: number) =>
+    range.lines && {
+      facts: await readKeyFacts(reader, type, length),
+      ...(isCollection(type) && { collectionType: type }),
+    };
   if (type === "string") {
     const value = await readString(reader, part ?? "", range);
     return { ...markWritable(type, value), ...(await describe(value.total)) };

@@ -3,7 +3,7 @@ import { ONLY_KEYS } from "../../../core/advice";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Access, Range } from "../../../core/contract/system";
-import { Failure, isFailure } from "../../../core/failure";
+import { Failure } from "../../../core/failure";
 import { keyValue } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";
@@ -12,7 +12,7 @@ import { withOrigin } from "../replicas/origin";
 import { pinParts, unpinnedPart } from "../replicas/pins";
 import type { Reads, Route } from "../replicas/reads";
 import { parseEntry } from "../values/entry-target";
-import { KeyReader } from "../values/key-reader";
+import { KeyReader, TraceWatch } from "../values/key-reader";
 import { MemberWriter } from "../values/member-writer";
 import { decodeFields } from "./decoded-fields";
 import { readKey } from "./document";
@@ -55,16 +55,10 @@ export class KeyDocuments {
   }
 
   private async readVia(route: Route, address: Address, range: Range, signal: AbortSignal): Promise<DocumentPart> {
-    let wasRefused = false;
-    const batch: Route["batch"] = async (...request) => {
-      const outcomes = await route.batch(...request);
-      wasRefused ||= outcomes.some(isFailure);
-      return outcomes;
-    };
-    const { writable, ...documentPart } = await this.readContent({ batch }, address, range, signal);
+    const watch = new TraceWatch(route, this.opened.noTouch);
+    const { writable, ...documentPart } = await this.readContent(watch, address, range, signal);
     const allowed = writable && this.access === "edit" ? { ...documentPart, writable } : documentPart;
-    // The server logs each refusal.
-    const rereading = this.opened.noTouch && !wasRefused ? "noTrace" : "trace";
+    const { rereading } = watch;
     return withOrigin(pinParts(range.lines ? { ...allowed, rereading } : allowed, route.pin), route.origin);
   }
 

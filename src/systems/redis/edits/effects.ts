@@ -14,9 +14,14 @@ import { ifUnavailable, numberIn } from "../client/replies";
 import { scoreText } from "../values/json-text";
 import type { KeyReader } from "../values/key-reader";
 import type { StoredEntry } from "../values/stored-entry";
+import { compareLists, findOnlyChange } from "./list-changes";
 import { compareNames } from "./neighbors";
 import { type Stored, storedText } from "./stored";
 import type { Value } from "./value";
+
+export const OVERWRITES_LATER = text(
+  "Another client has changed this value since you read it. What it writes there until you confirm is overwritten, too.",
+);
 
 type Collection = Exclude<Value, { type: "string" | "ReJSON-RL" }>;
 
@@ -55,6 +60,19 @@ export function writtenParts(key: Buffer, after: Value, before?: Value): readonl
   }
   if (after.type === "string")
     return [{ label, source, bytes: after.bytes, replaces: before?.type === "string" ? before.bytes : undefined }];
+  if (after.type === "list" && before?.type === "list") {
+    const { deleted, written } = compareLists(before.items, after.items);
+    // The question names the element if there is only one.
+    const isNamed = findOnlyChange(before.items, after.items) !== undefined;
+    return [
+      ...deleted.map((bytes) => previewDeleted([bytes])),
+      ...written.map(({ index, ...part }) => ({
+        ...part,
+        source,
+        label: part.replaces && !isNamed ? text("Element {0}", `${index}`) : label,
+      })),
+    ];
+  }
   const { deleted, written } = difference(
     before && isCollection(before) ? listEntries(before) : [],
     listEntries(after),
@@ -111,8 +129,14 @@ function compareEntries(key: Buffer, after: Collection, stored: readonly Entry[]
   ];
 }
 
-export const compareSaved = (key: Buffer, after: Value, before: Value): readonly ComparedBytes[] =>
-  isCollection(after) && isCollection(before) ? compareEntries(key, after, listEntries(before), true) : [];
+export function compareSaved(key: Buffer, after: Value, before: Value): readonly ComparedBytes[] {
+  if (!isCollection(after) || !isCollection(before)) return [];
+  const compared = compareEntries(key, after, listEntries(before), true);
+  if (after.type !== "list" || before.type !== "list") return compared;
+  // `writtenParts` compares a changed element with the one that it replaces.
+  const changed = compareLists(before.items, after.items).written.filter(({ replaces }) => replaces);
+  return compared.filter(({ bytes }) => !changed.some((element) => element.bytes.equals(bytes)));
+}
 
 /** @param sample of the replaced collection, which has the same type */
 export function compareReplaced(key: Buffer, after: Value, sample: readonly StoredEntry[]): readonly ComparedBytes[] {
@@ -128,6 +152,10 @@ export function compareReplaced(key: Buffer, after: Value, sample: readonly Stor
 export function saveLoss(before: Value, after: Value): Loss {
   if (!isCollection(before))
     return overwriteLoss(Buffer.byteLength(before.type === "string" ? before.bytes : before.json));
+  if (before.type === "list" && after.type === "list") {
+    const { deleted, written } = compareLists(before.items, after.items);
+    return entryLoss("list", before.items.length, deleted.length, written.filter(({ replaces }) => replaces).length);
+  }
   const entries = listEntries(before);
   const { deleted, written } = difference(entries, isCollection(after) ? listEntries(after) : []);
   return entryLoss(before.type, entries.length, deleted.length, written.filter(({ old }) => old).length);

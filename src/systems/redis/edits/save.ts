@@ -1,7 +1,8 @@
 import type { Address } from "../../../core/address";
+import { ANY_VERSION } from "../../../core/contract/entries";
 import { NO_LOSS } from "../../../core/edit-plan";
 import { Failure } from "../../../core/failure";
-import { plural, type Text, text, verbatim } from "../../../core/text";
+import { plural, type Text, text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { changedMeanwhile, keyChanged, shownKey } from "../../kit/keys/edited-key";
 import { ttlText } from "../../kit/keys/ttl";
@@ -11,15 +12,17 @@ import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
 import { changes, inTransaction, MAX_ATTEMPTS } from "./commands";
 import { createReader, readWhole, type WholeValue } from "./context";
-import { compareSaved, saveLoss, writtenParts } from "./effects";
+import { compareSaved, OVERWRITES_LATER, saveLoss, writtenParts } from "./effects";
 import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfDroppedTtls } from "./field-ttls";
 import { listJsonChanges } from "./json-changes";
+import { findOnlyChange } from "./list-changes";
 import { mayEvict, remainingTtl } from "./stored";
 import { parseValue, type Value } from "./value";
 
 /**
  * Saves the document of a key. The transaction compares the key with what was loaded, and changes nothing if they
  * differ. Of a hash, it compares only the fields that it writes, since programs often keep a counter in another.
+ * With `ANY_VERSION`, it writes the edited fields of a hash without comparing them.
  */
 export async function savePlan(
   context: RedisEditContext,
@@ -41,19 +44,30 @@ export async function savePlan(
       fix: text("Change it with redis-cli."),
     });
   }
-  if (!maySave(now, loaded, content)) throw changedMeanwhile(key);
-  const after = parseValue(now.type, content);
+  const overwrites = address.part === ANY_VERSION;
+  const findVersions = (stored: WholeValue): Versions => {
+    if (overwrites && stored.type === "hash" && tryReadFields(loaded))
+      return applyEditedFields(stored, loaded, content);
+    if (overwrites || !maySave(stored, loaded, content)) throw changedMeanwhile(key);
+    return { after: parseValue(stored.type, content), before: parseValue(stored.type, loaded) };
+  };
+  const { before, after } = findVersions(now);
   const ttl = numberIn(await reader.ask("PTTL"));
-  const before = parseValue(now.type, loaded);
+  const element =
+    before.type === "list" && after.type === "list" ? findOnlyChange(before.items, after.items) : undefined;
   const planned = changes(key, before, after, undefined);
   const fields = compareFields(before, after);
   const lives = await readKeptTtls(reader, fields);
   return {
-    question: text("Save {0}?", name),
+    question:
+      element === undefined
+        ? text("Save {0}?", name)
+        : text("Change {0}?", text("element {0} of {1}", `${element}`, name)),
     destroys: planned.length
       ? withEviction(saveLoss(before, after), await mayEvict(context, db, key, content.length))
       : NO_LOSS,
     sideEffects: [
+      ...(overwrites ? [OVERWRITES_LATER] : []),
       ...(now.type === "string" ? lineBreakChange(loaded, content) : []),
       ...warnOfRounding(before, after),
       ...fieldTtlEffects(lives),
@@ -62,27 +76,44 @@ export async function savePlan(
     writes: writtenParts(key, after, before),
     compared: compareSaved(key, after, before),
     detail: [
-      text("Database {0}. Type: {1}.", `${db}`, verbatim(now.type)),
       ...(planned.length ? [] : [text("There is nothing to change.")]),
-      ...(planned.length && after.type === "list"
+      ...(planned.length && after.type === "list" && element === undefined
         ? [plural(after.items.length, "The list will have 1 element.", "The list will have {0} elements.")]
         : []),
       ...(ttl >= 0 ? [text("It keeps its time to live: {0}.", ttlText(ttl))] : []),
     ],
-    button: text("Save"),
+    button: overwrites ? text("Overwrite") : text("Save"),
     async run(context) {
       const again = createReader(context, { db, key });
       const prepare = async () => {
         const latest = await readWhole(again, namesOnly);
-        if (!latest || latest.type !== now.type || !maySave(latest, loaded, content)) throw changedMeanwhile(key);
+        if (!latest || latest.type !== now.type) throw changedMeanwhile(key);
+        const { before, after } = findVersions(latest);
         const commands = changes(key, before, after, await remainingTtl(again));
-        return [...commands, ...restoreFieldTtls(key, await readKeptTtls(again, fields))];
+        return [...commands, ...restoreFieldTtls(key, await readKeptTtls(again, compareFields(before, after)))];
       };
       const changed = await inTransaction(context, db, key, prepare, now.type === "hash" ? MAX_ATTEMPTS : undefined);
       const done = changed ? text("{0} was saved.", name) : text("{0} is unchanged: there was nothing to do.", name);
       return keyChanged(context, found, done);
     },
   };
+}
+
+interface Versions {
+  readonly before: Value;
+  readonly after: Value;
+}
+
+/** The stored hash before and after the fields that the user has edited are written into it. */
+function applyEditedFields(stored: WholeValue, loaded: Uint8Array, content: Uint8Array): Versions {
+  const [seen, edited] = [readFields(loaded), readFields(content)];
+  const merged = new Map(readFields(stored.bytes));
+  for (const name of seen.keys()) if (!edited.has(name)) merged.delete(name);
+  for (const [name, value] of edited) if (seen.get(name) !== value) merged.set(name, value);
+  const fields = [...merged].map(
+    ([name, value]) => [Buffer.from(name, "latin1"), Buffer.from(value, "latin1")] as const,
+  );
+  return { before: parseValue("hash", stored.bytes), after: { type: "hash", fields } };
 }
 
 function maySave(now: WholeValue, loaded: Uint8Array, content: Uint8Array): boolean {

@@ -10,7 +10,7 @@ import { DocumentDecoder, formatText, isAsWritten, mayBeEncoded } from "../../ki
 import { keyValue } from "../../kit/names/name-address";
 import { pairsIn } from "../client/replies";
 import type { KeyTarget } from "../keys/target";
-import { computeVersion, digest, entryAddress } from "../values/entry-target";
+import { computeVersion, digest, entryAddress, shortestScore } from "../values/entry-target";
 import { type FieldValue, MAX_FIELD_BYTES } from "../values/hash-fields";
 import type { StoredEntry } from "../values/stored-entry";
 
@@ -39,16 +39,18 @@ export class EntryDecoder {
 
   async entry(stored: StoredEntry): Promise<Entry> {
     const { type } = this;
-    const { name, content, position } = stored;
+    const { name, content, position, surroundings } = stored;
+    const version = computeVersion(content, type);
     const common = {
-      target: createTarget(this.collection, Buffer.from(name), computeVersion(content, type)),
+      target: createTarget(this.collection, Buffer.from(name), surroundings ? `${version}@${surroundings}` : version),
+      version,
       position,
     };
     if (type === "list") return { ...common, id: name.toString(), value: await this.content(content) };
     if (type === "stream") return { ...common, id: name.toString(), fields: await this.fields(stored) };
     const named = { ...common, id: digest(name), name: await this.content(name, this.nameSource) };
     if (type === "hash") return { ...named, value: await this.content(content) };
-    return type === "zset" ? { ...named, score: content.toString() } : named;
+    return type === "zset" ? { ...named, score: shortestScore(content.toString()) } : named;
   }
 
   private async fields({ fields = [] }: StoredEntry): Promise<Entry["fields"]> {

@@ -9,7 +9,9 @@ import {
   type EntrySource,
   type EntryStart,
   listContents,
+  MAX_SMALL_ENTRIES,
 } from "../../../core/contract/entries";
+import type { SearchFilter } from "../../../core/contract/search";
 import type { Access } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
@@ -18,6 +20,7 @@ import { decodeName } from "../../../core/stored-forms";
 import { size, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { keyNotFound } from "../../kit/keys/not-found";
+import { NamedItem } from "../../kit/search/items";
 import type { Opened } from "../client/connect";
 import { knowsFieldTtls } from "../client/identity";
 import { ifRefused } from "../client/refusals";
@@ -26,13 +29,16 @@ import { type KeyTarget, requireTarget } from "../keys/target";
 import { withOrigin } from "../replicas/origin";
 import { pinned, unpinned } from "../replicas/pins";
 import type { Reads, Route } from "../replicas/reads";
+import { EntryContents } from "../search/entry-contents";
+import { toTextEntries } from "../values/entries";
 import { readTtls } from "../values/field-ttls";
 import { MAX_FIELD_BYTES } from "../values/hash-fields";
-import { elementsAtOnce, KeyReader } from "../values/key-reader";
-import { countBefore, type PageRequest, readPage, SHIFTED } from "../values/pages";
+import { countByMemory, KeyReader, TraceWatch } from "../values/key-reader";
+import { countBefore, type Page, type PageRequest, readPage, SHIFTED } from "../values/pages";
 import { readType } from "../values/read-type";
 import { listStored, readContent, type StoredEntry } from "../values/stored-entry";
-import { COLLECTIONS, isCollection } from "../values/types";
+import { addSurroundings } from "../values/surroundings";
+import { COLLECTIONS, isCollection, isUnordered } from "../values/types";
 import { ENTRY_EDITS } from "./edit-list";
 import { EntryDecoder } from "./entry-decoder";
 import { entryMatcher } from "./entry-matcher";
@@ -70,12 +76,19 @@ export class RedisEntries implements EntrySource {
   ): Promise<EntryPage> {
     const target = requireTarget(address);
     if (target.kind !== "key") throw noCollection(address.path.join("/"));
-    const reader = new KeyReader(route, target.db, target.key, signal);
+    const watch = new TraceWatch(route, this.opened.noTouch);
+    const reader = new KeyReader(watch, target.db, target.key, signal);
     const type = await readType(reader);
     if (type === "none") throw keyNotFound(target.key);
     if (!isCollection(type)) throw noCollection(shown(target.key));
-    const total = await reader.length(COLLECTIONS[type].length);
-    const maxCount = await elementsAtOnce(reader, total);
+    const [total, memory, ttl] = await Promise.all([
+      reader.length(COLLECTIONS[type].length),
+      reader.memory(),
+      reader.length("PTTL"),
+    ]);
+    if (ttl === -2) throw keyNotFound(target.key);
+    const expiresAt = ttl === undefined ? undefined : ttl < 0 ? "never" : Date.now() + ttl;
+    const maxCount = await countByMemory(reader, total, memory);
     const step = new Step(reader, target, type, this.decoder, signal, knowsFieldTtls(this.opened.identity));
     const { find = "", reversed = false, cursor, start } = request;
     // Lists begin with their first element, and the others with the highest score or the newest entry.
@@ -85,10 +98,15 @@ export class RedisEntries implements EntrySource {
       isDescending: reversed === (type === "list"),
       omitsLongFields: this.opened.namesOnly,
     };
-    const read = find.trim()
-      ? await step.find({ ...batch, count: maxCount, scans: true }, request, total)
-      : await step.list({ ...batch, count: Math.min(PAGE_ENTRIES, maxCount) }, start);
-    return { type, total, edits: this.access === "edit" ? ENTRY_EDITS[type] : {}, ...read };
+    // A small hash or set is read at once, so that it can be shown in order.
+    const isSorted = isUnordered(type) && total !== undefined && total <= MAX_SMALL_ENTRIES;
+    const read = request.filter
+      ? await step.select({ ...batch, count: maxCount }, request.filter, total)
+      : find.trim()
+        ? await step.find({ ...batch, count: maxCount, scans: true }, request, total)
+        : await step.list({ ...batch, count: isSorted ? maxCount : Math.min(PAGE_ENTRIES, maxCount) }, start);
+    const edits = { ...ENTRY_EDITS[type], isReadOnly: this.access !== "edit" };
+    return { type, total, memory, expiresAt, rereading: watch.rereading, edits, ...read };
   }
 }
 
@@ -108,7 +126,7 @@ class Step {
   async list(request: PageRequest, start: EntryRequest["start"]): Promise<StepResult> {
     const cursor = request.cursor ?? (start && (await this.findStart(start, request)));
     const page = await readPage(this.reader, { ...request, cursor });
-    const entries = await this.buildEntries(listStored(page, request.isDescending));
+    const entries = await this.buildEntries(listEditable(page, request));
     return { entries, cursor: page.cursor, ...(page.isShifted && { warning: SHIFTED }) };
   }
 
@@ -138,7 +156,7 @@ class Step {
     if (hasNames && cursor === undefined) found = await this.exactly(find.trim());
     do {
       const next = await readPage(reader, { ...batch, pattern, cursor });
-      const read = listStored(next, batch.isDescending);
+      const read = listEditable(next, batch);
       if (next.isShifted) warning = SHIFTED;
       for (const [at, entry] of (await this.decode(read)).entries()) {
         const contents = searchesValues ? listContents(entry) : [entry.name];
@@ -151,6 +169,31 @@ class Step {
     } while (cursor !== undefined && found.length === 0 && performance.now() < end);
     const entries = await this.buildEntries(type === "zset" ? await this.addRanks(found, batch) : found);
     return { entries, cursor, warning, ...(total ? { progress: passed / total } : {}) };
+  }
+
+  /** The entries of one page that meet a condition. It sees them as a search of the key's entries does. */
+  async select(batch: PageRequest, filter: SearchFilter, total = 0): Promise<StepResult> {
+    const { target, signal } = this;
+    const page = await readPage(this.reader, batch);
+    const texts = toTextEntries(page);
+    const contents = new EntryContents(target, this.type, this.decoder, undefined);
+    const slice = new TimeSlice();
+    const found: StoredEntry[] = [];
+    let warning = page.isShifted ? SHIFTED : undefined;
+    for (const [at, stored] of listEditable(page, batch).entries()) {
+      if (slice.isOver) await slice.next(signal);
+      const [content] = await contents.build(texts.slice(at, at + 1), stored.position ?? 0, signal);
+      const result =
+        content && (await filter.matches(new NamedItem({ name: target.key, isEntry: true }, content, signal)));
+      if (typeof result === "string") found.push(stored);
+      else if (result) warning ??= text("Some values could not be compared, and are left out. {0}", result.why);
+    }
+    return {
+      entries: await this.buildEntries(found),
+      cursor: page.cursor,
+      warning,
+      ...(total ? { progress: texts.length / total } : {}),
+    };
   }
 
   /** Adds the ranks to members that were found by name, if the user may read them. */
@@ -202,6 +245,11 @@ class Step {
   private newDecoder(): EntryDecoder {
     return new EntryDecoder(this.target, this.type, this.decoder, this.signal);
   }
+}
+
+function listEditable(page: Page, { isDescending }: PageRequest): readonly StoredEntry[] {
+  const stored = listStored(page, isDescending);
+  return page.type === "list" ? addSurroundings(stored) : stored;
 }
 
 const noCollection = (name: string): Failure =>

@@ -1,5 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
+import type { CollectionType } from "../../../core/contract/entries";
 import type { Node } from "../../../core/contract/system";
 import { count, expiry, size, type Text, text, verbatim } from "../../../core/text";
 import { ttlText } from "../../kit/keys/ttl";
@@ -26,18 +27,16 @@ export function keyNode(database: Address, key: Uint8Array, above: number, look:
     expandable: false,
     readable: !gone,
     hasBytes: look.type === "string",
-    ...(isCollection(look.type) ? collectionMarks(look) : {}),
+    ...(isCollection(look.type) ? collectionMarks(look.type) : {}),
     ...(gone ? {} : { copyable: true }),
     role: look.type === undefined || gone ? text("key") : verbatim(shown(look.type)),
   };
 }
 
-/** A smaller collection fits in one document, where it can be edited as a whole. */
-const MAX_DOCUMENT_MEMORY = 32 * 1024;
-
-const collectionMarks = ({ type, memory = 0n }: KeySummary): Partial<Node> => ({
+const collectionMarks = (type: CollectionType): Partial<Node> => ({
   offers: type === "stream" ? ["entries", "lag", "search"] : ["entries", "search"],
-  ...(type === "stream" || memory > MAX_DOCUMENT_MEMORY ? { opensEntries: true } : {}),
+  opensEntries: true,
+  collectionType: type,
 });
 
 /** The row for keys with truncated names, which are too long for a row and for the address of a document. */

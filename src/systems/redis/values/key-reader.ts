@@ -1,3 +1,4 @@
+import { isFailure } from "../../../core/failure";
 import type { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command } from "../allowed";
 import { ask, type KeyAccess, requireReply } from "../client/deployment";
@@ -62,8 +63,38 @@ export const countFitting = (bytes: number, entryBytes: number): number =>
   Math.max(1, Math.floor(Math.min(MAX_ELEMENTS * Math.max(1, bytes / PAGE_BYTES), bytes / entryBytes)));
 
 /** How many entries to request at first, by the memory of the key. */
-export async function elementsAtOnce(reader: KeyReader, total: number | undefined, bytes?: number): Promise<number> {
-  const memory = await reader.memory();
+export const elementsAtOnce = async (reader: KeyReader, total: number | undefined, bytes?: number): Promise<number> =>
+  countByMemory(reader, total, await reader.memory(), bytes);
+
+/** Like `elementsAtOnce`, for a caller that has asked for the memory. */
+export async function countByMemory(
+  reader: KeyReader,
+  total: number | undefined,
+  memory: number | undefined,
+  bytes?: number,
+): Promise<number> {
   // Without a known size, read a few elements first to learn their size.
   return memory === undefined || !total ? 100 : countFitting(await reader.limitBytes(bytes), memory / total);
+}
+
+/** Passes requests on, and tells what repeating them would leave at the server. */
+export class TraceWatch implements Pick<KeyAccess, "batch"> {
+  private wasRefused = false;
+
+  /** @param noTouch whether reads leave the idle time of keys as it is */
+  constructor(
+    private readonly access: Pick<KeyAccess, "batch">,
+    private readonly noTouch: boolean,
+  ) {}
+
+  readonly batch: KeyAccess["batch"] = async (...request) => {
+    const outcomes = await this.access.batch(...request);
+    this.wasRefused ||= outcomes.some(isFailure);
+    return outcomes;
+  };
+
+  /** The server logs each refusal, which is a trace as well. */
+  get rereading(): "noTrace" | "trace" {
+    return this.noTouch && !this.wasRefused ? "noTrace" : "trace";
+  }
 }

@@ -17,6 +17,8 @@ export interface StoredEntry {
   /** of a stream entry: names and values in turn */
   readonly fields?: readonly Buffer[];
   readonly position?: number;
+  /** Of an element that has an equal one: see `surroundings.ts`. */
+  readonly surroundings?: string;
 }
 
 /** The entries of a page, for a table. @param isDescending as in the request of the page */

@@ -1,35 +1,60 @@
-import { window } from "vscode";
 import { type Address, addressFromUriParts, formatAddress } from "../../../core/address";
-import type { Entry, EntryRequest } from "../../../core/contract/entries";
-import type { ReadSource } from "../../../core/contract/read-source";
+import type { Entry } from "../../../core/contract/entries";
+import { systemClock } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import type { TimeZone } from "../../../core/input/time";
-import { type Text, text } from "../../../core/text";
-import { EntryList } from "../../../features/entries/entry-list";
-import { type ParsedStart, parsePosition, parseScore, parseStreamStart } from "../../../features/entries/parse-start";
+import { text } from "../../../core/text";
+import type { EntriesSnapshot } from "../../../features/entries/entry-list";
+import {
+  FollowedEntries,
+  type FollowedSnapshot,
+  type FollowObstacle,
+} from "../../../features/entries/followed-entries";
 import { entries as feature } from "../../../features/features";
-import type { MonitorState } from "../../../features/subscription";
+import { isSmallCollection, mayReread } from "../../../observer/decoding/follow-mode";
+import type { Observer } from "../../../observer/observer";
+import { findSystem, labelPath } from "../../../systems/index";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import { copyText } from "../../commands/copy-value";
 import { openDocument, toUri } from "../../documents/uris";
-import { escapeMarkup } from "../../escape-markup";
-import { localize } from "../../localize";
+import { settings } from "../../settings";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
+import { askStart } from "./ask-start";
+import { saveCell } from "./cell-edit";
 import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
 import { buildQuery, entryFrame } from "./entry-frame";
-import { entryTable, type LabeledEntries } from "./entry-rows";
+import { entryTable } from "./entry-rows";
+import { PreferredForm } from "./preferred-form";
 
-/** The lists of the open panels, by the addresses of their collections. */
-type OpenLists = Map<string, { readonly address: Address; readonly list: EntryList }>;
+interface OpenPage {
+  readonly address: Address;
+  readonly entries: FollowedEntries;
+  /** Switches between reading the text in the box as a condition and finding it as it is. */
+  switchMode(): void;
+}
 
-/** The table of a collection's entries. */
+/** By the addresses of their collections. */
+type OpenPages = Map<string, OpenPage>;
+
+/** The IDs of the system's edits of the whole key, by the actions of the heading. */
+const KEY_EDITS = new Map([
+  ["setTtl", "setTtl"],
+  ["rename", "rename"],
+  ["deleteKey", "delete"],
+]);
+
+/** The page of a collection. */
 export function activateEntries(context: FeatureContext): void {
   const { documents } = context.services;
-  const open: OpenLists = new Map();
-  const refresh = (address: Address | undefined) => address && open.get(formatAddress(address))?.list.refresh();
-  addPanel(context, feature, {
-    kind: entriesPanel(context, open),
+  const open: OpenPages = new Map();
+  const form = new PreferredForm(context.extension.globalState, context.preview);
+  const refresh = (address: Address | undefined) => address && open.get(formatAddress(address))?.entries.refresh();
+  const addCommands: FeatureContext["addCommands"] = (commands) => {
+    for (const [id, show] of Object.entries(commands)) context.addCommands({ [id]: form.wrap(show) });
+  };
+  addPanel({ ...context, addCommands }, feature, {
+    kind: entriesPanel(context, open, form),
     noConnection: text("No profile has a Redis connection."),
     wanted(address) {
       refresh(address);
@@ -42,62 +67,100 @@ export function activateEntries(context: FeatureContext): void {
       for (const { uri } of events) refresh(addressFromUriParts(uri));
     }),
     documents.onDidRefresh((isMeant) => {
-      for (const { address, list } of open.values()) if (isMeant(address)) list.refresh();
+      for (const { address, entries } of open.values()) if (isMeant(address)) entries.refresh();
     }),
   );
 }
 
-function entriesPanel(context: FeatureContext, open: OpenLists): PanelKind<LabeledEntries> {
+/** A page follows the server by itself where a document does. */
+function findObstacle(observer: Observer, address: Address, snapshot: EntriesSnapshot): FollowObstacle | undefined {
+  const connection = observer.connection(address);
+  // A read would undo “Disconnect”.
+  if (!connection || observer.state(connection).state === "closed") return "stopped";
+  if (!mayReread(snapshot.rereading, observer.allowsTrace(address))) return "trace";
+  if (!settings.followsServer(observer.profiles.byId(address.profile)?.production ?? false)) return "setting";
+  return isSmallCollection(snapshot) ? undefined : "size";
+}
+
+function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredForm): PanelKind<FollowedSnapshot> {
   const { services, editor } = context;
-  const read = (address: Address, request: EntryRequest, signal: AbortSignal) =>
-    services.observer.entries(address, request, signal);
+  const { observer } = services;
+  /** The zone in which the pages show local times. The extension may run in another one. */
+  let localZone: string | undefined;
   return {
     id: feature.id,
     title: text("Table"),
     perAddress: true,
     gone: GONE,
-    frame: (reader, _, snapshot) => entryFrame(reader, snapshot),
-    subscribe(address, { listener }) {
-      let origin: ReadSource | undefined;
-      let state: MonitorState<LabeledEntries> = { status: "waiting" };
-      const readPage = async (request: EntryRequest, signal: AbortSignal) => {
-        const page = await read(address, request, signal);
-        // The rows of earlier pages stay in the table, so the label of a replica does, too.
-        if (request.cursor === undefined || page.origin?.isReplica) origin = page.origin;
-        return page;
+    frame(reader, address, snapshot, choices) {
+      if (!choices?.utc) localZone = reader.timeZone;
+      return entryFrame(reader, labelPath(observer.connection(address), address.path), snapshot);
+    },
+    subscribe(address, options) {
+      const entries = new FollowedEntries(
+        {
+          clock: systemClock,
+          readPage: (request, signal) => observer.entries(address, request, signal),
+          findObstacle: (snapshot) => findObstacle(observer, address, snapshot),
+        },
+        options,
+      );
+      let chosen: Choices | undefined;
+      let switched: string | undefined;
+      const choose = (choices = chosen) => {
+        chosen = choices;
+        if (choices) entries.list.select(buildQuery(choices, choices.utc ? "UTC" : localZone, switched));
       };
-      const list = new EntryList(readPage, (next) => {
-        state = origin && next.snapshot ? { ...next, snapshot: { ...next.snapshot, origin } } : next;
-        listener(state);
-      });
-      open.set(formatAddress(address), { address, list });
+      const switchMode = () => {
+        const find = chosen?.filter.trim();
+        switched = switched === find ? undefined : find;
+        choose();
+      };
+      open.set(formatAddress(address), { address, entries, switchMode });
       return {
         get state() {
-          return state;
+          return entries.state;
         },
-        choose: (choices) => list.select(buildQuery(choices)),
-        set: (options) => list.set(options),
-        setVisibleRows: (ids) => list.setVisibleRows(ids),
-        read: () => list.read(),
-        refresh: () => list.refresh(),
+        choose,
+        set: (changed) => entries.set(changed),
+        setVisibleRows: (ids) => entries.setVisibleRows(ids),
+        read: () => entries.read(),
+        refresh: () => entries.refresh(),
         dispose() {
           open.delete(formatAddress(address));
-          list.dispose();
+          entries.dispose();
         },
       };
+    },
+    async edit(edit, address, snapshot) {
+      const isSaved = await saveCell(edit, snapshot, (...submitted) => editor.submit(...submitted));
+      const entry = snapshot.entries.find(({ rowId }) => rowId === edit.row);
+      if (isSaved) open.get(formatAddress(address))?.entries.list.refresh(entry);
+      return isSaved;
     },
     table: entryTable,
     details: entryDetails,
     exported: exportedEntries,
     async act(action, id, address, snapshot, { timeZone }) {
-      const list = open.get(formatAddress(address))?.list;
-      const entry = snapshot?.entries.find((one) => one.id === id);
+      const page = open.get(formatAddress(address));
+      const list = page?.entries.list;
+      const keyEdit = findSystem(observer.connection(address)?.system ?? "")?.edits?.find(
+        (one) => one.id === KEY_EDITS.get(action),
+      );
+      const entry = snapshot?.entries.find((one) => one.rowId === id);
       const { add, change, delete: remove } = snapshot?.edits ?? {};
-      if (action === "add" && add) await editor.run(add, [address]);
-      else if (action === "change" && change && entry) await editor.run(change, [entry.target()]);
-      else if (action === "delete" && remove && entry) await editor.run(remove, [entry.target()]);
+      if (keyEdit) await editor.submit(keyEdit, [address]);
+      else if (action === "add" && add) await editor.submit(add, [address]);
+      else if (action === "change" && change && entry) {
+        if (await editor.submit(change, [entry.target()], {})) list?.refresh(entry);
+      } else if (action === "delete" && remove && entry) await editor.submit(remove, [entry.target()]);
       else if (action === "open" && entry) await openCurrent({ ...entry.target(), part: undefined });
-      else if (action === "document") await openCurrent(address);
+      else if (action === "document" && snapshot)
+        await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
+      else if (action === "reveal") await context.reveal(address);
+      else if (action === "follow") page?.entries.follow();
+      else if (action === "switchMode") page?.switchMode();
+      else if (action === "more") list?.loadMore();
       else if (action === "copy" && entry) await copyValue(entry);
       else if (action === "nextRows") list?.nextRows();
       else if (action === "firstRows") list?.firstRows();
@@ -118,27 +181,4 @@ async function copyValue(entry: Entry): Promise<void> {
   const value = copiedValue(entry);
   if (value === undefined) throw new Failure({ code: "tooLarge", what: text("The value is too large to copy.") });
   await copyText(value);
-}
-
-const STARTS: Readonly<Record<string, readonly [prompt: Text, parse: (input: string, zone: TimeZone) => ParsedStart]>> =
-  {
-    goToIndex: [text("The index to start at, counted from 0"), parsePosition],
-    goToRank: [text("The rank to start at, counted from 0"), parsePosition],
-    goToScore: [text("The score to start at"), parseScore],
-    goToId: [text("The ID or the time to start at, such as 2026-03-04 10:30"), parseStreamStart],
-  };
-
-async function askStart(action: string, zone: TimeZone): Promise<Pick<EntryRequest, "start"> | undefined> {
-  const [prompt, parse] = (Object.hasOwn(STARTS, action) && STARTS[action]) || [];
-  if (!prompt || !parse) return undefined;
-  const typed = await window.showInputBox({
-    prompt: localize(prompt),
-    ignoreFocusOut: true,
-    validateInput(input) {
-      const parsed = parse(input, zone);
-      return input && "problem" in parsed ? escapeMarkup(localize(parsed.problem)) : undefined;
-    },
-  });
-  const parsed = typed ? parse(typed, zone) : undefined;
-  return parsed && "start" in parsed ? parsed : undefined;
 }

@@ -9,14 +9,14 @@ import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Details, RowView } from "../kind";
 import { MAX_CODE_LENGTH, TableWriter } from "../table-writer";
-import { type LabeledEntries, listActions, parseIdTime, progressText } from "./entry-rows";
+import { isPartial, listActions, parseIdTime, progressText } from "./entry-rows";
 
 const MAX_FIELD_SECTIONS = 100;
 
-export const GONE = text("This entry is no longer in the list.");
+export const GONE = text("This row is no longer in the table.");
 
 export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: RowView): Details {
-  const entry = snapshot.entries.find((one) => one.id === id);
+  const entry = snapshot.entries.find((one) => one.rowId === id);
   const write = new TableWriter(reader);
   // The ID of a row is a digest, which is no title.
   if (!entry)
@@ -33,21 +33,25 @@ export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: 
     [text("Rank"), score === undefined || position === undefined ? undefined : count(position)],
     [text("Score"), score === undefined ? undefined : verbatim(score)],
     [text("Expires"), typeof expiresAt === "number" ? timestamp(expiresAt) : expiresAt && text("unknown")],
-    [text("Size"), main && size(main.size)],
-    [text("Format"), main?.format === undefined ? undefined : verbatim(main.format)],
     [
       text("Fields not shown"),
       fields.length > MAX_FIELD_SECTIONS ? count(fields.length - MAX_FIELD_SECTIONS) : undefined,
     ],
   ]);
+  const shown = fields.slice(0, MAX_FIELD_SECTIONS);
+  const short = shown.filter(([, content]) => isShortText(content));
   return {
-    title: clip(name?.text ?? id, 200),
+    title: snapshot.type === "list" ? write.say(text("Element {0}", entry.id)) : clip(name?.text ?? entry.id, 200),
     actions: listActions(entry, snapshot),
     sections: [
       facts,
       ...(main ? buildSections("value", value ? text("Value") : text("Member"), main, write) : []),
-      ...fields
-        .slice(0, MAX_FIELD_SECTIONS)
+      write.facts(
+        "fields",
+        short.map(([field, content]) => [verbatim(clip(field.text, 200)), verbatim(content.text)]),
+      ),
+      ...shown
+        .filter((pair) => !short.includes(pair))
         .flatMap(([field, content], at) =>
           buildSections(`field ${at}`, verbatim(clip(field.text, 200)), content, write),
         ),
@@ -55,14 +59,20 @@ export function entryDetails(snapshot: EntriesSnapshot, id: string, { reader }: 
   };
 }
 
+/** Whether a value fits one line beside its name. */
+const isShortText = ({ text, format, problem }: EntryContent): boolean =>
+  !format && !problem && /^[^\s{[].{0,60}$/.test(text);
+
 function buildSections(id: string, title: Text, content: EntryContent, write: TableWriter): readonly Section[] {
   const { text: written, format, problem, isTruncated } = content;
-  const code = write.code(id, title, written);
+  const plain = write.code(id, title, written);
+  const note = [format ?? (plain.isJson && "JSON"), write.say(size(content.size))].filter(Boolean).join(" · ");
+  const code = { ...plain, note };
   const notes = [
     ...(problem ? [problem] : []),
     ...(isTruncated || written.length > MAX_CODE_LENGTH ? [text("Too large to be shown here in full.")] : []),
   ];
-  const exact = { ...code, id: `${id} exact`, title: write.say(text("Exact Text")), collapsed: true };
+  const exact = { ...plain, id: `${id} exact`, title: write.say(text("Exact Text")), collapsed: true };
   return [
     ...notes.map(
       (note, at): Section => ({
@@ -111,13 +121,13 @@ const EXPORTED: Readonly<Record<EntriesSnapshot["type"], Exported>> = {
   stream: { id: ({ id }) => id, fields: (entry) => JSON.stringify(listPairs(entry)) },
 };
 
-export function exportedEntries(snapshot: LabeledEntries, ids: readonly string[]): ExportedRows {
-  const { type, rest, dropped, query, warning } = snapshot;
-  const entries = chosenBy(ids, snapshot.entries, ({ id }) => id);
+export function exportedEntries(snapshot: EntriesSnapshot, ids: readonly string[]): ExportedRows {
+  const { type, warning } = snapshot;
+  const entries = chosenBy(ids, snapshot.entries, ({ rowId }) => rowId);
   const hasExpiry = entries.some(({ expiresAt }) => expiresAt !== undefined);
   const columns = Object.entries(hasExpiry ? { ...EXPORTED[type], ...EXPIRY } : EXPORTED[type]);
   const truncated = entries.filter(isTruncated).length;
-  const isPart = ids.length > 1 && (rest !== "end" || dropped > 0 || (query.start && !query.find));
+  const isPart = ids.length > 1 && isPartial(snapshot);
   const coverage = coverageOf(
     entries.length,
     isPart ? gap(text("These are only the loaded rows ({0}).", progressText(snapshot) ?? "")) : undefined,

@@ -1,18 +1,22 @@
 import type { CollectionType } from "../../../core/contract/entries";
-import { type LocaleContext, type Text, text } from "../../../core/text";
+import { type LocaleContext, type Text, text, timestamp } from "../../../core/text";
 import type { EntriesSnapshot, EntryQuery } from "../../../features/entries/entry-list";
+import type { FollowedSnapshot, FollowObstacle } from "../../../features/entries/followed-entries";
+import { parseExpression } from "../../../features/search/expression";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Column } from "../../../webview/panel/protocol/table";
+import { isCondition } from "../../../webview/panel/search/is-condition";
 import type { Action } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
+import { buildHeading } from "./entry-heading";
 
 type Named = readonly [id: string, label: Text];
 
 /** What differs between the types. The first view is the default. */
 const LAYOUTS: Readonly<Record<CollectionType, { find: Text; views: readonly Named[]; goTo: readonly Named[] }>> = {
   hash: {
-    find: text("Find Field"),
+    find: text("Find a field, or type a condition"),
     views: [
       ["names", text("Find in Fields")],
       ["values", text("Find in Fields and Values")],
@@ -20,16 +24,16 @@ const LAYOUTS: Readonly<Record<CollectionType, { find: Text; views: readonly Nam
     goTo: [],
   },
   list: {
-    find: text("Find in Values"),
+    find: text("Find in elements, or type a condition"),
     views: [
       ["forward", text("First to Last")],
       ["reversed", text("Last to First")],
     ],
     goTo: [["goToIndex", text("Go to Index…")]],
   },
-  set: { find: text("Find Member"), views: [], goTo: [] },
+  set: { find: text("Find a member, or type a condition"), views: [], goTo: [] },
   zset: {
-    find: text("Find Member"),
+    find: text("Find a member, or type a condition"),
     views: [
       ["forward", text("Highest First")],
       ["reversed", text("Lowest First")],
@@ -41,7 +45,7 @@ const LAYOUTS: Readonly<Record<CollectionType, { find: Text; views: readonly Nam
     ],
   },
   stream: {
-    find: text("Find in IDs and Fields"),
+    find: text("Find in entries, or type a condition"),
     views: [
       ["forward", text("Newest First")],
       ["reversed", text("Oldest First")],
@@ -50,68 +54,110 @@ const LAYOUTS: Readonly<Record<CollectionType, { find: Text; views: readonly Nam
   },
 };
 
-export const buildQuery = ({ filter, view }: Choices): EntryQuery => ({
-  find: filter.trim(),
-  inValues: view === "values",
-  reversed: view === "reversed",
-});
+const OBSTACLES: Readonly<Record<Exclude<FollowObstacle, "stopped">, Text>> = {
+  trace: text("On this server, each read marks the key as recently used, or is logged as a refused command."),
+  setting: text("The setting “Live Trees” turns following off for this profile."),
+  size: text("A large key is followed only on request."),
+};
 
-export function entryFrame(reader: LocaleContext, snapshot?: EntriesSnapshot): FrameParts {
+/** A condition that is only half typed is found as text, so that no error interrupts the typing. */
+function readsAsCondition(find: string): boolean {
+  try {
+    return isCondition(find) && Boolean(parseExpression(find));
+  } catch {
+    return false;
+  }
+}
+
+/** @param switched a text that the user wants read the other way: a condition as text, or a text as a condition */
+export function buildQuery({ filter, view }: Choices, timeZone: string | undefined, switched?: string): EntryQuery {
+  const find = filter.trim();
+  const condition = readsAsCondition(find) !== (find === switched) ? { timeZone } : undefined;
+  return { find, condition, inValues: view === "values", reversed: view === "reversed" };
+}
+
+/** @param path the labels of the database and the key */
+export function entryFrame(reader: LocaleContext, path: readonly string[], snapshot?: FollowedSnapshot): FrameParts {
   const write = new TableWriter(reader);
-  const frame = { readsOnce: true, finds: true, noRows: write.say(noRowsText(snapshot)) };
-  if (!snapshot) return { ...frame, columns: [], actions: [] };
-  const { type, edits, query, rest, dropped } = snapshot;
+  const frame = { heading: buildHeading(write, path, snapshot), finds: true, noRows: write.say(noRowsText(snapshot)) };
+  if (!snapshot) return { ...frame, readsOnce: true, columns: [], actions: [] };
+  const { type, edits, query, rest, dropped, obstacle } = snapshot;
   const { find, views, goTo } = LAYOUTS[type];
-  const action = (id: string, label: Text | undefined, icon?: string): Action[] =>
-    label ? [{ id, label: write.say(label), ...(icon && { icon }) }] : [];
+  const action = (id: string, label: Text | undefined, more: Partial<Action> = {}): Action[] =>
+    label ? [{ id, label: write.say(label), ...more }] : [];
+  const isLater = dropped > 0 || (query.start !== undefined && !query.find);
+  const follow = obstacle === "trace" ? text("Follow Changes (Leaves a Trace)") : text("Follow Changes");
   return {
     ...frame,
+    readsOnce: obstacle !== undefined,
     filterLabel: write.say(find),
-    // Sorting the loaded rows would look like sorting the collection.
-    columns: buildColumns(type, write).map((column) => ({ ...column, sortable: false })),
+    filterMode: describeMode(query, write),
+    columns: buildColumns(snapshot, write),
     ...(views.length ? { views: views.map(([id, label]) => ({ id, label: write.say(label) })) } : {}),
     actions: [
-      { id: "open", label: write.say(text("Open Value")), icon: "go-to-file", isDefault: true },
-      ...action("change", edits.change?.title, "edit"),
-      ...action("delete", edits.delete?.title, "trash"),
-      ...action("copy", text("Copy Value"), "copy"),
+      ...action("copy", text("Copy Value"), { icon: "copy" }),
+      ...action("change", edits.change?.title, { icon: "edit" }),
+      ...action("delete", edits.delete?.title, { icon: "trash" }),
+      ...action("open", text("Open in Editor"), { icon: "go-to-file", hasLabel: true }),
     ],
     toolbar: [
-      ...action("add", edits.add?.title, "add"),
-      ...(query.find ? [] : goTo.flatMap(([id, label]) => action(id, label))),
-      ...(dropped || (query.start && !query.find) ? action("firstRows", text("First Rows"), "arrow-up") : []),
-      ...(rest === "full" ? action("nextRows", text("Next Rows"), "arrow-down") : []),
-      ...action("document", text("Open as JSON"), "json"),
+      ...(!query.find && (rest !== "end" || isLater) ? goTo.flatMap(([id, label]) => action(id, label)) : []),
+      ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
+      ...(obstacle && obstacle !== "stopped"
+        ? action("follow", follow, { icon: "pulse", title: write.say(OBSTACLES[obstacle]) })
+        : []),
     ],
   };
 }
 
+/** Says how the text in the box was understood. A click on it switches that. */
+function describeMode({ find, condition }: EntryQuery, write: TableWriter): Action | undefined {
+  if (!find) return undefined;
+  const [label, title] = condition
+    ? [text("Condition"), text("This is read as a condition on fields. Click to search for it as text.")]
+    : [text("Text"), text("This is searched for as text. Click to read it as a condition on fields.")];
+  return { id: "switchMode", label: write.say(label), title: write.say(title) };
+}
+
 function noRowsText(snapshot: EntriesSnapshot | undefined): Text {
+  if (snapshot?.goneAt !== undefined) {
+    const { expiresAt, goneAt, type } = snapshot;
+    if (typeof expiresAt === "number" && expiresAt <= goneAt)
+      return text("The key no longer exists. It was set to expire at {0}.", timestamp(expiresAt));
+    return type === "stream"
+      ? text("The key no longer exists.")
+      : text("The key no longer exists. It was removed, or has become empty.");
+  }
   if (!snapshot?.query.find) return text("No entries");
-  if (snapshot.rest !== "end") return text("No match so far.");
-  if (snapshot.type !== "hash" || snapshot.query.inValues) return text("No entry matches.");
+  const { type, rest, query } = snapshot;
+  if (rest !== "end") return text("No match so far.");
+  if (type !== "hash" || query.inValues || query.condition) return text("Nothing matches.");
   return text("No field matches. To search the values too, choose “Find in Fields and Values”.");
 }
 
-function buildColumns(type: CollectionType, write: TableWriter): readonly Column[] {
+/** Pixels of a digit, and of a cell's padding. */
+const [DIGIT, PADDING] = [8, 28];
+
+function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): readonly Column[] {
   const wide = (id: string, label: Text, grow: number) =>
-    write.column(id, label, { grow, minWidth: 120, essential: true });
+    write.column(id, label, { grow, minWidth: 120, essential: true, showsMatches: true });
   const narrow = (id: string, label: Text, minWidth: number) => ({ ...write.figures(id, label, minWidth), grow: 0 });
-  const value = wide("value", text("Value"), 6);
+  const value = { ...wide("value", text("Value"), 6), holdsFields: true };
   const content = [
     write.column("format", text("Format"), { minWidth: 90, optional: true }),
-    narrow("size", text("Size"), 80),
+    { ...narrow("size", text("Size"), 80), optional: true },
   ];
-  const member = wide("name", text("Member"), 6);
+  const member = { ...wide("name", text("Member"), 6), holdsFields: true };
+  const scoreWidth = Math.max(10, ...entries.map(({ score = "" }) => score.length)) * DIGIT + PADDING;
   switch (type) {
     case "hash":
       return [
-        wide("name", text("Field"), 3),
+        { ...wide("name", text("Field"), 2), isName: true },
         value,
         {
           ...narrow("ttl", text("TTL"), 90),
           optional: true,
-          help: write.say(text("The field's own time to live when the table was opened or refreshed.")),
+          help: write.say(text("The field's own time to live.")),
         },
         ...content,
       ];
@@ -122,7 +168,7 @@ function buildColumns(type: CollectionType, write: TableWriter): readonly Column
     case "zset":
       return [
         { ...narrow("position", text("Rank"), 70), help: write.say(text("Counted from 0, in the order shown.")) },
-        { ...narrow("score", text("Score"), 110), essential: true, views: ["forward", "reversed"] },
+        { ...narrow("score", text("Score"), scoreWidth), essential: true, views: ["forward", "reversed"] },
         { ...narrow("longitude", text("Longitude"), 110), essential: true, views: ["coordinates"] },
         { ...narrow("latitude", text("Latitude"), 110), essential: true, views: ["coordinates"] },
         member,
@@ -136,9 +182,10 @@ function buildColumns(type: CollectionType, write: TableWriter): readonly Column
           optional: true,
           help: text("The first part of the ID, which is the time unless the producer chose the ID."),
           priority: 1,
+
           narrow: { minWidth: 120 },
         }),
-        wide("value", text("Fields and Values"), 6),
+        { ...value, label: write.say(text("Fields and Values")) },
       ];
   }
 }

@@ -1,38 +1,66 @@
 import { clip } from "../../../core/bytes";
+import { COLLECTION_WORDS } from "../../../core/collection-words";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
-import type { ReadSource } from "../../../core/contract/read-source";
-import { count, duration, plural, size, type Text, text, verbatim } from "../../../core/text";
+import { TimeSlice } from "../../../core/deadline";
+import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
-import type { Cell, Row } from "../../../webview/panel/protocol/table";
+import type { ListedEntry } from "../../../features/entries/row-identities";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
+import type { Cell, Fields, Row } from "../../../webview/panel/protocol/table";
+import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, type RowFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
+import { findEditable, listEntryFields } from "./entry-fields";
 
-const MAX_CELL_LENGTH = 400;
 /** IDs outside the years 2001 to 2286 are taken for counters. */
 const TIME_ID = /^([1-9]\d{12})-/;
 
-export interface LabeledEntries extends EntriesSnapshot {
-  readonly origin?: ReadSource;
+export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Promise<Table> {
+  const write = new TableWriter(view.reader);
+  const { takenAt, warning, hint, type, total, entries } = snapshot;
+  const parsed = await parseEntries(entries);
+  const values = parsed.map(([, own]) => own);
+  // Most hashes are one record, whose few JSON values have nothing in common.
+  const isRecord = type === "hash" && !snapshot.query.find && !haveCommonField(values);
+  const selected = isRecord ? undefined : (view.fieldColumns ?? new FieldColumns()).select(values, view.choices.fields);
+  const fields = selected?.offered.length ? selected : undefined;
+  return {
+    rows: await writeRows(parsed, ([entry, own]) => buildRow(entry, own, fields, snapshot, write)),
+    facets: [],
+    fields,
+    takenAt,
+    summary: write.say(total === undefined ? text("unknown length") : COLLECTION_WORDS[type].count(total)),
+    missing: [warning, hint].flatMap((one): Sentence[] => (one ? [{ text: write.say(one), tone: "warning" }] : [])),
+    extent: describeExtent(snapshot, write),
+    isPartial: isPartial(snapshot),
+  };
 }
 
-export async function entryTable(snapshot: LabeledEntries, { reader }: RowView): Promise<Table> {
-  const write = new TableWriter(reader);
-  const { takenAt, warning, type, total, origin } = snapshot;
-  const summary = text(
-    "{0} · {1}",
-    type,
-    total === undefined ? text("unknown length") : plural(total, "1 entry", "{0} entries"),
-  );
+async function parseEntries(entries: readonly ListedEntry[]): Promise<(readonly [ListedEntry, RowFields])[]> {
+  const parsed: (readonly [ListedEntry, RowFields])[] = [];
+  const slice = new TimeSlice();
+  const { signal } = new AbortController();
+  for (const entry of entries) {
+    parsed.push([entry, listEntryFields(entry)]);
+    if (slice.isOver) await slice.next(signal);
+  }
+  return parsed;
+}
+
+function haveCommonField(values: readonly RowFields[]): boolean {
+  const seen = new Set<string>();
+  return values.some((own) => [...own.keys()].some((name) => seen.size === seen.add(name).size));
+}
+
+export const isPartial = ({ rest, dropped, query }: EntriesSnapshot): boolean =>
+  rest !== "end" || dropped > 0 || (query.start !== undefined && !query.find);
+
+function describeExtent(snapshot: EntriesSnapshot, write: TableWriter): Sentence | undefined {
   const note = progressText(snapshot);
-  return {
-    rows: await writeRows(snapshot.entries, (entry) => buildRow(entry, snapshot, write)),
-    facets: [],
-    takenAt,
-    summary: write.say(origin ? text("{0} · {1}", summary, origin.label) : summary),
-    missing: warning ? [{ text: write.say(warning), tone: "warning" }] : [],
-    ...(note && { scan: { text: write.say(note) } }),
-  };
+  const [action, label] = snapshot.rest === "full" ? ["nextRows", text("Next Rows")] : ["more", text("Load More")];
+  const link = snapshot.rest === "end" ? undefined : { label: write.say(label), action, row: "" };
+  return note && { text: write.say(note), link };
 }
 
 /** Says which part of the collection the rows are; undefined if they are all of it. */
@@ -52,8 +80,13 @@ export function progressText({ type, query, entries, dropped, rest, progress }: 
   return parts.length ? parts.reduce((all, part) => text("{0} · {1}", all, part)) : undefined;
 }
 
-export function listActions({ value }: Entry, { edits }: EntriesSnapshot): readonly string[] {
-  return [...(value ? ["open"] : []), ...(edits.change ? ["change"] : []), ...(edits.delete ? ["delete"] : []), "copy"];
+export function listActions({ value, fields }: Entry, { edits }: EntriesSnapshot): readonly string[] {
+  return [
+    "copy",
+    ...(edits.change ? ["change"] : []),
+    ...(edits.delete ? ["delete"] : []),
+    ...(value || fields ? ["open"] : []),
+  ];
 }
 
 export function parseIdTime({ id, fields }: Entry): number | undefined {
@@ -61,19 +94,26 @@ export function parseIdTime({ id, fields }: Entry): number | undefined {
   return milliseconds === undefined ? undefined : Number(milliseconds);
 }
 
-function buildRow(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): Row {
+function buildRow(
+  entry: ListedEntry,
+  own: RowFields,
+  columns: Fields | undefined,
+  snapshot: EntriesSnapshot,
+  write: TableWriter,
+): Row {
   const { id, name, value, fields, position, score, expiresAt } = entry;
-  const cells: Record<string, Cell> = {};
+  const cells: Record<string, Cell> = columns ? buildFieldCells(own, columns) : {};
   const main = value ?? name;
   const at = parseIdTime(entry);
   if (name) cells.name = buildCell(name, write);
   if (value) cells.value = buildCell(value, write);
-  if (main) cells.size = write.muted(size(main.size));
+  // The size matters only where the cell cannot show the whole value.
+  if (main && main.size > MAX_CELL_LENGTH) cells.size = write.cell(size(main.size), { tone: "muted", sort: main.size });
   if (main?.format) cells.format = write.muted(verbatim(main.format));
-  if (position !== undefined) cells.position = write.muted(count(position));
+  if (position !== undefined) cells.position = write.cell(count(position), { tone: "muted", sort: position });
   if (at !== undefined) cells.time = write.time(at);
   if (expiresAt === "unknown") cells.ttl = write.muted(text("unknown"));
-  else if (expiresAt !== undefined) cells.ttl = write.say(duration(Math.max(0, expiresAt - snapshot.takenAt)));
+  else if (expiresAt !== undefined) cells.ttl = { kind: "countdown", to: expiresAt, sort: expiresAt };
   if (fields) {
     cells.id = id;
     const pairs = fields.slice(0, MAX_CELL_LENGTH).map((pair) => pair.map(formatLine).join(": "));
@@ -81,11 +121,17 @@ function buildRow(entry: Entry, snapshot: EntriesSnapshot, write: TableWriter): 
   }
   if (score !== undefined) {
     const coordinates = decodeGeohash(Number(score));
-    cells.score = score;
-    cells.longitude = coordinates?.longitude.toFixed(6) ?? write.muted();
-    cells.latitude = coordinates?.latitude.toFixed(6) ?? write.muted();
+    // JSON has no infinity.
+    cells.score = { text: score, sort: Number(score.replace("inf", `${Number.MAX_VALUE}`)) };
+    for (const axis of ["longitude", "latitude"] as const)
+      cells[axis] = coordinates ? { text: coordinates[axis].toFixed(6), sort: coordinates[axis] } : write.muted();
   }
-  return { id, cells, actions: listActions(entry, snapshot) };
+  for (const [column, cell] of Object.entries(cells)) {
+    const edit = findEditable(snapshot.type, entry, own, column)?.text;
+    const shown = typeof cell === "string" ? { text: cell } : cell;
+    if (edit !== undefined && "text" in shown) cells[column] = { ...shown, edit };
+  }
+  return { id: entry.rowId, changedAt: entry.changedAt, cells, actions: listActions(entry, snapshot) };
 }
 
 function buildCell(content: EntryContent, write: TableWriter): Cell {

@@ -53,7 +53,7 @@ describe("what Redis edits destroy", () => {
       "Deletes 49,999 of 50,000 fields.",
       "Overwrites 1 of 50,000 fields.",
     ]);
-    assert.match(planned(plan), /Field user:41234 \(3 B\): pro/);
+    assert.match(planned(plan), /Field user:41234: pro/);
     await plan.apply(() => {}, NEVER);
     assert.deepEqual(await client.hgetall("big"), { "user:41234": "pro", new: "x" });
   });
@@ -69,7 +69,7 @@ describe("what Redis edits destroy", () => {
       /\?\nDeletes 1 of 2 members/,
     );
     assert.match(planned(await save("list", '["a", "b"]')), /\?\nDeletes 1 of 3 elements/);
-    assert.match(planned(await save("set", '["a", "b", "c", "d"]')), /\?\nNothing is deleted.*\nValue \(1 B\): d\n/);
+    assert.match(planned(await save("set", '["a", "b", "c", "d"]')), /\?\nNothing is deleted.*\nValue: d$/);
     assert.match(
       planned(await replace("stream", "string", "x")),
       /with 1 entry and its consumer groups.*\nIts type changes from stream/,
@@ -90,22 +90,22 @@ describe("what Redis edits destroy", () => {
       "Overwrites 3 of 5 fields.",
       "Field badge: gold → (absent)",
       "Field car (424 B) › seats[0]: 4 → 5",
-      "Field name (3 B): Ada → Eve",
-      "Field trips (3 B): 698 → 697",
+      "Field name: Ada → Eve",
+      "Field trips: 698 → 697",
     ]);
     assert.equal(plan.review, undefined);
   });
 
   it("shows old scores, the changed place of a long text, and a list of many changes", async () => {
     await client.zadd("rank", "898.53", "ada");
-    assert.match(planned(await save("rank", '[{ "member": "ada", "score": 1.1 }]')), /Score of ada: 898\.53 → 1\.1\n/);
+    assert.match(planned(await save("rank", '[{ "member": "ada", "score": 1.1 }]')), /Score of ada: 898\.53 → 1\.1$/);
     await client.set("long", `${"é".repeat(3_000)} old`);
-    assert.match(planned(await save("long", `${"é".repeat(3_000)} new`)), /: …é+ old → …é+ new\n/);
+    assert.match(planned(await save("long", `${"é".repeat(3_000)} new`)), /: …é+ old → …é+ new$/);
     await client.hset("many", pairs(8));
     const { review } = await save("many", JSON.stringify(pairs(8)).replaceAll("free", "pro"));
-    assert.equal(review?.text.match(/^Field user:\d \(3 B\): free → pro$/gm)?.length, 8);
+    assert.equal(review?.text.match(/^Field user:\d: free → pro$/gm)?.length, 8);
     const translate: typeof fill = (message, ...args) => fill(message.replace("Field", "字段"), ...args);
-    assert.match(renderAll(review?.lines, { ...english(), translate }) ?? "", /^字段 user:\d \(3 B\): free → pro/);
+    assert.match(renderAll(review?.lines, { ...english(), translate }) ?? "", /^字段 user:\d: free → pro/);
   });
 
   it("saves the JSON field of a hash beside decoded ones, which keep their bytes and cannot be changed", async () => {
@@ -198,7 +198,7 @@ describe("what Redis edits destroy", () => {
 
   it("points out mistyped JSON where no rule applies", async () => {
     assert.match(planned(await replace("plain", "string", '{"n":1,')), /Value \(7 B, NOT VALID JSON\)/);
-    assert.match(planned(await replace("plain", "string", '{"n":1}')), /Value \(7 B\)/);
+    assert.match(planned(await replace("plain", "string", '{"n":1}')), /Value:/);
   });
 
   it("refuses scores and field names that would be stored as others", async () => {

@@ -47,7 +47,7 @@ describe("saving a value of a real Redis", () => {
   it("writes a string, and keeps its time to live", async () => {
     await client.set("s", "old", "EX", 1_000);
     const { plan, said } = await edit("s", () => "new 值\n");
-    assert.match(plan, /^Save s\?[\s\S]*Type: string[\s\S]*keeps its time to live/);
+    assert.match(plan, /^Save s\?[\s\S]*keeps its time to live/);
     assert.equal(said, "s was saved.");
     assert.equal(await client.get("s"), "new 值\n");
     assert.ok((await client.ttl("s")) > 900);

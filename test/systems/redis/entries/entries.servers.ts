@@ -157,10 +157,18 @@ for (const flavor of ["Redis", "Valkey"])
         assert.equal(await session.find(child(keyAt(0, key), name), NEVER), undefined, `${key}/${name}`);
     });
 
-    it("opens streams and large collections as a table", async () => {
+    it("opens collections of any size as a page", async () => {
       await client.hset("small", "a", "1");
       const opens = async (key: string) => (await session.find(keyAt(0, key), NEVER))?.opensEntries ?? false;
-      assert.deepEqual([await opens("users"), await opens("events"), await opens("small")], [true, true, false]);
+      assert.deepEqual([await opens("users"), await opens("events"), await opens("small")], [true, true, true]);
+    });
+
+    it("writes a score with the digits that it was given", async () => {
+      await client.zadd("decimals", "999.4", "a", "996.72", "b", "-inf", "c");
+      assert.deepEqual(
+        (await allEntries(session, "decimals")).map(({ score }) => score),
+        ["999.4", "996.72", "-inf"],
+      );
     });
 
     it("decodes coordinates as GEOPOS does", async () => {
@@ -176,17 +184,18 @@ for (const flavor of ["Redis", "Valkey"])
       assert.equal(decodeGeohash(1.5), undefined);
     });
 
-    it("explains other keys, and offers no edits to an observer", async () => {
+    it("explains other keys, and marks the edits of an observer as read-only", async () => {
       await client.set("text", "x");
       await assert.rejects(firstPageOf(session, "text"), { code: "unsupported" });
       await assert.rejects(firstPageOf(session, "absent"), { code: "notFound" });
-      assert.deepEqual((await firstPageOf(session, "users")).edits, {});
+      assert.equal((await firstPageOf(session, "users")).edits.isReadOnly, true);
     });
 
     it("works for a user who may only scan", async () => {
       await client.acl("SETUSER", "scanner", "on", ">pw", "~*", "+type", "+hscan", "+zscan", "+ping");
       await withSession({ url: server.url, user: "scanner" }, { secrets: { password: "pw" } }, async (limited) => {
-        assert.equal((await firstPageOf(limited, "users")).total, undefined);
+        const { total, memory, expiresAt, rereading } = await firstPageOf(limited, "users");
+        assert.deepEqual([total, memory, expiresAt, rereading], [undefined, undefined, undefined, "trace"]);
         assert.deepEqual(namesOf(await allEntries(limited, "users", { find: "user:4999" })), ["user:4999"]);
         const [player] = await allEntries(limited, "board", { find: "player777" });
         assert.deepEqual([player?.score, player?.position], ["388.5", undefined]);

@@ -69,7 +69,7 @@ describe("the label of a replica's answer", () => {
 
   it("is in a table", async () => {
     await click("events");
-    await inPanel("stream · 1 entry · ");
+    await panel.frame.locator(".heading-facts").getByText(fromReplica(replica)).waitFor();
     await workbench.picture("replica-table");
     await afterCopy("1 line");
   });

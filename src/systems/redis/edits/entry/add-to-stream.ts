@@ -96,7 +96,7 @@ export async function addStreamEntry(
   target: KeyTarget,
   json: Buffer,
   answers: Answers,
-): Promise<Omit<EditDraft<RedisEditContext>, "destroys" | "button">> {
+): Promise<Omit<EditDraft<RedisEditContext>, "destroys" | "detail" | "button">> {
   const { key } = target;
   const fields = parseFields(json);
   const newest = await sampleEntries(context, target, "stream");
@@ -131,7 +131,7 @@ export async function addStreamEntry(
         : []),
       text("Consumers of the stream will get it."),
     ],
-    detail: [describeId(ids, id)],
+    summary: describeId(ids, id),
     async run(context) {
       const reader = createReader(context, target);
       // XADD would create a missing stream, and NOMKSTREAM needs Redis 6.2.

@@ -18,7 +18,7 @@ import { createReader, type RedisEditKind, requireKey } from "../context";
 import { compareNames, listValues, sampleEntries } from "../neighbors";
 import { mayEvict } from "../stored";
 import { addStreamEntry, readIdInputs } from "./add-to-stream";
-import { assertAbsent, changeChecked, collectionType, databaseLine, entryChanged, entryName } from "./edited-entry";
+import { assertAbsent, changeChecked, collectionType, entryChanged, entryName } from "./edited-entry";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
 
 const MEMBER_INPUT: EditInput = { ...VALUE_INPUT, label: text("Member") };
@@ -52,9 +52,7 @@ const INPUTS: Readonly<Record<CollectionType, readonly EditInput[]>> = {
   ],
 };
 
-interface Addition extends Omit<EditDraft<RedisEditContext>, "destroys" | "button" | "detail"> {
-  readonly detail?: readonly Text[];
-}
+type Addition = Omit<EditDraft<RedisEditContext>, "destroys" | "button" | "detail">;
 
 /** Adds one entry to an existing collection. It never overwrites one. */
 export const entryAddition: RedisEditKind = {
@@ -77,7 +75,7 @@ export const entryAddition: RedisEditKind = {
     return {
       ...addition,
       destroys: withEviction(NO_LOSS, await mayEvict(context, target.db, target.key, value.length)),
-      detail: [...(addition.detail ?? []), databaseLine(target, type)],
+      detail: [],
       button: text("Add"),
     };
   },

@@ -1,6 +1,7 @@
 import type { Address } from "../../../../core/address";
 import { utf8 } from "../../../../core/bytes";
 import type { EditInput } from "../../../../core/contract/edit";
+import { ANY_VERSION } from "../../../../core/contract/entries";
 import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
@@ -13,17 +14,11 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { computeVersion, shortestScore } from "../../values/entry-target";
 import type { FieldValue } from "../../values/hash-fields";
 import { createReader, type RedisEditKind } from "../context";
+import { OVERWRITES_LATER } from "../effects";
 import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "../field-ttls";
 import { mayEvict } from "../stored";
-import {
-  assertAbsent,
-  changeChecked,
-  databaseLine,
-  type EditedEntry,
-  entryChanged,
-  entryName,
-  readEdited,
-} from "./edited-entry";
+import { assertAbsent, changeChecked, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
+import { replaceJsonField } from "./json-field";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -39,9 +34,16 @@ export const entryChange: RedisEditKind = {
 
   async draft(context, targets, answers) {
     const entry = await readEdited(context, targets);
-    if (entry.type === "zset") return scorePlan(entry, parseScore(answers));
+    if (entry.type === "zset") return withOverwrite(entry, scorePlan(entry, parseScore(answers)));
     const value = Buffer.from(requiredContent(answers, VALUE_INPUT.name));
-    return entry.type === "set" ? memberPlan(context, entry, value) : valuePlan(context, entry, value);
+    const { path } = answers;
+    const build = (old: FieldValue) => {
+      if (!Array.isArray(path)) return value;
+      if (typeof old === "number") throw immutable();
+      return replaceJsonField(old, path, value.toString());
+    };
+    if (entry.type === "set") return memberPlan(context, entry, build(entry.name));
+    return withOverwrite(entry, await valuePlan(context, entry, build, Array.isArray(path)));
   },
 };
 
@@ -53,7 +55,7 @@ export async function saveEntryPlan(
   loaded: Uint8Array,
 ): Promise<Draft> {
   const entry = await readEdited(context, [{ ...address, part: computeVersion(Buffer.from(loaded)) }]);
-  return { ...(await valuePlan(context, entry, Buffer.from(content))), button: text("Save") };
+  return { ...(await valuePlan(context, entry, () => Buffer.from(content))), button: text("Save") };
 }
 
 const MAX_PREFILLED_BYTES = 2_000;
@@ -65,12 +67,22 @@ function prefilled(content: FieldValue): EditInput {
   return { ...VALUE_INPUT, type: "text", fallback: current };
 }
 
-async function valuePlan(context: RedisEditContext, entry: EditedEntry, value: Buffer): Promise<Draft> {
+/** @param build makes the new value from the stored one, for the plan and again for the write */
+async function valuePlan(
+  context: RedisEditContext,
+  entry: EditedEntry,
+  build: (old: FieldValue) => Buffer,
+  isOneField = false,
+): Promise<Draft> {
   const { type, db, key, name, content } = entry;
   if (type !== "hash" && type !== "list") throw immutable();
   const old = typeof content === "number" ? undefined : content;
   const fields = type === "hash" ? [name] : [];
-  const loss = old?.equals(value) ? NO_LOSS : overwriteLoss(old?.length ?? Number(content));
+  const value = build(content);
+  const overwritten = isOneField
+    ? knownLoss(text("Overwrites one field of its JSON."))
+    : overwriteLoss(old?.length ?? Number(content));
+  const loss = old?.equals(value) && entry.version !== ANY_VERSION ? NO_LOSS : overwritten;
   return {
     question: text("Change {0}?", entryName(entry)),
     destroys: withEviction(loss, await mayEvict(context, db, key, value.length)),
@@ -79,11 +91,11 @@ async function valuePlan(context: RedisEditContext, entry: EditedEntry, value: B
       ...fieldTtlEffects(await readFieldTtls(createReader(context, entry), fields)),
     ],
     writes: [{ label: text("Value"), source: keyValue(key), bytes: value, replaces: old }],
-    detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
+    detail: [],
     button: text("Change"),
     async run(context) {
-      await changeChecked(context, entry, async (reader) => [
-        [type === "hash" ? "HSET" : "LSET", key, name, value],
+      await changeChecked(context, entry, async (reader, latest = content) => [
+        [type === "hash" ? "HSET" : "LSET", key, name, build(latest)],
         ...restoreFieldTtls(key, await readFieldTtls(reader, fields)),
       ]);
       return entryChanged(context, entry, name, text("Changed {0}.", entryName(entry)));
@@ -92,13 +104,13 @@ async function valuePlan(context: RedisEditContext, entry: EditedEntry, value: B
 }
 
 function scorePlan(entry: EditedEntry, score: string): Draft {
-  const { type, key, name, content } = entry;
+  const { key, name, content } = entry;
   return {
     question: text("Change the score of {0}?", entryName(entry)),
     destroys: knownLoss(text("Overwrites the score {0}.", shortestScore(`${content}`))),
     sideEffects: timeUnitEffects(score, [content.toString()]),
-    writes: [{ label: text("Score"), text: score }],
-    detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
+    writes: [{ label: text("Score"), text: score, changes: [{ before: shortestScore(`${content}`), after: score }] }],
+    detail: [],
     button: text("Change"),
     async run(context) {
       await changeChecked(context, entry, async () => [["ZADD", key, score, name]]);
@@ -108,7 +120,7 @@ function scorePlan(entry: EditedEntry, score: string): Draft {
 }
 
 async function memberPlan(context: RedisEditContext, entry: EditedEntry, member: Buffer): Promise<Draft> {
-  const { type, db, key, name } = entry;
+  const { db, key, name } = entry;
   if (member.equals(name)) throw invalid(text("There is nothing to change."));
   const replacement = { ...entry, name: member };
   await assertAbsent(createReader(context, entry), replacement);
@@ -118,7 +130,7 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
     destroys: withEviction(loss, await mayEvict(context, db, key, member.length)),
     sideEffects: [],
     writes: [{ label: text("Member"), source: keyValue(key), bytes: member, replaces: name }],
-    detail: [databaseLine(entry, type), OTHERS_UNCHANGED],
+    detail: [],
     button: text("Change"),
     async run(context) {
       await changeChecked(context, entry, async (reader) => {
@@ -134,6 +146,10 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
   };
 }
 
-const OTHERS_UNCHANGED = text("No other entry is changed.");
+/** Says so if the plan does not compare the entry with what the user has seen. */
+function withOverwrite(entry: EditedEntry, draft: Draft): Draft {
+  if (entry.version !== ANY_VERSION) return draft;
+  return { ...draft, sideEffects: [OVERWRITES_LATER, ...draft.sideEffects], button: text("Overwrite") };
+}
 
 const immutable = (): Failure => new Failure({ code: "unsupported", what: text("This entry cannot be changed.") });

@@ -11,7 +11,7 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { shortestScore } from "../../values/entry-target";
 import { createReader, type RedisEditKind } from "../context";
 import { readStored } from "../stored";
-import { changeChecked, databaseLine, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
+import { changeChecked, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
 
 /** Deletes one entry. */
 export const entryDeletion: RedisEditKind = {
@@ -25,7 +25,7 @@ export const entryDeletion: RedisEditKind = {
       destroys: knownLoss(describeLoss(entry)),
       sideEffects: listSideEffects(entry, length),
       writes: [],
-      detail: [databaseLine(entry, entry.type)],
+      detail: [],
       button: text("Delete"),
       async run(context) {
         if (entry.type === "stream") await deleteStreamEntry(context, entry);
@@ -37,11 +37,14 @@ export const entryDeletion: RedisEditKind = {
 };
 
 function describeLoss({ type, content }: EditedEntry): Text {
-  if (type === "set" || type === "stream") return text("Deletes one entry.");
+  if (type === "set") return text("Deletes one member.");
+  if (type === "stream") return text("Deletes one entry.");
   if (type === "zset") return text("Deletes one member with the score {0}.", shortestScore(`${content}`));
   if (typeof content === "number") return text("Deletes one value ({0}).", size(content));
   const beginning = clip(shown(content.subarray(0, 800)), 200);
-  return text("Deletes one value ({0}): {1}", size(content.length), beginning || '""');
+  return content.length > 200
+    ? text("Deletes one value ({0}): {1}", size(content.length), beginning)
+    : text("Deletes one value: {0}", beginning || '""');
 }
 
 function listSideEffects({ type }: EditedEntry, length: number | undefined): readonly Text[] {

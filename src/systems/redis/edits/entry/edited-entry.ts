@@ -1,6 +1,6 @@
 import type { Address } from "../../../../core/address";
 import type { EditOutcome } from "../../../../core/contract/edit";
-import type { CollectionType } from "../../../../core/contract/entries";
+import { ANY_VERSION, type CollectionType } from "../../../../core/contract/entries";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
@@ -13,6 +13,7 @@ import type { FieldValue } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
 import { readType } from "../../values/read-type";
 import { readContent } from "../../values/stored-entry";
+import { hasSurroundings } from "../../values/surroundings";
 import { isCollection } from "../../values/types";
 import { inTransaction, MAX_ATTEMPTS } from "../commands";
 import { createReader } from "../context";
@@ -21,6 +22,8 @@ import { createReader } from "../context";
 export interface EditedEntry extends EntryTarget {
   readonly type: CollectionType;
   readonly content: FieldValue;
+  /** The `part` of its address, which is checked again when the edit is applied. */
+  readonly version: string;
 }
 
 export async function collectionType(reader: KeyReader): Promise<CollectionType> {
@@ -38,21 +41,28 @@ export async function readEdited(
   if (!target) throw invalid(text("Choose one entry."));
   const reader = createReader(context, target);
   const type = await collectionType(reader);
-  return { ...target, type, content: await unchangedContent(reader, { ...target, type }, address?.part) };
+  const version = address?.part ?? "";
+  return { ...target, type, version, content: await unchangedContent(reader, { ...target, type }, version) };
 }
 
 type Named = Pick<EditedEntry, "type" | "key" | "name">;
 
-async function unchangedContent(reader: KeyReader, entry: Named, version: string | undefined): Promise<FieldValue> {
+async function unchangedContent(reader: KeyReader, entry: Named, version: string): Promise<FieldValue> {
   const content = await readContent(reader, entry.type, entry.name);
-  if (content !== undefined && computeVersion(content, entry.type) === version) return content;
+  const mayOverwrite = content !== undefined && (entry.type === "hash" || entry.type === "zset");
+  if (mayOverwrite && version === ANY_VERSION) return content;
+  const [own, surroundings] = version.split("@");
+  const isSame = content !== undefined && computeVersion(content, entry.type) === own;
+  if (isSame && (!surroundings || (await hasSurroundings(reader, surroundings)))) return content;
   throw new Failure({
     code: "changed",
     what:
       content === undefined
         ? text("Nothing was changed: {0} no longer exists.", entryName(entry))
         : text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
-    fix: text("Refresh, review the change, and try again."),
+    fix: mayOverwrite
+      ? text("Refresh, and try again. To overwrite a value that keeps changing, double-click its cell in the table.")
+      : text("Refresh, review the change, and try again."),
   });
 }
 
@@ -68,14 +78,14 @@ export async function assertAbsent(reader: KeyReader, entry: Named): Promise<voi
 /** Runs the commands if the key still has its type, and the entry, unless it is new, still has its content. */
 export async function changeChecked(
   context: RedisEditContext,
-  entry: EntryTarget & Named & { readonly content?: FieldValue },
-  prepare: (reader: KeyReader) => Promise<readonly Command[]>,
+  entry: EntryTarget & Named & { readonly version?: string },
+  prepare: (reader: KeyReader, content?: FieldValue) => Promise<readonly Command[]>,
 ): Promise<void> {
   const reader = createReader(context, entry);
   const checked = async (): Promise<readonly Command[]> => {
     await assertType(reader, entry.type);
-    if (entry.content === undefined) await assertAbsent(reader, entry);
-    else await unchangedContent(reader, entry, computeVersion(entry.content, entry.type));
+    if (entry.version !== undefined) return prepare(reader, await unchangedContent(reader, entry, entry.version));
+    await assertAbsent(reader, entry);
     return prepare(reader);
   };
   await inTransaction(context, entry.db, entry.key, checked, MAX_ATTEMPTS);
@@ -104,6 +114,3 @@ export function entryChanged(context: RedisEditContext, target: KeyTarget, name:
   const outcome = keyChanged(context, target, done);
   return { ...outcome, changed: [...outcome.changed, entryAddress(target, name)] };
 }
-
-export const databaseLine = ({ db }: KeyTarget, type: CollectionType): Text =>
-  text("Database {0}. Type: {1}.", `${db}`, type);

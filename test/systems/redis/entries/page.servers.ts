@@ -1,0 +1,216 @@
+// @needs own:redis python
+
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import type { Redis } from "ioredis";
+import { valkeyProgram } from "../../../../dev/servers/valkey";
+import { ANY_VERSION } from "../../../../src/core/contract/entries";
+import type { EntryQuery } from "../../../../src/features/entries/entry-list";
+import { FollowedEntries, type FollowObstacle } from "../../../../src/features/entries/followed-entries";
+import { saveCell } from "../../../../src/vscode/panels/entries/cell-edit";
+import { eventually } from "../../../support/eventually";
+import { ManualClock } from "../../../support/manual-clock";
+import { NEVER, say } from "../../../support/session";
+import { Editor, planned, saidBy } from "../edits/editing";
+import { keyAt } from "../opened";
+import { type OwnServer, ownServer, writer } from "../own-server";
+import { firstPageOf, namesOf } from "./read-entries";
+
+describe("the page of a collection", () => {
+  let server: OwnServer;
+  let client: Redis;
+  let editor: Editor;
+
+  before(async () => {
+    server = await ownServer([], "valkey", await valkeyProgram());
+    client = writer(server);
+    editor = await Editor.open({ url: server.url });
+  });
+
+  beforeEach(() => client.flushdb());
+
+  after(async () => {
+    await editor?.close();
+    client?.disconnect();
+    await server?.stop();
+  });
+
+  /** Opens the key `k`. Each `tick` is one interval. */
+  async function open(query: EntryQuery = {}, obstacle?: FollowObstacle) {
+    const clock = new ManualClock();
+    const seen = { reads: 0, obstacle, plans: [] as string[] };
+    const page = new FollowedEntries(
+      {
+        clock,
+        readPage(request) {
+          seen.reads++;
+          return firstPageOf(editor.session, "k", request);
+        },
+        findObstacle: () => seen.obstacle,
+      },
+      { intervalMs: 1_000, listener() {} },
+    );
+    const shown = () => page.state.snapshot ?? assert.fail("no snapshot");
+    const settle = () => eventually("the read", () => clock.pending.length > 0 && page.state.status !== "searching");
+    const tick = async () => {
+      await clock.pass(1_000);
+      await settle();
+      return shown();
+    };
+    /** Begins to edit a cell. `meanwhile` runs while a confirmation is shown. */
+    const edit = (at: number, column: string, before: string) => {
+      const row = shown().entries[at]?.rowId ?? "";
+      return (text: string, meanwhile?: () => Promise<unknown>) =>
+        saveCell({ row, column, before, text }, shown(), async ({ id }, targets, answers) => {
+          const plan = await editor.edits.plan(id, targets, answers, NEVER);
+          seen.plans.push(planned(plan));
+          await meanwhile?.();
+          return (await plan.apply(() => {}, NEVER)).done.length > 0;
+        });
+    };
+    page.list.select(query);
+    page.set({ paused: false });
+    await settle();
+    return { page, clock, seen, shown, tick, edit };
+  }
+
+  const elements = () => client.lrange("k", 0, -1);
+  const numbers = (length: number) => Array.from({ length }, (_, n) => n);
+
+  it("highlights new elements, but not those that moved or came into the loaded part", async () => {
+    await client.rpush("k", ...numbers(500));
+    const { tick } = await open();
+    await client.multi().lpop("k", 3).lpush("k", "new").exec();
+    assert.deepEqual(
+      (await tick()).entries.filter(({ changedAt }) => changedAt).map(({ value }) => value?.text),
+      ["new"],
+    );
+  });
+
+  it("says that the key is gone, and shows it when it returns", async () => {
+    await client.rpush("k", "job");
+    const { tick, page } = await open();
+    await client.lpop("k");
+    const { entries, goneAt } = await tick();
+    assert.deepEqual([entries, typeof goneAt, page.state.status], [[], "number", "live"]);
+    await client.rpush("k", "next");
+    const again = await tick();
+    assert.deepEqual([again.goneAt, again.total], [undefined, 1]);
+  });
+
+  it("reads again only on request where that leaves a trace, and never while hidden or disconnected", async () => {
+    await client.sadd("k", "a");
+    const { tick, page, seen, clock } = await open({}, "trace");
+    assert.deepEqual([(await tick()).obstacle, seen.reads], ["trace", 1]);
+    page.follow();
+    await tick();
+    await client.sadd("k", "b");
+    assert.equal((await tick()).total, 2);
+    const { reads } = seen;
+    seen.obstacle = "stopped";
+    await tick();
+    seen.obstacle = undefined;
+    page.set({ paused: true });
+    await clock.pass(10_000);
+    assert.equal(seen.reads, reads);
+  });
+
+  it("lists the fields of a hash in the order of its document", async () => {
+    await client.hset("k", ...numbers(800).flatMap((n) => [`f${n}`, n]));
+    const { text } = await editor.load(keyAt(0, "k"));
+    assert.deepEqual(namesOf((await open()).shown().entries), Object.keys(JSON.parse(text)));
+  });
+
+  it("finds by a condition on all pages, and names what it cannot compare", async () => {
+    await client.rpush("k", ...numbers(2_500).map((n) => `{"price":${n}}`), gzipSync('{"price":9000}'), '{"price":');
+    const find = async (find: string, reversed = false) => (await open({ find, reversed, condition: {} })).shown();
+    const { entries, warning } = await find("price > 2498");
+    assert.deepEqual(namesOf(entries), ["2499", "2500"]);
+    assert.match(say(warning), /could not be compared.*not valid JSON/);
+    assert.deepEqual(namesOf((await find("index < 2", true)).entries), ["1", "0"]);
+    assert.match(say((await find("prize > 1")).hint), /Did you mean.*price/);
+  });
+
+  it("changes one field of JSON, and keeps its type and every other byte", async () => {
+    const stored =
+      '{ "id":9007199254740993, "l":[{"n":1}], "a.n":1,"n":1, "f":1.50,"o":{"zip":"1"},"e":"\\u00e9","b":true}';
+    for (const [name, before, typed, old, now] of [
+      ["n", "1", " 45", ',"n":1', ',"n":45'],
+      ["a.n", "1", "2", '"a.n":1', '"a.n":2'],
+      ["f", "1.50", "2", "1.50", "2.0"],
+      ["o.zip", "1", '7"', '"1"', '"7\\""'],
+      ["b", "true", "false", "true", "false"],
+    ] as const) {
+      await client.multi().del("k").rpush("k", stored).exec();
+      await (await open()).edit(0, `field:${name}`, before)(typed);
+      assert.deepEqual(await elements(), [stored.replace(old, now)]);
+    }
+    const { edit } = await open();
+    for (const typed of ["", "many", "01", '1,"x":2'])
+      assert.match(await saidBy(edit(0, "field:n", "1")(typed)), /n must be a number/);
+  });
+
+  it("writes to the element that was edited after the list has shifted, or to none", async () => {
+    const job = (id: number, tries = 1) => `{"id":${id},"tries":${tries}}`;
+    await client.rpush("k", job(0), job(1), job(2));
+    const { edit, tick } = await open();
+    const [first, second] = [edit(0, "field:tries", "1"), edit(1, "field:tries", "1")];
+    await client.lpop("k");
+    await assert.rejects(second("9"), { code: "changed" });
+    await tick();
+    await assert.rejects(first("9"), { code: "changed" });
+    await second("9");
+    assert.deepEqual(await elements(), [job(1, 9), job(2)]);
+  });
+
+  it("does not take an equal element that has moved to the index", async () => {
+    for (const reversed of [false, true]) {
+      await client.multi().del("k").rpush("k", "x", "y", "x", "z", "z").exec();
+      const save = (await open({ reversed })).edit(2, "value", "x");
+      await assert.rejects(
+        save("mine", () => client.lpush("k", "a", "b")),
+        { code: "changed" },
+      );
+      await client.lpop("k", 2);
+      await save("mine");
+      assert.deepEqual(await elements(), ["x", "y", "mine", "z", "z"]);
+    }
+  });
+
+  it("overwrites a busy field after saying so, and keeps the rest of its JSON current", async () => {
+    let plays = 0;
+    const play = () => client.hset("k", "show", `{"plays":${++plays},"title":"a"}`);
+    await play();
+    const { edit, seen } = await open();
+    await edit(0, "field:title", "a")("b", play);
+    assert.deepEqual(
+      seen.plans.map((plan) => plan.includes("Another client has changed")),
+      [false, true],
+    );
+    assert.equal(await client.hget("k", "show"), '{"plays":3,"title":"b"}');
+  });
+
+  it("overwrites only the edited fields of a document", async () => {
+    await client.hset("k", { plays: 1, skips: 2 });
+    const { text, bytes } = await editor.load(keyAt(0, "k"));
+    await client.hset("k", { plays: 3, skips: 4 });
+    const plan = await editor.save({ ...keyAt(0, "k"), part: ANY_VERSION }, text.replace('"1"', '"100"'), bytes);
+    assert.match(planned(plan), /Overwrites 1 of 2 fields[\s\S]*plays: 3 → 100/);
+    await client.hset("k", { plays: 5, skips: 6, likes: 7 });
+    await plan.apply(() => {}, NEVER);
+    assert.deepEqual(await client.hgetall("k"), { plays: "100", skips: "6", likes: "7" });
+  });
+
+  it("calls an edited element of a document changed, and only a removed one deleted", async () => {
+    const list = (...positions: number[]) => positions.map((position) => `{"position":${position}}`);
+    await client.rpush("k", ...list(1, 2, 3, 31));
+    const { bytes } = await editor.load(keyAt(0, "k"));
+    const save = async (...positions: number[]) =>
+      planned(await editor.save(keyAt(0, "k"), JSON.stringify(list(...positions)), bytes));
+    assert.match(
+      await save(1, 2, 3, 45),
+      /^Change element 3 of k\?\nOverwrites 1 of 4 elements\.\n.*position: 31 → 45$/,
+    );
+    assert.match(await save(2, 3, 45), /Deletes 1 of 4[\s\S]*Overwrites 1 of 4[\s\S]*Element 3 › position: 31 → 45/);
+  });
+});
