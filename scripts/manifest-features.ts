@@ -66,6 +66,7 @@ function buildPaletteCondition(feature: Feature, command: string): string {
   if (command === feature.show && offering(feature).every((system) => hasOwnCommand(feature, system))) return "false";
   return offering(feature)
     .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
+    .filter(({ id }) => command !== feature.page?.show || id === feature.page.system)
     .map((system) => `${viewId(system)}.shown`)
     .join(" || ");
 }

@@ -7,7 +7,7 @@ import type { Edit } from "../src/core/contract/edit";
 import type { System } from "../src/core/contract/system";
 import { fill, inEnglish, type LocaleContext, render } from "../src/core/text";
 import { BASELINE_FILES, buildSchema } from "../src/features/changes/baseline/schema";
-import { features } from "../src/features/features";
+import { PANEL_IDS } from "../src/features/features";
 import { systems } from "../src/systems/index";
 import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
 import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES, SELECT_TARGET } from "../src/vscode/console/console-ids";
@@ -520,7 +520,7 @@ const activationEvents = (): string[] => [
   "onFileSystem:cluster-hex",
   // Links in terminals, hovers in code and the connection for agents have no activation event of their own.
   "onStartupFinished",
-  ...features.map(({ id }) => `onWebviewPanel:${ID}.${id}`),
+  ...PANEL_IDS.map((id) => `onWebviewPanel:${ID}.${id}`),
   `onWebviewPanel:${ID}.changes`,
   "onUri",
 ];

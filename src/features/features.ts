@@ -20,6 +20,8 @@ export interface Feature {
   readonly hasPreview?: boolean;
   /** a command on a whole profile */
   readonly showProfile?: string;
+  /** A command that opens a further page of the feature, and the ID of the only system that has that page. */
+  readonly page?: { readonly show: string; readonly system: string };
   /** its position among the panels in a row's menu */
   readonly menuOrder: number;
   /** true: each row with the menu entry also has a button */
@@ -55,6 +57,7 @@ export const lag = {
   id: "lag",
   icon: "graph-line",
   show: "showLag",
+  page: { show: "showJobs", system: "redis" },
   menuOrder: 1,
   polling: { refresh: "refreshLag", interval: { fallback: 5, min: 1 } },
   watches: { watch: "watchGroup", unwatch: "unwatchGroup", stop: "stopWatching", interval: { fallback: 30, min: 5 } },
@@ -150,6 +153,7 @@ export function listFeatureCommands({
   show,
   showRow,
   showProfile,
+  page,
   needsRow,
   polling,
   watches,
@@ -159,6 +163,7 @@ export function listFeatureCommands({
     { id: show, icon, ...(needsRow && { needsRow }) },
     { id: showRow, icon, needsRow: true },
     { id: showProfile, icon },
+    { id: page?.show },
     { id: polling?.refresh, icon: "refresh" },
     { id: watches?.watch, icon: "eye", needsRow: true },
     { id: watches?.unwatch, icon: "eye-closed", needsRow: true },

@@ -143,7 +143,7 @@ describe("trees beside a running program, without Refresh", () => {
     await (await view.row("dev", "Jobs")).click();
     await workbench
       .panelFrame()
-      .getByRole("grid", { name: "Failed Jobs" })
+      .getByRole("grid", { name: /^Jobs: / })
       .getByText("card declined")
       .first()
       .waitFor();

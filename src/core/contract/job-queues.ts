@@ -128,6 +128,8 @@ export interface JobRequest {
   readonly skipArguments?: boolean;
   /** True: the jobs of sorted sets have their `entry`. */
   readonly withEntries?: boolean;
+  /** True: jobs have their `JobOutput`, unless their arguments are skipped. */
+  readonly withOutput?: boolean;
   /** The first page adds the removed jobs that have ended since this time, if the library logs them, and maybe older ones. */
   readonly removedSince?: number;
 }
@@ -147,7 +149,14 @@ export interface JobResultPage {
   readonly unreadable: number;
 }
 
-export interface Job extends JobFacts {
+/** What a job's own code has reported, where the library keeps that with the job. */
+export interface JobOutput {
+  readonly progress?: Decoded;
+  /** The return value of a finished job. */
+  readonly result?: Decoded;
+}
+
+export interface Job extends JobFacts, JobOutput {
   /** The key that holds the job. */
   readonly address: Address;
   readonly arguments?: Decoded;
@@ -164,6 +173,8 @@ export interface JobFacts {
   readonly task?: string;
   /** The attempts that have ended. */
   readonly attempts?: number;
+  /** The attempts after which the library gives up, if the job itself says so. */
+  readonly maxAttempts?: number;
   /** The error of the last failed attempt. A job that is retried at once has it while it waits. */
   readonly error?: string;
   readonly traceback?: string;

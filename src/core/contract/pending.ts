@@ -1,17 +1,36 @@
 // The entries that a consumer of a stream has received, but not acknowledged.
-import type { Address } from "../address";
+import { type Address, segmentBytes } from "../address";
+import type { Decoded } from "../decoded";
+
+/**
+ * The values that select pending entries: all, or those of the consumer whose ID follows. The edits `acknowledge` and
+ * `claim` take one as their answer `entries`. Their first target is the group, and further targets narrow that to entries.
+ */
+export const [ALL_PENDING, OF_CONSUMER] = ["all", "consumer:"];
+
+/** The name of the consumer that such a value selects; undefined for all. */
+export const parseConsumer = (selection: string): Buffer | undefined =>
+  selection.startsWith(OF_CONSUMER) ? Buffer.from(segmentBytes(selection.slice(OF_CONSUMER.length))) : undefined;
 
 export interface PendingSource {
-  /** The oldest first. @param cursor that of the previous page */
-  list(group: string, cursor: string | undefined, limit: number, signal: AbortSignal): Promise<PendingPage>;
+  /** The oldest entries. One command lists them, so a claim or an acknowledgment shifts nothing. */
+  list(request: PendingRequest, signal: AbortSignal): Promise<PendingPage>;
+}
+
+export interface PendingRequest {
+  /** The ID of a group. */
+  readonly group: string;
+  readonly consumer?: Buffer;
+  readonly limit: number;
+  /** No further fields are read once they have this size. */
+  readonly maxBytes: number;
 }
 
 export interface PendingPage {
-  /** The first target of the edits `acknowledge`, `claim` and `setPosition`. A selected entry is their second. */
-  readonly group: Address;
   readonly entries: readonly PendingRow[];
-  /** absent on the last page */
-  readonly cursor?: string;
+  readonly hasMore: boolean;
+  /** The size of the fields. */
+  readonly bytes: number;
 }
 
 export interface PendingRow {
@@ -24,6 +43,10 @@ export interface PendingRow {
   /** milliseconds since the last delivery; -1 for a released entry */
   readonly idle: number;
   readonly deliveries: number;
+  /** Absent if they were not read, or are gone. */
+  readonly fields?: Decoded;
+  /** True: the entry was trimmed or deleted from the stream. */
+  readonly isDeleted?: boolean;
 }
 
 /** Whether a consumer has given the entry back with XNACK. It then stays pending, without a consumer. */

@@ -31,16 +31,60 @@ const PATTERNS: readonly RegExp[] = [
 const FOREIGN =
   /^node:|^<|(?:^|\/)(?:node_modules|(?:site|dist)-packages|gems|lib(?:64)?\/(?:python[\d.]*|ruby)|pkg\/mod|(?:local|lib)\/go[\d.-]*\/src)\//;
 
+/** Node's frames of built-in functions, which have no line: `at new Promise (<anonymous>)`. */
+const BUILT_IN = /^\s+at .*\((?:<anonymous>|native|index \d+)\)$/;
+/** The line before a file in Go, which names the function. */
+const GO_CALL = /^(?:created by \S.*|[\w./-]+(?:\.\S+)?\(.*\))$/;
+
+/** The lines of a traceback, each with its frame if it is one. */
+function parseLines(traceback: string) {
+  return [...traceback.matchAll(/.+/g)].map(({ 0: content, index }) => ({
+    content,
+    index,
+    indent: content.search(/[^\s|]|$/),
+    frame: content.length > MAX_LINE_LENGTH ? undefined : parseFrame(content, index),
+  }));
+}
+
+function parseFrame(content: string, index: number): CodeFrame | undefined {
+  const { place, path, line } = PATTERNS.map((pattern) => pattern.exec(content)).find(Boolean)?.groups ?? {};
+  if (!place || !path) return undefined;
+  const from = index + content.indexOf(place);
+  return { from, to: from + place.length, path: normalizePath(path), line: Number(line) };
+}
+
 /** The frames of the application's own code, in the order of the text. */
-export function findCodeFrames(traceback: string): readonly CodeFrame[] {
-  return [...traceback.matchAll(/.+/g)].flatMap(({ 0: content, index }) => {
-    if (content.length > MAX_LINE_LENGTH) return [];
-    const { place, path, line } = PATTERNS.map((pattern) => pattern.exec(content)).find(Boolean)?.groups ?? {};
-    if (!place || !path) return [];
-    const from = index + content.indexOf(place);
-    const frame = { from, to: from + place.length, path: normalizePath(path), line: Number(line) };
-    return FOREIGN.test(frame.path) ? [] : [frame];
-  });
+export const findCodeFrames = (traceback: string): readonly CodeFrame[] =>
+  parseLines(traceback).flatMap(({ frame }) => (frame && !FOREIGN.test(frame.path) ? frame : []));
+
+/** Consecutive frames of runtimes and packages. The range leaves out the first indentation and the last line break. */
+export interface LibraryFrames {
+  readonly from: number;
+  readonly to: number;
+  readonly frames: number;
+}
+
+/** The parts of a traceback that can be folded without hiding a message or the application's own code. */
+export function findLibraryFrames(traceback: string): readonly LibraryFrames[] {
+  const lines = parseLines(traceback);
+  const runs: LibraryFrames[] = [];
+  let runEnd = -1;
+  for (const [at, line] of lines.entries()) {
+    const { content, frame, indent } = line;
+    const isForeign = frame ? FOREIGN.test(frame.path) : content.length <= MAX_LINE_LENGTH && BUILT_IN.test(content);
+    // Ruby and asynq may write the message on the line of the first frame.
+    if (!isForeign || at === 0 || /^panic |:in [`'][^']*': /.test(content)) continue;
+    const before = lines[at - 1]?.content.slice(0, MAX_LINE_LENGTH) ?? "";
+    const start = frame?.path.endsWith(".go") && GO_CALL.test(before) ? at - 1 : at;
+    let end = at + 1;
+    // Python quotes the source below a frame, further indented.
+    if (content.startsWith("File ", indent)) while ((lines[end]?.indent ?? 0) > indent && !lines[end]?.frame) end++;
+    const [first = line, last = line] = [lines[start], lines[end - 1]];
+    const { from = first.index + first.indent, frames = 0 } = (start === runEnd ? runs.pop() : undefined) ?? {};
+    runs.push({ from, to: last.index + last.content.length, frames: frames + 1 });
+    runEnd = end;
+  }
+  return runs;
 }
 
 const normalizePath = (path: string): string =>

@@ -3,7 +3,7 @@ import type { Job, JobPage, JobRequest, JobState } from "../../core/contract/job
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 
-export interface JobListing extends Pick<JobRequest, "queue" | "limit" | "cursor" | "withEntries"> {
+export interface JobListing extends Pick<JobRequest, "queue" | "limit" | "cursor"> {
   readonly states: readonly JobState[];
 }
 
@@ -13,7 +13,7 @@ const MAX_REQUESTED_JOBS = 500;
 
 /** A cursor is `state:jobs to skip:the source's cursor`. */
 export async function readJobPage(
-  { queue, states, limit, cursor, ...options }: JobListing,
+  { queue, states, limit, cursor }: JobListing,
   read: (request: JobRequest) => Promise<JobPage>,
 ): Promise<JobPage> {
   const [, first, skipped, rest] = /^(\w+):(\d{1,6}):(.*)$/s.exec(cursor ?? `${states[0]}:0:`) ?? [];
@@ -29,7 +29,7 @@ export async function readJobPage(
   for (let requests = 0; state && requests < MAX_REQUESTS; requests++) {
     const room = limit - jobs.length;
     // A full page reads on, so that the last one has no cursor.
-    const page = await read({ ...options, queue, state, cursor: inner, limit: Math.min(limit, MAX_REQUESTED_JOBS) });
+    const page = await read({ queue, state, cursor: inner, limit: Math.min(limit, MAX_REQUESTED_JOBS) });
     jobs.push(...page.jobs.slice(skip, skip + room));
     if (page.jobs.length > skip + room) return { jobs, cursor: `${state}:${skip + room}:${inner ?? ""}` };
     inner = page.cursor;

@@ -2,6 +2,7 @@ import type { SessionPool } from "../../connections/session-pool";
 import { type Address, containsAddress } from "../../core/address";
 import type { EditPlan } from "../../core/contract/edit";
 import type {
+  Job,
   JobChange,
   JobPage,
   JobQueueRequest,
@@ -9,11 +10,14 @@ import type {
   JobQueueSource,
   JobQueuesSample,
   JobRequest,
+  JobState,
 } from "../../core/contract/job-queues";
 import type { Missing } from "../../core/contract/lag";
 import { Failure, isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
+import { readJobList } from "../../features/lag/job-list";
 import { type JobListing, readJobPage } from "../../features/lag/job-pages";
+import type { ListRequest, RowList } from "../../features/lag/list-feed";
 
 /** How long one call continues the scan for job queues, since a program has no next refresh. */
 const MAX_SCAN_MS = 10_000;
@@ -77,6 +81,12 @@ export class JobQueues {
 
   readPage(connection: Address, listing: JobListing, signal: AbortSignal): Promise<JobPage> {
     return readJobPage(listing, (request) => this.readJobs(connection, request, signal));
+  }
+
+  /** The first jobs of a state, with the trace that reading their keys leaves. */
+  async readList(connection: Address, request: ListRequest<JobState>, signal: AbortSignal): Promise<RowList<Job>> {
+    const trace = await this.pool.run(connection, signal, async (session) => session.describeMonitorTrace?.("lag"));
+    return { ...(await readJobList(request, (page) => this.readJobs(connection, page, signal))), trace };
   }
 
   readJobs(connection: Address, request: JobRequest, signal: AbortSignal): Promise<JobPage> {

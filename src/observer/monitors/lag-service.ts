@@ -2,10 +2,11 @@ import type { SessionPool } from "../../connections/session-pool";
 import { type Address, containsAddress } from "../../core/address";
 import type { JobQueueSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagKind, Missing, NextRecord, Position } from "../../core/contract/lag";
-import type { PendingPage } from "../../core/contract/pending";
+import { type PendingRow, parseConsumer } from "../../core/contract/pending";
 import { isFailure, orFailure } from "../../core/failure";
 import { text } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
+import { type ListRequest, MAX_LIST_BYTES, type RowList } from "../../features/lag/list-feed";
 import { LagMonitor } from "../../features/lag/monitor";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { FeatureService } from "./feature-service";
@@ -72,14 +73,14 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
 
   listPending(
     connection: Address,
-    group: string,
-    cursor: string | undefined,
-    limit: number,
+    { id, tab, limit }: ListRequest<string>,
     signal: AbortSignal,
-  ): Promise<PendingPage> {
+  ): Promise<RowList<PendingRow>> {
     return this.run(connection, signal, async ({ pending }, inner) => {
       if (!pending) throw new Error("Only stream groups have pending entries.");
-      return pending.list(group, cursor, limit, inner);
+      const request = { group: id, consumer: parseConsumer(tab), limit, maxBytes: MAX_LIST_BYTES };
+      const { entries, ...rest } = await pending.list(request, inner);
+      return { ...rest, items: new Map(entries.map((entry) => [entry.id, entry])) };
     });
   }
 

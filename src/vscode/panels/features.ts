@@ -1,4 +1,4 @@
-import type { FeatureId } from "../../core/contract/system";
+import type { PanelId } from "../../features/features";
 import type { Monitors } from "../../observer/monitors/monitors";
 import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
@@ -20,14 +20,14 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   const search = activateSearch(context);
   return {
     health: activateHealth(context, monitors.health),
-    lag: activateLag(context, monitors.lag, search.open),
+    ...activateLag(context, monitors.lag, search.open),
     locks: activateLocks(context, monitors.locks, monitors.lockEvents),
     search,
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),
     entries: activateEntries(context),
     listTable: activateListTable(context),
-  } satisfies Record<FeatureId, unknown>;
+  } satisfies Record<PanelId, unknown>;
 }
 
 export type ActiveFeatures = ReturnType<typeof activateFeatures>;

@@ -250,7 +250,7 @@ async function readJob(
   const id = String(entry.value);
   if (variant.marker?.test(id)) return undefined;
   const key = toKey(queue, id);
-  const job = await store.fields(key, ...JOB_FIELDS, "atm", "attemptsMade");
+  const job = await store.fields(key, ...JOB_FIELDS, "opts", "atm", "attemptsMade");
   const isDelayed = entry.key === toKey(queue, "delayed");
   const workers = isDelayed || wanted === "active" ? await shareWorkers(store, queue, variant) : undefined;
   const { unit, overdueAt } = locateSchedule(store, queue, workers);
@@ -263,6 +263,8 @@ async function readJob(
       : { state: wanted }),
     task: task === "__default__" ? undefined : task,
     attempts: toNumber(job.atm ?? job.attemptsMade) ?? 0,
+    // BullMQ stores 0 by default, which also means one attempt.
+    maxAttempts: job.opts && (toNumber(parseRecord(job.opts).attempts) || 1),
     error: toText(job.failedReason),
     traceback: toText(toList(parseJson(job.stacktrace)).at(-1)),
     enqueuedAt: toTime(job.timestamp),
@@ -271,5 +273,13 @@ async function readJob(
     isAbandoned: wanted === "active" ? await isAbandoned(store, queue, id, workers) : undefined,
     hasFailedDependency: wanted === "blocked" ? await hasFailedChild(store, key) : undefined,
     readArguments: async () => store.decode((await store.fields(key, "data")).data, key),
+    async readOutput() {
+      const stored = await store.fields(key, "progress", "returnvalue");
+      const [progress, result] = await Promise.all(
+        [stored.progress, stored.returnvalue].map((value) => store.decode(value, key, "json")),
+      );
+      // A function that returns nothing is stored as null.
+      return { progress, result: result ?? undefined };
+    },
   };
 }

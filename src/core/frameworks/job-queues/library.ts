@@ -1,4 +1,4 @@
-import type { JobFacts, JobFigures, JobState } from "../../contract/job-queues";
+import type { JobFacts, JobFigures, JobOutput, JobState } from "../../contract/job-queues";
 import type { Decoded } from "../../decoded";
 import type { Collection, JobStore, StoredEntry } from "./store";
 
@@ -78,4 +78,5 @@ export interface StoredJob extends JobFacts {
   readonly key: string;
   /** Called only for jobs that are shown. */
   readArguments?(): Promise<Decoded | undefined>;
+  readOutput?(): Promise<JobOutput>;
 }

@@ -3,6 +3,7 @@ import type {
   JobEntry,
   JobFacts,
   JobFigures,
+  JobOutput,
   JobPage,
   JobQueue,
   JobRequest,
@@ -17,7 +18,7 @@ import { type JobDatabase, JobStore, type StoredEntry } from "./store";
 import { gather } from "./values";
 
 /** A job with the name of its key, from which the source makes an address. */
-export interface KeyedJob extends JobFacts {
+export interface KeyedJob extends JobFacts, JobOutput {
   readonly key: string;
   readonly arguments?: Decoded;
   readonly entry?: JobEntry;
@@ -93,7 +94,7 @@ export class QueueReader {
         : undefined;
     jobs = jobs.concat(removed?.jobs ?? []);
     return {
-      jobs: await Promise.all(jobs.map((job) => completeJob({ ...job, queue: queue.name }, request.skipArguments))),
+      jobs: await Promise.all(jobs.map((job) => completeJob({ ...job, queue: queue.name }, request))),
       cursor: index < collections.length ? `${index}:${position ?? 0}` : undefined,
       ...(removed?.isCut && { isLogCut: true }),
     };
@@ -125,6 +126,11 @@ export class QueueReader {
   }
 }
 
-async function completeJob({ readArguments, ...job }: StoredJob, skipArguments = false): Promise<KeyedJob> {
-  return skipArguments ? job : { ...job, arguments: await readArguments?.() };
+async function completeJob(
+  { readArguments, readOutput, ...job }: StoredJob,
+  { skipArguments, withOutput }: Partial<JobRequest> = {},
+): Promise<KeyedJob> {
+  if (skipArguments) return job;
+  const [values, output] = await Promise.all([readArguments?.(), withOutput && readOutput?.()]);
+  return { ...job, ...output, arguments: values };
 }

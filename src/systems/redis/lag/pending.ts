@@ -6,7 +6,8 @@ import type { Opened } from "../client/connect";
 import { arrayIn, bytesIn, numberIn, serverMessage, textIn } from "../client/replies";
 import { type EntryTarget, entryAddress, parseEntry } from "../values/entry-target";
 import { KeyReader } from "../values/key-reader";
-import { boundAfter, entryIdIn, parseIdTime } from "../values/stream-ids";
+import { entryIdIn, parseIdTime } from "../values/stream-ids";
+import { addFields } from "./pending-fields";
 
 /** A group has the address of an entry: `0/<stream>/<group>`. Its `name` is that of the group. */
 export type GroupTarget = EntryTarget;
@@ -28,36 +29,46 @@ export const isGroupGone = (error: unknown): boolean =>
 export const rejectGroupError = (error: unknown): Promise<never> =>
   Promise.reject(isGroupGone(error) ? noGroup() : error);
 
+/** Reads the ranges in one round trip. */
 export async function readPending(
   reader: KeyReader,
   group: GroupTarget,
-  { from = "-", to = "+", consumer, limit }: PendingRange,
+  ...ranges: readonly PendingRange[]
 ): Promise<readonly PendingRow[]> {
-  const reply = await reader
-    .ask("XPENDING", group.name, from, to, `${limit}`, ...(consumer ? [consumer] : []))
+  const responses = await reader
+    .askAll(
+      ranges.map(({ from = "-", to = "+", consumer, limit }) => [
+        "XPENDING",
+        group.name,
+        from,
+        to,
+        `${limit}`,
+        ...(consumer ? [consumer] : []),
+      ]),
+    )
     .catch(rejectGroupError);
-  return arrayIn(reply).map((entry) => {
-    const [id, holder, idle, deliveries] = arrayIn(entry);
-    return {
-      id: textIn(id),
-      address: entryAddress(group, bytesIn(id)),
-      consumer: bytesIn(holder),
-      addedAt: parseIdTime(entryIdIn(id)),
-      idle: numberIn(idle),
-      deliveries: numberIn(deliveries),
-    };
-  });
+  return responses
+    .flatMap((response) => arrayIn(response))
+    .map((entry) => {
+      const [id, holder, idle, deliveries] = arrayIn(entry);
+      return {
+        id: textIn(id),
+        address: entryAddress(group, bytesIn(id)),
+        consumer: bytesIn(holder),
+        addedAt: parseIdTime(entryIdIn(id)),
+        idle: numberIn(idle),
+        deliveries: numberIn(deliveries),
+      };
+    });
 }
 
 export const pendingSource = ({ deployment }: Opened, root: Address): PendingSource => ({
-  async list(id, from, limit, signal) {
+  async list({ group: id, consumer, limit, maxBytes }, signal) {
     const address = { ...root, path: id.split("/") };
     const group = parseEntry(address);
     if (!group) throw noGroup();
     const reader = new KeyReader(deployment, group.db, group.key, signal);
-    const entries = await readPending(reader, group, { from, limit: limit + 1 });
-    // A page continues after the last entry of the previous one, so a claim or an acknowledgment shifts nothing.
-    const last = entries.length > limit ? entries[limit - 1] : undefined;
-    return { group: address, entries: entries.slice(0, limit), cursor: last && boundAfter(last.id, false) };
+    const entries = await readPending(reader, group, { consumer, limit: limit + 1 });
+    return { ...(await addFields(reader, entries.slice(0, limit), maxBytes)), hasMore: entries.length > limit };
   },
 });

@@ -3,19 +3,9 @@ import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contra
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { count, plural, type Text, text, timestamp } from "../../../core/text";
 import { formatQueueName, jobFigures } from "../../../features/lag/job-rows";
+import { formatJobCount, STATE_LABELS } from "../jobs/job-states";
 import { timeLag } from "./figures";
-import { jobSections } from "./job-list";
 import type { KindView } from "./kind-view";
-
-const LABELS: Readonly<Record<JobState, Text>> = {
-  waiting: text("Waiting"),
-  active: text("Active"),
-  delayed: text("Delayed"),
-  blocked: text("Blocked"),
-  retrying: text("Retrying"),
-  failed: text("Failed"),
-  finished: text("Finished"),
-};
 
 /** The last columns are hidden first. */
 const COLUMNS = ["failed", "retrying", "active", "delayed"] as const;
@@ -23,12 +13,6 @@ const COLUMNS = ["failed", "retrying", "active", "delayed"] as const;
 const UNKNOWN = text("unknown");
 
 const formatCount = (value: number | undefined): Text => (value === undefined ? UNKNOWN : count(value));
-
-function formatJobs(queue: JobFigures, state: JobState): Text {
-  const jobs = formatCount(queue[state]);
-  if (state !== "waiting") return jobs;
-  return queue.mayIncludeDelayed ? text("≤ {0}", jobs) : queue.mayLackOverdue ? text("≥ {0}", jobs) : jobs;
-}
 
 export const JOBS_VIEW: KindView = {
   words: {
@@ -40,14 +24,13 @@ export const JOBS_VIEW: KindView = {
   },
   nameWidth: 180,
   verdictWidth: 185,
-  hasWideDetails: true,
   unit: text("jobs"),
   timeLagMethod: text("The time lag is how long the oldest job has waited."),
   facets: [{ id: "type", label: text("Library"), getValues: ({ sample }) => [sample.type ?? ""] }],
   actions(sample) {
     // Redis deletes an empty list, and overdue jobs are in another key.
     const { waiting = 0, overdue = 0 } = jobFigures(sample) ?? {};
-    return waiting > overdue ? ["reveal"] : [];
+    return waiting > overdue ? ["jobs", "reveal"] : ["jobs"];
   },
   summarize: (all) => plural(all, "1 queue", "{0} queues"),
   formatName(id) {
@@ -55,9 +38,9 @@ export const JOBS_VIEW: KindView = {
     return queue ? formatQueueName(queue) : shown(id);
   },
   columns: (write) => [
-    ...COLUMNS.map((state) => write.figures(state, LABELS[state], 76)),
+    ...COLUMNS.map((state) => write.figures(state, STATE_LABELS[state], 76)),
     write.figures("workers", text("Workers"), 76),
-    write.optionalFigures("blocked", LABELS.blocked, 76, text("Jobs that wait for other jobs.")),
+    write.optionalFigures("blocked", STATE_LABELS.blocked, 76, text("Jobs that wait for other jobs.")),
     write.optionalFigures("eta", text("ETA"), 80, text("Time until the queue is empty at the current rate.")),
     write.column("prefix", text("Prefix"), { minWidth: 80, optional: true }),
   ],
@@ -65,8 +48,9 @@ export const JOBS_VIEW: KindView = {
     const queue = jobFigures(sample);
     if (!queue) return {};
     const cell = (state: JobState) => ({
-      ...write.figure(formatJobs(queue, state), queue[state]),
+      ...write.figure(formatJobCount(queue, state), queue[state]),
       ...(queue[state] ? { link: state } : {}),
+      ...(state === "failed" && queue.failed ? { tone: "warning" as const } : {}),
     });
     return {
       ...(queue.isPaused && { group: write.cell(text("{0} · {1}", formatQueueName(queue), text("Paused"))) }),
@@ -78,20 +62,19 @@ export const JOBS_VIEW: KindView = {
       prefix: shown(queue.prefix),
     };
   },
-  sections({ sample, timeLag: age }, write, { jobs }) {
+  sections({ sample, timeLag: age }, write) {
     const queue: JobFigures = jobFigures(sample) ?? {};
-    const list = jobs?.queue === sample.id ? jobs : undefined;
     const entry = (label: Text, value: Text) => ({ label: write.say(label), value: write.say(value) });
     const counts = [
       // Jobs that are too many to count can still be listed.
       ...JOB_STATES.filter((state) => state !== "blocked" || queue.blocked).map((state) => ({
-        ...entry(LABELS[state], formatJobs(queue, state)),
-        ...(queue[state] !== 0 && { link: state, isSelected: list?.state === state }),
+        ...entry(STATE_LABELS[state], formatJobCount(queue, state)),
+        ...(queue[state] !== 0 && { link: state }),
       })),
       entry(text("Workers"), formatCount(queue.workers?.length)),
       entry(text("Oldest"), age || queue.waiting === 0 ? timeLag(age) : UNKNOWN),
     ];
-    return [{ kind: "counts", id: "counts", row: sample.id, counts }, ...(list ? jobSections(list, queue, write) : [])];
+    return [{ kind: "counts", id: "counts", row: sample.id, counts }];
   },
   facts: () => [],
   members(sample, write) {
@@ -101,7 +84,9 @@ export const JOBS_VIEW: KindView = {
       text("Workers"),
       [
         write.column("worker", text("Name"), { grow: 2, minWidth: 120, isName: true }),
-        write.column("seen", text("Last Heartbeat"), { minWidth: 170 }),
+        ...(workers?.some(({ seenAt }) => seenAt)
+          ? [write.column("seen", text("Last Heartbeat"), { minWidth: 170 })]
+          : []),
       ],
       (workers ?? []).map(({ name, seenAt }, index) => ({
         id: `${index}`,

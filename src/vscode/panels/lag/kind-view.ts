@@ -5,14 +5,10 @@ import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Column, Row } from "../../../webview/panel/protocol/table";
 import type { TableWriter } from "../table-writer";
 import type { GetRecord } from "./blocking-record";
-import type { JobList } from "./job-browser";
-import type { PendingList } from "./pending-browser";
 
 /** What the details show beside the snapshot, and read on demand. */
 export interface Extras {
   readonly getRecord?: GetRecord;
-  readonly jobs?: JobList;
-  readonly getPending?: (group: string) => PendingList;
 }
 
 /** How the panel shows the rows of one kind. */
@@ -23,8 +19,6 @@ export interface KindView {
   readonly nameWidth?: number;
   /** Min pixels of the verdict, if more follows it. */
   readonly verdictWidth?: number;
-  /** true: the details have a table that needs the width of the panel. */
-  readonly hasWideDetails?: boolean;
   /** What the lag counts, and the label of its line in the chart. */
   readonly unit: Text;
   readonly total?: Text;

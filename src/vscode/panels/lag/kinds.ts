@@ -10,8 +10,7 @@ import { JOBS_VIEW } from "./job-view";
 import type { KindFacet, KindView } from "./kind-view";
 import { leftTopics, memberTable, queueConsumerTable } from "./member-details";
 import { partitionTable } from "./partition-table";
-import { PENDING_EDITS, SET_POSITION } from "./pending-browser";
-import { consumerTable, pendingSections, streamFacts } from "./stream-details";
+import { consumerTable, streamCounts, streamFacts } from "./stream-details";
 
 /** Max topics in a tooltip. */
 const MAX_NAMES = 20;
@@ -46,7 +45,7 @@ const stateColumns = (write: TableWriter, help: Text, members: Text) => [
 
 const stateFacts: KindView["facts"] = ({ state, type }) => [
   [text("State"), state ? verbatim(state) : undefined],
-  [text("Type"), type ? verbatim(type) : undefined],
+  [text("Type"), type && type !== "classic" ? verbatim(type) : undefined],
 ];
 
 const QUEUE: KindView = {
@@ -150,14 +149,9 @@ const STREAM: KindView = {
   },
   unit: text("messages"),
   nameWidth: 220,
-  hasWideDetails: true,
   timeLagMethod: text("The time lag is the age of the oldest pending or undelivered entry, by its ID."),
   facets: [{ id: "topic", label: text("Stream"), getValues: listTopics, getLabel: (id) => verbatim(streamName(id)) }],
-  actions: (sample) => [
-    ...(streamFigures(sample)?.pending ? PENDING_EDITS : []).map(({ id }) => id),
-    SET_POSITION.id,
-    "reveal",
-  ],
+  actions: (sample) => [...(streamFigures(sample)?.pending ? ["pending"] : []), "setPosition", "reveal"],
   summarize: GROUP.summarize,
   /** `mailer (shop:events)` for `0/shop:events/mailer` */
   formatName(id) {
@@ -182,12 +176,11 @@ const STREAM: KindView = {
     return {
       ...rateCells(group, write),
       undelivered: cell(undelivered),
-      pending: cell(pending),
+      pending: { ...cell(pending), ...(pending ? { link: "pending" } : {}) },
       members: membersCell(group.sample, write, consumers),
     };
   },
-  sections: ({ sample }, write, { getPending }) =>
-    getPending && streamFigures(sample)?.pending ? pendingSections(getPending(sample.id), write) : [],
+  sections: ({ sample }, write) => streamCounts(sample, write),
   facts(sample) {
     const stream = streamFigures(sample);
     return stream ? streamFacts(stream) : [];

@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import { JOB_STATES } from "../../../core/contract/job-queues";
 import type { GroupSample } from "../../../core/contract/lag";
 import type { Connection, Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
@@ -18,12 +19,15 @@ import {
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import { systems } from "../../../systems/index";
-import { openDocument, toUri } from "../../documents/uris";
-import { reader as getReader } from "../../localize";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";
+import { activateJobs } from "../jobs/jobs";
+import { toPageAddress } from "../jobs/list-page";
+import type { ShowList } from "../jobs/list-panels";
 import type { PanelKind } from "../kind";
+import { activatePending } from "../pending/pending";
+import { SET_POSITION } from "../pending/pending-frame";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE } from "../table-writer";
 import type { Watches } from "../watches";
@@ -32,19 +36,16 @@ import { lagFrame } from "./frame";
 import { actOnPartition } from "./group-actions";
 import { groupDetails } from "./group-details";
 import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
-import { JobBrowser } from "./job-browser";
-import { runJobEdit } from "./job-edit";
 import { groupName, KIND_VIEWS, listViews } from "./kinds";
 import { NextRecords } from "./next-records";
-import { PendingBrowser } from "./pending-browser";
-import { linkWorkspaceCode } from "./workspace-code";
 
 const groupsById = indexBy(
   ({ groups }: LagSnapshot) => groups,
   ({ sample }) => sample.id,
 );
 
-export function activateLag(context: FeatureContext, service: LagService, search: OpenSearch): TroublePanel {
+/** Adds Consumer Lag, and the pages that list the jobs and pending entries behind its rows. */
+export function activateLag(context: FeatureContext, service: LagService, search: OpenSearch) {
   const tree = treeRows(service);
   const watches = addWatches<LagSnapshot, GroupLag, VerdictState>(context, feature, {
     service,
@@ -62,7 +63,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
         const why = headline(group);
         const isWarning = notice.kind === "trouble";
         const message = isWarning
-          ? text("{0} is {1}. {2}", name, VERDICT[state].word, why)
+          ? text("{0}: {1}. {2}", name, VERDICT[state].word, why)
           : text("{0} has recovered. {1}", name, why);
         return { told: state, message: { text: message, isWarning } };
       },
@@ -81,7 +82,15 @@ export function activateLag(context: FeatureContext, service: LagService, search
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
     },
   });
-  const kind = lagPanel(service, watches, context, search);
+  const showLag = (connection: Address, id: string | undefined): void =>
+    panels.show(connection, {
+      filter: "",
+      facets: { verdict: [], type: [], topic: [] },
+      ...(id === undefined ? {} : { open: id }),
+    });
+  const jobs = activateJobs({ ...context, service, showLag });
+  const pending = activatePending({ ...context, service, showLag });
+  const kind = lagPanel(service, watches, context, { search, showJobs: jobs.show, showPending: pending });
   const panels = addPanel(context, feature, {
     kind,
     subjects: Object.fromEntries(systems.map(({ id, offers }) => [id, offers?.lag?.subject])),
@@ -100,16 +109,8 @@ export function activateLag(context: FeatureContext, service: LagService, search
   });
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf: groupsById, tree });
-  return {
-    async showTrouble({ connection, id, state }) {
-      panels.show(connection, {
-        filter: "",
-        facets: { verdict: [], type: [], topic: [] },
-        ...(id === undefined ? {} : { open: id }),
-      });
-      if (id !== undefined && state === "failed") await kind.act(state, id, connection, undefined, getReader());
-    },
-  };
+  const lag: TroublePanel = { showTrouble: ({ connection, id }) => showLag(connection, id) };
+  return { lag, jobs, pending };
 }
 
 const treeRows = (service: LagService): TreeRows<GroupLag> => ({
@@ -129,47 +130,29 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
   badge: (inTrouble) => plural(inTrouble, "1 lag alert", "{0} lag alerts"),
 });
 
+/** The pages that a row leads to. */
+interface LinkedPages {
+  readonly search: OpenSearch;
+  readonly showJobs: ShowList;
+  readonly showPending: ShowList;
+}
+
 function lagPanel(
   service: LagService,
   watches: Watches<LagSnapshot, GroupLag, VerdictState>,
   context: FeatureContext,
-  search: OpenSearch,
+  { search, showJobs, showPending }: LinkedPages,
 ): PanelKind<LagSnapshot> {
   const { reveal, services } = context;
   const extraListeners = new Listeners();
   const changed = () => extraListeners.fire();
   // A changed profile has new connections, whose rules may decode differently.
-  const extras = new WeakMap<
-    Connection,
-    { readonly records: NextRecords; readonly jobs: JobBrowser; readonly pending: PendingBrowser }
-  >();
-  const getExtras = (address: Address): ReturnType<typeof extras.get> => {
+  const nextRecords = new WeakMap<Connection, NextRecords>();
+  const getRecords = (address: Address): NextRecords | undefined => {
     const connection = services.observer.connection(address);
-    return (
-      connection &&
-      getOrCreate(extras, connection, () => ({
-        records: new NextRecords(
-          (position) => service.nextRecord(address, position, new AbortController().signal),
-          changed,
-        ),
-        pending: new PendingBrowser({
-          read: (...request) => service.listPending(address, ...request),
-          edit: (edit, targets) => context.editor.run(edit, targets).finally(() => service.refresh(address)),
-          open: (entry) => openDocument(toUri(entry)),
-          changed,
-        }),
-        jobs: new JobBrowser({
-          read: (listing, signal) => service.jobs.readPage(address, listing, signal),
-          linkCode: linkWorkspaceCode,
-          openKey: (key) => openDocument(toUri(key)),
-          async change(change) {
-            // Allowing edits changes the profile, and so replaces this browser.
-            if (await runJobEdit(context, service, address, change)) await getExtras(address)?.jobs.relist(change);
-          },
-          changed,
-        }),
-      }))
-    );
+    const create = () =>
+      new NextRecords((position) => service.nextRecord(address, position, new AbortController().signal), changed);
+    return connection && getOrCreate(nextRecords, connection, create);
   };
 
   const readGroupAddress = (connection: Address, group: string) =>
@@ -184,7 +167,12 @@ function lagPanel(
     title: text("Consumer Lag"),
     gone: text("This no longer exists."),
     frame: (reader, connection, snapshot) =>
-      lagFrame(reader, listViews(snapshot?.groups ?? [], service.offer(connection)?.kinds)),
+      lagFrame(
+        reader,
+        listViews(snapshot?.groups ?? [], service.offer(connection)?.kinds),
+        snapshot,
+        services.observer.connection(connection),
+      ),
     subscribe: (connection, options) => service.subscribe(connection, options),
     table: (snapshot, { reader, connection }) =>
       groupTable(snapshot, reader, actions(connection), service.offer(connection)?.kinds),
@@ -194,12 +182,8 @@ function lagPanel(
     },
     details: (snapshot, id, { reader, connection }) => {
       const group = groupsById(snapshot).get(id);
-      const { records, jobs, pending } = getExtras(connection) ?? {};
-      const own = {
-        getRecord: records?.get.bind(records),
-        jobs: jobs?.list,
-        getPending: pending && ((group: string) => pending.get(group, snapshot)),
-      };
+      const records = getRecords(connection);
+      const own = { getRecord: records?.get.bind(records) };
       return group && groupDetails(snapshot, id, reader, actions(connection)(group.sample), own);
     },
     exported: (snapshot, ids) => ({
@@ -213,8 +197,13 @@ function lagPanel(
       else if (action === "unwatch") await watches.stop(connection, group);
       else if (action === "reveal") await reveal(queue?.address ?? (await readGroupAddress(connection, group)));
       else if (action === "unread") search(await readGroupAddress(connection, group));
-      else if (await getExtras(connection)?.pending.act(action, group)) return;
-      else if (service.has(connection, "jobs")) await getExtras(connection)?.jobs.act(action, group);
+      else if (action === "jobs") showJobs(connection, group);
+      else if (JOB_STATES.some((state) => state === action)) showJobs(connection, group, action);
+      else if (action === "pending") showPending(connection, group);
+      else if (action === SET_POSITION.id)
+        await context.editor
+          .run(SET_POSITION, [toPageAddress(connection, group)])
+          .finally(() => service.refresh(connection));
       else await actOnPartition({ service, context, connection, snapshot }, action, group);
     },
     onDidChange: (listener) => {

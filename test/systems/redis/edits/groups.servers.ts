@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { Redis } from "ioredis";
 import { child } from "../../../../src/core/address";
-import { NEVER, say } from "../../../support/session";
+import type { PendingRequest } from "../../../../src/core/contract/pending";
+import { NEVER } from "../../../support/session";
 import { database, ROOT } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { Editor, planned, told } from "./editing";
@@ -46,28 +47,38 @@ describe("the edits of stream groups and channels", () => {
       await call("XCLAIM", consumer, 0, ...(await read(consumer, count)), "IDLE", 3_600_000, "JUSTID");
   });
 
-  it("lists pending entries in pages that an acknowledgment does not shift", async () => {
-    const list = (cursor?: string) =>
-      (editor.session.lag?.pending ?? assert.fail()).list(GROUP.path.join("/"), cursor, 3, NEVER);
-    const first = await list();
-    await call("XACK", "1-0");
-    const second = await list(first.cursor);
-    assert.deepEqual([first.group, second.cursor, second.entries[0]?.address], [GROUP, undefined, entry("4-0")]);
-    const rows = [...first.entries, ...second.entries];
+  it("lists the oldest pending entries, with as many fields as there is room for", async () => {
+    const list = (request: Partial<PendingRequest>) =>
+      (editor.session.lag?.pending ?? assert.fail()).list(
+        { group: GROUP.path.join("/"), limit: 5, maxBytes: 1_000, ...request },
+        NEVER,
+      );
+    const { entries, hasMore } = await list({});
+    assert.deepEqual([hasMore, (await list({ limit: 4 })).hasMore, entries[3]?.address], [false, true, entry("4-0")]);
     assert.deepEqual(
-      rows.map(({ id, consumer, deliveries }) => `${id} ${consumer} ${deliveries}`),
-      ["1-0 ann 1", ...(await listPending())],
+      entries.map(({ id, consumer, deliveries }) => `${id} ${consumer} ${deliveries}`),
+      await listPending(),
     );
-    assert.ok(rows.every(({ idle, addedAt }) => idle >= 3_600_000 && addedAt === undefined));
+    assert.ok(entries.every(({ idle, addedAt }) => idle >= 3_600_000 && addedAt === undefined));
+    const cut = await list({ consumer: Buffer.from("bob"), maxBytes: 1 });
+    assert.deepEqual(
+      cut.entries.map(({ fields }) => fields),
+      [new Map([["n", "4"]]), undefined],
+    );
+  });
+
+  it("acknowledges no entry between the selected ones, and none that another consumer has taken", async () => {
+    await call("XCLAIM", "bob", 0, "3-0", "JUSTID");
+    await editor.do("acknowledge", [GROUP, entry("3-0"), entry("1-0")], { entries: "consumer:ann" });
+    await editor.do("acknowledge", [GROUP, entry("5-0"), entry("2-0")], { entries: "all" });
+    await assert.rejects(editor.plan("acknowledge", [GROUP, entry("5-0")], { entries: "all" }), /None of these/);
+    assert.deepEqual(await listPending(), ["3-0 bob 1", "4-0 bob 1"]);
   });
 
   it("acknowledges the selected entry, those of a consumer, or all that the plan has counted", async () => {
-    const [{ options = [] } = {}] = await editor.form("acknowledge", GROUP, entry("2-0"));
-    assert.deepEqual(
-      options.map(({ label }) => say(label)),
-      ["The selected entry, 2-0", "The 3 entries of ann", "The 2 entries of bob", "All 5 pending entries"],
-    );
-    for (const at of [0, 2]) await editor.do("acknowledge", [GROUP, entry("2-0")], { entries: options[at]?.value });
+    assert.deepEqual(await editor.form("acknowledge", GROUP, entry("2-0")), []);
+    await editor.do("acknowledge", [GROUP, entry("2-0")]);
+    await editor.do("acknowledge", GROUP, { entries: "consumer:bob" });
     assert.deepEqual(await listPending(), ["1-0 ann 1", "3-0 ann 1"]);
     const plan = await editor.plan("acknowledge", GROUP);
     assert.match(planned(plan), /not get these 2 entries again.*Entries 1-0 to 3-0, pending at ann/s);

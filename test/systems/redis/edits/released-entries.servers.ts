@@ -6,7 +6,7 @@ import type { Redis } from "ioredis";
 import { fetchFromConda } from "../../../../dev/servers/conda";
 import { LIBS } from "../../../../dev/servers/folders";
 import { child } from "../../../../src/core/address";
-import { NEVER, say } from "../../../support/session";
+import { NEVER } from "../../../support/session";
 import { database } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { Editor, planned, told } from "./editing";
@@ -30,16 +30,11 @@ describe("pending entries that XNACK of Redis 8.8 has released", () => {
     await server?.stop();
   });
 
-  it("are counted in the choice and the plan, and can be claimed", async () => {
+  it("are counted in the plan, and can be claimed", async () => {
     for (let n = 1; n <= 6; n++) await client.xadd("jobs", `${n}-0`, "n", n);
     await client.xgroup("CREATE", "jobs", "mailers", "0");
     await client.xreadgroup("GROUP", "mailers", "ann", "STREAMS", "jobs", ">");
     await client.call("XNACK", "jobs", "mailers", "FAIL", "IDS", 4, "1-0", "2-0", "3-0", "4-0");
-    const [{ options = [] } = {}] = await editor.form("claim", GROUP);
-    assert.deepEqual(
-      options.map(({ label }) => say(label)),
-      ["The 2 entries of ann", "All 6 pending entries"],
-    );
     const plan = await editor.plan("claim", GROUP, { entries: "all", consumer: "bob" });
     assert.match(planned(plan), /^Give 6 entries.*Entries 5-0 to 6-0, pending at ann.\n4 entries were released/s);
     assert.equal(told(await plan.apply(() => {}, NEVER)), "Gave 6 entries to bob.");

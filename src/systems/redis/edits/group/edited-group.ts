@@ -1,9 +1,9 @@
 // The group that an edit is for, and the pending entries that the user chooses.
 
-import { type Address, segment, segmentBytes } from "../../../../core/address";
-import type { Answers, EditInput } from "../../../../core/contract/edit";
-import type { MemberSample } from "../../../../core/contract/lag";
-import { isReleased, type PendingRow } from "../../../../core/contract/pending";
+import { type Address, segment } from "../../../../core/address";
+import { chunks } from "../../../../core/chunks";
+import type { Answers } from "../../../../core/contract/edit";
+import { isReleased, type PendingRow, parseConsumer } from "../../../../core/contract/pending";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { invalid, typed } from "../../../kit/edits";
@@ -11,15 +11,14 @@ import { shownKey } from "../../../kit/keys/edited-key";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { type GroupTarget, noGroup, readPending, rejectGroupError } from "../../lag/pending";
 import { parseEntry } from "../../values/entry-target";
+import { entryIdIn } from "../../values/stream-ids";
 import { consumersIn, type GroupInfo, groupsIn, type StreamInfo, streamIn } from "../../values/xinfo";
 import { createReader } from "../context";
 
 /** Entries of one edit. More need another one. */
 const MAX_ENTRIES = 10_000;
-/** Consumers that are offered as a choice, those with the most entries. */
-const MAX_CONSUMERS = 20;
-
-const [ALL, SELECTED, OF_CONSUMER] = ["all", "selected", "consumer:"];
+/** Entries in one round trip. */
+export const AT_ONCE = 500;
 
 export function requireGroup([address]: readonly Address[]): GroupTarget {
   const group = address && parseEntry(address);
@@ -50,34 +49,6 @@ export async function readGroup(context: RedisEditContext, target: GroupTarget):
   return { info: streamIn(about), group };
 }
 
-const findSelected = ([, entry]: readonly Address[]): string | undefined => entry && parseEntry(entry)?.name.toString();
-
-/** The question which entries are meant. There is none if it would have only one answer. */
-export async function askEntries(
-  context: RedisEditContext,
-  consumers: readonly MemberSample[],
-  targets: readonly Address[],
-): Promise<readonly EditInput[]> {
-  // The group's total also has the entries that XNACK has released, which belong to no consumer.
-  const total = (await readGroup(context, requireGroup(targets))).group.pending;
-  const holders = consumers
-    .map(({ id, clientId, pending = 0n }) => ({ id, clientId, pending }))
-    .filter(({ pending }) => pending > 0n && pending < total)
-    .sort((one, other) => Number(other.pending - one.pending));
-  const selected = findSelected(targets);
-  const options = [
-    ...(selected ? [{ value: SELECTED, label: text("The selected entry, {0}", selected) }] : []),
-    ...holders.slice(0, MAX_CONSUMERS).map(({ id, clientId, pending }) => ({
-      value: OF_CONSUMER + id,
-      label: plural(pending, "The 1 entry of {1}", "The {0} entries of {1}", clientId),
-    })),
-    { value: ALL, label: text("All {0} pending entries", count(total)) },
-  ];
-  return total > 1n && options.length > 1
-    ? [{ name: "entries", type: "choice", label: text("Pending entries"), options }]
-    : [];
-}
-
 export interface ChosenEntries {
   readonly entries: readonly PendingRow[];
   /** True: more entries are pending than one edit takes. */
@@ -91,18 +62,16 @@ export async function readChosen(
   answers: Answers,
 ): Promise<ChosenEntries> {
   const group = requireGroup(targets);
-  const selected = findSelected(targets);
-  const choice = typed(answers, "entries") || (selected ? SELECTED : ALL);
-  const id = choice === SELECTED ? selected : undefined;
-  const consumer = choice.startsWith(OF_CONSUMER)
-    ? Buffer.from(segmentBytes(choice.slice(OF_CONSUMER.length)))
-    : undefined;
-  const found = await readPending(createReader(context, group), group, {
-    from: id,
-    to: id,
-    consumer,
-    limit: MAX_ENTRIES + 1,
-  });
+  const consumer = parseConsumer(typed(answers, "entries"));
+  const ids = new Set(targets.slice(1).flatMap((entry) => parseEntry(entry)?.name.toString() ?? []));
+  const ranges =
+    targets.length > 1
+      ? [...ids].map((id) => ({ from: id, to: id, consumer, limit: 1 }))
+      : [{ consumer, limit: MAX_ENTRIES + 1 }];
+  const found: PendingRow[] = [];
+  for (const part of chunks(ranges, AT_ONCE))
+    found.push(...(await readPending(createReader(context, group), group, ...part)));
+  found.sort((one, other) => (entryIdIn(one.id) < entryIdIn(other.id) ? -1 : 1));
   if (!found.length) throw new Failure({ code: "changed", what: text("None of these entries is pending any more.") });
   return { entries: found.slice(0, MAX_ENTRIES), isCut: found.length > MAX_ENTRIES };
 }

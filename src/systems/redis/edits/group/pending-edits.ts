@@ -13,14 +13,13 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { type GroupTarget, isGroupGone, noGroup } from "../../lag/pending";
 import { entryIdIn } from "../../values/stream-ids";
 import { createReader, type RedisEditKind } from "../context";
-import { askEntries, describeChosen, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
+import { AT_ONCE, describeChosen, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
 
-const AT_ONCE = 500;
 /** Milliseconds by which the server's idle time may trail ours, since it rounds and caches its clock. */
 const CLOCK_SLACK = 100;
 
 export const acknowledgment: RedisEditKind = {
-  form: async (context, targets) => askEntries(context, await readConsumers(context, requireGroup(targets)), targets),
+  form: async () => [],
 
   async draft(context, targets, answers) {
     const group = requireGroup(targets);
@@ -57,10 +56,7 @@ export const claiming: RedisEditKind = {
     // The one that was seen last is most likely to be alive.
     const [suggested] = consumers.toSorted((one, other) => (one.idle ?? 0) - (other.idle ?? 0));
     const help = text("The consumer that gets the entries. A new name creates one.");
-    return [
-      ...(await askEntries(context, consumers, targets)),
-      { name: "consumer", type: "text", label: text("Consumer"), help, fallback: suggested?.clientId },
-    ];
+    return [{ name: "consumer", type: "text", label: text("Consumer"), help, fallback: suggested?.clientId }];
   },
 
   async draft(context, targets, answers) {

@@ -1,15 +1,45 @@
 import { posix } from "node:path";
 import { l10n, Range, type Uri, ViewColumn, window, workspace } from "vscode";
+import { BoundedMap } from "../../../core/bounded-map";
 import { getOrCreate } from "../../../core/group-by";
+import { Listeners } from "../../../core/listeners";
 import { findCodeFrames, matchFiles } from "../../../features/lag/code-frames";
-import type { CodeLink } from "./job-browser";
 
 const MAX_NAMES = 50;
 const MAX_FILES = 2_000;
 const EXCLUDED = "**/{node_modules,site-packages,.git}/**";
+const MAX_TRACES = 20;
+
+/** A range of a traceback that names a file of the workspace. */
+interface CodeLink {
+  readonly from: number;
+  readonly to: number;
+  open(): Promise<void>;
+}
+
+/** The links of the tracebacks that were shown last. Finding files takes a moment, for which details do not wait. */
+export class WorkspaceLinks {
+  private readonly known = new BoundedMap<string, readonly CodeLink[]>(MAX_TRACES);
+  private readonly listeners = new Listeners();
+  readonly onDidChange = this.listeners.add;
+
+  constructor(private readonly report: (error: unknown) => void) {}
+
+  /** Returns what is known, and starts the search for a new traceback. */
+  get(traceback: string): readonly CodeLink[] {
+    const known = this.known.get(traceback);
+    if (known) return known;
+    this.known.set(traceback, []);
+    linkWorkspaceCode(traceback).then((links) => {
+      this.known.set(traceback, links);
+      if (links.length) this.listeners.fire();
+    }, this.report);
+    return [];
+  }
+}
 
 /** Links the frames of a traceback to files of the workspace. A stored path is only compared, and never opened. */
-export async function linkWorkspaceCode(traceback: string): Promise<readonly CodeLink[]> {
+async function linkWorkspaceCode(traceback: string): Promise<readonly CodeLink[]> {
   const frames = findCodeFrames(traceback);
   const names = new Set(frames.map(({ path }) => posix.basename(path).replace(/[*[\]{},!]/g, "?")));
   if (!names.size) return [];

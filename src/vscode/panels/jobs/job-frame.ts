@@ -1,0 +1,118 @@
+import type { Address } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contract/job-queues";
+import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
+import { type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
+import { jobFigures } from "../../../features/lag/job-rows";
+import type { Fact, Tabs } from "../../../webview/shared/heading";
+import type { FrameParts } from "../kind";
+import { timeLag } from "../lag/figures";
+import { TableWriter } from "../table-writer";
+import { COPY_JOB, JOB_ACTION_WORDS, type JobsSnapshot, offerActions, toActionOnAll } from "./job-actions";
+import { formatJobCount, STATE_LABELS } from "./job-states";
+import { listJobColumns } from "./job-table";
+import { buildLagAction, buildOpenAction, describeAge, describeVerdict, getSubjectId, LIST_ACTIONS } from "./list-page";
+
+/** Max workers in a tooltip. */
+const MAX_NAMES = 20;
+
+const NO_JOBS: Readonly<Record<JobState, Text>> = {
+  waiting: text("No job is waiting."),
+  active: text("No job is running."),
+  delayed: text("No job is scheduled for later."),
+  blocked: text("No job waits for other jobs."),
+  retrying: text("No job waits for another attempt."),
+  failed: text("The queue holds no failed jobs."),
+  finished: text("The queue holds no finished jobs. They may be removed when they end."),
+};
+
+export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: JobsSnapshot): FrameParts {
+  const write = new TableWriter(reader);
+  const queue = parseQueueId(snapshot?.id ?? getSubjectId(page) ?? "");
+  const figures = (snapshot?.group && jobFigures(snapshot.group.sample)) ?? {};
+  const changes = (snapshot ? offerActions(snapshot).actions : []).map((id) => ({ id, ...JOB_ACTION_WORDS[id] }));
+  // The main action is the last button.
+  const buttons = snapshot?.list?.items.size || snapshot?.list?.hasMore ? changes.toReversed() : [];
+  const follow = { id: LIST_ACTIONS.follow, label: write.say(text("Keep Rows Up to Date…")), icon: "pulse" };
+  return {
+    heading: {
+      name: queue ? shown(queue.name) : write.say(text("Jobs")),
+      icon: "checklist",
+      badge: queue && (queue.db ? `${queue.library} · db${queue.db}` : queue.library),
+      facts: snapshot ? listFacts(snapshot, figures, write) : [],
+      switcher: { id: LIST_ACTIONS.switch, label: write.say(text("Switch Queue…")) },
+      buttons: [...(snapshot?.heldBy === "trace" ? [follow] : []), buildLagAction(write)],
+    },
+    tabs: queue && snapshot && buildTabs(snapshot.tab, figures, write),
+    columns: listJobColumns(snapshot, write),
+    actions: [
+      ...changes.map(({ id, icon, open }) => ({ id, icon, label: write.say(open), hasLabel: id !== "remove" })),
+      { id: COPY_JOB, label: write.say(text("Copy Job as JSON")), icon: "copy" },
+      buildOpenAction(write),
+    ],
+    ...(buttons.length > 0 && {
+      selection: buttons.map(({ id, one, several }) => ({
+        id,
+        label: write.say(several),
+        labelForOne: write.say(one),
+        isPrimary: id !== "remove",
+      })),
+      toolbar: buttons.map(({ id, all }) => ({
+        id: toActionOnAll(id),
+        label: write.say(all),
+        title: write.say(text("Applies to the whole tab, including rows that are filtered out or not loaded.")),
+      })),
+    }),
+    filterLabel: write.say(text("Filter jobs")),
+    noRows: write.say(queue && snapshot ? explainNoJobs(snapshot, figures) : text("No job queue was found.")),
+  };
+}
+
+function buildTabs(selected: JobState, queue: JobFigures, write: TableWriter): Tabs {
+  // Few queues have jobs that wait for others. The remaining tabs are always there, so that they do not move.
+  const states = JOB_STATES.filter((state) => state !== "blocked" || state === selected || queue.blocked);
+  const troubles: Partial<Record<JobState, Text>> = {
+    ...(queue.failed && { failed: plural(queue.failed, "1 job has failed.", "{0} jobs have failed.") }),
+    ...(queue.hasFailedDependency && { blocked: text("A job waits for one that has failed.") }),
+  };
+  return {
+    selected,
+    all: states.map((id) => ({
+      id,
+      label: write.say(STATE_LABELS[id]),
+      count: queue[id] === undefined ? undefined : write.say(formatJobCount(queue, id)),
+      trouble: troubles[id] && { tone: "warning", label: write.say(troubles[id]) },
+    })),
+  };
+}
+
+function listFacts(snapshot: JobsSnapshot, { workers, isPaused, waiting }: JobFigures, write: TableWriter): Fact[] {
+  const { group } = snapshot;
+  const verdict = describeVerdict(group, write);
+  const facts = [...verdict];
+  if (isPaused) facts.push(write.fact(text("The queue is paused"), { tone: "warning" }));
+  else if (workers && (workers.length || !verdict.length)) {
+    const names = workers.slice(0, MAX_NAMES).map(({ name }) => name);
+    const title = names.length ? verbatim(names.join(", ")) : undefined;
+    facts.push(write.fact(plural(workers.length, "1 worker", "{0} workers"), { title }));
+  }
+  if (waiting && group?.timeLag) facts.push(write.fact(text("Oldest has waited {0}", timeLag(group.timeLag))));
+  const since = findLastFailure(snapshot);
+  if (since) facts.push(write.fact(text("Last failure {0} ago"), { value: { since } }));
+  return [...facts, ...describeAge(snapshot, write)];
+}
+
+/** Undefined if a later failure may exist: the list is out of date, or it is partial and not in the order of failure. */
+function findLastFailure({ tab, list, heldBy }: JobsSnapshot): number | undefined {
+  if (tab !== "failed" || !list || heldBy) return undefined;
+  const times = [...list.items.values()].map(({ endedAt = 0 }) => endedAt);
+  const last = Math.max(0, ...times);
+  return list.hasMore && last !== times[0] ? undefined : last;
+}
+
+function explainNoJobs({ list, tab }: JobsSnapshot, queue: JobFigures): Text {
+  if (!list) return text("The jobs were not read.");
+  if (list.hasMore) return text("No jobs were found so far.");
+  if (queue[tab] === undefined) return text("No jobs were found. The library may not record them by queue.");
+  return queue[tab] ? text("No jobs were found when the rows were read.") : NO_JOBS[tab];
+}

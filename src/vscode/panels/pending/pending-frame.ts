@@ -1,0 +1,126 @@
+import { type Address, shownPath } from "../../../core/address";
+import type { Edit } from "../../../core/contract/edit";
+import type { GroupSample } from "../../../core/contract/lag";
+import { ALL_PENDING, OF_CONSUMER, type PendingRow } from "../../../core/contract/pending";
+import { count, duration, type LocaleContext, plural, type Text, text } from "../../../core/text";
+import type { ListSnapshot } from "../../../features/lag/list-feed";
+import { streamFigures } from "../../../features/lag/snapshot";
+import type { Fact, Tabs } from "../../../webview/shared/heading";
+import { toActionOnAll } from "../jobs/job-actions";
+import { buildLagAction, buildOpenAction, describeAge, describeVerdict, LIST_ACTIONS } from "../jobs/list-page";
+import type { FrameParts } from "../kind";
+import { TableWriter } from "../table-writer";
+
+/** A tab's ID is the answer `entries` of an edit of all its rows. */
+export type PendingSnapshot = ListSnapshot<PendingRow, string>;
+
+const declare = (id: string, title: Text): Edit => ({ id, title, on: [], group: "change" });
+
+/** The edits of a stream's group. Each is an action with the same ID. */
+export const CLAIM = declare("claim", text("Claim…"));
+export const ACKNOWLEDGE = declare("acknowledge", text("Acknowledge…"));
+export const SET_POSITION = declare("setPosition", text("Set Position…"));
+
+/** The consumers that get a tab, those with the most entries. The filter finds the others. */
+const MAX_CONSUMERS = 8;
+
+export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot?: PendingSnapshot): FrameParts {
+  const write = new TableWriter(reader);
+  const [db, stream = "", name = ""] = page.path;
+  const toAction = ({ id, title }: Edit) => ({ id, label: write.say(title) });
+  const onAll = ({ id }: Edit, label: Text) => ({
+    id: toActionOnAll(id),
+    label: write.say(label),
+    title: write.say(text("Applies to the whole tab, including rows that are filtered out or not loaded.")),
+  });
+  const badge = write.say(text("Group of {0}", shownPath([stream])));
+  return {
+    heading: {
+      name: shownPath([name]),
+      icon: "checklist",
+      badge: db === "0" ? badge : `${badge} · db${db}`,
+      facts: snapshot ? listFacts(snapshot, write) : [],
+      switcher: { id: LIST_ACTIONS.switch, label: write.say(text("Switch Group…")) },
+      buttons: [buildLagAction(write)],
+      menu: [toAction(SET_POSITION)],
+    },
+    tabs: snapshot && buildTabs(snapshot, write),
+    columns: [
+      write.column("id", text("ID"), { minWidth: 150, essential: true, isName: true }),
+      write.column("consumer", text("Consumer"), { minWidth: 100, priority: 3 }),
+      {
+        ...write.figures("idle", text("Idle for"), 96, text("The time since the entry was last delivered or claimed.")),
+        priority: 2,
+      },
+      { ...write.figures("deliveries", text("Deliveries"), 90), priority: 1 },
+      write.column("fields", text("Fields"), { grow: 4, minWidth: 140, priority: 1, holdsFields: true }),
+      write.column("added", text("Added"), {
+        minWidth: 104,
+        help: text("The time since the entry was added, based on its ID."),
+      }),
+    ],
+    actions: [
+      { ...toAction(CLAIM), icon: "arrow-right", hasLabel: true },
+      { ...toAction(ACKNOWLEDGE), icon: "check", hasLabel: true },
+      buildOpenAction(write),
+    ],
+    ...(snapshot?.list?.items.size && {
+      selection: [
+        toAction(ACKNOWLEDGE),
+        {
+          id: CLAIM.id,
+          label: write.say(text("Claim {0} Entries…")),
+          labelForOne: write.say(text("Claim 1 Entry…")),
+          isPrimary: true,
+        },
+      ],
+      toolbar: [onAll(ACKNOWLEDGE, text("Acknowledge All…")), onAll(CLAIM, text("Claim All…"))],
+    }),
+    filterLabel: write.say(text("Filter pending entries")),
+    noRows: write.say(snapshot?.list ? text("No entry is pending here.") : text("The pending entries were not read.")),
+  };
+}
+
+const findConsumer = (sample: GroupSample | undefined, tab: string) =>
+  sample?.members?.find(({ id }) => OF_CONSUMER + id === tab);
+
+/** The number of entries in a tab, if it is known. */
+export function countPending({ group }: PendingSnapshot, tab: string): number | undefined {
+  const holder = group && (tab === ALL_PENDING ? streamFigures(group.sample) : findConsumer(group.sample, tab));
+  return holder?.pending === undefined ? undefined : Number(holder.pending);
+}
+
+function buildTabs(snapshot: PendingSnapshot, write: TableWriter): Tabs {
+  const { group, tab: selected } = snapshot;
+  const consumers = (group?.sample.members ?? [])
+    .toSorted(({ pending: one = 0n }, { pending: other = 0n }) => Number(other - one))
+    .slice(0, MAX_CONSUMERS)
+    .map(({ id }) => OF_CONSUMER + id);
+  // Sorted by name, so that the tabs stay in place while the counts change.
+  const all = [...new Set([ALL_PENDING, ...[...consumers, selected].sort()])].map((id) => {
+    const pending = countPending(snapshot, id);
+    return {
+      id,
+      label: id === ALL_PENDING ? write.say(text("All Pending")) : shownPath([id.slice(OF_CONSUMER.length)]),
+      count: pending === undefined ? undefined : write.say(count(pending)),
+    };
+  });
+  return { all, selected };
+}
+
+function listFacts(snapshot: PendingSnapshot, write: TableWriter): readonly Fact[] {
+  const { group, tab } = snapshot;
+  const { consumers, undelivered, isExact } = (group && streamFigures(group.sample)) ?? {};
+  const { idle } = findConsumer(group?.sample, tab) ?? {};
+  const figures = [
+    consumers !== undefined && plural(consumers, "1 consumer", "{0} consumers"),
+    undelivered !== undefined &&
+      text("{0} undelivered", isExact ? count(undelivered) : text("≈ {0}", count(undelivered))),
+    idle !== undefined && text("This consumer has been idle for {0}", duration(idle)),
+  ];
+  return [
+    ...describeVerdict(group, write),
+    ...figures.flatMap((figure) => (figure ? write.fact(figure) : [])),
+    ...describeAge(snapshot, write),
+  ];
+}
