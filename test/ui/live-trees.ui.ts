@@ -125,13 +125,10 @@ describe("trees beside a running program, without Refresh", () => {
     await fillBullQueue(port, { db: 1, failed: [{}, {}, {}, {}, {}], charge });
     await redis.mset("lock:payout-batch:2026-11:eu-central", randomUUID(), "lock:report", randomUUID());
     const view = await workbench.view("Profiles", { alone: true });
-    await shows(
-      view,
-      /^dev.*\n(.* click to check \(leaves a trace\)\n){3}.*\nprod.*\n(.* not checked in production\n){3}/,
-    );
+    await shows(view, /^dev.*\n(.* click to check\n){3}.*\nprod.*\n(.* not checked in production\n){3}/);
     await (await view.row("dev", "Locks")).click();
-    await workbench.dismiss("resets their idle time", "Always for This Connection");
-    await shows(view, /^dev.*\nConsumer Lag none found\nJobs 5 failed\nLocks 2 leaked\n/);
+    assert.match(await workbench.dialog("Always Allow"), /marks it as recently used/);
+    await shows(view, /^dev.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
     await workbench.page.locator(".activitybar .badge-content").getByText("3", { exact: true }).waitFor();
     await (await view.row("dev", "Locks")).click();
     await workbench

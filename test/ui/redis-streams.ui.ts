@@ -9,6 +9,7 @@ import { replayScenario } from "../core/frameworks/job-queues/replay";
 import { fillBullQueue } from "../support/bull-queue";
 import { eventually } from "../support/eventually";
 import { type OwnServer, ownServer, writer } from "../systems/redis/own-server";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow, WORKSPACE } from "../workbench/shared-window";
 import type { TreeView } from "../workbench/tree-view";
@@ -42,7 +43,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     writeFileSync(join(WORKSPACE, "worker", "charge.js"), CHARGE);
     // The worker has the file at another path, as in a container.
     const charge = runInThisContext(CHARGE, { filename: "/app/charge.js" });
-    const failed = Array.from({ length: 12 }, (_, order) => ({ order }));
+    const failed = Array.from({ length: 12 }, (_, order) => ({ order, card: order % 2 ? "visa" : "<b>amex</b>" }));
     await fillBullQueue(server.port, { db: 1, failed, waiting: 7, charge });
     // The second connection also offers lag. It is refused at once, so that no load is pending when the file ends.
     const connections = [
@@ -66,90 +67,104 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
 
   it("opens Consumer Lag from the view's title without a question", async () => {
     await view.press("Consumer Lag");
-    await panel.has("mailers (capped)", "DATA LOSS");
-    await panel.has("audit (jobs)", "STOPPED");
+    await panel.has("mailers (capped)", "Data loss");
+    await panel.has("audit (jobs)", "Stopped");
     await panel.open("mailers (jobs)");
-    await panel.details.getByRole("grid", { name: "Pending Entries" }).getByText("worker-1").first().waitFor();
     await panel.details.getByRole("grid", { name: "Consumers" }).waitFor({ state: "attached" });
     assert.match((await panel.details.textContent()) ?? "", /Undelivered\s*160\s*Pending\s*40/);
     await workbench.picture("streams");
   });
 
-  it("lists the jobs behind a count, and opens the line that failed", async () => {
-    const name = "invoices (BullMQ, db1)";
-    const button = (label: string) => panel.details.getByRole("button", { name: label, exact: true });
-    await panel.has(name, "STOPPED · 12 failed");
-    await panel.row(name).getByText("7", { exact: true }).click();
-    await panel.details
-      .getByRole("grid", { name: "Waiting Jobs" })
-      .getByText(/"order": ?0/)
-      .waitFor();
-    await button("Failed 12").click();
-    await button("Next Page").click();
-    await panel.details.getByText("11–12").waitFor();
-    const cell = panel.details
-      .getByRole("grid", { name: "Failed Jobs" })
-      .getByText(/^card declined/)
-      .last();
-    await cell.click();
-    const trace = panel.details.locator("pre", { hasText: `Error: ${await cell.textContent()}` });
-    await trace.getByRole("button").first().waitFor();
-    assert.deepEqual(await trace.getByRole("button").allInnerTexts(), ["/app/charge.js:2:9"]);
-    const [list, jobs] = [await panel.frame.locator(".list").boundingBox(), await panel.details.boundingBox()];
-    assert.deepEqual([jobs?.x, jobs?.width], [list?.x, list?.width]);
-    await workbench.picture("jobs");
-    await trace.getByRole("button").click();
-    await workbench.editorText("throw new Error");
-    await workbench.page.locator(".statusbar").getByText("Ln 2, Col 1").waitFor();
-    await workbench.runCommand("View: Close Editor");
-  });
+  const INVOICES = "invoices (BullMQ, db1)";
+  const tab = (name: RegExp, selected?: boolean) => panel.frame.getByRole("tab", { name, selected });
+  const check = (cell: string) => panel.row(cell).getByRole("checkbox").click();
 
   it("notifies of a watched job queue", async () => {
+    await panel.has(INVOICES, "Stopped · 12 failed");
+    await panel.open(INVOICES);
+    await workbench.picture("jobs-in-lag");
     await panel.details.getByRole("button", { name: "Watch Lag" }).click();
     await workbench.page.locator(".notification-toast", { hasText: /invoices.*no worker/ }).waitFor();
-    await workbench.picture("jobs-watch");
     await workbench.runCommand("Notifications: Clear All Notifications");
     await panel.details.getByRole("button", { name: /^Stop Watching/ }).click();
   });
 
+  it("opens the jobs behind a count, and the line that failed", async () => {
+    await panel.row(INVOICES).getByText("7", { exact: true }).click();
+    await tab(/^Waiting\s*7/, true).waitFor();
+    await panel.frame.getByRole("columnheader", { name: "order" }).waitFor();
+    await tab(/^Failed\s*12/).click();
+    await panel.row("card declined for order 4").getByText("<b>amex</b>").waitFor();
+    await panel.row("card declined for order 4").getByText("charge").click();
+    const trace = panel.details.locator("pre", { hasText: "Error: card declined for order 4" });
+    const link = trace.getByRole("button", { name: "/app/charge.js:2:9" });
+    await link.waitFor();
+    assert.doesNotMatch(await trace.innerText(), /node_modules/);
+    await workbench.picture("jobs");
+    await trace
+      .getByRole("button", { name: /library frames/ })
+      .first()
+      .click();
+    await trace.filter({ hasText: "node_modules" }).waitFor();
+    await link.click();
+    await workbench.editorText("throw new Error");
+    await workbench.page.locator(".statusbar").getByText("Ln 2, Col 1").waitFor();
+    await workbench.picture("jobs-split");
+    await workbench.runCommand("View: Close Editor");
+  });
+
+  it("keeps the queue, its tab and the open job after a reload", async () => {
+    await workbench.reload();
+    await tab(/^Failed\s*12/, true).waitFor();
+    await panel.details.locator("pre", { hasText: "card declined for order 4" }).waitFor();
+    await assertAccessible(panel.frame);
+  });
+
   it("retries the checked jobs after editing was allowed, and then removes all others", async () => {
-    const button = (name: string) => panel.details.getByRole("button", { name, exact: true });
-    const countJobs = async (...command: string[]) => (await redisCli(server, ["-n", "1", ...command])).trim();
-    await panel.details.getByRole("checkbox").first().click();
-    await button("Previous Page").click();
-    await panel.details.getByText("1–10").waitFor();
-    await panel.details.getByRole("checkbox").first().click();
-    await panel.details.getByRole("checkbox", { checked: true }).waitFor();
+    const ask = async (...command: string[]) => (await redisCli(server, ["-n", "1", ...command])).trim();
+    await check("card declined for order 2");
+    await check("card declined for order 7");
     await workbench.picture("jobs-checked");
-    await button("Retry 2 Selected…").click();
+    await panel.press("Retry 2 Jobs…");
     await workbench.dismiss("The profile “mine” is read-only.", "Allow Editing…");
     await workbench.dialog("Allow Editing");
-    assert.match(await workbench.dialog("Retry"), /Retry 2 jobs in invoices \(BullMQ\)\?.*Deletes the error message/s);
+    assert.match(
+      await workbench.dialog("Retry"),
+      /Retry 2 jobs\?\s*They return to the queue “invoices”\.\s*The last error/,
+    );
     await workbench.notification("2 jobs were queued again.");
-    assert.equal(await countJobs("LLEN", "bull:invoices:wait"), "9");
+    assert.equal(await ask("LRANGE", "bull:invoices:wait", "0", "1"), "8\n3");
+    await tab(/^Waiting\s*9/).waitFor();
     await workbench.runCommand("Notifications: Clear All Notifications");
-    await button("Remove…").waitFor();
-    await button("Remove All…").click();
-    assert.match(await workbench.dialog("Remove"), /Remove 10 jobs from invoices \(BullMQ\)\?/);
-    await panel.details.getByText("No jobs were found.").waitFor();
-    assert.equal(await countJobs("ZCARD", "bull:invoices:failed"), "0");
+    await panel.press("Remove All…");
+    assert.match(await workbench.dialog("Remove"), /Remove 10 jobs from the queue “invoices”\?/);
+    await panel.frame.getByText("The queue holds no failed jobs.").waitFor();
+    assert.equal(await ask("ZCARD", "bull:invoices:failed"), "0");
     await workbench.runCommand("Notifications: Clear All Notifications");
   });
 
-  it("lists the pending entries, and acknowledges the selected one", async () => {
+  it("claims the checked pending entries, and acknowledges all of one consumer", async () => {
+    await panel.press("Show in Consumer Lag");
     await panel.open("mailers (jobs)");
-    const table = panel.details.getByRole("grid", { name: "Pending Entries" });
-    await panel.details.getByRole("button", { name: "Next Page" }).click();
-    const entry = table.getByText(/^\d+-12$/);
-    await entry.click();
+    await panel.details.getByRole("button", { name: /^Pending\s*40/ }).click();
+    await tab(/^All Pending\s*40/, true).waitFor();
+    await check("3");
+    await check("12");
+    await panel.row("12").getByText("worker-1").click();
     await panel.details.getByRole("button", { name: "Open Document" }).waitFor();
     await workbench.picture("streams-pending");
-    await panel.details.getByRole("button", { name: "Acknowledge…" }).click();
-    await workbench.quickInput.pick(`The selected entry, ${await entry.textContent()}`);
+    await panel.press("Claim 2 Entries…");
+    await workbench.quickInput.answer("worker-2");
+    assert.match(await workbench.dialog("Claim"), /Give 2 entries to worker-2\?\s*worker-2 is not notified/);
+    await tab(/^worker-2\s*2/).click();
+    await panel.shows("the claimed entries", (rows) => /^\d+-3,\d+-12$/.test(rows.map(({ verdict: id }) => id).join()));
+    await assertAccessible(panel.frame);
+    await panel.press("Acknowledge All…");
     await workbench.dialog("Acknowledge");
-    await entry.waitFor({ state: "detached" });
-    assert.match(await redisCli(server, ["XPENDING", "jobs", "mailers"]), /^39\n/);
+    await panel.frame.getByText("No entry is pending here.").waitFor();
+    assert.match(await redisCli(server, ["XPENDING", "jobs", "mailers"]), /^38\n/);
     await workbench.runCommand("Notifications: Clear All Notifications");
+    await panel.press("Show in Consumer Lag");
   });
 
   it("lists blocked and overdue jobs, and names a library that it does not read", async () => {
@@ -158,18 +173,20 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
       await replayScenario(server.port, "bullmq", "doomed", 2);
       await replayScenario(server.port, "dramatiq", "overdue", 2);
       await client.lpush("huey.redis.shop", "job");
-      await panel.has("invoices (Dramatiq, db2)", "STOPPED");
-      await panel.frame.getByText("1 warning").click();
+      await panel.has("invoices (Dramatiq, db2)", "Stopped");
       await panel.frame
         .getByText(/Huey in database 2/)
         .first()
         .waitFor();
-      await panel.open("reports (BullMQ, db2)");
-      await panel.details.getByRole("button", { name: "Blocked 1", exact: true }).click();
-      await panel.details.getByText("It waits for a job that has failed.").waitFor();
-      await workbench.picture("jobs-blocked");
-      await panel.row("invoices (Dramatiq, db2)").getByText("2", { exact: true }).click();
-      await panel.details.getByText("It is due, but was not moved to the queue.").waitFor();
+      await workbench.runCommand("Cluster Observer: Jobs");
+      await tab(/^Failed\s*1/, true).waitFor();
+      await panel.press("Switch Queue…");
+      await workbench.quickInput.pick("reports (BullMQ, db2)");
+      await tab(/^Blocked\s*1/, true).waitFor();
+      await panel.row("It waits for a job that has failed.").waitFor();
+      await panel.press("Switch Queue…");
+      await workbench.quickInput.pick("invoices (Dramatiq, db2)");
+      await panel.row("It is due, but was not moved to the queue.").first().waitFor();
       await workbench.picture("jobs-overdue");
     } finally {
       await client.flushdb().finally(() => client.disconnect());

@@ -14,8 +14,8 @@ import { countFailedJobs } from "./job-rows";
 import { type ListRequest, MAX_LIST_BYTES, type RowList } from "./list-feed";
 import type { GroupLag, LagSnapshot } from "./snapshot";
 
-/** Max requests for one list. Queues can share a key, in which millions of jobs belong to others. */
-const MAX_REQUESTS = 50;
+/** The most jobs that a source returns for one request. */
+const PAGE_JOBS = 1_000;
 
 const STATES_BY_INTEREST = ["failed", "retrying", "waiting", "active", "blocked", "delayed", "finished"] as const;
 
@@ -43,8 +43,8 @@ export async function readJobList({ id, tab, limit }: ListRequest<JobState>, rea
   const request = { queue: id, state: tab, limit, withEntries: true };
   const { jobs, pages, ...rest } = await readPages({ ...request, withOutput: true }, read);
   const rows = jobs.map(identify);
-  const again = pages > 1 && (await readPages({ ...request, limit: jobs.length, skipArguments: true }, read));
-  const hasShifted = again && again.jobs.map(identify).join() !== rows.join();
+  const again = pages > 1 && (await readPages({ ...request, skipArguments: true }, read));
+  const hasShifted = again && again.jobs.slice(0, jobs.length).map(identify).join() !== rows.join();
   const items = new Map<string, Job>();
   for (const [at, job] of jobs.entries()) {
     const row = `${rows[at]}`;
@@ -59,7 +59,9 @@ async function readPages(request: JobRequest, read: ReadPage) {
   const jobs: Job[] = [];
   let [bytes, pages] = [0, 0];
   let cursor: string | undefined;
-  for (let requests = 0; requests < MAX_REQUESTS && jobs.length < request.limit && bytes < MAX_LIST_BYTES; requests++) {
+  // Queues and states can share a key, in which millions of jobs belong to others.
+  const maxRequests = Math.ceil(request.limit / PAGE_JOBS) + 1;
+  for (let requests = 0; requests < maxRequests && jobs.length < request.limit && bytes < MAX_LIST_BYTES; requests++) {
     const page = await read({ ...request, cursor });
     for (const job of page.jobs) {
       jobs.push(job);

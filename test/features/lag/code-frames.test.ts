@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { findCodeFrames, matchFiles } from "../../../src/features/lag/code-frames";
+import { findCodeFrames, findLibraryFrames, matchFiles } from "../../../src/features/lag/code-frames";
 
 const FRAMES: readonly (readonly [line: string, place?: string])[] = [
   ['  File "/app/my shop/tasks.py", line 12, in charge', "/app/my shop/tasks.py:12"],
@@ -40,6 +40,35 @@ describe("the frames of a traceback", () => {
       );
     });
     fc.assert(property, { seed: 1 });
+  });
+
+  const fold = (...lines: string[]) =>
+    findLibraryFrames(lines.join("\n"))
+      .reduceRight(
+        (rest, { from, to, frames }) => `${rest.slice(0, from)}[${frames}]${rest.slice(to)}`,
+        lines.join("\n"),
+      )
+      .split("\n");
+
+  it("of Node's libraries are folded around the application's", () => {
+    const [own, library] = ["    at charge (/app/worker.js:7:11)", "    at /app/node_modules/pg/client.js:5:4"];
+    const folded = fold("Error: declined", library, own, "    at new Promise (<anonymous>)", library);
+    assert.deepEqual(folded, ["Error: declined", "    [1]", own, "    [2]"]);
+  });
+
+  it("of Python's libraries are folded with their source, but not with the exception", () => {
+    const library = ['  File "/venv/site-packages/rq/job.py", line 9, in perform', "    run()", "    ^^^^^"];
+    const own = ['  File "/app/tasks.py", line 3, in charge', "    pay()"];
+    const folded = fold("Traceback", ...library, ...library, ...own, ...library, "ValueError: no", "    because");
+    assert.deepEqual(folded, ["Traceback", "  [2]", ...own, "  [1]", "ValueError: no", "    because"]);
+  });
+
+  it("of Ruby's and Go's libraries are folded, unless they carry the message", () => {
+    const gem = "/bundle/gems/pg-1.5/lib/pg.rb:6:in 'exec'";
+    assert.deepEqual(fold("PG::Error", `${gem}: timeout`, gem, gem), ["PG::Error", `${gem}: timeout`, "[2]"]);
+    const library = ["github.com/hibiken/asynq.(*processor).perform(0x1)", "\t/go/pkg/mod/asynq/processor.go:4 +0x1"];
+    const own = ["goroutine 7 [running]:", "main.charge()", "\t/src/main.go:20 +0x1d"];
+    assert.deepEqual(fold(...own, ...library, ...library), [...own, "[2]"]);
   });
 
   it("stand for the project's files with the longest common end, and for no others", () => {

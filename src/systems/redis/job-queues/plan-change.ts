@@ -84,6 +84,8 @@ async function draftChange(
       ...(change.jobs && planned.length > 1
         ? [text("IDs: {0}", shown(clip(planned.map(({ id }) => id).join(", "), 4 * MAX_NAME_LENGTH)))]
         : []),
+    ],
+    warnings: [
       ...(reason ? [reason, ...reasons] : []),
       ...(isCut ? [text("Only the first {0} jobs were read. Repeat this for the others.", count(jobs.length))] : []),
       ...(change.jobs ? [] : [text("Jobs that reach this state from now on are not included.")]),
@@ -154,30 +156,38 @@ async function prepare(
 }
 
 function describePlan(
-  { name, library }: JobQueue,
+  { name }: JobQueue,
   { retryLoss }: JobChanger,
   action: JobAction,
   planned: readonly PlannedJob[],
-): Pick<EditPlan, "question" | "destroys" | "button"> {
-  const queue = `${shown(name)} (${library})`;
+): Pick<EditPlan, "question" | "summary" | "destroys" | "button"> {
+  const queue = shown(name);
   const [first] = planned;
   const jobs = first && planned.length === 1 ? nameJob(first) : text("{0} jobs", count(planned.length));
   switch (action) {
     case "retry":
       return {
-        question: text("Retry {0} in {1}?", jobs, queue),
+        question: text("Retry {0}?", jobs),
+        summary:
+          planned.length === 1
+            ? text("It returns to the queue “{0}”.", queue)
+            : text("They return to the queue “{0}”.", queue),
         destroys: retryLoss ? knownLoss(retryLoss) : NO_LOSS,
         button: text("Retry"),
       };
     case "runNow":
       return {
-        question: text("Run {0} in {1} now?", jobs, queue),
-        destroys: knownLoss(text("Discards the due time.")),
+        question: text("Run {0} now?", jobs),
+        summary:
+          planned.length === 1
+            ? text("It joins the waiting jobs of “{0}”.", queue)
+            : text("They join the waiting jobs of “{0}”.", queue),
+        destroys: knownLoss(text("The due time is discarded.")),
         button: text("Run Now"),
       };
     case "remove":
       return {
-        question: text("Remove {0} from {1}?", jobs, queue),
+        question: text("Remove {0} from the queue “{1}”?", jobs, queue),
         destroys: knownLoss(
           plural(
             planned.length,

@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contract/job-queues";
-import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
+import { JOB_STATES, type JobFigures, type JobQueue, type JobState } from "../../../core/contract/job-queues";
+import { getLibrary, parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { Fact, Tabs } from "../../../webview/shared/heading";
@@ -64,7 +64,7 @@ export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: J
       })),
     }),
     filterLabel: write.say(text("Filter jobs")),
-    noRows: write.say(queue && snapshot ? explainNoJobs(snapshot, figures) : text("No job queue was found.")),
+    noRows: write.say(queue && snapshot ? explainNoJobs(snapshot, queue, figures) : text("No job queue was found.")),
   };
 }
 
@@ -110,9 +110,11 @@ function findLastFailure({ tab, list, heldBy }: JobsSnapshot): number | undefine
   return list.hasMore && last !== times[0] ? undefined : last;
 }
 
-function explainNoJobs({ list, tab }: JobsSnapshot, queue: JobFigures): Text {
+function explainNoJobs({ list, tab }: JobsSnapshot, queue: JobQueue, figures: JobFigures): Text {
   if (!list) return text("The jobs were not read.");
   if (list.hasMore) return text("No jobs were found so far.");
-  if (queue[tab] === undefined) return text("No jobs were found. The library may not record them by queue.");
-  return queue[tab] ? text("No jobs were found when the rows were read.") : NO_JOBS[tab];
+  if (getLibrary(queue).results && (tab === "failed" || tab === "finished"))
+    return text("{0} keeps no list of a queue's ended jobs. “Show Changes” finds those of a run.", queue.library);
+  if (figures[tab] === undefined) return text("No jobs were found. The library may not record them by queue.");
+  return figures[tab] ? text("No jobs were found when the rows were read.") : NO_JOBS[tab];
 }

@@ -68,7 +68,7 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
     const detail = l10n.t(
       "On this server, reading a key marks it as recently used, which can change what a full cache evicts. Your answer also applies to searches and other views.",
     );
-    if (!(await confirm(l10n.t("Keep the rows up to date?"), detail, l10n.t("Always for This Connection")))) return;
+    if (!(await confirm(l10n.t("Keep the rows up to date?"), detail, l10n.t("Always Allow")))) return;
     await saveAllowTrace(services.observer, page);
     refresh();
   }

@@ -79,7 +79,8 @@ describe("changes of jobs beside BullMQ", () => {
     const worker = new Worker("invoices", async ({ id = "" }) => void runs.push(id), connect());
     try {
       const [first, second] = [await plan("retry"), await plan("retry")];
-      assert.equal(say(first.question), "Retry 620 jobs in invoices (BullMQ)?");
+      assert.equal(say(first.question), "Retry 620 jobs?");
+      assert.equal(say(first.summary), "They return to the queue “invoices”.");
       const own = await queue.getFailed(0, 19);
       const [retried, ...reports] = await Promise.all([
         Promise.allSettled(own.map((job) => job.retry())),
@@ -118,7 +119,7 @@ describe("changes of jobs beside BullMQ", () => {
     const page = await session.jobQueues?.readJobs(request, NEVER);
     const jobs = page?.jobs.flatMap(({ id, task, entry }) => (entry && id === "2" ? { id, task, entry } : []));
     const planned = await planChange(session, { ...request, action: "retry", jobs });
-    assert.equal(say(planned.question), "Retry the job 2 (charge) in invoices (BullMQ)?");
+    assert.equal(say(planned.question), "Retry the job 2 (charge)?");
     await applyPlan(planned);
     assert.deepEqual(await client.lrange("bull:invoices:wait", 0, -1), ["2"]);
   });

@@ -6,9 +6,7 @@ import { type JobChanger, REFUSALS, unlessObstructed } from "./change";
 import { buildScript } from "./script";
 
 /** BullMQ deletes the same fields. */
-export const BULL_RETRY_LOSS = text(
-  "Deletes the error message and the times of the last attempt. The stack trace is kept.",
-);
+export const BULL_RETRY_LOSS = text("The last error and the times of that attempt are deleted.");
 
 /** Jobs with a priority are at the end of the list that workers read, in the order of a sorted set. */
 const PART = `

@@ -42,7 +42,7 @@ const FIELDS = ["status", "origin", "ended_at", "rate_limit_key", "group_id", "r
 
 export const rqChanger: JobChanger = {
   script: buildScript(PART),
-  retryLoss: text("Deletes the times of the last attempt, and its traceback unless RQ keeps that as a result."),
+  retryLoss: text("The times of the last attempt are deleted, and its traceback unless RQ keeps that as a result."),
 
   async prepare(store, queue, entry, action) {
     const [{ prefix }, id] = [queue, String(entry.member)];

@@ -13,7 +13,7 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { type GroupTarget, isGroupGone, noGroup } from "../../lag/pending";
 import { entryIdIn } from "../../values/stream-ids";
 import { createReader, type RedisEditKind } from "../context";
-import { AT_ONCE, describeChosen, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
+import { AT_ONCE, describeChosen, readChosen, readConsumers, readGroup, requireGroup, warnOfCut } from "./edited-group";
 
 /** Milliseconds by which the server's idle time may trail ours, since it rounds and caches its clock. */
 const CLOCK_SLACK = 100;
@@ -36,7 +36,8 @@ export const acknowledgment: RedisEditKind = {
       ),
       sideEffects: [],
       writes: [],
-      detail: describeChosen(group, chosen),
+      warnings: warnOfCut(chosen),
+      detail: describeChosen(group, entries),
       button: text("Acknowledge"),
       run: (applying) =>
         changeEntries(applying, group, entries, {
@@ -84,16 +85,22 @@ export const claiming: RedisEditKind = {
       Math.max(0, Math.floor(idle + performance.now() - plannedAt) - CLOCK_SLACK);
     return {
       question: plural(entries.length, "Give 1 entry to {1}?", "Give {0} entries to {1}?", consumer),
+      summary: text(
+        "{0} is not notified. It gets claimed entries only when it reads its own pending entries, as many workers do when they start.",
+        consumer,
+      ),
       destroys: NO_LOSS,
       sideEffects: [
         ...(exists ? [] : [text("The group has no consumer {0} yet.", consumer)]),
         text("A consumer that is still working on an entry is not told, so it may be processed twice."),
       ],
       writes: [],
+      warnings: [...(gone ? [leftOut] : []), ...warnOfCut(chosen)],
       detail: [
-        text("{0} gets them when it reads its pending entries, with the ID 0 instead of >.", consumer),
-        ...(gone ? [leftOut] : []),
-        ...describeChosen(group, { ...chosen, entries }),
+        ...describeChosen(group, entries),
+        text(
+          "A consumer reads its own pending entries with “XREADGROUP … STREAMS key 0”. The usual “>” returns only new entries.",
+        ),
       ],
       button: text("Claim"),
       run: (applying) =>
@@ -171,8 +178,6 @@ async function changeEntries(
     () => true,
   );
   tally.change(child(group.database, group.key));
-  return tally.outcome([
-    ...(changed ? [change.describeDone(changed)] : []),
-    ...(others ? [change.describeOthers(others)] : []),
-  ]);
+  if (others) tally.warn(change.describeOthers(others));
+  return tally.outcome(changed ? [change.describeDone(changed)] : []);
 }
