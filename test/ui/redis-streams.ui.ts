@@ -99,7 +99,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     const trace = panel.details.locator("pre", { hasText: "Error: card declined for order 4" });
     const link = trace.getByRole("button", { name: "/app/charge.js:2:9" });
     await link.waitFor();
-    assert.doesNotMatch(await trace.innerText(), /node_modules/);
+    assert.doesNotMatch((await trace.allInnerTexts()).join(), /node_modules/);
     await workbench.picture("jobs");
     await trace
       .getByRole("button", { name: /library frames/ })
@@ -126,7 +126,6 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await check("card declined for order 7");
     await workbench.picture("jobs-checked");
     await panel.press("Retry 2 Jobs…");
-    await workbench.dismiss("The profile “mine” is read-only.", "Allow Editing…");
     await workbench.dialog("Allow Editing");
     assert.match(
       await workbench.dialog("Retry"),

@@ -17,7 +17,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   const context = { ...loader, preview };
   context.extension.subscriptions.push(...preview.listen());
   context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
-  const search = activateSearch(context);
+  const search = activateSearch(context, monitors.lag);
   return {
     health: activateHealth(context, monitors.health),
     ...activateLag(context, monitors.lag, search.open),

@@ -6,7 +6,7 @@ import { text } from "../../../core/text";
 import { chooseState, listQueues } from "../../../features/lag/job-list";
 import { jobFigures } from "../../../features/lag/job-rows";
 import { pickConnection } from "../../commands/command";
-import { ensureEditable } from "../../edits/allow-editing";
+import { allowEditing } from "../../edits/allow-editing";
 import { copy } from "../../notifications";
 import type { TroublePanel } from "../feature";
 import { COPY_JOB, JOB_ACTION_WORDS, toChange } from "./job-actions";
@@ -82,7 +82,9 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
 
 /** Plans, confirms and applies a change of jobs. */
 async function changeJobs({ editor, services, service }: ListContext, connection: Address, change: JobChange) {
-  if (!(await ensureEditable(services.profiles, connection))) return;
+  const profile = services.profiles.byId(connection.profile);
+  if (profile?.access === "observe") await allowEditing(profile);
+  if (services.profiles.byId(connection.profile)?.access !== "edit") return;
   const edit = { id: `${change.action} jobs`, title: JOB_ACTION_WORDS[change.action].open };
   await editor.runPlan(edit, connection, (_progress, signal) => service.jobs.planChange(connection, change, signal));
 }

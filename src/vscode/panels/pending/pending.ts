@@ -1,6 +1,5 @@
 import { ALL_PENDING, OF_CONSUMER, type PendingRow } from "../../../core/contract/pending";
 import { text } from "../../../core/text";
-import { ensureEditable } from "../../edits/allow-editing";
 import { toActionOnAll } from "../jobs/job-actions";
 import { exportPending } from "../jobs/list-export";
 import { toPageAddress } from "../jobs/list-page";
@@ -10,7 +9,7 @@ import { buildPendingDetails, buildPendingTable } from "./pending-rows";
 
 /** Adds the page for the pending entries of a stream's group. */
 export function activatePending(context: ListContext): ShowList {
-  const { service, services, editor } = context;
+  const { service, editor } = context;
   return addListPanels<PendingRow, string>(context, {
     id: "pending",
     title: text("Pending Entries"),
@@ -27,9 +26,8 @@ export function activatePending(context: ListContext): ShowList {
       const edit = [CLAIM, ACKNOWLEDGE, SET_POSITION].find((one) => [one.id, toActionOnAll(one.id)].includes(action));
       // Without an entry among its targets, the edit would take all.
       if (!edit || (action === edit.id && edit !== SET_POSITION && !entries.length)) return;
-      if (!(await ensureEditable(services.profiles, connection))) return;
       const targets = [toPageAddress(connection, id), ...entries.map(({ address }) => address)];
-      await editor.run(edit, targets, { entries: tab }).finally(refresh);
+      await editor.submit(edit, targets, { entries: tab }).finally(refresh);
     },
   });
 }
