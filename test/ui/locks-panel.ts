@@ -65,6 +65,12 @@ export class LocksPanel {
     await this.frame.getByRole("textbox", { name: "Filter", exact: true }).fill(typed);
   }
 
+  /** Runs an action from the menu of the details. */
+  async pick(label: string): Promise<void> {
+    await this.details.getByRole("button", { name: "Other Actions" }).click();
+    await this.frame.getByRole("menuitem", { name: label, exact: true }).click();
+  }
+
   async press(label: string): Promise<void> {
     await this.frame.getByRole("button", { name: label, exact: true }).first().click();
   }

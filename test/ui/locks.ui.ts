@@ -54,9 +54,13 @@ describe("locks in the workbench", () => {
     assert.equal(first?.state, "Split");
   });
 
-  it("says what it has scanned", async () => {
-    const said = async () => (await panel.frame.locator(".summary").textContent()) ?? "";
-    await eventually("the scan", said, (text) => /\d+ locks.*Scanned.*Last complete scan: \d+ s ago/s.test(text));
+  it("says what it has scanned, and opens a lock in trouble without a click", async () => {
+    await panel.frame
+      .locator(".heading-facts")
+      .getByTitle(/^Scanned \d+ keys/)
+      .filter({ hasText: /\d+ locks/ })
+      .waitFor();
+    await panel.says(/holders have it on different masters/);
   });
 
   it("shows the masters of a lock side by side, and its reasons on request", async () => {
@@ -74,7 +78,7 @@ describe("locks in the workbench", () => {
 
   it("counts down between two samples", async () => {
     // Beside the details, the long names leave no room for the time to live.
-    await panel.details.locator(".details-head button").click();
+    await panel.details.locator(".details-head button").last().click();
     await panel.details.waitFor({ state: "hidden" });
     const cells = async () => (await panel.row("locks:reports").locator("td").nth(3).textContent()) ?? "";
     const seen = new Set<string>();
@@ -187,11 +191,12 @@ describe("locks in the workbench", () => {
 
   it("subscribes to what the server tells of a lock only when it is asked to", async () => {
     await panel.open("shop:lock:stocktaking");
-    await panel.press("Subscribe to Events");
+    await panel.pick("Subscribe to Events");
     await panel.says(/The servers report its events/);
     await holders.renewAtShop("shop:lock:stocktaking");
     await panel.says(/it was given a new time to live/);
-    await panel.press("Unsubscribe from Events");
+    await panel.pick("Unsubscribe from Events");
+    await panel.press("Timeline");
     await panel.says(/Sampled:/);
   });
 
@@ -214,7 +219,7 @@ describe("locks in the workbench", () => {
 
   it("releases a lock only after the profile's name was typed, and shows the result in place", async () => {
     await panel.open("shop:lock:checkout");
-    await panel.press("Release…");
+    await panel.details.getByRole("button", { name: "Release…" }).click();
     const said = await workbench.dialog("Release");
     assert.match(said, /Release shop:lock:checkout\?.*shop › Redis/s);
     assert.match(said, /Deletes the lock of .*, unless it has changed hands.*two clients can work at once/s);

@@ -33,10 +33,15 @@ const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
 };
 
 /** Job queues have counts of jobs and of queues, so each count names what it counts. */
-function formatJobCount(state: TroubleState, amount: number): Text {
-  if (state === "failed") return plural(amount, "1 job failed", "{0} jobs failed");
-  return STATES[state](plural(amount, "1 queue", "{0} queues"));
-}
+const JOB_COUNTS: Partial<Record<TroubleState, (amount: number) => Text>> = {
+  failed: (amount) => plural(amount, "1 job failed", "{0} jobs failed"),
+  STOPPED: (amount) => plural(amount, "1 queue stopped", "{0} queues stopped"),
+  STALLED: (amount) => plural(amount, "1 queue stalled", "{0} queues stalled"),
+  FALLING_BEHIND: (amount) => plural(amount, "1 queue falling behind", "{0} queues falling behind"),
+  silent: (amount) => plural(amount, "1 queue silent", "{0} queues silent"),
+  measuring: (amount) => plural(amount, "1 queue being measured", "{0} queues being measured"),
+  unknown: (amount) => plural(amount, "1 queue unknown", "{0} queues unknown"),
+};
 
 export const bySeverity = (one: { severity: Severity }, other: { severity: Severity }): number =>
   RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity);
@@ -51,7 +56,7 @@ export function countFindings(findings: readonly TroubleFinding[], areJobQueues 
     return {
       severity: own[0]?.severity ?? "info",
       rows: own.length,
-      words: areJobQueues ? formatJobCount(state, total) : STATES[state](count(total)),
+      words: (areJobQueues && JOB_COUNTS[state]?.(total)) || STATES[state](count(total)),
     };
   });
 }

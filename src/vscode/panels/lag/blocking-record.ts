@@ -129,7 +129,7 @@ function recordSections(
         ? [line(plural(aborted, "1 aborted record comes before it.", "{0} aborted records come before it."), "info")]
         : []),
       ...(faults.length ? [] : [line(MAY_BE_GOOD, "muted")]),
-      link(PARTITION_ACTIONS.open.id, text("Open This Record")),
+      link(PARTITION_ACTIONS.open.id, PARTITION_ACTIONS.open.label),
     ]),
     write.facts(`${id} facts`, [
       [text("Time"), record.timestamp === undefined ? undefined : timestamp(record.timestamp)],

@@ -25,8 +25,8 @@ const ADVICE: Partial<Record<VerdictState, Text>> = {
   REWOUND: text("Records are read a second time. If that is not intended, stop the group and reset its offsets."),
 };
 
-/** The button for trouble that must be fixed outside of the editor. It notifies the user of the recovery. */
-const WATCH = { id: "watch", label: text("Watch Lag") };
+/** The button for trouble that must be fixed outside of the editor. */
+const WATCH = { id: "watch", label: text("Notify Me When It Recovers") };
 
 const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
 
@@ -70,10 +70,24 @@ function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   const edit = sample.connector?.halt ? "resumeConnector" : "restartConnector";
   if (sample.connector?.edits.includes(edit))
     return { advice: undefined, button: CONNECTOR_ACTIONS.find(({ id }) => id === edit) };
+  if (verdict.state === "FALLING_BEHIND") return { advice: adviseScaling(group) };
   const [held] = listHeldUp(group);
   if (held && isStanding(group))
     return { button: { ...PARTITION_ACTIONS.open, row: partitionRowId(sample.id, held.sample) } };
   return verdict.state === "STOPPED" || verdict.state === "DATA_LOSS" ? { button: GROUP_ACTIONS.unread } : {};
+}
+
+/** Outside of a share group, only one member reads a partition, so more members do not always help. */
+function adviseScaling({ sample, verdict, partitions }: GroupLag): Text | undefined {
+  if (sample.type === "share") return ADVICE.FALLING_BEHIND;
+  const worst = partitions.find(
+    ({ sample: { topic, partition } }) => topic === verdict.topic && partition === verdict.partition,
+  );
+  return worst?.hot
+    ? text(
+        "This partition carries much more than the others. Make its consumer faster, or spread the keys more evenly.",
+      )
+    : text("Make the consumers faster, or add more, up to one for each partition.");
 }
 
 function chooseMalformedStep(group: GroupLag, getRecord: GetRecord): NextStep | undefined {

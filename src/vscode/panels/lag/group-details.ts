@@ -6,7 +6,7 @@ import { listLagRules } from "../../../features/rules/catalog";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import { OPEN_LINK, writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
-import { type Cause, collapse, withoutButton, writeCause, writeSentence } from "../monitors/cause";
+import { type Cause, collapse, withoutButton, withoutLink, writeCause, writeSentence } from "../monitors/cause";
 import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
 import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
@@ -44,7 +44,7 @@ export function groupDetails(
       writeCause(cause, id, write),
       { kind: "sentences", id: "notes", lines: notes },
       ...(chart ? [chart] : []),
-      ...(view.sections?.(group, write, extras) ?? []),
+      ...(view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause)),
       // Where there are no partitions, the consumers are the evidence.
       group.sample.kind === "group" ? collapse(members) : members,
       view.sections ? collapse({ ...facts, title: write.say(text("Statistics")) }) : facts,

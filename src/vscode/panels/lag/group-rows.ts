@@ -73,7 +73,7 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
       lag: write.figure(groupLag(group), group.lag.total?.toString(), sample.problem?.why ?? leftLag(group)),
       timeLag: timeLagCell(group, write, view.timeLagMethod),
       trend: trendCell(group, write, closely),
-      ...(needsLook(group) && { cause: write.say(headline(group)) }),
+      cause: needsLook(group) ? write.say(headline(group)) : "",
       eta: etaCell(group, write),
       ...view.cells(group, write, closely),
     },

@@ -23,7 +23,7 @@ export function lagChart(group: GroupLag, write: TableWriter): Section | undefin
   return {
     kind: "chart",
     id: "chart",
-    title: write.say(text("Lag over time")),
+    title: write.say(text("Lag over Time")),
     unit: write.say(unit),
     times,
     ...(isTrouble(groupTone(group)) && { tone: groupTone(group) }),

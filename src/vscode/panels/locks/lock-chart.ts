@@ -25,7 +25,7 @@ export function lockChart(lock: LockStatus, points: readonly LockPoint[], write:
       title: write.say(line.title),
       unit: write.say(line.unit),
       times: points.map(({ at }) => at),
-      series: [{ label: write.say(line.label), values: line.values }],
+      series: [{ label: write.say(text("{0} ({1})", line.label, line.unit)), values: line.values }],
       ...(inTrouble(lock) && { tone: stateWord(lock).tone }),
     },
   ];
@@ -38,13 +38,13 @@ export function lockChart(lock: LockStatus, points: readonly LockPoint[], write:
 function chooseLine(lock: LockStatus, points: readonly LockPoint[]): Line | undefined {
   const ttls = points.map(({ ttlMs }) => ttlMs);
   if (lock.ttlMs !== null && ttls.some(Boolean))
-    return { title: text("Time to live"), label: text("Time left at each refresh"), ...scaleDurations(ttls) };
+    return { title: text("Time to Live"), label: text("Time left"), ...scaleDurations(ttls) };
   const waiters = points.map((point) => point.waiters);
   if (waiters.some(Boolean))
-    return { title: text("Waiters over time"), label: text("Known waiters"), unit: text("clients"), values: waiters };
+    return { title: text("Waiters over Time"), label: text("Known waiters"), unit: text("clients"), values: waiters };
   const holds = points.map(({ heldForMs }) => heldForMs);
   if (lock.heldForMs === undefined && !holds.some(Boolean)) return undefined;
-  return { title: text("Hold time"), label: text("Held for at least"), ...scaleDurations(holds) };
+  return { title: text("Hold Time"), label: text("Held for at least"), ...scaleDurations(holds) };
 }
 
 const SECONDS = { ms: 1_000, unit: text("seconds") };

@@ -74,7 +74,7 @@ export function lockFrame(reader: LocaleContext, snapshot?: LockSnapshot, connec
       { id: "release", label: write.say(text("Release…")), icon: "unlock" },
       { id: "extend", label: write.say(text("Extend…")), icon: "history" },
       ...write.watchActions(text("Watch"), text("Stop Watching")),
-      { id: "remove", label: write.say(text("Remove from List")), icon: "close" },
+      { id: "remove", label: write.say(text("Remove from List")) },
       { id: "listen", label: write.say(text("Subscribe to Events")), icon: "broadcast" },
       { id: "unlisten", label: write.say(text("Unsubscribe from Events")), icon: "circle-slash" },
     ],

@@ -25,9 +25,11 @@ function listFacts(snapshot: LockSnapshot, write: TableWriter): readonly Fact[] 
   const waiting = held.reduce((sum, { waiters }) => sum + (waiters === "unknown" ? 0 : waiters.count), 0);
   const areWaitersKnown = isExact && held.every(({ waiters }) => waiters !== "unknown" && waiters.exact);
   const others = [
-    ...(locks.length ? [text("{0} held", formatLowerBound(held.length, isExact))] : []),
+    ...(held.length < locks.length ? [text("{0} held", formatLowerBound(held.length, isExact))] : []),
     ...(waiting ? [text("{0} waiting for a lock", formatLowerBound(waiting, areWaitersKnown))] : []),
   ].map((message) => write.fact(message));
-  const total = write.fact(appendIgnored(plural(locks.length, "1 lock", "{0} locks"), countIgnored(locks)));
+  const total = write.fact(appendIgnored(plural(locks.length, "1 lock", "{0} locks"), countIgnored(locks)), {
+    title: snapshot.coverage?.text,
+  });
   return listTroubleFacts({ counts: countFindings(findings), total, others, isPartial }, write);
 }

@@ -33,7 +33,7 @@ export async function lockTable(snapshot: LockSnapshot, reader: LocaleContext): 
       (lock) => stateWord(lock).tone,
       (all) => plural(all, "1 lock", "{0} locks"),
     ),
-    ...(coverage ? { scan: describeScan(coverage, write) } : {}),
+    ...(coverage && !(locks.length && isScanCurrent(coverage, takenAt)) ? { scan: describeScan(coverage, write) } : {}),
     missing: write.missing(missing),
   };
 }
@@ -53,6 +53,12 @@ function withSuspectsFirst(locks: readonly LockStatus[]): readonly LockStatus[] 
   const isUrgent = (lock: LockStatus) => rankLock(lock) <= LOCK_STATES.indexOf("unknown");
   return [...others.filter(isUrgent), ...suspects, ...others.filter((lock) => !isUrgent(lock))];
 }
+
+/** Milliseconds after which the age of the last complete scan is worth showing, since newer locks may be missing. */
+const MAX_SCAN_AGE_MS = 15_000;
+
+const isScanCurrent = ({ completeAt, gaps }: ScanCoverage, now: number): boolean =>
+  completeAt !== undefined && now - completeAt <= MAX_SCAN_AGE_MS && gaps.every(({ state }) => state === "scanning");
 
 function describeScan({ text: message, completeAt }: ScanCoverage, write: TableWriter): Scan {
   if (completeAt === undefined) return { text: write.say(message) };

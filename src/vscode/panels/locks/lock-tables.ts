@@ -59,7 +59,7 @@ function masterRow(at: LockAtMaster, status: MasterStatus | undefined, takenAt: 
     id: at.master,
     cells: {
       master: at.master,
-      holder: at.state === "held" && holders ? { ...state, text: holders } : state,
+      holder: at.state === "held" && holders ? holders : state,
       ttl:
         typeof at.ttlMs === "number"
           ? { kind: "countdown", to: takenAt + at.ttlMs, sort: at.ttlMs }

@@ -181,8 +181,8 @@ function buildExtras(
   return {
     actions: [
       ...(hasEdits ? changes.offered(connection, lock).toReversed() : []),
-      "reveal",
       isWatched ? "unwatch" : "watch",
+      "reveal",
       ...(lock.asked && !isWatched ? ["remove"] : []),
       ...(events.canListen(connection) ? [listening ? "unlisten" : "listen"] : []),
     ],

@@ -36,5 +36,12 @@ export const writeSentence = (
 export const withoutButton = (actions: readonly string[], { button }: NextStep): readonly string[] =>
   actions.filter((action) => action !== button?.id);
 
+/** A section without the bare link that does the same as the cause's button. */
+export function withoutLink(section: Section, { button }: NextStep): Section {
+  if (section.kind !== "sentences" || !button) return section;
+  const lines = section.lines.filter(({ text, link }) => text || link?.action !== button.id || link.row !== button.row);
+  return { ...section, lines };
+}
+
 /** A section that shows only its title until it is clicked. */
 export const collapse = <S extends Section>(section: S): S => ({ ...section, collapsed: true });

@@ -36,9 +36,9 @@ describe("the cause of a lag verdict", () => {
       STOPPED: "Search Unread Records",
       STALLED: "Open Next Record",
       SILENT: "Open Next Record",
-      TXN_BLOCKED: "Watch Lag",
-      FALLING_BEHIND: "Watch Lag",
-      REWOUND: "Watch Lag",
+      TXN_BLOCKED: "Notify Me When It Recovers",
+      FALLING_BEHIND: "Notify Me When It Recovers",
+      REWOUND: "Notify Me When It Recovers",
     });
   });
 
@@ -54,6 +54,18 @@ describe("the cause of a lag verdict", () => {
     assert.equal(open(judged("STALLED", { type: "streams" }), MALFORMED).button, "Open Next Record");
   });
 
+  it("does not repeat its button beside the record", () => {
+    for (const record of [VALID, MALFORMED])
+      assert.equal(JSON.stringify(open(judged("STALLED"), record).sections).split("Open Next Record").length, 2);
+  });
+
+  it("does not advise more consumers for one hot partition", () => {
+    const behind = { verdict: verdict("FALLING_BEHIND", { topic: "orders", partition: 0 }) };
+    const advise = (hot: boolean) => open(group("g", [partition({ lag: 900n }, { hot })], behind)).cause.note ?? "";
+    assert.match(advise(true), /spread the keys/);
+    assert.match(advise(false), /add more/);
+  });
+
   it("resumes a paused connector, and restarts a failed one", () => {
     const paused = { name: "sink", address, halt: "paused", edits: ["resumeConnector"] } as const;
     const failed = { name: "sink", address, edits: ["restartConnector", "pauseConnector"] } as const;
@@ -66,7 +78,7 @@ describe("the cause of a lag verdict", () => {
       const stream = { pending, isExact: true, lastDelivered: "1-0", consumers: 1, length: 9n };
       return open(judged("STALLED", { kind: "stream", partitions: [partition({ queue: { stream } }).sample] })).button;
     };
-    assert.deepEqual([withPending(7n), withPending(0n)], ["Show Pending Entries", "Watch Lag"]);
+    assert.deepEqual([withPending(7n), withPending(0n)], ["Show Pending Entries", "Notify Me When It Recovers"]);
   });
 
   it("is the failed jobs of a queue, unless the queue is in worse trouble", () => {

@@ -177,11 +177,17 @@ describe("the table of the lag panel", () => {
   });
 
   it("fills the columns of its frame and no others, whatever the verdict", () => {
+    const ownWords: Partial<Record<VerdictState, string>> = {
+      OK: "OK",
+      TXN_BLOCKED: "Open transaction",
+      TXN_TAIL: "Caught up",
+      LEFT: "Unsubscribed",
+    };
     const columns = new Set(lagFrame(english(), [KIND_VIEWS.group]).columns.map(({ id }) => id));
     for (const state of VERDICTS) {
       const { cells } = row(group("g", [partition({ lag: 1n })], { verdict: verdict(state) }));
       assert.deepEqual(new Set(Object.keys(cells)), columns);
-      assert.equal(said(cells.verdict), state.replaceAll("_", " "));
+      assert.equal(said(cells.verdict), ownWords[state] ?? state[0] + state.slice(1).toLowerCase().replace("_", " "));
     }
   });
 });

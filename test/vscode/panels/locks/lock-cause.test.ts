@@ -47,7 +47,7 @@ describe("the chart of a lock", () => {
 
   it("has the time to live, with a gap where that was unknown", () => {
     assert.deepEqual(draw(held("a", "x", 9_000), lock("a", "unknown"), held("a", "x", 30_000)), [
-      "Time to live",
+      "Time to Live",
       "seconds",
       [9, null, 30],
     ]);
@@ -56,12 +56,12 @@ describe("the chart of a lock", () => {
   it("has the waiters or the hold time of a lock that never expires", () => {
     const waiters = { count: 3, exact: true };
     assert.deepEqual(draw(held("a", "x", null), held("a", "x", null, { waiters })), [
-      "Waiters over time",
+      "Waiters over Time",
       "clients",
       [null, 3],
     ]);
     assert.deepEqual(draw(held("a", "x", null, { heldForMs: 600_000 }), lock("a", "free")), [
-      "Hold time",
+      "Hold Time",
       "minutes",
       [10, 0],
     ]);
