@@ -72,13 +72,13 @@ describe("edits of Kafka in the workbench", () => {
   it("offers no change in a profile that observes", async () => {
     await view.expand("looks", "Topics");
     const entries = await view.entries("looks", "Topics", ORDERS);
-    const looking = ["Browse Messages…", "Tail Topic…", "Consumer Lag", "Copy", "Allow Editing…", "More"];
+    const looking = ["Browse Records…", "Tail Topic…", "Consumer Lag", "Copy", "Allow Editing…", "More"];
     assert.deepEqual(entries, looking);
     const more = await view.submenuEntries(["looks", "Topics", ORDERS], "More");
     assert.deepEqual(more, [
       "Open",
       "Open to the Side",
-      "Mark Now",
+      "Mark Current State",
       "Add to Favorites",
       "Find in Workspace",
       "Select for Compare",
@@ -167,6 +167,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.pick("All partitions with committed offsets");
     await workbench.quickInput.pick("Earliest");
     const question = `Reset the offset of ${GROUP} in 1 partition?`;
+    assert.match(await workbench.dialog("Show Details"), /Rewinds 1 partition\.[\s\S]*shop › Kafka/);
     await workbench.quickInput.asks(question);
     const plan = await workbench.editorText("NEW-OFFSET");
     assert.match(plan, /in 1 partition\?\nshop › Kafka\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
@@ -175,8 +176,7 @@ describe("edits of Kafka in the workbench", () => {
     await lines.click({ position: { x: 200, y: 300 } });
     await workbench.picture("kafka-edits-review");
     await workbench.quickInput.asks(question);
-    await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Reset Offsets"), /Rewinds 1 partition\.[\s\S]*shop › Kafka/);
+    await workbench.quickInput.pick("Reset Offsets");
     await workbench.quickInput.answer("shop");
     await eventually(
       "the offset to be reset",
@@ -221,9 +221,9 @@ describe("edits of Kafka in the workbench", () => {
     await view.collapse("shop", "Topics");
     await view.expand("shop", "Consumer Groups");
     await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
+    assert.match(await workbench.dialog("Show Details"), /Deletes 1 committed offset in/);
     assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
-    await workbench.quickInput.pick("Continue…");
-    assert.match(await workbench.dialog("Delete"), /Deletes 1 committed offset in/);
+    await workbench.quickInput.pick("Delete");
     await workbench.quickInput.answer("shop");
     await isGone(GROUP);
     await view.collapse("shop", "Consumer Groups");

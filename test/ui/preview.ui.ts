@@ -12,7 +12,7 @@ import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
 const [ONE, TWO, STREAM] = ["preview-one", "preview-two", "events"];
-const messages = (topic: string) => `Messages: shop › ${topic}`;
+const topicTab = (topic: string) => `Topic: shop › ${topic}`;
 const TABLE = `Table: shop › ${STREAM}`;
 const preview = (title: string) => `${title} (Preview)`;
 
@@ -84,7 +84,7 @@ describe("the preview tab of topics and tables", () => {
     await panel.frame.locator("main .list tbody td").first().click();
     await panel.frame.locator("section.details").waitFor();
     await open(TWO);
-    await hasTabs(preview(messages(TWO)));
+    await hasTabs(preview(topicTab(TWO)));
     assert.equal(await panel.frame.locator("section.details").count(), 0);
     await favoriteButton().waitFor();
     await workbench.picture("preview");
@@ -101,10 +101,10 @@ describe("the preview tab of topics and tables", () => {
     await hasTabs("note", TABLE);
     await open(ONE);
     await panel.frame.locator("search input").fill("not sent yet");
-    await hasTabs("note", TABLE, messages(ONE));
+    await hasTabs("note", TABLE, topicTab(ONE));
     await open(TWO);
     await open(STREAM);
-    await hasTabs("note", TABLE, messages(ONE), preview(messages(TWO)));
+    await hasTabs("note", TABLE, topicTab(ONE), preview(topicTab(TWO)));
     await open(ONE);
     assert.equal(await panel.frame.locator("search input").inputValue(), "not sent yet");
     await open(STREAM);
@@ -116,15 +116,15 @@ describe("the preview tab of topics and tables", () => {
     await expandViews();
     await open(ONE);
     await (await topics.row("shop", "Topics")).locator(".monaco-icon-label").click();
-    await hasTabs("note", TABLE, messages(ONE), preview("Topics: shop"));
+    await hasTabs("note", TABLE, topicTab(ONE), preview("Topics: shop"));
   });
 
   it("keeps the table of topics when a topic is opened from it, and a preview that is pinned", async () => {
     await panel.frame.getByText(TWO, { exact: true }).click();
-    await hasTabs("note", TABLE, messages(ONE), "Topics: shop", preview(messages(TWO)));
+    await hasTabs("note", TABLE, topicTab(ONE), "Topics: shop", preview(topicTab(TWO)));
     await shows(TWO);
     await workbench.runCommand("View: Pin Editor");
-    await hasTabs("note", TABLE, messages(ONE), "Topics: shop", messages(TWO));
+    await hasTabs("note", TABLE, topicTab(ONE), "Topics: shop", topicTab(TWO));
     await workbench.runCommand("View: Unpin Editor");
   });
 
@@ -132,9 +132,9 @@ describe("the preview tab of topics and tables", () => {
     await closeAll();
     await expandViews();
     await open(ONE);
-    await hasTabs(preview(messages(ONE)));
+    await hasTabs(preview(topicTab(ONE)));
     await workbench.setUserSetting("workbench.editor.enablePreview", false);
     await open(TWO);
-    await hasTabs(messages(ONE), messages(TWO));
+    await hasTabs(topicTab(ONE), topicTab(TWO));
   });
 });

@@ -22,14 +22,15 @@ export class SearchPanel {
   }
 
   async search(text: string): Promise<void> {
-    const box = this.frame.getByRole("textbox", { name: "Search Keys, Values and Headers" });
+    const box = this.frame.getByRole("textbox", { name: "Text, or a condition such as total > 100" });
     await box.fill(text);
     await box.press("Enter");
   }
 
-  /** The status line, followed by the lines of the places that are listed. */
-  progress(): Promise<string[]> {
-    return this.frame.locator(".search-state").allInnerTexts();
+  /** The end of the toolbar, followed by the caveats and the places that are listed. */
+  async progress(): Promise<string[]> {
+    const lines = await this.frame.locator(".search-status, .search-state").allInnerTexts();
+    return lines.map((line) => line.replace(/\s+/g, " "));
   }
 
   async says(status: string): Promise<void> {

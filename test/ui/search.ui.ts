@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { servers } from "../../dev/servers/shared";
 import { eventually } from "../support/eventually";
 import { Tools } from "../systems/kafka/tools";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { SearchPanel } from "./search-panel";
@@ -53,32 +54,35 @@ describe("searching in the workbench", () => {
   });
 
   const tab = (name: string) => workbench.page.getByRole("tab", { name });
+  const facts = () => panel.frame.locator(".heading-facts");
+  const pageTab = (name: RegExp) => panel.frame.getByRole("tab", { name });
+  const detailsMenu = async (name: string) => {
+    await panel.button("Other Actions").click();
+    await panel.frame.getByRole("menuitem", { name }).click();
+  };
   const headers = () => panel.frame.locator("main .list thead th .sort").allInnerTexts();
 
   it("shows the newest records of a clicked topic, and where it has stopped", async () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics");
     await (await view.row("shop", "Topics", TOPIC)).locator(".monaco-icon-label").click();
-    await tab(`Messages: shop › ${TOPIC}`).waitFor();
-    await panel.has("the newest record", ([first]) => first?.[4]?.includes('"order":899') === true);
-    const [said = ""] = await eventually(
-      "the progress",
-      () => panel.progress(),
-      (lines) => /Load More/.test(lines.join()),
-    );
-    assert.match(said, /^Newest 200 results · Scanned \d+ of 900 offsets\s*Load More$/);
-    assert.deepEqual(await headers(), ["Time", "Partition", "Offset", "Key", "Value"]);
+    await tab(`Topic: shop › ${TOPIC}`).waitFor();
+    await panel.has("the newest record", ([first]) => first?.[4] === "899");
+    await panel.says("Newest 200 Load More");
+    await facts().getByText("900").waitFor();
+    assert.deepEqual(await headers(), ["Time", "Partition", "Offset", "Key", "order", "customer", "amount"]);
     assert.equal((await view.find(["shop", "Topics", TOPIC])).expanded, false);
     await workbench.page.keyboard.press("Control+c");
     await workbench.clipboard(TOPIC);
+    await assertAccessible(panel.frame);
     await workbench.picture("search");
   });
 
   it("finds one record among all, and says that everything was read", async () => {
     await panel.search(NEEDLE);
     await panel.has("the record", (rows) => rows.length === 1 && rows[0]?.[3] === NEEDLE);
-    const isWhole = (lines: readonly string[]) => lines.join() === "1 result · Scanned 900 of 900 offsets";
-    await eventually("all to be read", () => panel.progress(), isWhole);
+    await panel.says("1 record");
+    await panel.frame.getByTitle("Scanned 900 of 900 offsets").waitFor();
     assert.deepEqual(await panel.frame.locator("main .list mark").allInnerTexts(), [NEEDLE]);
   });
 
@@ -86,7 +90,7 @@ describe("searching in the workbench", () => {
     await panel.frame.locator("main .list tbody td").first().click();
     await panel.frame.locator("section.details").waitFor();
     await panel.search("late");
-    await panel.frame.getByText("No results found.").waitFor();
+    await panel.frame.getByText("No record matches.").waitFor();
     await panel.frame.locator("section.details").waitFor({ state: "detached" });
     await tools.produce(TOPIC, [{ key: "late", value: "{}" }]);
     const view = await workbench.view("Kafka", { alone: true });
@@ -101,12 +105,12 @@ describe("searching in the workbench", () => {
     await panel.button("Actions for Key").click();
     await workbench.picture("count-menu");
     await panel.frame.getByRole("menuitem", { name: "Only Duplicates" }).click();
-    await panel.says("50 repeated values in 901 items · Scanned 901 of 901 offsets");
+    await panel.says("50 repeated values in 901 records");
     const announcer = panel.frame.locator("[data-announcer]");
     await eventually(
       "the announcement",
       () => announcer.textContent(),
-      (said) => said === "50 repeated values in 901 items",
+      (said) => said === "50 repeated values in 901 records",
     );
     const [[key = "", ...figures] = []] = await panel.rows();
     assert.deepEqual(figures, ["18", "2.0%"]);
@@ -116,7 +120,7 @@ describe("searching in the workbench", () => {
     await workbench.picture("count-group");
     await tools.produce(TOPIC, [{ key: "uncounted", value: "{}" }]);
     await panel.button(`Remove “key = ${key}”`).click();
-    await panel.says("50 repeated values in 901 items · Scanned 901 of 901 offsets");
+    await panel.says("50 repeated values in 901 records");
   });
 
   it("counts by fields that are no columns, with a sum, and copies the groups", async () => {
@@ -134,7 +138,7 @@ describe("searching in the workbench", () => {
     await count("value.custmer", "", "", false);
     await panel.frame.getByText("Did you mean “value.customer”?").waitFor();
     await count("headers.source", "", "value.amount", false);
-    await panel.says("902 items in 3 groups · Scanned 902 of 902 offsets");
+    await panel.says("902 records in 3 groups");
     await workbench.picture("count-sum");
     await panel.button("More Actions").click();
     await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
@@ -145,17 +149,17 @@ describe("searching in the workbench", () => {
     await panel.has("the records again", ([first]) => first?.[3] === "uncounted");
   });
 
-  it("takes conditions on fields, and shows a field as a column", async () => {
+  it("takes conditions on fields, and hides the column of a field", async () => {
     await panel.search("");
     await panel.button("Add Condition").click();
     await panel.frame.getByRole("combobox", { name: "Field" }).fill("value.customer");
     await panel.frame.getByRole("textbox", { name: "Value", exact: true }).fill("Ada");
     await panel.button("Add").click();
-    await panel.has("only Ada's", (rows) => rows.length > 5 && rows.every((row) => row[4]?.includes("Ada")));
+    await panel.has("only Ada's", (rows) => rows.length > 5 && rows.every((row) => row[5] === "Ada"));
     await panel.frame.getByRole("button", { name: /^Columns/ }).click();
-    await panel.frame.getByRole("checkbox", { name: "value.amount" }).check();
-    await panel.frame.locator("main thead th").filter({ hasText: "value.amount" }).waitFor();
-    await panel.has("amounts", ([first]) => /^\d+$/.test(first?.[4] ?? ""));
+    await panel.frame.getByRole("checkbox", { name: "order" }).uncheck();
+    await panel.frame.getByRole("checkbox", { name: "headers.source" }).check();
+    await panel.has("the chosen fields", ([first]) => first?.slice(4).join() === "Ada,897,web");
     await workbench.picture("search-conditions");
   });
 
@@ -171,7 +175,7 @@ describe("searching in the workbench", () => {
   });
 
   it("keeps the typed topic if sending is refused", async () => {
-    await panel.button("Send Again…").click();
+    await detailsMenu("Send Again…");
     await workbench.quickInput.pick("To another topic…");
     await workbench.quickInput.message("Topic name");
     await workbench.quickInput.answer("ordres");
@@ -183,14 +187,14 @@ describe("searching in the workbench", () => {
   });
 
   it("sends a record again, after a question", async () => {
-    await panel.button("Send Again…").click();
+    await detailsMenu("Send Again…");
     await workbench.quickInput.pick("To the same topic");
     await workbench.dialog("Send");
     await workbench.dismiss("Sent 1 record.");
   });
 
   it("opens a record as a draft", async () => {
-    await panel.button("Edit and Resend…").click();
+    await detailsMenu("Edit and Resend…");
     assert.match(await workbench.editorText('"format"'), /"customer": "Ada"/);
     await workbench.runCommand("View: Close Editor");
   });
@@ -235,7 +239,7 @@ describe("searching in the workbench", () => {
     await eventually(
       "one line",
       () => panel.progress(),
-      (lines) => /^4 results\s*Searched 4 places$/.test(lines.join()),
+      (lines) => /^4 matches\s*Searched 4 places$/.test(lines.join()),
     );
     await tab("Find Everywhere: shop").waitFor();
     await workbench.picture("find-everywhere");
@@ -259,7 +263,7 @@ describe("searching in the workbench", () => {
       return (await panel.rows()).filter((row) => row[3] === "tailed").length;
     };
     await eventually("records that arrive later", arrives, (rows) => rows > 3);
-    await panel.frame.getByText(/offsets, and \d+ written since/).waitFor();
+    await panel.frame.getByTitle(/offsets, and \d+ written since/).waitFor();
     await panel.frame.locator("search input:focus").waitFor();
   });
 
@@ -270,8 +274,8 @@ describe("searching in the workbench", () => {
     await panel.frame.getByRole("button", { name: "Notify on Match", pressed: true }).waitFor();
     await workbench.picture("tail-waiting");
     const view = await workbench.view("Kafka", { alone: true });
-    await view.menu(["shop", "Topics", "orders"], "Browse Messages…");
-    await tab("Messages: shop › orders").waitFor();
+    await view.menu(["shop", "Topics", "orders"], "Browse Records…");
+    await tab("Topic: shop › orders").waitFor();
     await panel.has("other records", (rows) => rows.length > 0);
     await tools.produce(TOPIC, [{ key: "broken", value: '{"order":900,"card":NaN}' }]);
     await workbench.dismiss(`New match in shop › ${TOPIC}.`, "Show");
@@ -284,5 +288,34 @@ describe("searching in the workbench", () => {
     await workbench.picture("invalid-json");
     await details.getByRole("button", { name: "Open Document" }).click();
     await workbench.page.locator(".codelens-decoration", { hasText: warning }).waitFor();
+  });
+
+  it("changes a setting on its row, and keeps the tab over a reload", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await (await workbench.view("Kafka", { alone: true })).menu(["shop", "Topics", TOPIC], "Browse Records…");
+    await pageTab(/^Configuration/).click();
+    await panel.frame.getByRole("gridcell", { name: "retention.ms", exact: true }).click();
+    await panel.frame.locator("section.details").getByRole("button", { name: "Change…" }).click();
+    await workbench.quickInput.answer("30 d");
+    await workbench.dialog("Change Configuration");
+    await facts().getByText("Kept for 30 d").waitFor();
+    await workbench.reload();
+    await panel.has("the setting", ([first]) => /^retention.ms,30 d \(2592000000\),This topic/.test(`${first}`));
+    await assertAccessible(panel.frame);
+  });
+
+  it("leads from a partition to its records, and from a consumer to its lag", async () => {
+    await tools.commit(`${TOPIC}-reader`, TOPIC, [0, 0, 0]);
+    await pageTab(/^Partitions\s*3/).click();
+    await panel.has("the partitions", (rows) => rows.length === 3);
+    await assertAccessible(panel.frame);
+    await panel.frame.locator("main .list tbody tr").last().locator("td").first().click();
+    await panel.frame.locator("section.details").getByRole("button", { name: "Show Records" }).click();
+    await panel.has("its records", (rows) => rows.length > 5 && rows.every((row) => row[1] === "2"));
+    await pageTab(/^Consumers/).click();
+    await panel.has("the group", ([first]) => first?.[0] === `${TOPIC}-reader`);
+    await assertAccessible(panel.frame);
+    await panel.frame.getByRole("gridcell", { name: `${TOPIC}-reader` }).click();
+    await workbench.page.locator(".tab.active", { hasText: "Consumer Lag" }).waitFor();
   });
 });

@@ -73,7 +73,7 @@ describe("the views of the sidebar", () => {
       "pub/sub": "Redis: Listen to Channel",
       "failed jobs": "Cluster Observer: Consumer Lag",
       tail: "Kafka: Tail Topic",
-      consume: "Kafka: Browse Messages",
+      consume: "Kafka: Browse Records",
       "send message": "Kafka: Produce Record",
       "analyze memory": "Redis: Analyze Keys and Memory",
     })) {
@@ -85,7 +85,7 @@ describe("the views of the sidebar", () => {
       );
     }
     await quickInput.type(">kafka");
-    await quickInput.says("Kafka: Browse Messages");
+    await quickInput.says("Kafka: Browse Records");
     await workbench.picture("palette");
     await quickInput.type(">go to");
     const offered = await eventually(

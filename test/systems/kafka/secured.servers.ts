@@ -11,6 +11,7 @@ import { freePort } from "../../../dev/servers/process";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Values } from "../../../src/core/contract/system";
+import { getTable } from "../../../src/vscode/panels/search/page/system-tab";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
@@ -211,6 +212,33 @@ describe("a secured cluster", () => {
         .join();
       assert.match(operations, /OffsetFetch/);
       assert.doesNotMatch(operations, /DescribeLogDirs|DescribeConfigs/);
+    });
+  });
+
+  it("has a topic's page without the figures and settings that would be denied, and does not ask for them", async () => {
+    const sent = new SentLog();
+    await withSession(login("plain"), { secrets: { password: PASSWORD }, sent }, async ({ pages }) => {
+      const topic = at("topics", "described");
+      assert.deepEqual(
+        (await pages?.readSummary(topic, NEVER))?.facts.map(({ text }) => say(text)),
+        ["≤ 1 record"],
+      );
+      const partitions = getTable(await pages?.readTab(topic, "partitions", NEVER));
+      assert.deepEqual(
+        [partitions.rows[0]?.cells.end?.value, partitions.columns.some(({ id }) => id === "size")],
+        [1n, false],
+      );
+      assert.match(
+        say(getTable(await pages?.readTab(topic, "configuration", NEVER)).empty),
+        /lacks the DescribeConfigs/,
+      );
+      assert.doesNotMatch(
+        sent
+          .after(0)
+          .map(({ operation }) => operation)
+          .join(),
+        /DescribeLogDirs|DescribeConfigs/,
+      );
     });
   });
 

@@ -28,7 +28,7 @@ const search: SearchView = {
       canContinue: false,
     },
   ],
-  speed: "1.2 million records and 300 MB per second",
+  speed: "300 MB a second",
   hidden: "12 matches hidden by your settings",
   fields: ["key", "value.customer", "value.amount"],
   times: { from: FROM, step: 60_000, counts: [4, 0, 9, 2], partial: [1] },
@@ -49,7 +49,12 @@ describe("the search of a panel", () => {
     panel = await panels.open(options);
     const searching: Frame = { ...frame, title: "Search", searches: true, readsOnce: true };
     await panel.receive({ type: "frame", frame: searching, choices });
-    await panel.receive(rowsMessage([groupRow(0), groupRow(1)], { search }));
+    await panel.receive(
+      rowsMessage([groupRow(0), groupRow(1)], {
+        search,
+        fields: { columns: [], offered: [{ name: "value.amount", label: "amount" }] },
+      }),
+    );
     await panel.receive({ type: "status", status: { state: "searching" } });
   }
 
@@ -76,6 +81,35 @@ describe("the search of a panel", () => {
     assert.deepEqual([conditions, text], [['value.customer = "Ada \\"A\\""'], "O-1042"]);
     await button(/^Remove.*value\.customer/).press("Enter");
     assert.deepEqual((await asked()).conditions, []);
+  });
+
+  it("says whether it reads a text or a condition, switches with one click, and keeps a stored text", async () => {
+    await open();
+    const mode = panel.page.locator(".filter-mode");
+    const sent = async () => asked().then(({ text, conditions }) => [text, conditions]);
+    await panel.page.locator("search input").fill("total > 100");
+    await mode.getByText("Condition").waitFor();
+    await press("Enter");
+    assert.deepEqual(await sent(), ["", ["total > 100"]]);
+    assert.equal(keptChoices(await panel.kept())?.search?.isCondition, true);
+    await mode.click();
+    assert.deepEqual(await sent(), ["total > 100", []]);
+    await panel.receive({ type: "show", search: { ...EVERYTHING, text: "level=error" } });
+    await panel.page.locator("search input").press("Enter");
+    assert.deepEqual([await sent(), await mode.innerText()], [["level=error", []], "Text"]);
+    await button("Clear Search").click();
+    assert.deepEqual(await sent(), ["", []]);
+  });
+
+  it("says how far a stopped search has come, and continues it", async () => {
+    await open();
+    await panel.receive(rowsMessage([], { summary: "0 keys", search: { fields: [], places: search.places.slice(1) } }));
+    await button("Stop").click();
+    await panel.said("choices", (message) => message.choices.paused);
+    await panel.receive({ type: "status", status: { state: "paused" } });
+    await panel.page.getByText("0 keys · 40% searched").waitFor();
+    await press("Enter");
+    assert.equal(keptChoices(await panel.kept())?.paused, false);
   });
 
   it("sends a time as it was typed", async () => {
@@ -123,7 +157,7 @@ describe("the search of a panel", () => {
     assert.equal(await panel.page.locator("footer").count(), 0);
     await button("Fully searched 0 of 2 places").click();
     await panel.page.getByText("Searched 119 names").waitFor();
-    assert.deepEqual(await panel.page.locator("header li strong").allInnerTexts(), [
+    assert.deepEqual(await panel.page.locator("search li strong").allInnerTexts(), [
       "kafka › topics/orders",
       "redis › db0",
     ]);

@@ -110,7 +110,7 @@ export async function commandTable(snapshot: PlacesSnapshot, view: RowView, offe
   const write = new TableWriter(reader);
   const { hits, takenAt, count } = snapshot;
   // The other fields have fixed columns.
-  const fields = await selectFields([], view, ["pattern"], false);
+  const fields = await selectFields({ hits: [] }, view, ["pattern"], false);
   const style = JSON.stringify([reader.timeZone, fields.columns]);
   const rows: Row[] = [];
   const slice = new TimeSlice();

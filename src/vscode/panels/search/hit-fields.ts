@@ -1,10 +1,13 @@
 // The field columns of a search. Their names are the paths that conditions use, such as `value.total`.
+
 import { clip } from "../../../core/bytes";
-import type { SearchedItem, SearchHit } from "../../../core/contract/search";
+import type { SearchedItem } from "../../../core/contract/search";
+import { getOrCreate } from "../../../core/group-by";
 import { parseField } from "../../../features/search/fields";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { type Cell, FIELD, type Fields } from "../../../webview/panel/protocol/table";
+import { compileHighlight } from "../../../webview/panel/search/highlight";
 import {
   buildFieldCell,
   FieldColumns,
@@ -14,10 +17,18 @@ import {
   type RowFields,
 } from "../field-columns";
 import type { RowView } from "../kind";
+import type { PlacesSnapshot } from "./panel-search";
 
 const PREFIX = "value.";
 /** The number of hits from which columns are chosen. */
 const SAMPLES = 200;
+/** The number of field columns that are usually in sight without scrolling. */
+const IN_SIGHT = 4;
+
+type Wanted = NonNullable<PlacesSnapshot["wanted"]>;
+
+/** The fields that each search is about. Its first rows decide, so that later ones do not move the columns. */
+const searchedFields = new WeakMap<Wanted, readonly string[]>();
 
 /** Undefined unless the user has chosen columns. Those of a favorite, or of an earlier release, are in the search. */
 export const getChosenFields = ({ search, fields }: Partial<Choices>): readonly string[] | undefined =>
@@ -28,7 +39,7 @@ export const getChosenFields = ({ search, fields }: Partial<Choices>): readonly 
  * @param isAutomatic false: there are no columns unless the user has chosen some
  */
 export async function selectFields(
-  hits: readonly SearchHit[],
+  { hits, wanted }: Pick<PlacesSnapshot, "hits" | "wanted">,
   { choices, fieldColumns = new FieldColumns() }: RowView,
   seen: readonly string[],
   isAutomatic: boolean,
@@ -39,7 +50,15 @@ export async function selectFields(
     // A tombstone says nothing about the fields of the other values.
     if (item.value) samples.push(await readFields(item, chosen ?? []));
   }
-  const { columns, offered } = fieldColumns.select(samples, chosen, PREFIX);
+  const usual = fieldColumns.select(samples, chosen, PREFIX);
+  const order = usual.columns.map(({ id }) => id.slice(FIELD.length));
+  const searched =
+    wanted && !chosen && samples.length > 0 && order.length > 0
+      ? getOrCreate(searchedFields, wanted, () => listSearchedFields(samples, wanted))
+      : [];
+  const { columns, offered } = searched.every((name) => order.slice(0, IN_SIGHT).includes(name))
+    ? usual
+    : fieldColumns.select(samples, [...new Set([...searched, ...order])], PREFIX);
   const names = new Set(["key", ...offered.map(({ name }) => name)]);
   const others = seen.filter((name) => !names.has(name)).map((name) => ({ name, label: removePrefix(name) }));
   return {
@@ -47,6 +66,19 @@ export async function selectFields(
     offered: [...offered, ...others],
     keepsValue: !isAutomatic || !columns.some(({ id }) => id.startsWith(FIELD + PREFIX)),
   };
+}
+
+/** The fields that the conditions name, and the first one of each value that has the searched text. */
+function listSearchedFields(samples: readonly RowFields[], wanted: Wanted): readonly string[] {
+  const highlight = compileHighlight(wanted);
+  const named = (wanted.conditions ?? [])
+    .flatMap((condition) => condition.split(/[^\p{L}\d_.-]+/u))
+    .map((word) => PREFIX + removePrefix(word))
+    .filter((name) => samples.some((fields) => fields.has(name)));
+  const matched = highlight
+    ? samples.flatMap((fields) => [...fields].find(([, { value }]) => highlight.test(formatCell(value)))?.[0] ?? [])
+    : [];
+  return [...new Set([...named, ...matched])].slice(0, IN_SIGHT);
 }
 
 const removePrefix = (name: string): string => (name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name);

@@ -172,8 +172,7 @@ export async function searchTable(
   const write = new TableWriter(reader);
   const { hits, takenAt, places, wanted } = snapshot;
   // The values of different places have little in common, and their excerpts show why they were found.
-  const fields = await selectFields(hits, view, await listSeenFields(hits), places.length === 1);
-  let { keepsValue } = fields;
+  const fields = await selectFields(snapshot, view, await listSeenFields(hits), places.length === 1);
   const formatPlace = (hit: SearchHit) => formatHitPlace(hit, formatPath);
   const isOwnPlace = places.every(({ address }) => formatAddress(address) === formatAddress(connection));
   const highlight = compileHighlight(wanted);
@@ -197,7 +196,7 @@ export async function searchTable(
       places.length > 1 && !snapshot.count
         ? [write.facet("place", text("Place"), { rows: hits, getValues: (hit) => [formatPlace(hit)] })]
         : [],
-    fields: { ...fields, keepsValue },
+    fields,
     isPartial: hasMoreHits(snapshot),
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
@@ -236,12 +235,10 @@ export async function searchTable(
     const form = describeForm(hit);
     if (form) cells.form = { text: write.say(form.title), title: form.excerpt };
     const own = await buildHitFieldCells(item, fields);
-    // A row without field cells shows its value across their columns, and with it the warning of a malformed one.
-    if (fields.keepsValue || (!warning && hasValueField(own))) {
-      Object.assign(cells, own);
-      const showsMatch = (cell: Cell | undefined) => highlight?.test(cellText(cell));
-      keepsValue ||= showsMatch(cells.value) && ![cells.key, ...Object.values(own)].some(showsMatch);
-    }
+    const showsMatch = (cell: Cell | undefined) => highlight?.test(cellText(cell));
+    const hidesMatch = showsMatch(cells.value) && ![cells.key, ...Object.values(own)].some(showsMatch);
+    // A row without field cells shows its value across their columns, with its match or its warning.
+    if (fields.keepsValue || (hasValueField(own) && !warning && !hidesMatch)) Object.assign(cells, own);
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
       cells.offset = { text: offset, tone: "warning", title };

@@ -41,7 +41,8 @@ export interface PlacesSnapshot {
   /** What the hits are. Absent: things of several kinds. */
   readonly unit?: SearchUnit;
   readonly order?: Query["order"];
-  readonly wanted?: Pick<Query, "text" | "matchCase"> & Partial<Pick<Query, "from" | "to" | "partitions" | "live">>;
+  readonly wanted?: Pick<Query, "text" | "matchCase"> &
+    Partial<Pick<Query, "from" | "to" | "partitions" | "live" | "conditions">>;
   readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;

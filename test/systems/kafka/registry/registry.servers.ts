@@ -60,6 +60,18 @@ describe("a real schema registry", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
+  it("gives a topic's page a Schema tab only if the topic has a subject", async () => {
+    const { topic } = written.find(({ name }) => name.startsWith("Avro")) ?? assert.fail();
+    await withSession({ brokers: servers().kafka.brokers, "registry.url": server.url }, {}, async ({ pages }) => {
+      const tab = await pages?.readTab(at("topics", topic), "schema", NEVER);
+      assert.ok(tab && "documents" in tab);
+      const latest = await fetch(`${server.url}/subjects/${topic}-value/versions/latest`);
+      const { schema } = (await latest.json()) as { schema: string };
+      assert.deepEqual(JSON.parse(tab.documents[0]?.content ?? ""), JSON.parse(schema));
+      assert.equal(await pages?.readTab(at("topics", "without-subject"), "schema", NEVER), undefined);
+    });
+  });
+
   it("gives the schemas of whatever Confluent's serializers write", async () => {
     assert.equal(written.length, 8);
     for (const { name, topic, hex, headers, means } of written) {

@@ -7,11 +7,14 @@ import type { SearchSnapshot } from "../../../../src/features/search/running-sea
 import { wordsFinder } from "../../../../src/features/search/words";
 import { exportedHits } from "../../../../src/observer/exports/hit-export";
 import { NamedItem, namedItem, textContent } from "../../../../src/systems/kit/search/items";
+import { FieldColumns } from "../../../../src/vscode/panels/field-columns";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
 import { columnsThatFit, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
+import type { Choices } from "../../../../src/webview/panel/protocol/messages";
+import { EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { NEVER } from "../../../support/session";
 import { choices } from "../../../webview/panel/example";
 
@@ -34,7 +37,7 @@ function snapshot(
 ): PlacesSnapshot {
   const read = { dropped: 0, arrived: 0, records: 0, bytes: 0, spent: 0, hasHoles: false, unread: [] };
   const place = { address: TOPIC, hits, searched: [], state: "complete", canContinue: false, live: false } as const;
-  return { takenAt: 0, hits, hidden: 0, places: [{ ...place, ...read, ...more }] };
+  return { takenAt: 0, hits, unit: "records", hidden: 0, places: [{ ...place, ...read, ...more }] };
 }
 
 const file = (name: string): SearchHit => ({
@@ -68,7 +71,7 @@ describe("the table of a search", () => {
 
   it("states its limit once", async () => {
     const { summary, search } = await table(snapshot([record(1), record(2)], { state: "enough", canContinue: true }));
-    assert.deepEqual([summary, search?.places[0]?.why], ["Newest 2 results", undefined]);
+    assert.deepEqual([summary, search?.places[0]?.why], ["Newest 2", undefined]);
   });
 
   it("has a chart only for many records at different times", async () => {
@@ -179,7 +182,7 @@ describe("the table of a search", () => {
     };
     assert.deepEqual(
       [noRows(0n), noRows(0n, { time: 1 }), noRows(5n)],
-      ["There are no records.", "There are no records in this range.", "No results found."],
+      ["There are no records.", "There are no records in this range.", "No record matches."],
     );
   });
 
@@ -194,8 +197,67 @@ describe("the table of a search", () => {
   it("says what a live search waits for", () => {
     const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: 0n }];
     const noRows = (more: Partial<SearchSnapshot>) => searchFrame(english(), false, snapshot([], more)).noRows;
-    assert.equal(noRows({ searched }), "No results found.");
+    assert.equal(noRows({ searched }), "No record matches.");
     assert.equal(noRows({ searched, live: true }), "Waiting for records…");
     assert.equal(noRows({ searched, live: true, state: "searching" }), "No match so far.");
+  });
+});
+
+describe("the field columns of a search", () => {
+  const ORDER = '{"id":"O-1","total":12.5,"items":[{"sku":"a"},{"sku":"b"}]}';
+  const WIDE = JSON.stringify(Object.fromEntries(Array.from({ length: 20 }, (_, n) => [`f${n}`, `v${n}.`])));
+
+  function open(chosen: Partial<Choices> = {}) {
+    const view = {
+      reader: english(),
+      connection: TOPIC,
+      choices: { ...choices, ...chosen },
+      fieldColumns: new FieldColumns(),
+    };
+    return async (values: readonly string[], wanted?: PlacesSnapshot["wanted"]) => {
+      const shown = { ...snapshot(values.map((value, n) => record(n, value))), wanted };
+      const { rows, fields: { columns = [] } = {} } = await searchTable(shown, view, () => "");
+      return {
+        labels: columns.map(({ label }) => label),
+        texts: rows.map(({ cells }) => columns.flatMap(({ id }) => (id in cells ? cellText(cells[id]) : []))),
+      };
+    };
+  }
+
+  it("are the shared fields, which stay when other records arrive, and leave a malformed value whole", async () => {
+    const show = open();
+    const { labels, texts } = await show([ORDER, ORDER, '{"id":NaN}']);
+    assert.deepEqual([labels, texts[0]?.slice(0, 2), texts[2]], [["id", "total", "items"], ["O-1", "12.5"], []]);
+    assert.deepEqual((await show([WIDE, WIDE, WIDE, ORDER])).labels, labels);
+  });
+
+  it("are those of a stored search, also through a list, before those that were chosen for the topic", async () => {
+    const fields = ["value.total"];
+    assert.deepEqual((await open({ fields })([ORDER])).labels, ["total"]);
+    const search = { ...EVERYTHING, fields: ["value.items.sku", "value.id"] };
+    assert.deepEqual(await open({ fields, search })([ORDER]), {
+      labels: ["items.sku", "id"],
+      texts: [["a, b", "O-1"]],
+    });
+  });
+
+  it("begin with a searched field that would be out of sight", async () => {
+    const first = async (text: string, ...conditions: string[]) =>
+      (await open()([WIDE], { text, matchCase: false, conditions })).labels[0];
+    assert.deepEqual([await first("v17."), await first("", "f9 != 1"), await first("v1.")], ["f17", "f9", "f0"]);
+  });
+
+  it("give way to the value if the chosen ones lack its match", async () => {
+    const show = open({ fields: ["value.id"] });
+    assert.deepEqual((await show([ORDER], { text: "12.5", matchCase: false })).texts, [[]]);
+    assert.deepEqual((await show([ORDER], { text: "o-1", matchCase: false })).texts, [["O-1"]]);
+  });
+
+  it("sort only a part unless all matches are loaded", async () => {
+    const isPartial = async (more: Partial<SearchSnapshot>) => (await table(snapshot([record(1)], more))).isPartial;
+    assert.deepEqual(
+      [await isPartial({}), await isPartial({ state: "enough" }), await isPartial({ dropped: 1 })],
+      [false, true, true],
+    );
   });
 });

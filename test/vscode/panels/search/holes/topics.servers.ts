@@ -139,7 +139,7 @@ describe("the rows of a topic in the Search panel", () => {
     await writer.write(1);
     await waitForLast(writer);
     assert.equal(await judge(topic), 0);
-    assert.deepEqual(readStatus(), ["Newest 401 results", ""]);
+    assert.deepEqual(readStatus(), ["Newest 401", ""]);
   });
 
   it("say how many offsets lie between the oldest and the new ones, until Load More has read them", async () => {
@@ -149,11 +149,11 @@ describe("the rows of a topic in the Search panel", () => {
     await writer.write(1);
     await waitForLast(writer);
     const warning = "Offsets not searched between the earlier rows and the new ones: 150.";
-    assert.deepEqual(readStatus(), ["201 results", warning]);
+    assert.deepEqual(readStatus(), ["201 matches", warning]);
     panel.more();
     await panel.settle();
     assert.equal(await judge(topic), 0);
-    assert.deepEqual(readStatus(), ["351 results", ""]);
+    assert.deepEqual(readStatus(), ["351 matches", ""]);
   });
 
   it("are not called the newest while a partition may have newer matches", async () => {
