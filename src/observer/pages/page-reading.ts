@@ -53,6 +53,8 @@ type Timed<T> = NonNullable<PagePart<T>["snapshot"]>;
 export class PageReading {
   /** Undefined while the page is hidden. */
   private tab: string | undefined;
+  /** Whether the first groups in sight have had a read of their own. Later ones wait for the next poll. */
+  private hasReadMembers = false;
   private summary: Subscription<NonNullable<PageState["summary"]["snapshot"]>> | undefined;
   private lag: Subscription<LagSnapshot> | undefined;
   private readonly tabs = new Map<string, Subscription<Timed<{ readonly content: TabContent | undefined }>>>();
@@ -82,6 +84,7 @@ export class PageReading {
     const before = this.tab;
     this.tab = tab;
     if (tab !== undefined && tab !== before) {
+      this.hasReadMembers = false;
       const isReturning = before === undefined;
       if (isReturning && this.isConnected) this.summary?.read();
       if (!isReturning || this.isConnected) this.tabs.get(tab)?.read();
@@ -92,12 +95,12 @@ export class PageReading {
 
   /** Members and record times cost further requests, so they are read only for visible groups. */
   setVisibleRows(ids: readonly string[]): void {
-    this.lag?.setVisibleRows(this.tab === CONSUMERS_TAB ? ids : []);
-  }
-
-  /** Reads the details of the groups that have become visible. */
-  readVisibleRows(): void {
-    if (this.tab === CONSUMERS_TAB && this.isConnected) this.lag?.read();
+    if (this.tab !== CONSUMERS_TAB) return;
+    this.lag?.setVisibleRows(ids);
+    if (this.hasReadMembers || !this.getConsumers().snapshot?.groups.some(({ sample }) => ids.includes(sample.id)))
+      return;
+    this.hasReadMembers = true;
+    this.lag?.read();
   }
 
   /** Reads what is shown, at the user's request or after an edit. */

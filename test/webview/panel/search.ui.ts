@@ -96,7 +96,7 @@ describe("the search of a panel", () => {
     assert.deepEqual(await sent(), ["total > 100", []]);
     await panel.receive({ type: "show", search: { ...EVERYTHING, text: "level=error" } });
     await panel.page.locator("search input").press("Enter");
-    assert.deepEqual([await sent(), await mode.innerText()], [["level=error", []], "Text"]);
+    assert.deepEqual([await sent(), await mode.textContent()], [["level=error", []], "Text"]);
     await button("Clear Search").click();
     assert.deepEqual(await sent(), ["", []]);
   });

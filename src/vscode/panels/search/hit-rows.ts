@@ -247,6 +247,7 @@ export async function searchTable(
       id: hitId(hit),
       cells,
       actions: listActions(hit),
+      changedAt: snapshot.arrivals?.get(hit),
       ...(warning ? { tone: "warning" } : {}),
       ...(places.length > 1 ? { facets: { place: [formatPlace(hit)] } } : {}),
     };

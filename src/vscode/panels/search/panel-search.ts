@@ -40,6 +40,8 @@ export interface PlacesSnapshot {
   readonly hits: readonly SearchHit[];
   /** What the hits are. Absent: things of several kinds. */
   readonly unit?: SearchUnit;
+  /** When Live found a hit, in milliseconds since 1970. */
+  readonly arrivals?: WeakMap<SearchHit, number>;
   readonly order?: Query["order"];
   readonly wanted?: Pick<Query, "text" | "matchCase"> &
     Partial<Pick<Query, "from" | "to" | "partitions" | "live" | "conditions">>;
@@ -74,6 +76,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   state: MonitorState<PlacesSnapshot> = { status: "waiting" };
   private places: readonly SearchPlace[] = [];
   private readonly origins = new WeakMap<RunningSearch, ReadSource>();
+  private readonly arrivals = new WeakMap<SearchHit, number>();
   /** when the search began, or its last step succeeded */
   private readAt = 0;
   private paused = false;
@@ -335,6 +338,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
           signal,
         );
         this.readAt = Date.now();
+        if (request.follow) for (const hit of step.hits) this.arrivals.set(hit, this.readAt);
         if (step.origin) this.origins.set(search, step.origin);
         return step;
       },
@@ -386,6 +390,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         places.map(({ address }) => address),
       ),
       order: this.query?.order,
+      arrivals: this.arrivals,
       wanted: this.query,
       places,
       hidden: this.hidden(),

@@ -49,7 +49,7 @@ import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 export type OpenSearch = (address: Address, wanted?: string) => void;
 
 /** The Search panel: for records of a topic, for keys, for files, and for all of them at once. */
-export function activateSearch(context: FeatureContext, lag?: LagService) {
+export function activateSearch(context: FeatureContext, lag: LagService) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
   const kind = searchPanel(
@@ -57,9 +57,9 @@ export function activateSearch(context: FeatureContext, lag?: LagService) {
     (address, failure) => void notify(address, failure).catch(context.report),
     askScope,
   );
-  const pageHost = lag && createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range }));
+  const pageHost = createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range }));
   const panels: Panels<PageSnapshot> = addPanel(context, feature, {
-    kind: pageHost ? withPages(withProfilers(kind, context), pageHost) : withProfilers(kind, context),
+    kind: withPages(withProfilers(kind, context), pageHost),
     noConnection,
     wanted: initialChoices,
     live: (address) => ({ ...FIRST_TAB, search: { ...keptConditions(address), live: true } }),

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { type Address, child, root } from "../../../../src/core/address";
 import type { SearchHit } from "../../../../src/core/contract/search";
 import type { Decoded } from "../../../../src/core/decoded";
+import { isJsonText } from "../../../../src/core/json-layout";
 import { english } from "../../../../src/core/text";
+import { Budget } from "../../../../src/decoders/budget";
+import { parseJson } from "../../../../src/decoders/values/json";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";
 import { wordsFinder } from "../../../../src/features/search/words";
 import { exportedHits } from "../../../../src/observer/exports/hit-export";
@@ -27,7 +30,8 @@ function record(offset: number, value = "{}", time = 0): SearchHit {
     ["partition", 2],
     ["offset", BigInt(offset)],
   ]);
-  const item = new NamedItem({ name: Buffer.from("k"), facts }, textContent(value), NEVER);
+  const decode = async () => ({ value: isJsonText(value) ? parseJson(value, new Budget()) : value });
+  const item = new NamedItem({ name: Buffer.from("k"), facts }, { ...textContent(value), decode }, NEVER);
   return { address: at("topics", "orders", "2", `${offset}`), time, found: value, item };
 }
 

@@ -91,7 +91,7 @@ describe("the page of a topic", () => {
     page.set({ paused: false });
     if (!tab) page.search?.(buildQuery(EVERYTHING, true), true);
     const frame = () => kind.frame(view.reader, address, page.state.snapshot, view.choices);
-    const facts = () =>
+    const facts = async () =>
       frame()
         .heading?.facts.map((fact) => fact.text.replace("{0}", `${fact.value}`))
         .join(" | ") ?? "";

@@ -103,9 +103,8 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     this.reading.setVisibleRows(ids);
   }
 
-  read(): void {
-    this.reading.readVisibleRows();
-  }
+  /** Each part of the page is read when it is shown. */
+  read(): void {}
 
   refresh(): void {
     if (this.tab === SEARCH_TAB) this.inner.refresh();

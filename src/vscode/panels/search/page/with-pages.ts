@@ -93,6 +93,9 @@ export function withPages(search: PanelKind<PlacesSnapshot>, host: PageHost): Pa
     details(snapshot, id, view) {
       const { tab = SEARCH_TAB } = snapshot.page ?? {};
       if (tab === SEARCH_TAB) return search.details(snapshot, id, view);
+      // After a reload, the open row stays open until its tab has been read.
+      if (tab !== CONSUMERS_TAB && !snapshot.page?.tabs.get(tab)?.snapshot)
+        return { title: id, sections: [], actions: [] };
       const write = new TableWriter(view.reader);
       return tabDetails(write, getShownTable(snapshot), id, listRowActions(write, view.connection, tab));
     },
