@@ -12,8 +12,8 @@ export function troubleCommands({ observer }: Services, features: FeatureLoader)
       const consent = target.trace ? await askForTrace() : "once";
       if (!consent) return;
       if (consent === "always") await saveAllowTrace(observer, target.connection);
-      const { lag, locks } = await features.load();
-      await (topic === "locks" ? locks : lag).showTrouble(target);
+      const panels = await features.load();
+      await panels[topic].showTrouble(target);
     },
   };
 }

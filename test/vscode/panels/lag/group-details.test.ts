@@ -51,7 +51,7 @@ describe("an open group", () => {
     assert.equal(listSentences(lag)[0]?.text, "The group has no members; 42 records waiting.");
     assert.deepEqual(
       section(lag, "facts", "facts").facts.map(({ label }) => label),
-      ["State", "Type"],
+      ["State"],
     );
     assert.equal(section(lag, "table", "members").empty, undefined);
   });

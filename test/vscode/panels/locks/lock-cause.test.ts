@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
+import { type Gap, gap } from "../../../../src/core/coverage";
 import { english, verbatim } from "../../../../src/core/text";
 import { LOCK_STATES, type LockStatus } from "../../../../src/features/locks/snapshot";
 import { LockTrends, MAX_POINTS, MAX_TRENDS } from "../../../../src/features/locks/trends";
 import { explainLock, type LockOffer } from "../../../../src/vscode/panels/locks/lock-cause";
 import { lockDetails } from "../../../../src/vscode/panels/locks/lock-details";
 import { lockFrame } from "../../../../src/vscode/panels/locks/lock-frame";
+import { lockTable } from "../../../../src/vscode/panels/locks/lock-rows";
 import { sayFacts } from "../monitors/say-facts";
-import { at, held, holder, lock, snapshot, split } from "./snapshot";
+import { at, held, holder, lock, snapshot, split, TAKEN_AT } from "./snapshot";
 
 describe("the button of a lock's cause", () => {
   const choose = (status: LockStatus, offer: LockOffer = { actions: ["release", "watch"] }) =>
@@ -91,5 +93,19 @@ describe("the heading of Lock Status", () => {
       "2 locks",
       "1 held",
     ]);
+  });
+});
+
+describe("the line about the scan for locks", () => {
+  it("is left out only if a complete scan is recent and has found locks", async () => {
+    const hasLine = async (age: number, gaps: Gap[], ...locks: LockStatus[]) => {
+      const coverage = { read: 9, gaps, text: verbatim("Scanned."), completeAt: TAKEN_AT - age };
+      return "scan" in (await lockTable({ ...snapshot(...locks), coverage }, english()));
+    };
+    const one = held("a", "x", 1);
+    assert.equal(await hasLine(0, [], one), false);
+    assert.equal(await hasLine(60_000, [], one), true);
+    assert.equal(await hasLine(0, [gap(verbatim("denied"))], one), true);
+    assert.equal(await hasLine(0, []), true);
   });
 });
