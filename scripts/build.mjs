@@ -51,6 +51,8 @@ const workers = { ...node, ...libraries, entryPoints: threads };
 const panel = {
   ...shared,
   entryPoints: { panel: "src/webview/panel/main.tsx", data: "src/webview/data/main.tsx" },
+  // A page contains its bundle, and can load no other file.
+  sourcemap: hasMaps && "inline",
   platform: "browser",
   format: "iife",
   target: ["es2022", "chrome134", "firefox135", "safari18"],

@@ -1,14 +1,17 @@
 import { randomBytes } from "node:crypto";
-import { env, Uri, type Webview } from "vscode";
+import { readFileSync } from "node:fs";
+import { env, Uri } from "vscode";
 import { page } from "../webview/shared/page";
 
-/** The HTML that loads one of the webview bundles from the folder of the installed extension. */
-export function webviewHtml(webview: Webview, extension: Uri, bundle: "panel" | "data", title: string): string {
-  const address = (file: string) => webview.asWebviewUri(Uri.joinPath(extension, "dist", file)).toString();
+/** A page loads no files. */
+export const WEBVIEW_OPTIONS = { enableScripts: true, enableForms: false, localResourceRoots: [] };
+
+/** The HTML with one of the webview bundles from the folder of the installed extension. */
+export function webviewHtml(extension: Uri, bundle: "panel" | "data", title: string): string {
+  const read = (file: string) => readFileSync(Uri.joinPath(extension, "dist", file).fsPath, "utf8");
   return page({
-    script: address(`${bundle}.js`),
-    style: address(`${bundle}.css`),
-    cspSource: webview.cspSource,
+    script: read(`${bundle}.js`),
+    style: read(`${bundle}.css`),
     // Each page has its own nonce, which other pages cannot know.
     nonce: randomBytes(24).toString("base64url"),
     locale: env.language,

@@ -50,11 +50,7 @@ export class Panels {
     });
     const page = await context.newPage();
     const panel = new OpenedPanel(context, page);
-    await page.route(`${ORIGIN}/**`, (route) => {
-      const { pathname } = new URL(route.request().url());
-      if (pathname === "/") return route.fulfill({ contentType: "text/html", body: pageOf(bundle) });
-      return route.fulfill({ path: join(REPOSITORY, "dist", pathname.slice(1)) });
-    });
+    await page.route(`${ORIGIN}/`, (route) => route.fulfill({ contentType: "text/html", body: pageOf(bundle) }));
     await page.addInitScript(
       `${IN_PAGE}; applyKept(${JSON.stringify(kept ?? null)}); applyTheme(${themeArguments(theme)})`,
     );
@@ -71,9 +67,8 @@ export class Panels {
 
 const pageOf = (bundle: string): string =>
   html({
-    script: `${ORIGIN}/${bundle}.js`,
-    style: `${ORIGIN}/${bundle}.css`,
-    cspSource: ORIGIN,
+    script: readFileSync(join(REPOSITORY, "dist", `${bundle}.js`), "utf8"),
+    style: readFileSync(join(REPOSITORY, "dist", `${bundle}.css`), "utf8"),
     nonce: "dGVzdA",
     locale: "en",
     title: "Consumer Lag",

@@ -2,13 +2,13 @@ import {
   type CustomDocument,
   type CustomReadonlyEditorProvider,
   Disposable,
-  Uri,
+  type Uri,
   type WebviewPanel,
   window,
 } from "vscode";
 import { TABLE_EDITOR } from "../documents/uris";
 import type { Services } from "../services";
-import { webviewHtml } from "../webview-html";
+import { WEBVIEW_OPTIONS, webviewHtml } from "../webview-html";
 
 /** The id in package.json under which this editor opens data files by default. */
 const DEFAULT_EDITOR = "clusterObserver.data";
@@ -34,10 +34,9 @@ export class DataEditor implements CustomReadonlyEditorProvider {
 
   async resolveCustomEditor({ uri }: CustomDocument, panel: WebviewPanel): Promise<void> {
     const { webview } = panel;
-    const dist = Uri.joinPath(this.extension, "dist");
-    webview.options = { enableScripts: true, enableForms: false, localResourceRoots: [dist] };
+    webview.options = WEBVIEW_OPTIONS;
     const { DataFileView } = await import("./data-view");
     new DataFileView(uri, panel, this.services);
-    webview.html = webviewHtml(webview, this.extension, "data", uri.path);
+    webview.html = webviewHtml(this.extension, "data", uri.path);
   }
 }

@@ -6,7 +6,7 @@ import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol/messages";
 import { OPEN_RULE } from "../../webview/panel/protocol/sections";
 import type { CellEdit } from "../../webview/panel/protocol/table";
-import { EVERYTHING } from "../../webview/panel/search/choices";
+import { buildQuery, EVERYTHING } from "../../webview/panel/search/choices";
 import { OPEN_LINK, writeFailureLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
@@ -38,7 +38,7 @@ interface PanelHost {
  */
 export class PanelController<S> {
   private readonly stopListening: (() => void) | undefined;
-  /** Provides the snapshots. Undefined until the webview is ready for the first time. */
+  /** Provides the snapshots. Undefined until the first read. */
   private subscription: PanelSubscription<S> | undefined;
   private choices: Choices;
   /** choices that were requested while there was no webview */
@@ -97,6 +97,17 @@ export class PanelController<S> {
       this.isReopened ||= readsAgain;
       this.updateTitle();
     }
+  }
+
+  /**
+   * Reads for a new tab while its page is still loading. The page then asks for the same search, which continues. If
+   * it is in another time zone than this machine, the search starts again.
+   */
+  readAhead(): void {
+    if (this.subscription || this.choices.search || this.choices.paused) return;
+    this.timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    this.subscribe();
+    this.receive({ type: "search", query: buildQuery(EVERYTHING, false), isRestored: true });
   }
 
   /** Reads at once, at the user's request. */
@@ -178,15 +189,20 @@ export class PanelController<S> {
     this.updateTitle();
     this.frame = this.currentFrame();
     this.host.post({ type: "frame", frame: this.frame, choices: this.choices });
+    const subscription = this.subscribe();
+    // A panel that was paused before a reload needs one snapshot to show anything.
+    if (this.choices.paused && this.state.snapshot === undefined) subscription.read();
+    this.stateChanged();
+  }
+
+  /** Starts or resumes reading, as the choices say. */
+  private subscribe(): PanelSubscription<S> {
     const { intervalMs, paused } = this.choices;
-    const listener = () => this.stateChanged();
-    this.subscription ??= this.kind.subscribe(this.connection, { intervalMs, listener });
+    this.subscription ??= this.kind.subscribe(this.connection, { intervalMs, listener: () => this.stateChanged() });
     this.subscription.choose?.(this.choices);
     this.subscription.set({ intervalMs, paused });
     this.subscription.setVisibleRows(this.detailedRows());
-    // A panel that was paused before a reload needs one snapshot to show anything.
-    if (paused && this.state.snapshot === undefined) this.subscription.read();
-    this.stateChanged();
+    return this.subscription;
   }
 
   /** Whether the choices would start a live search that the user has not just asked for, and that needs a request. */

@@ -1,7 +1,7 @@
 import { commands, type Disposable, l10n, Uri, type WebviewPanel } from "vscode";
 import type { ToPage, ToPanel } from "../../webview/panel/protocol/messages";
 import { SECTION } from "../settings";
-import { webviewHtml } from "../webview-html";
+import { WEBVIEW_OPTIONS, webviewHtml } from "../webview-html";
 import { readMessage, readVisit } from "./messages";
 import type { PanelController } from "./panel-controller";
 import { startsWork } from "./starts-work";
@@ -24,9 +24,6 @@ export interface TabPort {
 /** VS Code cannot set a webview's title in italics. The no-break space tells this ending from that of a key's name. */
 export const getPreviewSuffix = (): string => `\u00a0${l10n.t("(Preview)")}`;
 
-export const resourceRoots = (extension: Uri): Uri[] =>
-  ["dist", "media"].map((folder) => Uri.joinPath(extension, folder));
-
 /**
  * A webview in the editor area, with a strict content security policy. Its content can be replaced without loading the
  * page again. Each content is a visit with a number, which the page repeats, so that late messages are dropped.
@@ -47,13 +44,13 @@ export class PanelTab implements Disposable {
     private previews: boolean,
   ) {
     const { webview } = panel;
-    webview.options = { enableScripts: true, enableForms: false, localResourceRoots: resourceRoots(extension) };
+    webview.options = WEBVIEW_OPTIONS;
     this.subscriptions = [
       webview.onDidReceiveMessage((message: unknown) => this.receive(message)),
       panel.onDidChangeViewState(() => this.viewChanged()),
       panel.onDidDispose(() => this.dispose()),
     ];
-    webview.html = webviewHtml(webview, extension, "panel", "Cluster Observer");
+    webview.html = webviewHtml(extension, "panel", "Cluster Observer");
   }
 
   /** true: the next click on a topic or table replaces its content */

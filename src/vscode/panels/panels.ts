@@ -8,13 +8,14 @@ import { deliverRows } from "../deliver-rows";
 import { openDocument, toUri } from "../documents/uris";
 import { localize, reader } from "../localize";
 import { SECTION } from "../settings";
+import { WEBVIEW_OPTIONS } from "../webview-html";
 import type { FeatureContext } from "./context";
 import { KeptFields } from "./kept-fields";
 import type { InitialChoices, PanelKind } from "./kind";
 import { keptChoices, wasPreview } from "./messages";
 import { openRule } from "./open-rule";
 import { PanelController } from "./panel-controller";
-import { getPreviewSuffix, PanelTab, resourceRoots, type TabPort } from "./panel-tab";
+import { getPreviewSuffix, PanelTab, type TabPort } from "./panel-tab";
 import { isSharedTab, type Preview } from "./preview";
 
 type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
@@ -69,6 +70,7 @@ export class Panels<S> implements Disposable {
     if (!isPreview) tab.keep();
     conversation.show(wanted);
     tab.wake();
+    conversation.readAhead();
     if (!preserveFocus || !tab.panel.visible) tab.panel.reveal(undefined, preserveFocus);
   }
 
@@ -78,7 +80,6 @@ export class Panels<S> implements Disposable {
   }
 
   private create(root: Address, wanted: InitialChoices, preserveFocus: boolean, isPreview = false): OpenPanel<S> {
-    const { extensionUri } = this.context.extension;
     const dormant = isPreview
       ? listTabs().filter((tab) => isSharedTab(tab) && tab.label.endsWith(getPreviewSuffix()))
       : this.dormantTabs(root);
@@ -90,7 +91,7 @@ export class Panels<S> implements Disposable {
         preserveFocus,
       },
       // A preview stays loaded behind a document, since loading takes longer than all the rest of a click.
-      { enableScripts: true, localResourceRoots: resourceRoots(extensionUri), retainContextWhenHidden: isPreview },
+      { ...WEBVIEW_OPTIONS, retainContextWhenHidden: isPreview },
     );
     // The label of a tab that was kept a moment ago may still be that of a preview.
     const isStale = isPreview && this.preview?.hasHadTab;

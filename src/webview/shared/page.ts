@@ -1,11 +1,9 @@
-/** What the page of a panel is made of: addresses as the webview reaches them (`asWebviewUri`). */
+/** What the page of a panel is made of. */
 interface PageParts {
-  /** of dist/panel.js */
+  /** The content of dist/panel.js. esbuild has escaped each `</script` in it. */
   readonly script: string;
-  /** of dist/panel.css */
+  /** The content of dist/panel.css. */
   readonly style: string;
-  /** the webview's own source for the policy: `webview.cspSource` */
-  readonly cspSource: string;
   /** unguessable, new for each page */
   readonly nonce: string;
   /** BCP 47 */
@@ -13,9 +11,12 @@ interface PageParts {
   readonly title: string;
 }
 
-/** The HTML page of every panel. Its content security policy allows only this script and this style sheet. */
-export function page({ script, style, cspSource, nonce, locale, title }: PageParts): string {
-  const policy = `default-src 'none'; style-src ${cspSource}; script-src 'nonce-${nonce}';`;
+/**
+ * The HTML page of every panel. Its content security policy allows only this script and this style sheet. They are
+ * part of the page, because a webview requests each file through a service worker and the workbench, which delays it.
+ */
+export function page({ script, style, nonce, locale, title }: PageParts): string {
+  const policy = `default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}';`;
   return `<!DOCTYPE html>
 <html lang="${escaped(locale)}">
 <head>
@@ -23,11 +24,11 @@ export function page({ script, style, cspSource, nonce, locale, title }: PagePar
 <meta http-equiv="Content-Security-Policy" content="${escaped(policy)}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escaped(title)}</title>
-<link rel="stylesheet" href="${escaped(style)}">
+<style nonce="${escaped(nonce)}">${style}</style>
 </head>
 <body>
 <div id="panel"></div>
-<script nonce="${escaped(nonce)}" src="${escaped(script)}"></script>
+<script nonce="${escaped(nonce)}">${script}</script>
 </body>
 </html>
 `;

@@ -164,6 +164,26 @@ describe("the conversation with a panel", () => {
     assert.ok(frame.frame.intervals.some(({ ms }) => ms === 5_000));
   });
 
+  it("reads ahead for a page that is loading, and sends those rows when it is ready", async () => {
+    const stage = new Stage();
+    stage.conversation.readAhead();
+    await stage.live("a");
+    assert.equal(stage.sent.length, 0);
+    stage.ready();
+    await stage.settled();
+    assert.equal(stage.looks, 1);
+    assert.deepEqual(stage.take("rows")[0]?.rows, [{ id: "a", cells: { name: "a", zone: "Asia/Shanghai" } }]);
+  });
+
+  it("tells a cell that its text was not saved if the edit fails", async () => {
+    const stage = new Stage(undefined, { edit: () => Promise.reject(new Error("denied")) });
+    stage.ready();
+    await stage.live("a");
+    stage.conversation.receive({ type: "edit", row: "a", column: "name", before: "a", text: "b" });
+    await assert.rejects(stage.settled(), /denied/);
+    assert.deepEqual(stage.take("edited"), [{ type: "edited", isSaved: false }]);
+  });
+
   it("sends only what has changed", async () => {
     const stage = new Stage();
     stage.ready();
