@@ -159,7 +159,7 @@ describe("consumer lag", () => {
   it("opens as one panel for a connection, titled by its profile", async () => {
     await commands.executeCommand("clusterObserver.kafka.showLag");
     await eventually("the panel", () => panels().length === 1);
-    assert.equal(panels()[0]?.label, "Consumer Lag: local › Kafka");
+    assert.equal(panels()[0]?.label, "Consumer Lag: Kafka");
     await commands.executeCommand("clusterObserver.kafka.showLag");
     await commands.executeCommand("clusterObserver.refreshLag");
     assert.equal(panels().length, 1);

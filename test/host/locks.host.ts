@@ -99,7 +99,7 @@ describe("locks", () => {
   it("open as one panel for a connection, titled by its profile", async () => {
     await commands.executeCommand("clusterObserver.showLocks");
     await eventually("the panel", () => panels().length === 1);
-    assert.equal(panels()[0]?.label, "Lock Status: local");
+    assert.equal(panels()[0]?.label, "Lock Status");
     await commands.executeCommand("clusterObserver.showLocks");
     await commands.executeCommand("clusterObserver.refreshLocks");
     assert.equal(panels().length, 1);

@@ -70,7 +70,7 @@ describe("the Disk Usage panel", () => {
     await shows("orders/", "payroll/");
     await workbench.reload();
     await shows("orders/", "payroll/");
-    await workbench.page.getByRole("tab", { name: /^Disk Usage: mine › shop/ }).waitFor();
+    await workbench.page.getByRole("tab", { name: /^Disk Usage: shop/ }).waitFor();
     await press("orders/", "Show in Tree");
     await workbench.page.locator(".monaco-list-row.selected", { hasText: "orders" }).waitFor();
   });

@@ -51,7 +51,7 @@ describe("the Keys panel", () => {
 
   it("names the database that the analysis of a connection covers", async () => {
     await workbench.runCommand("Redis: Analyze Keys and Memory…");
-    await workbench.page.getByRole("tab", { name: `Keys: mine › db${DB}` }).waitFor();
+    await workbench.page.getByRole("tab", { name: `Keys: db${DB}` }).waitFor();
     await workbench.runCommand("View: Close Editor");
   });
 

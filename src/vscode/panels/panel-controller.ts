@@ -309,7 +309,7 @@ export class PanelController<S> {
     return [...new Set([...this.visibleRows, ...(open === undefined ? [] : [open])])];
   }
 
-  private updateTitle(): void {
+  updateTitle(): void {
     const { snapshot } = this.state;
     const scope = snapshot === undefined ? undefined : this.kind.scopeOf?.(snapshot, this.connection);
     this.host.updateTitle?.(this.choices, scope);

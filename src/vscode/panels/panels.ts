@@ -35,6 +35,7 @@ const TITLE_CHOICES: readonly InitialChoices[] = [
 /** The open panels of one kind, at most one for each connection. They are restored after a reload of the window. */
 export class Panels<S> implements Disposable {
   private readonly open = new Map<string, OpenPanel<S>>();
+  private readonly stopListening: () => void;
 
   /** @param preview absent: this kind always opens a tab of its own */
   constructor(
@@ -42,7 +43,11 @@ export class Panels<S> implements Disposable {
     private readonly context: PanelsContext,
     private readonly intervalMs: () => number,
     private readonly preview?: Preview,
-  ) {}
+  ) {
+    this.stopListening = context.services.profiles.onDidChange(() => {
+      for (const { conversation } of this.open.values()) conversation.updateTitle();
+    });
+  }
 
   /** Opens the panel of a connection in a tab that stays, or brings it to the front. */
   show(connection: Address, wanted: InitialChoices = {}, preserveFocus = false): void {
@@ -107,11 +112,13 @@ export class Panels<S> implements Disposable {
 
   /** After a reload, VS Code restores a hidden tab only when it is clicked, and offers no other way to reveal it. */
   private dormantTabs(root: Address): Tab[] {
-    const subject = this.subject(root);
-    const hasSubject = (title: string) => this.kind.perWindow || title.slice(title.indexOf(": ") + 2) === subject;
+    // The tab may be from a time with another number of profiles.
+    const subjects = [this.subject(root), this.subject(root, this.namesProfile)];
+    const hasSubject = (title: string) =>
+      this.kind.perWindow || subjects.includes(title.split(": ").slice(1).join(": "));
     if ([...this.open.values()].some(({ tab }) => hasSubject(tab.panel.title))) return [];
     if (this.preview) {
-      const titles = TITLE_CHOICES.map((choices) => this.title(root, choices));
+      const titles = TITLE_CHOICES.flatMap((choices) => [this.title(root, choices), this.title(root, choices, true)]);
       return listTabs().filter((tab) => isSharedTab(tab) && titles.includes(tab.label));
     }
     return listTabs().filter(
@@ -176,8 +183,9 @@ export class Panels<S> implements Disposable {
 
   private createConversation(tab: PanelTab, port: TabPort, connection: Address, kept?: Choices): PanelController<S> {
     const { extension, services, report } = this.context;
-    let title = this.title(connection, kept ?? {});
-    port.setTitle(title);
+    // This one also names exported files, which outlast the window, so it always has the profile.
+    let title = this.title(connection, kept ?? {}, true);
+    port.setTitle(this.title(connection, kept ?? {}));
     return new PanelController(
       this.kind,
       connection,
@@ -186,8 +194,8 @@ export class Panels<S> implements Disposable {
           return title;
         },
         updateTitle: (choices, scope = connection) => {
-          title = this.title(scope, choices);
-          port.setTitle(title);
+          title = this.title(scope, choices, true);
+          port.setTitle(this.title(scope, choices));
         },
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
@@ -203,13 +211,20 @@ export class Panels<S> implements Disposable {
     );
   }
 
-  private title(connection: Address, choices: InitialChoices): string {
+  private title(connection: Address, choices: InitialChoices, withProfile = this.namesProfile): string {
     if (this.kind.perWindow) return localize(this.kind.title);
-    return `${localize(this.kind.titleAt?.(connection, choices) ?? this.kind.title)}: ${this.subject(connection)}`;
+    const kind = localize(this.kind.titleAt?.(connection, choices) ?? this.kind.title);
+    return [kind, this.subject(connection, withProfile)].filter(Boolean).join(": ");
+  }
+
+  /** The only profile goes without saying, unless it is one of production. */
+  private get namesProfile(): boolean {
+    const [first, second] = this.context.services.profiles.all;
+    return !first || first.production || second !== undefined;
   }
 
   /** The second part of a title: `local › orders`. */
-  subject(connection: Address): string {
+  subject(connection: Address, withProfile = true): string {
     const { observer, profiles } = this.context.services;
     const known = observer.connection(connection);
     const profile = profiles.byId(connection.profile)?.name ?? connection.profile;
@@ -217,7 +232,7 @@ export class Panels<S> implements Disposable {
     // The address of a prefix ends with an empty segment.
     const below = shownPath(labelPath(known, connection.path).filter(Boolean).slice(-1));
     const system = name || below ? undefined : this.ambiguousSystem(connection);
-    return [profile, name, system, below].filter(Boolean).join(" › ");
+    return [withProfile && profile, name, system, below].filter(Boolean).join(" › ");
   }
 
   /** The system's title, if the profile has other connections that can have such a panel. */
@@ -231,6 +246,7 @@ export class Panels<S> implements Disposable {
   }
 
   dispose(): void {
+    this.stopListening();
     for (const { tab } of [...this.open.values()]) tab.dispose();
   }
 }

@@ -91,7 +91,7 @@ describe("the Data view", () => {
     await open(tableOf(100_000_000, columnsOf(5)));
     await sees("r0 c1");
     await panel.page.mouse.move(300, 300);
-    for (let turn = 0; turn < 30; turn++) await panel.page.mouse.wheel(0, 44);
+    for (let turn = 0; turn < 30; turn++) await panel.page.mouse.wheel(0, 48);
     await eventually(
       "row 61 at the top",
       () => panel.page.locator(".data-row .data-number").first().textContent(),
