@@ -52,8 +52,6 @@ export interface PanelKind<S> {
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
   /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
-  /** Asks which places to search. undefined: nothing has changed */
-  choosePlaces?(connection: Address, places: readonly string[]): Promise<readonly string[] | undefined>;
   /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
   onDidChange?(listener: () => void): () => void;
 }

@@ -97,7 +97,7 @@ const message = v.variant("type", [
   }),
   v.object({ type: v.literal("choices"), choices }),
   v.object({ type: v.literal("inSight"), rows: strings }),
-  v.object({ type: v.picklist(["now", "places", "typing"]) }),
+  v.object({ type: v.picklist(["now", "typing"]) }),
   v.object({ type: v.literal("more"), place: string, isAlways: v.optional(v.boolean()) }),
   v.object({
     type: v.literal("search"),

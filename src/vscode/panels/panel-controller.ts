@@ -149,9 +149,6 @@ export class PanelController<S> {
       case "more":
         this.subscription?.more?.(message.place, message.isAlways);
         break;
-      case "places":
-        this.choosePlaces();
-        break;
       case "action":
         this.act(message.action, message.row);
         break;
@@ -272,14 +269,6 @@ export class PanelController<S> {
     if (snapshot === undefined) return;
     const records = this.kind.exported(snapshot, rows);
     this.host.attempt(async () => this.host.deliver(records instanceof Promise ? await records : records, to, format));
-  }
-
-  private choosePlaces(): void {
-    const { search } = this.choices;
-    this.host.attempt(async () => {
-      const places = search && (await this.kind.choosePlaces?.(this.connection, search.places));
-      if (places) this.show({ search: { ...search, places: places } });
-    });
   }
 
   private scrolled(rows: readonly string[]): void {

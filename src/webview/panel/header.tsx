@@ -18,7 +18,7 @@ export function Header(props: LinesProps) {
   const canPause = paused || !readsOnce || state.status.state === (searches ? "live" : "searching");
   return (
     <PageHeader
-      heading={frame.heading ?? { name: state.taken?.summary ?? frame.title, icon: "table", facts: [] }}
+      heading={frame.heading}
       tabs={frame.tabs}
       more={{ label: words.more, items: [...listRowItems(props), ...listSettings(props)] }}
       drawTime={(time) => ("until" in time ? <Ticking at={time.until} /> : <Ticking at={time.since} up isRough />)}

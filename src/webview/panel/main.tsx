@@ -1,5 +1,5 @@
 import { render } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
@@ -12,14 +12,7 @@ import { Header } from "./header";
 import { PanelContext, type PanelInfo } from "./hooks";
 import { buildLines, filterRows, type Line } from "./lines";
 import { MainTable } from "./main-table";
-import {
-  inTrouble,
-  type LinesProps,
-  type PanelModel,
-  type PanelProps,
-  type PanelState,
-  type SavedState,
-} from "./model";
+import { inTrouble, type PanelModel, type PanelProps, type PanelState, type SavedState } from "./model";
 import { OverviewSection } from "./overview";
 import { PageModel } from "./page-model";
 import type { FromPanel, ToPage } from "./protocol/messages";
@@ -28,6 +21,7 @@ import { SearchNotes } from "./search/search-progress";
 import { SearchTools } from "./search/search-tools";
 import { Sections } from "./sections";
 import { MissingStrip, ProblemStrip } from "./strips";
+import { useSuggestedRow } from "./suggested-row";
 import { Toolbar } from "./toolbar";
 import "uplot/dist/uPlot.min.css";
 import "../../../media/panel.css";
@@ -185,20 +179,6 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
       {announcement}
     </output>
   );
-}
-
-/** Below this height in pixels, details that nobody has asked for would take the table's room. */
-const MIN_SUGGESTING_HEIGHT = 400;
-
-/** Opens the row that the host suggests, unless one has been open before. */
-function useSuggestedRow({ model, state: { taken, choices }, lines }: LinesProps): void {
-  const hasOpened = useRef(false);
-  hasOpened.current ||= choices.open !== undefined;
-  const suggested = taken?.suggested;
-  useLayoutEffect(() => {
-    if (hasOpened.current || window.innerHeight < MIN_SUGGESTING_HEIGHT) return;
-    if (lines.some(({ row }) => row.id === suggested)) model.choose({ open: suggested });
-  }, [suggested]);
 }
 
 function useLines(

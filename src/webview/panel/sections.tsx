@@ -96,9 +96,9 @@ type PropsOf<Kind> = { readonly section: Extract<Section, { kind: Kind }> } & Pi
 
 const Counts = ({ section: { counts, row }, onAction }: PropsOf<"counts">) => (
   <div class="section counts">
-    {counts.map(({ label, value, link, isSelected = false }) =>
+    {counts.map(({ label, value, link }) =>
       link ? (
-        <button key={label} type="button" aria-pressed={isSelected} onClick={() => onAction(link, row)}>
+        <button key={label} type="button" onClick={() => onAction(link, row)}>
           <span class="muted">{label}</span> <span class="link">{value}</span>
         </button>
       ) : (
@@ -241,7 +241,7 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   const [sort, setSort] = useState<Sort>();
   const [filter, setFilter] = useState("");
   const [folds, setFolds] = useState<ReadonlyMap<string, boolean>>(new Map());
-  const { title, columns, rows, empty, selected, pager, buttons } = section;
+  const { title, columns, rows, empty } = section;
   // Parent rows are not counted: 12 partitions of 2 topics are 12.
   const parts = useMemo(() => {
     const holders = new Set(rows.map(({ parent }) => parent));
@@ -255,12 +255,7 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   );
   const tools = (
     <>
-      <span class="muted">{pager?.range ?? figure(parts, locale)}</span>
-      {pager?.links.map(({ label, action, row }) => (
-        <button key={action} type="button" class="link" onClick={() => onAction(action, row)}>
-          {label}
-        </button>
-      ))}
+      <span class="muted">{figure(parts, locale)}</span>
       {many || filter ? (
         <input
           type="text"
@@ -276,16 +271,6 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
   );
   return (
     <Folding title={title} tools={tools} collapsed={section.collapsed}>
-      {buttons?.length ? (
-        <div class="table-buttons">
-          {buttons.map(({ label, icon, action, row }) => (
-            <button key={`${action} ${row}`} type="button" class="text-button" onClick={() => onAction(action, row)}>
-              <Icon name={icon} />
-              {label}
-            </button>
-          ))}
-        </div>
-      ) : null}
       <Table
         id={id}
         label={title}
@@ -294,7 +279,6 @@ function TableSection({ section, scroller, onAction }: TableSectionProps) {
         scroller={scroller}
         shapes={shapes}
         sort={sort}
-        open={selected}
         onSort={setSort}
         onFold={(row, open) => setFolds(new Map(folds).set(row, open))}
         onAction={onAction}

@@ -4,7 +4,6 @@ import { CellEditor, type Editor, findEditText, listEdits } from "./cell-editor"
 import { type FittedColumn, INDENT } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
-import type { Row } from "./protocol/table";
 
 interface RowProps {
   readonly id: string;
@@ -62,7 +61,6 @@ export function TableRow(props: RowProps) {
             data-cell={column.id}
           >
             {at === 0 && tree ? <Twistie level={level} open={open} /> : null}
-            {at === 0 && row.check ? <Check {...row.check} /> : null}
             {editor && editing?.column === column.id ? (
               <CellEditor {...editor} editing={editing} label={column.label} siblings={edits} />
             ) : (
@@ -85,19 +83,6 @@ export function TableRow(props: RowProps) {
     </tr>
   );
 }
-
-/** The host keeps its state, so a click does not change it. */
-const Check = ({ action, isChecked, label }: NonNullable<Row["check"]>) => (
-  <input
-    type="checkbox"
-    class="row-check"
-    tabIndex={-1}
-    checked={isChecked}
-    aria-label={label}
-    data-action={action}
-    onClick={(event) => event.preventDefault()}
-  />
-);
 
 const Twistie = ({ level, open }: { readonly level: number; readonly open?: boolean }) => (
   <span class="twistie" data-twistie style={{ marginLeft: `${(level - 1) * INDENT}px` }}>

@@ -153,7 +153,6 @@ export function Table(props: TableProps) {
     else if (event.key === "ArrowLeft" || event.key === "ArrowRight")
       scroller.current?.scrollBy(event.key === "ArrowLeft" ? -SCROLL_STEP : SCROLL_STEP, 0);
     else if (event.key === " " && selection) toggle(activeIndex, event.shiftKey);
-    else if (event.key === " " && line?.row.check) props.onAction?.(line.row.check.action, line.row.id);
     else if (line && action) props.onAction?.(action, line.row.id);
     else if (line && (event.key === "Enter" || event.key === " ")) press(line);
     else return;

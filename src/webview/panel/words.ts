@@ -65,8 +65,6 @@ export const WORDS = {
   editing: translate("Enter saves, Esc cancels. The rows wait until then."),
   learnMore: translate("Learn More"),
   view: translate("View"),
-  findings: translate("Findings"),
   openRule: translate("Show {0} in the Manual"),
-  totals: translate("Totals"),
 };
 export type Words = Readonly<Record<keyof typeof WORDS, string>>;

@@ -10,6 +10,8 @@ import { PanelModel } from "../../../src/webview/panel/model";
 import type { Choices, ToPanel } from "../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
 
+const heading = { name: "Stage", icon: "table", facts: [] };
+
 /** One who looks, as a monitor would see it. */
 class Stage {
   readonly sent: ToPanel[] = [];
@@ -32,7 +34,7 @@ class Stage {
     id: "lag",
     title: verbatim("Stage"),
     gone: verbatim("It is gone."),
-    frame: () => ({ columns: [], actions: [], noRows: "nothing" }),
+    frame: () => ({ heading, columns: [], actions: [], noRows: "nothing" }),
     subscribe: (_connection, { intervalMs, listener }) => {
       this.looks++;
       let last: MonitorState<readonly string[]> = { status: "waiting" };
@@ -317,7 +319,7 @@ describe("a panel that searches", () => {
   const searching = (kept: Partial<Choices>) =>
     new Stage(
       { ...choices, ...kept },
-      { gone: undefined, frame: () => ({ columns: [], actions: [], noRows: "nothing", searches: true }) },
+      { gone: undefined, frame: () => ({ heading, columns: [], actions: [], noRows: "nothing", searches: true }) },
     );
 
   it("reads again when it is reopened, visible or hidden, but not when its tab is selected", async () => {

@@ -49,7 +49,7 @@ export interface Content {
 /** What surrounds the rows of a panel. It is sent again when it has changed. */
 export interface Frame {
   readonly title: string;
-  readonly heading?: Heading;
+  readonly heading: Heading;
   readonly tabs?: Tabs;
   readonly columns: readonly Column[];
   /** the initial order; absent: as the host sends the rows, worst first */
@@ -205,8 +205,6 @@ export type FromPanel =
   | { readonly type: "search"; readonly query: Query; readonly isRestored: boolean }
   /** the search of a place has found enough or was paused, and goes on */
   | { readonly type: "more"; readonly place: string; readonly isAlways?: boolean }
-  /** asks which places to search */
-  | { readonly type: "places" }
   | { readonly type: "action"; readonly action: string; readonly row: string }
   | ({ readonly type: "edit" } & CellEdit)
   /** one of `Frame.allActions` or `Frame.selection` */

@@ -30,7 +30,6 @@ export type Section =
         readonly label: string;
         readonly value: string;
         readonly link?: string;
-        readonly isSelected?: boolean;
       }[];
     }
   /** a text of many lines, such as a value as JSON */
@@ -61,12 +60,6 @@ export type Section =
       readonly columns: readonly Column[];
       readonly rows: readonly Row[];
       readonly empty?: string;
-      /** the id of the row that the following sections describe */
-      readonly selected?: string;
-      /** above the rows */
-      readonly buttons?: readonly Button[];
-      /** present if the rows are one page of many: "11–20", and links that send "action" */
-      readonly pager?: { readonly range: string; readonly links: readonly NonNullable<Sentence["link"]>[] };
     }
   | {
       readonly kind: "chart";
@@ -110,15 +103,6 @@ export interface DiagramNode {
   readonly isLeader?: boolean;
   /** shown below the group while the node is selected */
   readonly note: string;
-}
-
-/** A labelled button that sends "action". */
-export interface Button {
-  readonly label: string;
-  /** a codicon's name */
-  readonly icon: string;
-  readonly action: string;
-  readonly row: string;
 }
 
 /** The action that opens a rule's section of the manual, in any panel. Its row is the rule's ID. */

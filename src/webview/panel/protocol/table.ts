@@ -113,8 +113,6 @@ export interface Mark {
 }
 
 export interface Row {
-  /** true: its details need the panel's width, so they are below the table */
-  readonly hasWideDetails?: boolean;
   /** unique in its table, and stable across refreshes */
   readonly id: string;
   /** by column id; missing cells are empty */
@@ -132,8 +130,6 @@ export interface Row {
   readonly actions?: readonly string[];
   /** the id of an action that a click or Enter runs, instead of opening the details */
   readonly link?: string;
-  /** a checkbox before the first cell; a click on it, or Space, sends the action */
-  readonly check?: { readonly action: string; readonly isChecked: boolean; readonly label: string };
 }
 
 export interface Facet {

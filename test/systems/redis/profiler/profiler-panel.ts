@@ -61,7 +61,10 @@ export class ProfilerPanel {
       id: "search",
       title: verbatim("Profiler"),
       needsRequest: () => true,
-      frame: (reader, _, snapshot) => commandFrame(reader, snapshot),
+      frame: (reader, _, snapshot) => ({
+        ...commandFrame(reader, snapshot),
+        heading: { name: "Profiler", icon: "pulse", facts: [] },
+      }),
       subscribe: (address, options) => {
         const sessions = new Sessions({ run, connection } as SessionPool);
         this.search = new PanelSearch(sessions, address, () => [], { ...options, clock, confirmProfiler });

@@ -62,7 +62,7 @@ export function withPages(search: PanelKind<PlacesSnapshot>, host: PageHost): Pa
       const frame = search.frame(reader, address, snapshot?.places.length ? snapshot : undefined, choices);
       const offer = findPage(address);
       const tab = resolveTab(offer, choices?.tab);
-      if (!offer || !frame.heading || (tab === SEARCH_TAB && !isOnlyPlace(address, choices?.search))) return frame;
+      if (!offer || (tab === SEARCH_TAB && !isOnlyPlace(address, choices?.search))) return frame;
       const write = new TableWriter(reader);
       const { page } = snapshot ?? {};
       const heading = { ...frame.heading, facts: listPageFacts(write, snapshot) };
