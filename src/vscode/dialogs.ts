@@ -33,7 +33,7 @@ const join = (lines: readonly Text[], separator: string): string => escapeMarkup
 /** Asks in a modal dialog. Resolves with the one of `buttons` that was pressed, there or in the details. */
 export async function ask(asked: Question): Promise<string | undefined> {
   const { footer = [], buttons, openDetails } = asked;
-  const { lines, details } = inlineBriefDetails(asked);
+  const { lines, details = [] } = openDetails ? asked : inlineBriefDetails(asked);
   const title = escapeMarkup(localize(asked.question));
   const show = (paragraphs: readonly (readonly Text[])[], titles: readonly string[]) => {
     const detail = paragraphs.flatMap((paragraph) => join(paragraph, "\n") || []).join("\n\n");
@@ -63,7 +63,10 @@ export async function notify(report: Report): Promise<void> {
   const more = l10n.t("Show Details");
   const message = join(lines, " ");
   const hasMore = details.length > 0 || openDetails || message.length > MAX_NOTIFICATION_CHARACTERS;
-  let chosen = await show(message, ...titles, ...(hasMore ? [more] : []));
+  const buttons = hasMore ? [...titles, more] : [...titles];
+  // VS Code collapses a notification without buttons to one line, which would hide what was lost.
+  if (buttons.length === 0 && severity !== "info") buttons.push(l10n.t("Close"));
+  let chosen = await show(message, ...buttons);
   if (chosen === more && openDetails) {
     await openDetails();
     // Any button closes the notification, and reading the details must not cost the way to continue.

@@ -213,6 +213,12 @@ describe("exporting, importing and copying", () => {
     assert.deepEqual([read.mock.callCount(), resume.mock.callCount()], [3, 2]);
   });
 
+  it("gives a warning a button, without which VS Code shows only its first line", async () => {
+    const show = mock.method(window, "showWarningMessage", async () => undefined);
+    await notify({ severity: "warning", lines: [verbatim("1 key expired.")] });
+    assert.deepEqual(show.mock.calls[0]?.arguments, ["1 key expired.", "Close"]);
+  });
+
   it("continues a cancelled copy of records, and then removes its file", async () => {
     const [from, to] = ["transfer-host", "transfer-host-copy"];
     await tools.createTopics({ topic: from, numPartitions: 1 }, { topic: to, numPartitions: 1 });

@@ -73,7 +73,7 @@ describe("“Copy To…” in the workbench", () => {
     await workbench.page.locator(".monaco-dialog-box").waitFor();
     await workbench.picture("transfer-existing");
     assert.match(await workbench.dialog("Replace Existing…"), /Skips 1 key that already exists/);
-    assert.match(await confirmPlan("transfer-keys"), /Adds 1 key/);
+    assert.match(await confirmPlan("transfer-keys"), /Copy 2 keys.*Replaces 1 existing key/s);
     await workbench.dismiss("1 key was replaced");
     assert.deepEqual(await target.mget("cart:1", "cart:2", "other"), ["new", "two", null]);
   });

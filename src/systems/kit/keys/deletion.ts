@@ -152,8 +152,8 @@ export interface KeySpace {
   readonly database: Address;
   /** the prefix that the form suggests as the pattern; absent: no suggestion */
   readonly prefix?: Buffer;
-  /** describes the space in the confirmation: "Database 3." */
-  readonly about?: Text;
+  /** names the space in the confirmation: "db3" */
+  readonly name?: string;
 }
 
 export interface PatternRemoval<Context extends KeyEditContext, Key extends EditedKey, Space extends KeySpace>
@@ -205,12 +205,20 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
         keys.length === 1
           ? text("Delete the one key that matches {0}?", verbatim(pattern))
           : text("Delete the {0} keys that match {1}?", count(keys.length), verbatim(pattern)),
-      destroys: keysLoss(keys.length),
+      destroys: space.name
+        ? knownLoss(
+            plural(
+              keys.length,
+              "Deletes 1 key and its value from {1}.",
+              "Deletes {0} keys and their values from {1}.",
+              space.name,
+            ),
+          )
+        : keysLoss(keys.length),
       sideEffects: [],
       writes: [],
       warnings: [
         ...(caveat ? [caveat] : []),
-        ...(space.about ? [space.about] : []),
         ...(/^\*+$/.test(pattern) ? [text("This pattern matches every key.")] : []),
         text("This cannot be undone."),
       ],

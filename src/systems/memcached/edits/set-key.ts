@@ -128,10 +128,8 @@ export async function savePlan(
     destroys: withEviction(overwriteLoss(before.total), await mayEvict(context, content.length)),
     sideEffects: [...numberEffects(loaded, content, before.flags), ...lineBreakChange(loaded, content)],
     writes: [{ label: text("Value"), bytes: content, source: itemSource(key, before.flags), replaces: loaded }],
-    detail: [
-      ...keptFlags(before.flags),
-      ...(ttl === "none" ? [] : [text("It keeps its time to live: {0}.", ttlText(ttl))]),
-    ],
+    warnings: keptFlags(before.flags),
+    detail: ttl === "none" ? [] : [text("It keeps its time to live: {0}.", ttlText(ttl))],
     button: text("Save"),
     async run(applying) {
       await store(applying, {

@@ -33,7 +33,7 @@ export const deletionByPattern = patternDeletion({
   ...removal,
   resolveSpace(targets, context: RedisEditContext) {
     const space = resolveSpace(targets, context);
-    return { ...space, about: text("Database {0}.", `${space.db}`) };
+    return { ...space, name: `db${space.db}` };
   },
   keyIn: ({ db, database }, key) => ({ db, database, key }),
   /** Scans every master to its end. A key that moves between them meanwhile may be missing; it is then not deleted. */
