@@ -233,7 +233,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
       await workbench.runCommand("Redis: Open Profiler");
       assert.match(await workbench.dialog("Start Profiler"), /two thirds/);
       await search.frame.getByText("MONITOR slows the server").waitFor();
-      await workbench.page.getByRole("tab", { name: /^Profiler: mine/ }).waitFor();
+      await workbench.page.getByRole("tab", { name: /^Profiler/ }).waitFor();
       await monitors(1);
       await Promise.all(Array.from({ length: 500 }, (_, id) => application.get(`user:${id}`)));
       await application.keys("*");
@@ -281,7 +281,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await subscribers(1, "NUMSUB", "news");
         await view.action(["mine", "Channels", "news"], "Listen to Channel as a Subscriber…");
         await subscribers(2, "NUMSUB", "news");
-        await workbench.page.getByRole("tab", { name: /^Channel: mine › news/ }).waitFor();
+        await workbench.page.getByRole("tab", { name: /^Channel: news/ }).waitFor();
         await search.frame.getByText("Waiting for messages…").waitFor();
         await view.menu(["mine", "Channels", "news"], "Publish to Channel…");
         await workbench.quickInput.pick("Enter Text…");

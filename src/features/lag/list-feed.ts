@@ -135,7 +135,7 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
 
   private get heldBy(): ListSnapshot<T, Tab>["heldBy"] {
     const { list } = this;
-    if (list && (list.limit > MAX_FOLLOWED_ROWS || list.bytes > MAX_FOLLOWED_BYTES)) return "size";
+    if (list && (this.limit > MAX_FOLLOWED_ROWS || list.bytes > MAX_FOLLOWED_BYTES)) return "size";
     // The reader has given up before the list was full, after a long search.
     if (list?.hasMore && list.items.size < list.limit && !list.hasShifted) return "size";
     return list?.trace && !this.source.allowsTrace() ? "trace" : undefined;

@@ -76,11 +76,8 @@ export async function readChosen(
   return { entries: found.slice(0, MAX_ENTRIES), isCut: found.length > MAX_ENTRIES };
 }
 
-export const warnOfCut = ({ entries, isCut }: ChosenEntries): readonly Text[] =>
-  isCut ? [text("These are only the oldest {0}. Repeat this for the others.", count(entries.length))] : [];
-
 /** The sentences of a plan that say which entries it changes. */
-export function describeChosen(group: GroupTarget, entries: readonly PendingRow[]): readonly Text[] {
+export function describeChosen(group: GroupTarget, { entries, isCut }: ChosenEntries): readonly Text[] {
   const held = entries.filter((entry) => !isReleased(entry));
   const released = entries.length - held.length;
   return [
@@ -94,6 +91,7 @@ export function describeChosen(group: GroupTarget, entries: readonly PendingRow[
           ),
         ]
       : []),
+    ...(isCut ? [text("These are only the oldest {0}. Repeat this for the others.", count(entries.length))] : []),
     describeGroup(group),
   ];
 }

@@ -13,7 +13,7 @@ import type { RedisEditContext } from "../../keys/edit-context";
 import { type GroupTarget, isGroupGone, noGroup } from "../../lag/pending";
 import { entryIdIn } from "../../values/stream-ids";
 import { createReader, type RedisEditKind } from "../context";
-import { AT_ONCE, describeChosen, readChosen, readConsumers, readGroup, requireGroup, warnOfCut } from "./edited-group";
+import { AT_ONCE, describeChosen, readChosen, readConsumers, readGroup, requireGroup } from "./edited-group";
 
 /** Milliseconds by which the server's idle time may trail ours, since it rounds and caches its clock. */
 const CLOCK_SLACK = 100;
@@ -36,8 +36,8 @@ export const acknowledgment: RedisEditKind = {
       ),
       sideEffects: [],
       writes: [],
-      warnings: warnOfCut(chosen),
-      detail: describeChosen(group, entries),
+      warnings: describeChosen(group, chosen),
+      detail: [],
       button: text("Acknowledge"),
       run: (applying) =>
         changeEntries(applying, group, entries, {
@@ -95,9 +95,8 @@ export const claiming: RedisEditKind = {
         text("A consumer that is still working on an entry is not told, so it may be processed twice."),
       ],
       writes: [],
-      warnings: [...(gone ? [leftOut] : []), ...warnOfCut(chosen)],
+      warnings: [...(gone ? [leftOut] : []), ...describeChosen(group, { ...chosen, entries })],
       detail: [
-        ...describeChosen(group, entries),
         text(
           "A consumer reads its own pending entries with “XREADGROUP … STREAMS key 0”. The usual “>” returns only new entries.",
         ),

@@ -72,7 +72,8 @@ export const positionChange: RedisEditKind = {
         ...(losesLag(state, to, remaining) ? [LAG_UNKNOWN] : []),
       ],
       writes: [],
-      detail: [text("It is at {0} now. Pending entries stay pending.", formatEntryId(from)), describeGroup(group)],
+      detail: [],
+      warnings: [text("It is at {0} now. Pending entries stay pending.", formatEntryId(from)), describeGroup(group)],
       button: text("Set Position"),
       async run(applying) {
         // Redis cannot compare and set a position, so a consumer may still read between these two requests.
