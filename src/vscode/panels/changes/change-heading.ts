@@ -48,7 +48,8 @@ export function formatAnnouncement(state: ShownState, { kept }: RunContext): Tex
   ].reduce((first, second) => text("{0} · {1}", first, second));
 }
 
-export function buildHeading(state: ShownState, context: RunContext, write: TableWriter): Heading {
+/** @param differences their number, which stays in sight when many findings push their table down */
+export function buildHeading(state: ShownState, context: RunContext, differences: number, write: TableWriter): Heading {
   const { run, kept } = context;
   const badge = kept ? text("Saved result") : state.isPaused ? text("Paused") : run?.isTask ? text("Task") : undefined;
   const [primary, ...menu] = listSteps(state, context, write);
@@ -56,13 +57,13 @@ export function buildHeading(state: ShownState, context: RunContext, write: Tabl
     name: run?.name || write.say(text("Changes")),
     icon: "diff",
     badge: badge && write.say(badge),
-    facts: listFacts(state, context, write),
+    facts: listFacts(state, context, differences, write),
     primary,
     menu,
   };
 }
 
-function listFacts(state: ShownState, { kept, systems }: RunContext, write: TableWriter): Fact[] {
+function listFacts(state: ShownState, { kept, systems }: RunContext, differences: number, write: TableWriter): Fact[] {
   const { mark } = state;
   const [progress, totals] = [describeProgress(state), kept ?? sumUp(state)];
   const title =
@@ -80,6 +81,7 @@ function listFacts(state: ShownState, { kept, systems }: RunContext, write: Tabl
   const edit = mark && { id: "places", icon: "edit", label: write.say(text("Change Marked Places…")) };
   return [
     totals && write.fact(countChanges(totals.changes), { title }),
+    differences && write.fact(plural(differences, "1 difference", "{0} differences")),
     isPartial && write.fact(totals ? text("Partial result") : text("Partly marked"), { tone: "warning" }),
     totals?.excluded && write.fact(text("{0} excluded", count(totals.excluded)), { tone: "muted" }),
     step && write.fact(step),

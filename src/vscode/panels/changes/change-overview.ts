@@ -64,11 +64,12 @@ export function buildOverview(
   const remarks = [
     ...(context.busy.length ? [offerExclusion(state, context, write)] : []),
     ...(context.excluded.length ? [describeExclusion(state, context, write)] : []),
-    ...(report.failedCommands?.length ? [buildEvidence(report.failedCommands, write)] : []),
   ];
+  const findings = buildFindings(state, report, selected, write);
+  const evidence = report.failedCommands?.length ? [buildEvidence(report.failedCommands, write)] : [];
   return {
     blocks: [
-      buildFindings(state, report, selected, write),
+      { ...findings, remarks: [...(findings.remarks ?? []), ...evidence] },
       ...(report.shapes ? [{ ...buildDifferences(differences, comparison, write), link }] : []),
       ...(remarks.length ? [{ id: "others", remarks }] : []),
       ...buildEarlierFindings(report, selected, write),

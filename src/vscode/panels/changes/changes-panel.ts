@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import { Failure } from "../../../core/failure";
 import { Listeners } from "../../../core/listeners";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import type { RunShapes } from "../../../features/changes/baseline/run-shapes";
@@ -30,7 +31,7 @@ import { addPreview, buildFacets, buildFrame, buildRows, describeExtent } from "
 import { toPlaceId } from "./change-texts";
 import { buildWarnings, listAllGaps } from "./change-warnings";
 import { indexFindings } from "./finding-lines";
-import { buildKeptOverview } from "./kept-overview";
+import { buildKeptOverview, NOT_KEPT } from "./kept-overview";
 import { ReportView } from "./report-view";
 import { ROWS_TAB, type RunContext, type ShownState } from "./run-context";
 
@@ -91,14 +92,19 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     this.changed.fire();
   }
 
-  frame(reader: LocaleContext, _: unknown, state: MarkState<M> = this.host.current.state, choices?: Choices): FrameParts {
+  frame(
+    reader: LocaleContext,
+    _: unknown,
+    state: MarkState<M> = this.host.current.state,
+    choices?: Choices,
+  ): FrameParts {
     const [write, context] = [new TableWriter(reader), this.host.getContext()];
     const patterns = this.view?.comparison?.patterns ?? [];
     const differences =
       context.kept?.differences?.total ?? patterns.reduce((sum, one) => sum + one.differences.length, 0);
     return {
       ...buildFrame(state, write),
-      heading: buildHeading(state, context, write),
+      heading: buildHeading(state, context, differences, write),
       tabs: buildTabs(state, context, differences, choices?.tab, write),
     };
   }
@@ -159,7 +165,8 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     return {
       rows: this.rows.map((row) => this.addKnownPreview(row, write)),
       facets: buildFacets(grouped, choices.facets.kind ?? [], write),
-      takenAt: report.comparedAt,
+      // The heading has this time. It is repeated only to say that a refresh has left the old result.
+      ...(state.failure && { takenAt: report.comparedAt }),
       summary,
       missing,
       extent: describeExtent(selected, report.changes.length, write),
@@ -183,6 +190,7 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
 
   async exported(_: MarkState<M>, ids: readonly string[]): Promise<ExportedRows> {
     const { view } = this;
+    if (this.host.getContext().kept) throw new Failure({ code: "notFound", what: NOT_KEPT });
     if (!view?.selected) return { header: [], lines: [], json: [] };
     return exportChanges(ids, { ...view.selected, coverage: view.report.coverage, readValues: view.readValues }, NEVER);
   }

@@ -6,7 +6,6 @@ import {
   l10n,
   type Uri,
   type WebviewPanel,
-  window,
   workspace,
 } from "vscode";
 import { type Address, root } from "../../../core/address";
@@ -22,10 +21,9 @@ import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark"
 import type { NamedRun } from "../../../observer/runs/last-result";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
 import type { Target } from "../../commands/command";
+import { notify } from "../../dialogs";
 import type { Reports } from "../../edits/reports";
-import { escapeMarkup } from "../../escape-markup";
 import { findInWorkspace } from "../../links/find-in-workspace";
-import { localize } from "../../localize";
 import { confirmDone, report } from "../../notifications";
 import { listRunPlaces } from "../../runs/setting-places";
 import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../settings";
@@ -137,7 +135,7 @@ export class EditorMark implements Disposable {
     });
     if (!mark || isSilent) return mark;
     const warning = coverageWarning({ ...mark.coverage, gaps: listShownGaps(this.current.state) });
-    if (warning) void window.showWarningMessage(escapeMarkup(localize(text("The mark is partial. {0}", warning))));
+    if (warning) void notify({ severity: "warning", lines: [text("The mark is partial. {0}", warning)] });
     else confirmDone(l10n.t("Marked. Run your program, then choose Show Changes."));
     return mark;
   }

@@ -9,7 +9,7 @@ import { buildDifferences, noteLimit, toPatternLine } from "./difference-lines";
 import { noteIgnored, titleFindings } from "./finding-lines";
 import { ROWS_TAB } from "./run-context";
 
-const NOT_KEPT = text(
+export const NOT_KEPT = text(
   "Single changes, values and hints are not kept over a reload. Run again to see them, or to save a baseline.",
 );
 const PARTIAL = text("Not everything could be read or checked in this run. Run again to see why.");
