@@ -184,7 +184,7 @@ describe("everyday jobs in the workbench", () => {
     await (await workbench.view("HDFS", { alone: true })).menu(["shop", TOP], "Search…");
     const panel = new SearchPanel(workbench);
     await panel.search("LINE 22000");
-    await panel.frame.getByRole("heading", { name: "1 result" }).waitFor();
+    await panel.says("1 file");
     await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
     assert.doesNotMatch(`${await panel.rows()}`, /\\n|line 21999/);
     await panel.frame
@@ -196,13 +196,13 @@ describe("everyday jobs in the workbench", () => {
     await workbench.picture("match");
   });
 
-  it("offers to run a comparison as a condition, and opens the hit at its row", async () => {
+  it("runs a comparison as a condition, and opens the hit at its row", async () => {
     const rows = Array.from({ length: 3_000 }, (_, n) => `{"id":"O-${n}","total":${n}}\n`);
     await files.write([TOP, "orders.jsonl"], Buffer.from(rows.join("")));
     await workbench.page.getByRole("tab", { name: /^Search:/ }).click();
     const panel = new SearchPanel(workbench);
     await panel.search("total = 2345");
-    await panel.button("Run as Condition").click();
+    await panel.button("Condition").waitFor();
     await panel.has("the hit", (found) => found.length === 1 && found.join().includes("O-2345"));
     assert.equal(await panel.button("Live").count(), 0);
     await panel.frame.locator("main .list tbody td").first().dblclick();

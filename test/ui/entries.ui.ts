@@ -30,7 +30,7 @@ describe("the page of a collection, in the single tree", () => {
     client = writer(server);
     await client.hset("users", Object.fromEntries(Array.from({ length: 50_000 }, (_, n) => [`user:${n}`, user(n)])));
     await client.zadd("board", ...Array.from({ length: 5_000 }, (_, n) => [n, `player${n}`]).flat());
-    await client.hset("tokens", "phone", "a1", "server", "b2");
+    await client.hset("tokens", "phone", "a1", "server", Date.now());
     await client.call("HEXPIRE", "tokens", 10 * 86_400 + 1_800, "FIELDS", 1, "phone");
     await client.geoadd("places", 10.75, 59.91, "oslo");
     await client.xadd("events", "1700000000250-0", "order", '{"id":7}', "state", "paid");
@@ -80,7 +80,12 @@ describe("the page of a collection, in the single tree", () => {
   });
 
   it("changes one field in its cell, also after the list has shifted", async () => {
-    await panel.frame.locator('[data-cell="field:quantity"]').nth(3).dblclick();
+    // The first of the two clicks opens the details again, which moves the columns.
+    await panel.frame
+      .locator(".details")
+      .getByRole("button", { name: /^Close/ })
+      .click();
+    await panel.frame.locator('[data-cell="field:quantity"]').nth(3).dblclick({ delay: 100 });
     const input = panel.frame.locator("input.cell-editor");
     await input.fill("5");
     await client.lpop("cart");
@@ -208,7 +213,7 @@ describe("the page of a collection, in the single tree", () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
     await hasFact("5,000 members");
-    const tabs = workbench.page.getByRole("tab", { name: /^Table: shop › board/ });
+    const tabs = workbench.page.getByRole("tab", { name: /^Table: board/ });
     await eventually(
       "one tab",
       () => tabs.count(),
@@ -218,13 +223,23 @@ describe("the page of a collection, in the single tree", () => {
 
   it("shows a sorted set highest first, from a score or a rank", async () => {
     await starts("0", "4999", "player4999");
-    await panel.button("Go to Score…").click();
+    await panel.button("More Actions").click();
+    await panel.frame.getByRole("menuitem", { name: "Go to Score…" }).click();
     await workbench.quickInput.answer("1000.5");
     await starts("3,999", "1000", "player1000");
     await workbench.picture("sorted-set");
     await panel.button("First Rows").click();
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Lowest First");
     await starts("0", "0", "player0");
+  });
+
+  it("changes a score with the keyboard", async () => {
+    await firstRow().locator("td").first().click();
+    await workbench.page.keyboard.press("F2");
+    await panel.frame.locator("input.cell-editor").fill("0.1");
+    await workbench.page.keyboard.press("Enter");
+    assert.match(await workbench.dialog("Change"), /Score: 0 → 0\.1/);
+    await starts("0", "0.1", "player0");
   });
 
   it("opens a small collection from its row, and decodes coordinates", async () => {
@@ -234,8 +249,11 @@ describe("the page of a collection, in the single tree", () => {
     await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(1, 3)}`));
   });
 
-  it("shows the time to live of a field", async () => {
-    await view.action(at("tokens"), "Open as Table");
+  it("goes to a hash by its name, and shows the time to live and the date of its fields", async () => {
+    await workbench.runCommand("Redis: Go to Key…");
+    await workbench.quickInput.asks("Redis: Go to Key…");
+    await workbench.quickInput.answer("tokens");
+    await panel.has("a date", ([, row]) => /,\d{4}-\d\d-\d\d /.test(`${row}`));
     await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,10 d"));
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();
@@ -270,7 +288,8 @@ describe("the page of a collection, in the single tree", () => {
     await panel.button("Count").click();
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.state");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.says("2 items in 1 group · Searched 3 entries");
+    await panel.says("2 matches in 1 group");
+    await hasFact("Searched 3 entries");
   });
 
   it("has the system's menus in the single tree, and switches back to a view for each system", async () => {

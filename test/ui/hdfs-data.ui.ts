@@ -41,24 +41,24 @@ describe("data files of HDFS", () => {
     await files.remove(FOLDER);
   });
 
-  const heading = (name: RegExp) => workbench.panelFrame().getByRole("heading", { name }).waitFor();
+  const heading = (name: RegExp) => workbench.panelFrame().locator("header", { hasText: name }).waitFor();
 
   it("open as tables", async () => {
     await workbench.openDocument(view, [...WAREHOUSE, "customers.parquet"]);
-    await heading(/60 rows · 4 columns · Parquet/);
+    await heading(/Parquet.*60 rows\s*4 columns/);
     await workbench.panelFrame().locator(".data-cell", { hasText: "C-2001" }).waitFor();
   });
 
   it("are one table where Spark has written a directory", async () => {
     await view.menu([...WAREHOUSE, "orders"], "Open as Table");
-    await heading(/9 columns · directory › Parquet/);
+    await heading(/directory › Parquet.*9 columns/);
     await workbench.panelFrame().locator(".data-cell", { hasText: "2026-08" }).first().waitFor();
     await workbench.picture("data-hdfs");
   });
 
   it("are known by their first bytes where their names say nothing", async () => {
     await workbench.openDocument(view, ["local", FOLDER, "part-00000"]);
-    await heading(/60 rows · 17 columns · ORC/);
+    await heading(/ORC.*60 rows\s*17 columns/);
   });
 
   it("open as text where text is packed in them, part by part", async () => {

@@ -47,12 +47,12 @@ describe("the trees in the workbench", () => {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("local", "db0");
     assert.match(await view.hover("local"), /Server: Redis .*Running for: .*Memory: /s);
-    assert.match((await view.find(["local", "db0", "key"])).description, /^\d+ B$/);
+    assert.equal((await view.find(["local", "db0", "key"])).description, "");
     await workbench.openDocument(view, ["local", "db0", "key"]);
     assert.equal(await workbench.editorText("value"), "value");
     await view.expand("local", "db0", "shop:", "session:");
     const { level } = await view.find(["local", "db0", "shop:", "session:"]);
-    const session = (await view.rows()).find((row) => row.level > level && /^TTL .* · \d+ B$/.test(row.description));
+    const session = (await view.rows()).find((row) => row.level > level && /^TTL [^·]+$/.test(row.description));
     assert.ok(session, "a session with a time to live");
     await workbench.openDocument(
       view,

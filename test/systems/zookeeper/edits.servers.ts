@@ -52,7 +52,8 @@ describe("edits of ZooKeeper", () => {
   it("create znodes with those that are missing above them, of every lifetime", async () => {
     const data = Buffer.from("端口=80");
     const planned = await plan("create", [], { name: "app/配置/web", life: "persistent", data });
-    assert.match(planned.detail.map(say).join(" "), /gets the ACL of \/\. Also created: \/app, \/app\/配置/);
+    assert.match(planned.detail.map(say).join(" "), /gets the ACL of \/\./);
+    assert.match(planned.warnings?.map(say).join(" ") ?? "", /Also created: \/app, \/app\/配置/);
     assert.equal(await apply(planned), "/app/配置/web was created.");
     await assert.rejects(apply(planned), { code: "invalid" });
     assert.equal((await read("app", "配置", "web")).text, "端口=80");

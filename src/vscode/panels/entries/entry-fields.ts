@@ -16,8 +16,9 @@ export function listEntryFields({ name, value = name, fields }: Entry): RowField
   return listFields(named.size === fields.length ? named : undefined);
 }
 
-function parseContent({ text }: EntryContent): Decoded {
-  if (text.length > MAX_PARSED_LENGTH || !/^\s*\{/.test(text)) return text;
+/** A value with a problem stays in its cell, which has the warning. */
+function parseContent({ text, problem }: EntryContent): Decoded {
+  if (problem || text.length > MAX_PARSED_LENGTH || !/^\s*\{/.test(text)) return text;
   try {
     return parseJson(text);
   } catch {

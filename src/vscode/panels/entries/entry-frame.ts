@@ -81,14 +81,16 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
   const write = new TableWriter(reader);
   const frame = { heading: buildHeading(write, path, snapshot), finds: true, noRows: write.say(noRowsText(snapshot)) };
   if (!snapshot) return { ...frame, readsOnce: true, columns: [], actions: [] };
-  const { type, edits, query, rest, dropped, obstacle } = snapshot;
+  const { type, edits, query, dropped, obstacle } = snapshot;
   const { find, views, goTo } = LAYOUTS[type];
   const action = (id: string, label: Text | undefined, more: Partial<Action> = {}): Action[] =>
     label ? [{ id, label: write.say(label), ...more }] : [];
   const isLater = dropped > 0 || (query.start !== undefined && !query.find);
   const follow = obstacle === "trace" ? text("Follow Changes (Leaves a Trace)") : text("Follow Changes");
+  const places = query.find ? [] : goTo.flatMap(([id, label]) => action(id, label));
   return {
     ...frame,
+    heading: { ...frame.heading, menu: [...places, ...(frame.heading.menu ?? [])] },
     readsOnce: obstacle !== undefined,
     filterLabel: write.say(find),
     filterMode: describeMode(query, write),
@@ -101,7 +103,6 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
       ...action("open", text("Open in Editor"), { icon: "go-to-file", hasLabel: true }),
     ],
     toolbar: [
-      ...(!query.find && (rest !== "end" || isLater) ? goTo.flatMap(([id, label]) => action(id, label)) : []),
       ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
       ...(obstacle && obstacle !== "stopped"
         ? action("follow", follow, { icon: "pulse", title: write.say(OBSTACLES[obstacle]) })
@@ -143,7 +144,15 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
     write.column(id, label, { grow, minWidth: 120, essential: true, showsMatches: true });
   const narrow = (id: string, label: Text, minWidth: number) => ({ ...write.figures(id, label, minWidth), grow: 0 });
   const value = { ...wide("value", text("Value"), 6), holdsFields: true };
+  const date = write.column("date", text("As Date"), {
+    grow: 0,
+    minWidth: 190,
+    narrow: { minWidth: 120 },
+    optional: true,
+    help: text("The number in this row, if it can be read as a time since 1970."),
+  });
   const content = [
+    date,
     write.column("format", text("Format"), { minWidth: 90, optional: true }),
     { ...narrow("size", text("Size"), 80), optional: true },
   ];
@@ -155,8 +164,8 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
         { ...wide("name", text("Field"), 2), isName: true },
         value,
         {
-          ...narrow("ttl", text("TTL"), 90),
-          optional: true,
+          ...narrow("ttl", text("TTL"), 110),
+          optional: entries.every(({ expiresAt }) => expiresAt === undefined),
           help: write.say(text("The field's own time to live.")),
         },
         ...content,
@@ -172,6 +181,7 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
         { ...narrow("longitude", text("Longitude"), 110), essential: true, views: ["coordinates"] },
         { ...narrow("latitude", text("Latitude"), 110), essential: true, views: ["coordinates"] },
         member,
+        date,
       ];
     case "stream":
       return [

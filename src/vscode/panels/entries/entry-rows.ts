@@ -6,8 +6,9 @@ import { count, plural, size, type Text, text, verbatim } from "../../../core/te
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { ListedEntry } from "../../../features/entries/row-identities";
+import { findTimes } from "../../../observer/decoding/find-times";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
-import type { Cell, Fields, Row } from "../../../webview/panel/protocol/table";
+import { type Cell, FIELD, type Fields, type Row } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, type RowFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
@@ -70,10 +71,10 @@ export function progressText({ type, query, entries, dropped, rest, progress }: 
   if (query.find) {
     const percent = Math.min(99, Math.floor(progress * 100));
     const matches = plural(loaded, "1 match", "{0} matches");
-    parts.push(rest === "end" ? matches : text("{0} in about {1}% of the entries", matches, percent));
+    parts.push(rest === "end" ? matches : text("{0} in about {1}% of the key", matches, percent));
   } else {
     if (rest !== "end" || dropped) parts.push(text("{0} loaded", count(loaded)));
-    if (query.start) parts.push(text("earlier entries skipped"));
+    if (query.start) parts.push(text("earlier rows skipped"));
     if (parts.length && (type === "hash" || type === "set")) parts.push(text("in server order"));
   }
   if (dropped) parts.push(text("the first {0} are no longer shown", count(dropped)));
@@ -111,6 +112,8 @@ function buildRow(
   if (main && main.size > MAX_CELL_LENGTH) cells.size = write.cell(size(main.size), { tone: "muted", sort: main.size });
   if (main?.format) cells.format = write.muted(verbatim(main.format));
   if (position !== undefined) cells.position = write.cell(count(position), { tone: "muted", sort: position });
+  const date = readAsDate(score ?? main?.text, write);
+  if (date) cells.date = { ...date, tone: "muted" };
   if (at !== undefined) cells.time = write.time(at);
   if (expiresAt === "unknown") cells.ttl = write.muted(text("unknown"));
   else if (expiresAt !== undefined) cells.ttl = { kind: "countdown", to: expiresAt, sort: expiresAt };
@@ -129,9 +132,17 @@ function buildRow(
   for (const [column, cell] of Object.entries(cells)) {
     const edit = findEditable(snapshot.type, entry, own, column)?.text;
     const shown = typeof cell === "string" ? { text: cell } : cell;
-    if (edit !== undefined && "text" in shown) cells[column] = { ...shown, edit };
+    if (!("text" in shown)) continue;
+    const title = column.startsWith(FIELD) ? readAsDate(shown.text, write)?.text : undefined;
+    cells[column] = { ...shown, ...(edit !== undefined && { edit }), ...(title && { title }) };
   }
   return { id: entry.rowId, changedAt: entry.changedAt, cells, actions: listActions(entry, snapshot) };
+}
+
+/** The date that a document shows beside the same number. */
+function readAsDate(number: string | undefined, write: TableWriter) {
+  const [found] = number && /^[\d.]{10,30}$/.test(number) ? findTimes(number, write.reader.now) : [];
+  return found && write.time(found.at);
 }
 
 function buildCell(content: EntryContent, write: TableWriter): Cell {

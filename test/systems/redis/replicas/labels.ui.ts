@@ -42,8 +42,7 @@ describe("the label of a replica's answer", () => {
 
   const DATABASE = ["shop", "Redis", "db0"];
   const click = async (key: string) => (await view.row(...DATABASE, key)).locator(".monaco-icon-label").click();
-  const inPanel = (before: string, after = "") =>
-    panel.frame.getByText(before + fromReplica(replica) + after).waitFor();
+  const hasFact = (fact: string) => panel.frame.locator(".heading-facts", { hasText: fact }).waitFor();
 
   async function afterCopy(lines: string) {
     await panel.frame.getByRole("button", { name: "More Actions" }).click();
@@ -69,7 +68,7 @@ describe("the label of a replica's answer", () => {
 
   it("is in a table", async () => {
     await click("events");
-    await panel.frame.locator(".heading-facts").getByText(fromReplica(replica)).waitFor();
+    await hasFact(fromReplica(replica));
     await workbench.picture("replica-table");
     await afterCopy("1 line");
   });
@@ -77,7 +76,7 @@ describe("the label of a replica's answer", () => {
   it("is in an analysis", async () => {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Analyze Keys…");
-    await inPanel(" · ");
+    await hasFact(fromReplica(replica));
     await workbench.picture("replica-analysis");
     await afterCopy("\\d+ lines");
   });
@@ -85,7 +84,8 @@ describe("the label of a replica's answer", () => {
   it("is in a search", async () => {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Search…");
-    await inPanel("", " · Searched 4 ");
+    await hasFact(fromReplica(replica));
+    await hasFact("Searched 4 ");
     await workbench.picture("replica-search");
     await afterCopy("\\d+ lines");
   });
