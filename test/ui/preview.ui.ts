@@ -12,8 +12,8 @@ import type { TreeView } from "../workbench/tree-view";
 import { SearchPanel } from "./search-panel";
 
 const [ONE, TWO, STREAM] = ["preview-one", "preview-two", "events"];
-const topicTab = (topic: string) => `Topic: shop › ${topic}`;
-const TABLE = `Table: shop › ${STREAM}`;
+const topicTab = (topic: string) => `Topic: ${topic}`;
+const TABLE = `Table: ${STREAM}`;
 const preview = (title: string) => `${title} (Preview)`;
 
 describe("the preview tab of topics and tables", () => {
@@ -116,15 +116,15 @@ describe("the preview tab of topics and tables", () => {
     await expandViews();
     await open(ONE);
     await (await topics.row("shop", "Topics")).locator(".monaco-icon-label").click();
-    await hasTabs("note", TABLE, topicTab(ONE), preview("Topics: shop"));
+    await hasTabs("note", TABLE, topicTab(ONE), preview("Topics"));
   });
 
   it("keeps the table of topics when a topic is opened from it, and a preview that is pinned", async () => {
     await panel.frame.getByText(TWO, { exact: true }).click();
-    await hasTabs("note", TABLE, topicTab(ONE), "Topics: shop", preview(topicTab(TWO)));
+    await hasTabs("note", TABLE, topicTab(ONE), "Topics", preview(topicTab(TWO)));
     await shows(TWO);
     await workbench.runCommand("View: Pin Editor");
-    await hasTabs("note", TABLE, topicTab(ONE), "Topics: shop", topicTab(TWO));
+    await hasTabs("note", TABLE, topicTab(ONE), "Topics", topicTab(TWO));
     await workbench.runCommand("View: Unpin Editor");
   });
 

@@ -66,7 +66,7 @@ describe("searching in the workbench", () => {
     const view = await workbench.view("Kafka", { alone: true });
     await view.expand("shop", "Topics");
     await (await view.row("shop", "Topics", TOPIC)).locator(".monaco-icon-label").click();
-    await tab(`Topic: shop › ${TOPIC}`).waitFor();
+    await tab(`Topic: ${TOPIC}`).waitFor();
     await panel.has("the newest record", ([first]) => first?.[4] === "899");
     await panel.says("Newest 200 Load More");
     await facts().getByText("900").waitFor();
@@ -241,7 +241,7 @@ describe("searching in the workbench", () => {
       () => panel.progress(),
       (lines) => /^4 matches\s*Searched 4 places$/.test(lines.join()),
     );
-    await tab("Find Everywhere: shop").waitFor();
+    await tab("Find Everywhere").waitFor();
     await workbench.picture("find-everywhere");
     await panel.frame.locator("main .list tbody td", { hasText: "hdfs ›" }).click();
     await panel.frame.locator("section.details").getByText("hdfs › data/shop/export/orders").waitFor();
@@ -275,11 +275,11 @@ describe("searching in the workbench", () => {
     await workbench.picture("tail-waiting");
     const view = await workbench.view("Kafka", { alone: true });
     await view.menu(["shop", "Topics", "orders"], "Browse Records…");
-    await tab("Topic: shop › orders").waitFor();
+    await tab("Topic: orders").waitFor();
     await panel.has("other records", (rows) => rows.length > 0);
     await tools.produce(TOPIC, [{ key: "broken", value: '{"order":900,"card":NaN}' }]);
     await workbench.dismiss(`New match in shop › ${TOPIC}.`, "Show");
-    await workbench.page.locator(".tab.active", { hasText: `Tail: shop › ${TOPIC}` }).waitFor();
+    await workbench.page.locator(".tab.active", { hasText: `Tail: ${TOPIC}` }).waitFor();
     const warning = "Not valid JSON at character 21";
     await panel.frame.getByTitle(warning).click({ position: { x: 40, y: 8 } });
     const details = panel.frame.locator("section.details");
