@@ -33,7 +33,6 @@ export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: J
   const changes = (snapshot ? offerActions(snapshot).actions : []).map((id) => ({ id, ...JOB_ACTION_WORDS[id] }));
   // The main action is the last button.
   const buttons = snapshot?.list?.items.size || snapshot?.list?.hasMore ? changes.toReversed() : [];
-  const follow = { id: LIST_ACTIONS.follow, label: write.say(text("Keep Rows Up to Date…")), icon: "pulse" };
   return {
     heading: {
       name: queue ? shown(queue.name) : write.say(text("Jobs")),
@@ -41,7 +40,7 @@ export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: J
       badge: queue && (queue.db ? `${queue.library} · db${queue.db}` : queue.library),
       facts: snapshot ? listFacts(snapshot, figures, write) : [],
       switcher: { id: LIST_ACTIONS.switch, label: write.say(text("Switch Queue…")) },
-      buttons: [...(snapshot?.heldBy === "trace" ? [follow] : []), buildLagAction(write)],
+      buttons: [buildLagAction(write)],
     },
     tabs: queue && snapshot && buildTabs(snapshot.tab, figures, write),
     columns: listJobColumns(snapshot, write),

@@ -17,7 +17,6 @@ type AnyList = ListSnapshot<unknown, string>;
 
 export const LIST_ACTIONS = {
   more: "loadMore",
-  refresh: "refreshList",
   follow: "followList",
   lag: "showLag",
   switch: "switch",
@@ -65,7 +64,8 @@ export function describeAge(snapshot: AnyList | undefined, write: TableWriter): 
   const { list, heldBy } = snapshot ?? {};
   if (!list || !heldBy) return [];
   const title = heldBy === "size" ? text("The list is too large to follow the server.") : list.trace;
-  const action = { id: LIST_ACTIONS.refresh, label: write.say(text("Refresh")), icon: "refresh" };
+  const follow = { id: LIST_ACTIONS.follow, label: write.say(text("Keep Rows Up to Date…")), icon: "play" };
+  const action = heldBy === "trace" ? follow : undefined;
   return [write.fact(text("Rows read {0} ago"), { value: { since: list.takenAt }, tone: "muted", title, action })];
 }
 

@@ -94,7 +94,6 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
         if (!snapshot) return;
         const item = findItem(snapshot, row);
         if (action === LIST_ACTIONS.more) snapshot.loadMore?.();
-        else if (action === LIST_ACTIONS.refresh) snapshot.refresh();
         else if (action === LIST_ACTIONS.follow) await offerFollowing(page, snapshot);
         else if (action === LIST_ACTIONS.switch) await switchSubject(page, snapshot);
         else if (action === LIST_ACTIONS.open && item) await openDocument(toUri(item.address));

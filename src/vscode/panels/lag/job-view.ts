@@ -54,7 +54,8 @@ export const JOBS_VIEW: KindView = {
     });
     return {
       ...(queue.isPaused && { group: write.cell(text("{0} · {1}", formatQueueName(queue), text("Paused"))) }),
-      ...(lag.complete && { lag: cell("waiting") }),
+      // It has no link, since the buttons of a hovered row cover it beside the details.
+      ...(lag.complete && { lag: write.figure(formatJobCount(queue, "waiting"), queue.waiting) }),
       ...(!age && queue.waiting !== 0 && { timeLag: write.figure(UNKNOWN, undefined) }),
       ...Object.fromEntries(COLUMNS.map((state) => [state, cell(state)])),
       ...(queue.blocked ? { blocked: cell("blocked") } : {}),
