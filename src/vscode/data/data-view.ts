@@ -14,11 +14,11 @@ import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { chainWith, isDirectory } from "../../observer/tables/text-choices";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
+import { notify } from "../dialogs";
 import { addressOfUri } from "../documents/uris";
-import { escapeMarkup } from "../escape-markup";
 import { suggestFile, toDiskPath } from "../file-locations";
 import { localize, reader } from "../localize";
-import { copy, inform, report, withProgress } from "../notifications";
+import { copy, report, withProgress } from "../notifications";
 import type { Services } from "../services";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
@@ -188,8 +188,6 @@ async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, f
   if (!done) return;
   const sentences: Text[] = [plural(done.rows, "Exported 1 row to {1}.", "Exported {0} rows to {1}.", path)];
   if (done.guarded) sentences.push(markedFields(done.guarded));
-  if (done.problem) sentences.push(text("The export may be incomplete or incorrect: {0}", done.problem));
-  const sentence = sentences.map(localize).join(" ");
-  if (done.problem) await window.showWarningMessage(escapeMarkup(sentence));
-  else await inform(sentence);
+  if (done.problem) sentences.unshift(text("The export may be incomplete or incorrect: {0}", done.problem));
+  await notify({ severity: done.problem ? "warning" : "info", lines: sentences });
 }
