@@ -47,7 +47,7 @@ export async function clear(workbench: OpenedWorkbench): Promise<void> {
 /** Each scene takes the picture of its name. Lag is last, because a consumer of the shop hangs only after minutes. */
 export const SCENES: Readonly<Record<string, Scene>> = {
   async overview(workbench) {
-    await resize(workbench, 800, 1_200);
+    await resize(workbench, 800, 1_360);
     await openOrders(workbench);
     await (await workbench.view("HDFS")).expand("local", "data", "shop");
     await (await workbench.view("Redis")).expand("local", "db0", "shop:");
@@ -57,10 +57,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
 
   async browse(workbench) {
     const view = await workbench.view("Redis", { alone: true });
-    await view.expand("local", "db0", "shop:", "cache:");
-    await workbench.openDocument(view, ["local", "db0", "shop:", "cache:", "products"], "shop:cache:products");
-    await workbench.editorText("price");
-    await resize(workbench, 388, 1_280);
+    await view.expand("local", "db0", "shop:");
+    await (await view.row("local", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
+    await new SearchPanel(workbench).has("entries", (rows) => rows.length > 5);
+    await resize(workbench, 500, 1_280);
     await shoot(workbench, "browse", "window");
   },
 
@@ -81,8 +81,11 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.city");
     await panel.frame.getByRole("combobox", { name: "Sum, min and max of" }).fill("value.total");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.frame.getByRole("heading", { name: /\d groups/ }).waitFor();
-    await resize(workbench, 390);
+    await panel.frame
+      .locator(".search-status")
+      .getByText(/\d groups/)
+      .waitFor();
+    await resize(workbench, 480);
     await shoot(workbench, "count", "editor");
   },
 
@@ -91,9 +94,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Lock Status", "local");
     await panel.open("shop:lock:price-import");
-    // The buttons of a focused row would cover its last cell.
-    await panel.details.getByRole("heading").first().click();
-    await resize(workbench, 440);
+    await resize(workbench, 580, 1_140);
     await shoot(workbench, "locks", "editor");
   },
 
@@ -108,7 +109,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await panel.button("Search Values").click();
     await panel.has("the order in Redis", (rows) => rows.some((row) => row.includes("redis › db0")));
     await panel.button("Searched 4 places").waitFor();
-    await resize(workbench, 320);
+    await resize(workbench, 440);
     await shoot(workbench, "search", "editor");
   },
 
@@ -118,7 +119,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await run(workbench, "Cluster Health", "local");
     await panel.open("HDFS");
     await panel.details.locator(".diagram-node").first().click();
-    await resize(workbench, 540);
+    await resize(workbench, 640);
     await shoot(workbench, "health", "editor");
   },
 
@@ -155,8 +156,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await fillCheckout(servers);
     await run(workbench, "Show Changes");
     await frame.getByRole("heading").first().waitFor();
-    await run(workbench, "Mark Now", "dev");
-    await frame.getByRole("heading", { name: /^Marked$/ }).waitFor();
+    await run(workbench, "Mark Current State", "dev");
+    await frame.getByRole("heading", { name: "Now run your program" }).waitFor();
     await runCheckout(workspace);
     await frame.getByRole("button", { name: "Show Changes", exact: true }).first().click();
     await frame.getByRole("heading", { name: /5 findings/ }).waitFor();
@@ -170,9 +171,9 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Consumer Lag");
     await workbench.quickInput.widget.locator(".monaco-list-row", { hasText: /local.*kafka/i }).click();
-    await panel.row("session-replay").getByText("STALLED").waitFor({ timeout: STALL_TIMEOUT_MS });
+    await panel.row("session-replay").getByText("Stalled", { exact: true }).waitFor({ timeout: STALL_TIMEOUT_MS });
     await panel.open("session-replay");
-    await resize(workbench, 560, 1_140);
+    await resize(workbench, 660, 1_140);
     await shoot(workbench, "lag", "editor");
   },
 };
