@@ -57,7 +57,8 @@ describe("consumer lag in the workbench", () => {
   const detailsText = async () => (await panel.details.textContent()) ?? "";
 
   it("shows the record that blocks a partition, opens it, and skips it once the consumer has stopped", async () => {
-    await panel.open("lag-ui-checkout");
+    // The worst row opens without a click.
+    await panel.opened("lag-ui-checkout");
     const said = await eventually("the record", detailsText, (text) => text.includes('"card":NaN'));
     assert.match(said, /lag-ui-checkout\/0: Stuck at offset 109 for at least .*; 1,891 records waiting\./);
     assert.match(said, /Malformed: Not valid JSON at character 22/);

@@ -175,8 +175,8 @@ describe("locks in the workbench", () => {
     const view = await workbench.view("Redis", { alone: true });
     const inbox = ["shop", "db0", "shop:", "inbox"];
     await (await view.row(...inbox)).click();
-    // A document that opens late would cover the panel.
-    await workbench.editorText("a mail");
+    // A page that opens late would cover the panel.
+    await workbench.panelFrame().getByText("a mail").first().waitFor();
     await view.press("Lock Status");
     await panel.has("shop:lock:refunds", "Leaked");
     assert.ok(!(await panel.rows()).some(({ lock }) => lock === "shop:inbox"));

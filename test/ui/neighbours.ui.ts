@@ -102,6 +102,10 @@ describe("other systems in the workbench", () => {
     await panel.has("payments.failed", "Stopped");
     assert.equal((await panel.rows())[0]?.verdict, "Stopped");
     await panel.open("payments.failed");
+    await panel.details
+      .locator(".cause")
+      .getByText(/^There is no consumer/)
+      .waitFor();
     await workbench.picture("queues");
   });
 
@@ -112,7 +116,17 @@ describe("other systems in the workbench", () => {
     await panel.shows("the elected leader", (rows) => rows.some(({ lock }) => lock === "/shop/leader"));
     await panel.open("/shop/leader");
     await panel.says(/orders-\d/);
+    await panel.says(/Waiters over Time/);
     await workbench.picture("znode-locks");
+  });
+
+  it("show a lease of Cassandra with its holder and time to live", async function () {
+    if (!SHOWN.includes(cassandra)) this.skip(); // Cassandra itself does not run on this Java.
+    await (await workbench.view("Cassandra", { alone: true })).menu("shop", "Lock Status");
+    const panel = new LocksPanel(workbench);
+    await panel.open("shop.leases/nightly-report");
+    await panel.says(/Time to Live.*worker-2/s);
+    await workbench.picture("lease-locks");
   });
 
   // This test is the last, because live trees can move the target of a click.

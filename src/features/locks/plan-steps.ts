@@ -22,17 +22,20 @@ export function releaseSteps({ at, wake, database }: ReleasePlan): readonly Text
   ];
 }
 
-export function extendSteps({ at, also, database }: ExtendPlan, ttl: number): readonly Text[] {
-  return [
-    ...at.map(({ master, guard }) =>
-      text(
-        "{0}: sets the time to live of {1} to {2} if it still holds exactly {3}.",
-        masterName(master, { database }),
-        keyText(guard),
-        duration(ttl),
-        contentText(guard),
-      ),
+export const extendSteps = ({ at, database }: ExtendPlan, ttl: number): readonly Text[] =>
+  at.map(({ master, guard }) =>
+    text(
+      "{0}: sets the time to live of {1} to {2} if it still holds exactly {3}.",
+      masterName(master, { database }),
+      keyText(guard),
+      duration(ttl),
+      contentText(guard),
     ),
+  );
+
+/** What an extension changes besides the lock, and where it changes nothing. */
+export function describeExtensionEffects({ at, also }: ExtendPlan): readonly Text[] {
+  return [
     ...(also.length ? [text("If the lock is extended, these are extended as well: {0}.", listNames(also))] : []),
     ...(at.length > 1 ? [text("Masters on which it has more time left, or never expires, are unchanged.")] : []),
   ];

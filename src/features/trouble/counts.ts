@@ -11,7 +11,7 @@ export interface TroubleCount {
   readonly rows: number;
 }
 
-const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
+const STATES: Readonly<Record<Exclude<TroubleState, "failed">, (amount: Text) => Text>> = {
   DATA_LOSS: (amount) => text("{0} with data loss", amount),
   STOPPED: (amount) => text("{0} stopped", amount),
   STALLED: (amount) => text("{0} stalled", amount),
@@ -26,7 +26,6 @@ const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
   fragile: (amount) => text("{0} fragile", amount),
   residue: (amount) => text("{0} residual", amount),
   heldLong: (amount) => text("{0} held long", amount),
-  failed: (amount) => text("{0} failed", amount),
   silent: (amount) => text("{0} silent", amount),
   measuring: (amount) => text("{0} being measured", amount),
   unknown: (amount) => text("{0} unknown", amount),
@@ -34,7 +33,6 @@ const STATES: Readonly<Record<TroubleState, (amount: Text) => Text>> = {
 
 /** Job queues have counts of jobs and of queues, so each count names what it counts. */
 const JOB_COUNTS: Partial<Record<TroubleState, (amount: number) => Text>> = {
-  failed: (amount) => plural(amount, "1 job failed", "{0} jobs failed"),
   STOPPED: (amount) => plural(amount, "1 queue stopped", "{0} queues stopped"),
   STALLED: (amount) => plural(amount, "1 queue stalled", "{0} queues stalled"),
   FALLING_BEHIND: (amount) => plural(amount, "1 queue falling behind", "{0} queues falling behind"),
@@ -42,6 +40,11 @@ const JOB_COUNTS: Partial<Record<TroubleState, (amount: number) => Text>> = {
   measuring: (amount) => plural(amount, "1 queue being measured", "{0} queues being measured"),
   unknown: (amount) => plural(amount, "1 queue unknown", "{0} queues unknown"),
 };
+
+function formatCount(state: TroubleState, amount: number, areJobQueues: boolean): Text {
+  if (state === "failed") return plural(amount, "1 job failed", "{0} jobs failed");
+  return (areJobQueues && JOB_COUNTS[state]?.(amount)) || STATES[state](count(amount));
+}
 
 export const bySeverity = (one: { severity: Severity }, other: { severity: Severity }): number =>
   RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity);
@@ -56,7 +59,7 @@ export function countFindings(findings: readonly TroubleFinding[], areJobQueues 
     return {
       severity: own[0]?.severity ?? "info",
       rows: own.length,
-      words: (areJobQueues && JOB_COUNTS[state]?.(total)) || STATES[state](count(total)),
+      words: formatCount(state, total, areJobQueues),
     };
   });
 }

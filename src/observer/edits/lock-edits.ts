@@ -8,7 +8,13 @@ import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
 import { holderText, listHolders, lockName, masterName } from "../../features/locks/labels";
-import { describeRemoved, explainResult, extendSteps, releaseSteps } from "../../features/locks/plan-steps";
+import {
+  describeExtensionEffects,
+  describeRemoved,
+  explainResult,
+  extendSteps,
+  releaseSteps,
+} from "../../features/locks/plan-steps";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type EditDraft, type EditKind, editSource, required, unusable } from "../../systems/kit/edits";
 import { parseDuration } from "../../systems/kit/keys/ttl";
@@ -63,10 +69,11 @@ const release: EditKind<Context> = {
     return {
       question: text("Release {0}?", nameText(lock)),
       summary: text("Another client can then acquire it."),
-      destroys: knownLoss(describeLoss(lock), ...describeRemoved(plan)),
-      warnings: lock.holders.length
-        ? [text("The holder is not told. If it is still working, two clients can work at once.")]
-        : [],
+      destroys: knownLoss(
+        text("Deletes the lock of {0}, unless it has changed hands.", formatHolders(lock)),
+        ...describeRemoved(plan),
+      ),
+      warnings: [text("The holder is not told. If it is still working, two clients can work at once.")],
       sideEffects: [],
       writes: [],
       detail: releaseSteps(plan),
@@ -93,7 +100,7 @@ const extend: EditKind<Context> = {
       question: text("Extend {0} to {1} from now?", nameText(lock), duration(ttl)),
       summary: text("{0} keeps it until then, unless it is released or renewed earlier.", formatHolders(lock)),
       destroys: NO_LOSS,
-      sideEffects: [],
+      sideEffects: describeExtensionEffects(plan),
       writes: [],
       detail: extendSteps(plan, ttl),
       button: text("Extend"),
@@ -197,11 +204,6 @@ function formatHolders(lock: LockStatus): Text {
   const holders = listHolders(lock).map(holderText);
   return holders.length ? holders.reduce(joinWithComma) : text("unknown");
 }
-
-const describeLoss = (lock: LockStatus): Text =>
-  lock.holders.length
-    ? text("Deletes the lock of {0}, unless it has changed hands.", formatHolders(lock))
-    : text("Nobody holds it. Deletes what is left on the masters by {0}.", formatHolders(lock));
 
 const notAtomic = (lock: LockStatus): Failure =>
   new Failure({

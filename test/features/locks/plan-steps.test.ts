@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import { english, render } from "../../../src/core/text";
-import { describeRemoved, extendSteps, releaseSteps } from "../../../src/features/locks/plan-steps";
+import {
+  describeExtensionEffects,
+  describeRemoved,
+  extendSteps,
+  releaseSteps,
+} from "../../../src/features/locks/plan-steps";
 
 const key = encodeUtf8("lk");
 const said = (sentences: ReturnType<typeof releaseSteps>) => sentences.map((sentence) => render(sentence, english()));
@@ -45,8 +50,9 @@ describe("what an extension will do", () => {
   it("says for how long, and what stays as it is", () => {
     const guard = { as: "string", key, value: encodeUtf8("id") } as const;
     const at = ["m1", "m2"].map((master) => ({ master, guard }));
-    const words = said(extendSteps({ name: key, at, also: [], ttl: 1 }, 30_000));
+    const plan = { name: key, at, also: [], ttl: 1 };
+    const words = said(extendSteps(plan, 30_000));
     assert.equal(words[0], "m1: sets the time to live of lk to 30 s if it still holds exactly id.");
-    assert.match(words.at(-1) ?? "", /are unchanged/);
+    assert.match(said(describeExtensionEffects(plan)).join(), /are unchanged/);
   });
 });

@@ -50,7 +50,7 @@ describe("the line about a profile's trouble", () => {
 
   it("adds up failed jobs apart from the groups, and says if some cannot be counted", () => {
     const rows = [jobQueue("mail", 2), jobQueue("receipts", 3), judged("STALLED")];
-    assert.deepEqual([say(jobs(...rows)), say(groups(...rows))], ["warning: 5 failed", "error: 1 stalled"]);
+    assert.deepEqual([say(jobs(...rows)), say(groups(...rows))], ["warning: 5 jobs failed", "error: 1 stalled"]);
     assert.equal(say(jobs(jobQueue("celery", undefined))), "unknown: not fully checked");
   });
 

@@ -1,7 +1,7 @@
 import { formatAddress } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
 import { same } from "../../../core/same";
-import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
+import { count, joinSentences, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import type { ConnectionHealth } from "../../../features/health/profile-subscription";
 import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";
 import { connectionLabel } from "../../../systems/index";
@@ -41,9 +41,12 @@ function explainHealth(health: Health): Cause {
   const culprit = findCulprit(health);
   const address = culprit?.address;
   return {
-    finding: appendIgnored(culprit?.text ?? headline, ignored),
+    finding: appendIgnored(isUnread && culprit ? culprit.text : headline, ignored),
     tone: level === "unknown" ? "info" : STATES[level].tone,
-    ...(culprit && { advice: culprit.fix, rules: [culprit.rule] }),
+    ...(culprit && {
+      advice: isUnread ? culprit.fix : joinSentences(culprit.text, culprit.fix),
+      rules: [culprit.rule],
+    }),
     ...(address && { button: { id: "revealFinding", label: text("Show in Tree"), row: formatAddress(address) } }),
     ...((isUnread || level === "unknown") && { button: { id: "test", label: text("Test Connection") } }),
   };

@@ -39,7 +39,7 @@ export function healthFrame(reader: LocaleContext, snapshot?: ProfileHealth): Fr
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "watch", label: write.say(text("Watch Health")), icon: "eye" },
       { id: "unwatch", label: write.say(text("Stop Watching Health")), icon: "eye-closed" },
-      { id: "test", label: write.say(text("Test Connection")), icon: "check" },
+      { id: "test", label: write.say(text("Test Connection")) },
     ],
     noRows: write.say(text("This profile has no connections.")),
   };

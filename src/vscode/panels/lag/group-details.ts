@@ -1,7 +1,7 @@
 import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
-import type { GroupLag, LagSnapshot, Verdict } from "../../../features/lag/snapshot";
+import { type GroupLag, type LagSnapshot, streamFigures, type Verdict } from "../../../features/lag/snapshot";
 import { listLagRules } from "../../../features/rules/catalog";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import { OPEN_LINK, writeFailureLink } from "../failure-link";
@@ -37,7 +37,7 @@ export function groupDetails(
     ...listNotes(group, cause, write),
   ];
   const members = view.members(group.sample, write);
-  const facts = factsSection(group, write);
+  const facts = { ...factsSection(group, write), title: write.say(text("Statistics")) };
   return {
     title: view.formatName(id),
     sections: [
@@ -47,11 +47,17 @@ export function groupDetails(
       ...(view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause)),
       // Where there are no partitions, the consumers are the evidence.
       group.sample.kind === "group" ? collapse(members) : members,
-      view.sections ? collapse({ ...facts, title: write.say(text("Statistics")) }) : facts,
+      view.sections && !hasDoubts(group) ? collapse(facts) : facts,
       write.why(listReasons(group)),
     ],
     actions: withoutButton([...actions, ...listFixes(group)], cause),
   };
+}
+
+/** Whether the statistics tell of a possible loss or an unverified figure, which must not be folded away. */
+function hasDoubts({ verdict, sample }: GroupLag): boolean {
+  const stream = streamFigures(sample);
+  return verdict.lossIn !== undefined || stream?.lost !== undefined || stream?.isExact === false;
 }
 
 /** Whether a job queue's verdict says no more than the number of its failed jobs. */

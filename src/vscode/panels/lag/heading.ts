@@ -27,10 +27,11 @@ export const lagHeading = (
 function listFacts(snapshot: LagSnapshot, views: readonly KindView[], write: TableWriter): readonly Fact[] {
   const { groups } = snapshot;
   const isPartial = listMissing(snapshot).length > 0;
-  const counts = [
-    ...countFindings(findInGroups(snapshot, true).findings),
-    ...countFindings(findInJobs(snapshot).findings, true),
-  ];
+  const findings = [...findInGroups(snapshot, true).findings, ...findInJobs(snapshot).findings];
+  const counts = countFindings(
+    findings,
+    groups.every(({ sample }) => sample.kind === "jobs"),
+  );
   const total = write.fact(appendIgnored(formatRowCount(views, groups.length), countIgnored(groups)));
   return listTroubleFacts({ counts, total, others: sumLag(groups, isPartial, write), isPartial }, write);
 }

@@ -246,7 +246,7 @@ export const LOCK_STATE: Readonly<Record<ShownState, StateWord>> = {
   unknown: { word: text("Unknown"), tone: "muted" },
   expiring: { word: text("Expiring"), tone: "info" },
   handedOver: { word: text("Handed over"), tone: "info" },
-  coolingDown: { word: text("Cooling down"), tone: "info" },
+  coolingDown: { word: text("Cooling down"), tone: "ok" },
   renewing: { word: text("Renewing"), tone: "ok" },
   held: { word: text("Held"), tone: "ok" },
   free: { word: text("Free"), tone: "muted" },

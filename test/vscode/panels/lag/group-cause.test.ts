@@ -66,6 +66,12 @@ describe("the cause of a lag verdict", () => {
     assert.match(advise(false), /add more/);
   });
 
+  it("folds the statistics, unless they tell of a loss", () => {
+    const isFolded = (row: GroupLag) => open(row).sections.some((one) => one.id === "facts" && "collapsed" in one);
+    const losing = { ...judged("STOPPED"), verdict: verdict("STOPPED", { lossIn: 86_400_000 }) };
+    assert.deepEqual([isFolded(judged("STOPPED")), isFolded(losing)], [true, false]);
+  });
+
   it("resumes a paused connector, and restarts a failed one", () => {
     const paused = { name: "sink", address, halt: "paused", edits: ["resumeConnector"] } as const;
     const failed = { name: "sink", address, edits: ["restartConnector", "pauseConnector"] } as const;

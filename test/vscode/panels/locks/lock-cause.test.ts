@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type Gap, gap } from "../../../../src/core/coverage";
+import { gap } from "../../../../src/core/coverage";
 import { english, verbatim } from "../../../../src/core/text";
-import { LOCK_STATES, type LockStatus } from "../../../../src/features/locks/snapshot";
+import { LOCK_STATES, type LockStatus, type ScanCoverage } from "../../../../src/features/locks/snapshot";
 import { LockTrends, MAX_POINTS, MAX_TRENDS } from "../../../../src/features/locks/trends";
 import { explainLock, type LockOffer } from "../../../../src/vscode/panels/locks/lock-cause";
 import { lockDetails } from "../../../../src/vscode/panels/locks/lock-details";
@@ -98,7 +98,7 @@ describe("the heading of Lock Status", () => {
 
 describe("the line about the scan for locks", () => {
   it("is left out only if a complete scan is recent and has found locks", async () => {
-    const hasLine = async (age: number, gaps: Gap[], ...locks: LockStatus[]) => {
+    const hasLine = async (age: number, gaps: ScanCoverage["gaps"], ...locks: LockStatus[]) => {
       const coverage = { read: 9, gaps, text: verbatim("Scanned."), completeAt: TAKEN_AT - age };
       return "scan" in (await lockTable({ ...snapshot(...locks), coverage }, english()));
     };

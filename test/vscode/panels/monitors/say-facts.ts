@@ -2,4 +2,4 @@ import type { FrameParts } from "../../../../src/vscode/panels/kind";
 
 /** The facts of a heading as a user reads them. */
 export const sayFacts = ({ heading }: FrameParts): readonly string[] =>
-  (heading?.facts ?? []).map(({ text, value }) => text.replace("{0}", `${value}`));
+  heading.facts.map(({ text, value }) => text.replace("{0}", `${value}`));
