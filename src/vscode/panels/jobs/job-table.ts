@@ -2,6 +2,7 @@ import { clip } from "../../../core/bytes";
 import type { Job, JobState } from "../../../core/contract/job-queues";
 import type { Decoded } from "../../../core/decoded";
 import { decodedLine } from "../../../core/decoded-json";
+import { getOrCreate } from "../../../core/group-by";
 import { count, duration, plural, type Text, text, timestamp } from "../../../core/text";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
@@ -65,7 +66,7 @@ export async function buildJobTable(snapshot: JobsSnapshot, view: RowView): Prom
     job,
     own: listFields(nameArguments(job.arguments)),
   }));
-  const fields = (view.fieldColumns ?? new FieldColumns()).select(
+  const fields = getFieldColumns(view, tab).select(
     jobs.map(({ own }) => own),
     view.choices.fields,
   );
@@ -86,6 +87,14 @@ export async function buildJobTable(snapshot: JobsSnapshot, view: RowView): Prom
     // The switcher lacks the queues that were not checked.
     missing: [...missing, ...write.missing([...uncounted, ...(lag.unchecked ?? [])])],
   };
+}
+
+const columnsByPanel = new WeakMap<FieldColumns, Map<JobState, FieldColumns>>();
+
+/** Each tab of a panel has its own columns, since failed jobs may have arguments that waiting ones lack. */
+function getFieldColumns({ fieldColumns = new FieldColumns() }: RowView, tab: JobState): FieldColumns {
+  const byTab = getOrCreate(columnsByPanel, fieldColumns, () => new Map<JobState, FieldColumns>());
+  return getOrCreate(byTab, tab, () => new FieldColumns());
 }
 
 /** Positional arguments get the names `#1`, `#2`. A single object stands for its fields. */
