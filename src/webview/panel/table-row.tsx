@@ -1,7 +1,7 @@
 import { hasIcon, Icon } from "../shared/icons";
 import { CellContent, cellTitle, type Shapes } from "./cell";
 import { CellEditor, type Editor, findEditText, listEdits } from "./cell-editor";
-import { type FittedColumn, INDENT } from "./column-widths";
+import { type FittedColumn, INDENT, isField } from "./column-widths";
 import { usePanel } from "./hooks";
 import type { Line } from "./lines";
 
@@ -76,8 +76,8 @@ export function TableRow(props: RowProps) {
       })}
       {hasActions ? (
         <td class="row-actions">
-          {/* The buttons would cover a cell that is edited by a double click. */}
-          {edits.length ? null : <RowActions ids={row.actions ?? []} />}
+          {/* The buttons must not cover a field, or a cell that a double click edits. */}
+          {edits.length || columns.some(isField) ? null : <RowActions ids={row.actions ?? []} />}
         </td>
       ) : null}
     </tr>
