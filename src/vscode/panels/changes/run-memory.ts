@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { LAST_RESULT_KEY } from "../../../connections/stored";
-import { containsAddress, parseAddress } from "../../../core/address";
+import { connectionAddress, containsAddress, parseAddress } from "../../../core/address";
 import type { JudgedReport } from "../../../features/changes/judge";
 import type { CurrentMark } from "../../../observer/changes/current-mark";
 import type { Mark } from "../../../observer/changes/mark";
@@ -55,7 +55,13 @@ export class RunMemory {
     const { mark, report: result, isPaused, hasEnded, phase } = this.current.state;
     if (phase !== "marked" || !mark || !result || isPaused || (this.getRun(mark) && !hasEnded)) return;
     if (mark.places.some(({ profile }) => this.host.services.profiles.byId(profile)?.production)) return;
-    this.busy.watch(mark, result.changes).catch(this.reportError);
+    const { observer } = this.host.services;
+    // Another read would open a connection that the user has just closed.
+    const stopListening = observer.onDidChangeState((connection) => {
+      const isMarked = mark.places.some((place) => containsAddress(connectionAddress(connection), place));
+      if (isMarked && observer.state(connection).state === "closed") this.busy.stop();
+    });
+    this.busy.watch(mark, result.changes).catch(this.reportError).finally(stopListening);
   }
 
   forget(): void {
