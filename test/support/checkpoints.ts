@@ -73,7 +73,8 @@ export function leaveOut(planned: PlannedRestore, ...names: readonly string[]): 
 }
 
 /** The lines of the confirmation. */
-export const confirmationOf = (planned: PlannedRestore): readonly string[] => describeRestore(planned).map(inEnglish);
+export const confirmationOf = (planned: PlannedRestore): readonly string[] =>
+  Object.values(describeRestore(planned)).flat().map(inEnglish);
 
 /** All warnings and notes of the whole plan. */
 export const warningsOf = (planned: PlannedRestore): string =>

@@ -231,7 +231,7 @@ describe("F5 with the example service", () => {
     const changes = workbench.panelFrame("cluster-observer");
     const manual = workbench.panelFrame("markdown-language-features");
     for (const [rule, hasText] of [
-      ["similar-name", "misspelling"],
+      ["similar-name", "chekout:"],
       ["lock-left", "lock:customer"],
     ]) {
       await changes.locator(".block-card", { hasText }).first().getByRole("button", { name: "More Actions" }).click();

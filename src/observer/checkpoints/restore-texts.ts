@@ -61,8 +61,11 @@ export function listWarnings({ checkpoint, parts }: PlannedRestore, own: readonl
   ].sort((one, other) => LEVELS.indexOf(one.level) - LEVELS.indexOf(other.level));
 }
 
-/** The lines of the confirmation: what is deleted, what is written, what is left out, and the first warnings. */
-export function describeRestore(planned: PlannedRestore, own: readonly Text[] = []): readonly Text[] {
+/** The two paragraphs of the confirmation: what is deleted, written and left out; then the first warnings. */
+export function describeRestore(
+  planned: PlannedRestore,
+  own: readonly Text[] = [],
+): Record<"lines" | "footer", readonly Text[]> {
   const differences = listDifferences(planned);
   const effects = describeEffects(differences);
   const writes = differences.some(({ group, action }) => !group.isLeftOut && action !== "keep");
@@ -71,12 +74,12 @@ export function describeRestore(planned: PlannedRestore, own: readonly Text[] = 
   const shown = warnings.length > room ? warnings.slice(0, room - 1) : warnings;
   const profiles = [...new Set(planned.parts.map(({ part }) => part.places[0].profile))];
   const hidden = warnings.slice(shown.length);
-  return [
-    ...effects,
+  const footer = [
     ...shown.map((warning) => warning.text),
     ...(hidden.length ? [describeHidden(hidden)] : []),
     ...(writes ? [text("Saves an undo copy, then reverts everybody's writes in {0}.", profiles.join(", "))] : []),
   ];
+  return { lines: effects, footer };
 }
 
 const describeHidden = (hidden: readonly RestoreWarning[]): Text =>

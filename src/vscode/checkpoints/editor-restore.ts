@@ -101,7 +101,7 @@ export class EditorRestore {
     const [button, showPlan] = [localize(restore.button), l10n.t("Show Plan")];
     const chosen = await ask({
       question: formatQuestion(planned.checkpoint),
-      lines: describeRestore(planned, warnings),
+      ...describeRestore(planned, warnings),
       buttons: [button, showPlan],
     });
     if (chosen === button) return this.apply(restore);

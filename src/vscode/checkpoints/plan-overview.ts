@@ -102,7 +102,7 @@ const buildGroups = (groups: readonly PlanGroup[], write: TableWriter): Block =>
       id: one.id,
       name: write.say(nameGroup(one.group)),
       place: one.place,
-      values: [one.group.isLeftOut ? write.say(text("left out")) : formatActions(one, write)],
+      values: [one.group.isLeftOut ? write.say(text("left out")) : formatActions(one, write).join("\n")],
       isMuted: one.group.isLeftOut,
       show: { tab: ROWS_TAB, facet: "group", value: one.id },
       link: toChoice(one.group, write),

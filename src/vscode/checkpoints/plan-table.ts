@@ -65,11 +65,11 @@ function selectItems(difference: LocatedDifference, matches: (name: string) => b
   return { ...difference, items, count: items.length };
 }
 
-/** `delete: 3 · replace: 1` */
-export const formatActions = ({ differences }: PlanGroup, write: TableWriter): string =>
-  [...groupBy(differences, ({ action }) => action)]
-    .map(([action, own]) => write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))))
-    .join(" · ");
+/** `delete: 3`, `replace: 1` */
+export const formatActions = ({ differences }: PlanGroup, write: TableWriter): readonly string[] =>
+  [...groupBy(differences, ({ action }) => action)].map(([action, own]) =>
+    write.say(text("{0}: {1}", ACTIONS[action].word, count(sumCounts(own)))),
+  );
 
 export const toChoice = ({ isLeftOut }: RestoreGroup, write: TableWriter): Action =>
   isLeftOut
@@ -78,7 +78,7 @@ export const toChoice = ({ isLeftOut }: RestoreGroup, write: TableWriter): Actio
 
 function buildGroupRow(planGroup: PlanGroup, write: TableWriter): Row {
   const { id, group, place } = planGroup;
-  const counts = formatActions(planGroup, write);
+  const counts = formatActions(planGroup, write).join(" · ");
   const { id: action, label } = toChoice(group, write);
   const tone = group.isLeftOut ? "muted" : undefined;
   return {
