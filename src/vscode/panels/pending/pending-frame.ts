@@ -33,7 +33,7 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
     label: write.say(label),
     title: write.say(text("Applies to the whole tab, including rows that are filtered out or not loaded.")),
   });
-  const badge = write.say(text("Group of {0}", shownPath([stream])));
+  const badge = write.say(text("Group of the stream {0}", shownPath([stream])));
   return {
     heading: {
       name: shownPath([name]),

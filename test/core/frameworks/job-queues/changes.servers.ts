@@ -179,7 +179,7 @@ describe("changes of the jobs that real libraries have left", () => {
     const removal = await plan("rq", "remove", "failed");
     const [id] = await client.zrangebyscore("rq:failed:invoices", -1, -1);
     await client.hset(`rq:job:${id}`, "ended_at", "2099-01-01T00:00:00.000000Z");
-    assert.match(await applyPlan(removal), /^Done 2 jobs were removed\. Failed 1 job was not changed/);
+    assert.match(await applyPlan(removal), /^Failed 1 job was not changed.* Done 2 jobs were removed\.$/);
   });
 
   it("keeps a job of RQ that others wait for, but retries it", async () => {

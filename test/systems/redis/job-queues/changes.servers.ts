@@ -87,7 +87,7 @@ describe("changes of jobs beside BullMQ", () => {
         applyPlan(first),
         applyPlan(second),
       ]);
-      const done = reports.reduce((sum, report) => sum + Number(/^Done (\d+)/.exec(report)?.[1] ?? 0), 0);
+      const done = reports.reduce((sum, report) => sum + Number(/\bDone (\d+)/.exec(report)?.[1] ?? 0), 0);
       assert.equal(done + retried.filter(({ status }) => status === "fulfilled").length, 620);
       assert.equal(await applyPlan(await plan("runNow", "delayed")), "Done 1 job was queued.");
       await eventually("all jobs", async () => (await queue.getCompletedCount()) === 621);
@@ -108,7 +108,7 @@ describe("changes of jobs beside BullMQ", () => {
     await addFailed(1);
     assert.equal(
       await applyPlan(planned),
-      "Done 2 jobs were removed. Failed 1 job was not changed: 2. The state has changed in the meantime.",
+      "Failed 1 job was not changed: 2. The state has changed in the meantime. Done 2 jobs were removed.",
     );
     assert.deepEqual((await queue.getFailed()).map(({ id }) => id).sort(), ["2", "4"]);
   });
