@@ -254,7 +254,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.quickInput.asks("Redis: Go to Key…");
     await workbench.quickInput.answer("tokens");
     await panel.has("a date", ([, row]) => /,\d{4}-\d\d-\d\d /.test(`${row}`));
-    await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,10 d"));
+    await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,,10 d"));
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();
     await workbench.picture("field-ttl");
@@ -288,7 +288,7 @@ describe("the page of a collection, in the single tree", () => {
     await panel.button("Count").click();
     await panel.frame.getByRole("combobox", { name: "Count by" }).fill("value.state");
     await panel.frame.getByRole("dialog").getByRole("button").click();
-    await panel.says("2 matches in 1 group");
+    await panel.says("2 items in 1 group");
     await hasFact("Searched 3 entries");
   });
 

@@ -152,7 +152,6 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
     help: text("The number in this row, if it can be read as a time since 1970."),
   });
   const content = [
-    date,
     write.column("format", text("Format"), { minWidth: 90, optional: true }),
     { ...narrow("size", text("Size"), 80), optional: true },
   ];
@@ -163,6 +162,7 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
       return [
         { ...wide("name", text("Field"), 2), isName: true },
         value,
+        date,
         {
           ...narrow("ttl", text("TTL"), 110),
           optional: entries.every(({ expiresAt }) => expiresAt === undefined),
@@ -171,9 +171,9 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
         ...content,
       ];
     case "list":
-      return [{ ...narrow("position", text("Index"), 70), essential: true }, value, ...content];
+      return [{ ...narrow("position", text("Index"), 70), essential: true }, value, date, ...content];
     case "set":
-      return [member, ...content];
+      return [member, date, ...content];
     case "zset":
       return [
         { ...narrow("position", text("Rank"), 70), help: write.say(text("Counted from 0, in the order shown.")) },
