@@ -229,7 +229,7 @@ describe("the page of a collection, in the single tree", () => {
     await starts("3,999", "1000", "player1000");
     await workbench.picture("sorted-set");
     await panel.button("First Rows").click();
-    await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Lowest First");
+    await panel.button("Score").click();
     await starts("0", "0", "player0");
   });
 
@@ -240,6 +240,9 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.page.keyboard.press("Enter");
     assert.match(await workbench.dialog("Change"), /Score: 0 → 0\.1/);
     await starts("0", "0.1", "player0");
+    await panel.frame.locator(".list table:focus").waitFor();
+    await workbench.page.keyboard.press("ArrowDown");
+    await panel.frame.locator("tr.active", { hasText: "player1" }).waitFor();
   });
 
   it("opens a small collection from its row, and decodes coordinates", async () => {

@@ -101,7 +101,14 @@ function toDigits(value: Decoded): string | undefined {
   return typeof value === "string" && NUMBER_TEXT.test(value) ? value : undefined;
 }
 
-const formatField = (value: Decoded): string => clip(toDigits(value) ?? formatCell(value), MAX_CELL_LENGTH);
+/** A text in one line. Line breaks, and spaces at its ends, get a sign, since they are often the bug that is looked for. */
+export const markWhitespace = (value: string): string =>
+  clip(value, MAX_CELL_LENGTH)
+    .replace(/^ +| +$/g, (spaces) => "␣".repeat(spaces.length))
+    .replace(/\r?\n/g, "↵");
+
+const formatField = (value: Decoded): string =>
+  typeof value === "string" ? markWhitespace(value) : clip(toDigits(value) ?? formatCell(value), MAX_CELL_LENGTH);
 
 export function buildFieldCell(value: Decoded): Extract<Cell, { readonly text: string }> {
   if (value === null) return { text: "null", tone: "muted", sort: "" };

@@ -20,6 +20,8 @@ interface PanelHost {
   updateTitle?(choices: Choices, scope: Address | undefined): void;
   readonly intervalMs: number;
   readonly keptFields?: KeptFields;
+  /** Gives the page the focus if its tab is still the active one. VS Code does not do that after a dialog. */
+  refocus?(): void;
   post(message: ToPanel): void;
   /** See `Sessions.allowRetry`. */
   allowRetry(): void;
@@ -253,6 +255,7 @@ export class PanelController<S> {
         if (snapshot !== undefined && this.kind.edit)
           isSaved = await this.kind.edit({ row, column, before, text }, this.connection, snapshot);
       } finally {
+        this.host.refocus?.();
         this.host.post({ type: "edited", isSaved });
       }
     });
@@ -260,8 +263,11 @@ export class PanelController<S> {
 
   private actOnAll(action: string, rows: readonly string[]): void {
     const { snapshot } = this.state;
-    if (snapshot !== undefined)
-      this.host.attempt(async () => this.kind.actOnAll?.(action, rows, snapshot, this.choices.open));
+    if (snapshot === undefined) return;
+    this.host.attempt(async () => {
+      await this.kind.actOnAll?.(action, rows, snapshot, this.choices.open);
+      if (this.frame?.selection) this.host.refocus?.();
+    });
   }
 
   private deliver(to: "copy" | "export", format: "csv" | "json", rows: readonly string[]): void {

@@ -19,6 +19,7 @@ export interface TabContent {
 export interface TabPort {
   post(message: ToPanel): void;
   setTitle(title: string): void;
+  refocus(): void;
 }
 
 /** VS Code cannot set a webview's title in italics. The no-break space tells this ending from that of a key's name. */
@@ -70,6 +71,7 @@ export class PanelTab implements Disposable {
     this.clearPage();
     const content = create({
       post: (message) => visit === this.visit && this.post(message),
+      refocus: () => visit === this.visit && this.panel.active && this.panel.reveal(),
       setTitle: (title) => visit === this.visit && this.setTitle(title),
     });
     this.content = content;

@@ -200,6 +200,7 @@ export class Panels<S> implements Disposable {
         intervalMs: this.intervalMs(),
         keptFields: new KeptFields(extension.workspaceState, `${this.kind.id} ${formatAddress(connection)}`),
         post: port.post,
+        refocus: port.refocus,
         allowRetry: () => services.observer.allowRetry(),
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),

@@ -7,7 +7,7 @@ import { usePanel } from "./hooks";
 import { isNarrowed } from "./lines";
 import type { LinesProps, PanelModel, PanelProps } from "./model";
 import type { Frame } from "./protocol/messages";
-import type { Column, Fields } from "./protocol/table";
+import type { Column, Fields, Sort } from "./protocol/table";
 import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
 
@@ -22,10 +22,10 @@ export function MainTable({
   const { words } = frame;
   const scroller = useRef<HTMLDivElement>(null);
   const { store, choices, taken, editing, checked = new Set<string>() } = state;
-  const { open } = choices;
+  const { open, view = frame.views?.[0]?.id ?? "" } = choices;
   const columns = useMemo(
-    () => withoutEmptyColumns(selectColumns(frame, choices.view, taken?.fields), store.rows),
-    [frame, taken?.fields, choices.view, store],
+    () => withoutEmptyColumns(selectColumns(frame, view, taken?.fields), store.rows),
+    [frame, taken?.fields, view, store],
   );
   const reporter = useMemo(() => new VisibleRowsReporter((rows) => model.post({ type: "inSight", rows })), [model]);
   useEffect(() => () => reporter.dispose(), [reporter]);
@@ -45,8 +45,14 @@ export function MainTable({
             {...shown.current}
             valueColumn={frame.columns.find((column) => column.holdsFields && !columns.includes(column))}
             scroller={scroller}
-            sort={choices.sort ?? frame.sort}
-            onSort={(sort) => model.choose({ sort })}
+            sort={choices.sort ?? frame.sort ?? findServerOrder(columns, view)}
+            onSort={(sort, { orders }) =>
+              model.choose(
+                orders
+                  ? { sort: undefined, view: view === orders.ascending ? orders.descending : orders.ascending }
+                  : { sort },
+              )
+            }
             getColumnItems={({ field }) =>
               field === undefined || frame.withoutCount
                 ? []
@@ -80,12 +86,7 @@ export function MainTable({
 }
 
 /** The columns of a view, with the fields in the place of the whole value. */
-function selectColumns(
-  { columns, views }: Frame,
-  chosen: string | undefined,
-  fields: Fields | undefined,
-): readonly Column[] {
-  const view = chosen ?? views?.[0]?.id ?? "";
+function selectColumns({ columns }: Frame, view: string, fields: Fields | undefined): readonly Column[] {
   return columns
     .filter((column) => column.views?.includes(view) ?? true)
     .flatMap((column) =>
@@ -93,6 +94,11 @@ function selectColumns(
         ? [...fields.columns, ...(fields.keepsValue ? [column] : [])]
         : column,
     );
+}
+
+function findServerOrder(columns: readonly Column[], view: string): Sort | undefined {
+  const column = columns.find(({ orders }) => orders);
+  return column && { column: column.id, descending: column.orders?.descending === view };
 }
 
 /** The caveat of a filter or sort that has not seen all rows. */

@@ -94,8 +94,18 @@ function Panel({ model, state, frame }: PanelProps) {
       } else return;
       event.preventDefault();
     };
+    // The focus returns to the cell or row that had it before a dialog. A search gives it to its box instead.
+    const onFocus = () => {
+      if (document.activeElement !== document.body || model.state.frame?.searches) return;
+      const find = (selector: string) => list.current?.querySelector<HTMLElement>(selector);
+      (find(".cell-editor") ?? find("table:has(.active)"))?.focus({ preventScroll: true });
+    };
     window.addEventListener("keydown", onKeyDown);
-    return () => window.removeEventListener("keydown", onKeyDown);
+    window.addEventListener("focus", onFocus);
+    return () => {
+      window.removeEventListener("keydown", onKeyDown);
+      window.removeEventListener("focus", onFocus);
+    };
   }, [model, close]);
 
   const [folded, setFolded] = useState<ReadonlyMap<string, boolean>>(new Map());

@@ -31,7 +31,7 @@ interface TableProps {
   /** what scrolls; the table need not be alone in it */
   readonly scroller: RefObject<HTMLElement | null>;
   readonly sort?: Sort;
-  readonly onSort: (sort: Sort | undefined) => void;
+  readonly onSort: (sort: Sort | undefined, pressed: Column) => void;
   /** the entries of the menu in a column's header */
   readonly getColumnItems?: (column: Column) => readonly MenuItem[];
   /** id of the row whose details are shown */
@@ -241,7 +241,7 @@ export function Table(props: TableProps) {
         sort={sort}
         hasActions={hasActions}
         check={selection && <CheckAll {...selection} lines={lines} />}
-        onSort={(column) => onSort(nextSort(sort, column.id, largestFirst(column, lines)))}
+        onSort={(column) => onSort(nextSort(sort, column.id, largestFirst(column, lines)), column)}
         getItems={props.getColumnItems}
         onLeave={() => grid.current?.focus()}
       />

@@ -33,7 +33,7 @@ export function Toolbar(props: LinesProps) {
           aria-label={words.view}
           title={words.view}
           value={view}
-          onChange={(event) => model.choose({ view: event.currentTarget.value })}
+          onChange={(event) => model.choose({ view: event.currentTarget.value, sort: undefined })}
         >
           {views.map(({ id, label }) => (
             <option key={id} value={id}>

@@ -50,6 +50,12 @@ describe("fields as columns", () => {
     );
   });
 
+  it("show line breaks, and spaces at the ends of a text", () => {
+    const value = row({ status: " paid\r\nin full " });
+    const cells = buildFieldCells(value, new FieldColumns().select([value], undefined));
+    assert.equal(cellText(cells["field:status"]), "␣paid↵in full␣");
+  });
+
   it("end in a value that contains itself", () => {
     const loop = new Map<Decoded, Decoded>();
     loop.set("self", loop);

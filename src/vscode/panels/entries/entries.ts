@@ -1,3 +1,4 @@
+import { commands } from "vscode";
 import { type Address, addressFromUriParts, formatAddress } from "../../../core/address";
 import type { Entry } from "../../../core/contract/entries";
 import { systemClock } from "../../../core/deadline";
@@ -9,14 +10,14 @@ import {
   type FollowedSnapshot,
   type FollowObstacle,
 } from "../../../features/entries/followed-entries";
-import { entries as feature } from "../../../features/features";
+import { entries as feature, lag } from "../../../features/features";
 import { isSmallCollection, mayReread } from "../../../observer/decoding/follow-mode";
 import type { Observer } from "../../../observer/observer";
 import { findSystem, labelPath } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { copyText } from "../../commands/copy-value";
 import { openDocument, toUri } from "../../documents/uris";
-import { settings } from "../../settings";
+import { SECTION, settings } from "../../settings";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
@@ -50,8 +51,8 @@ export function activateEntries(context: FeatureContext): void {
   const open: OpenPages = new Map();
   const form = new PreferredForm(context.extension.globalState, context.preview);
   const refresh = (address: Address | undefined) => address && open.get(formatAddress(address))?.entries.refresh();
-  const addCommands: FeatureContext["addCommands"] = (commands) => {
-    for (const [id, show] of Object.entries(commands)) context.addCommands({ [id]: form.wrap(show) });
+  const addCommands: FeatureContext["addCommands"] = (added) => {
+    for (const [id, show] of Object.entries(added)) context.addCommands({ [id]: form.wrap(show) });
   };
   addPanel({ ...context, addCommands }, feature, {
     kind: entriesPanel(context, open, form),
@@ -158,6 +159,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       else if (action === "document" && snapshot)
         await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
       else if (action === "reveal") await context.reveal(address);
+      else if (action === "showLag") await commands.executeCommand(`${SECTION}.${lag.show}`, toUri(address));
       else if (action === "follow") page?.entries.follow();
       else if (action === "switchMode") page?.switchMode();
       else if (action === "more") list?.loadMore();

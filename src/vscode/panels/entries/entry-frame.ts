@@ -103,6 +103,7 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
       ...action("open", text("Open in Editor"), { icon: "go-to-file", hasLabel: true }),
     ],
     toolbar: [
+      ...(type === "stream" ? action("showLag", text("Consumer Groups")) : []),
       ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
       ...(obstacle && obstacle !== "stopped"
         ? action("follow", follow, { icon: "pulse", title: write.say(OBSTACLES[obstacle]) })
@@ -135,6 +136,9 @@ function noRowsText(snapshot: EntriesSnapshot | undefined): Text {
   if (type !== "hash" || query.inValues || query.condition) return text("Nothing matches.");
   return text("No field matches. To search the values too, choose “Find in Fields and Values”.");
 }
+
+const LOWEST_FIRST = { ascending: "forward", descending: "reversed" };
+const HIGHEST_FIRST = { ascending: "reversed", descending: "forward" };
 
 /** Pixels of a digit, and of a cell's padding. */
 const [DIGIT, PADDING] = [8, 28];
@@ -171,13 +175,23 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
         ...content,
       ];
     case "list":
-      return [{ ...narrow("position", text("Index"), 70), essential: true }, value, date, ...content];
+      return [
+        { ...narrow("position", text("Index"), 80), essential: true, orders: LOWEST_FIRST },
+        value,
+        date,
+        ...content,
+      ];
     case "set":
       return [member, date, ...content];
     case "zset":
       return [
         { ...narrow("position", text("Rank"), 70), help: write.say(text("Counted from 0, in the order shown.")) },
-        { ...narrow("score", text("Score"), scoreWidth), essential: true, views: ["forward", "reversed"] },
+        {
+          ...narrow("score", text("Score"), scoreWidth),
+          essential: true,
+          orders: HIGHEST_FIRST,
+          views: ["forward", "reversed"],
+        },
         { ...narrow("longitude", text("Longitude"), 110), essential: true, views: ["coordinates"] },
         { ...narrow("latitude", text("Latitude"), 110), essential: true, views: ["coordinates"] },
         member,
@@ -185,14 +199,14 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
       ];
     case "stream":
       return [
-        write.column("id", text("ID"), { grow: 0, minWidth: 150, essential: true }),
+        write.column("id", text("ID"), { grow: 0, minWidth: 150, essential: true, orders: HIGHEST_FIRST }),
         write.column("time", text("Time"), {
           grow: 0,
           minWidth: 190,
           optional: true,
           help: text("The first part of the ID, which is the time unless the producer chose the ID."),
           priority: 1,
-
+          orders: HIGHEST_FIRST,
           narrow: { minWidth: 120 },
         }),
         { ...value, label: write.say(text("Fields and Values")) },

@@ -9,7 +9,7 @@ import type { ListedEntry } from "../../../features/entries/row-identities";
 import { findTimes } from "../../../observer/decoding/find-times";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import { type Cell, FIELD, type Fields, type Row } from "../../../webview/panel/protocol/table";
-import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, type RowFields } from "../field-columns";
+import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, markWhitespace, type RowFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
 import { findEditable, listEntryFields } from "./entry-fields";
@@ -151,4 +151,6 @@ function buildCell(content: EntryContent, write: TableWriter): Cell {
   return content.problem ? { text: line, tone: "warning", title: write.say(content.problem) } : line;
 }
 
-const formatLine = ({ text }: EntryContent): string => clip(text, MAX_CELL_LENGTH).replace(/\s*\n\s*/g, " ");
+/** The line breaks of JSON are only its layout. */
+const formatLine = ({ text }: EntryContent): string =>
+  /^[[{]/.test(text) ? clip(text, MAX_CELL_LENGTH).replace(/\s*\n\s*/g, " ") : markWhitespace(text);

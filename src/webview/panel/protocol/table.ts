@@ -23,6 +23,8 @@ export interface Column {
   /** true: it names the row, so other columns shrink or are hidden before its texts are cut */
   readonly isName?: boolean;
   readonly sortable?: boolean;
+  /** The views in which the server orders all rows by it. Its header switches between them, instead of sorting the loaded rows. */
+  readonly orders?: { readonly ascending: string; readonly descending: string };
   /** true: the searched text is highlighted in its cells */
   readonly showsMatches?: boolean;
   /** the field that its header offers to count by */

@@ -16,7 +16,7 @@ export function LiveSwitch({ model, state, frame: { words, profiler, withoutLive
           aria-pressed={live}
           onClick={() => model.search({ ...search, live: !live })}
         >
-          <Icon name="live" />
+          <Icon name={live ? "live" : "play"} />
           {words.live}
         </button>
       )}

@@ -149,7 +149,12 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
 /** Says so if the plan does not compare the entry with what the user has seen. */
 function withOverwrite(entry: EditedEntry, draft: Draft): Draft {
   if (entry.version !== ANY_VERSION) return draft;
-  return { ...draft, sideEffects: [OVERWRITES_LATER, ...draft.sideEffects], button: text("Overwrite") };
+  return {
+    ...draft,
+    question: text("Overwrite another client's change to {0}?", entryName(entry)),
+    sideEffects: [OVERWRITES_LATER, ...draft.sideEffects],
+    button: text("Overwrite"),
+  };
 }
 
 const immutable = (): Failure => new Failure({ code: "unsupported", what: text("This entry cannot be changed.") });
