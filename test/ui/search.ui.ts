@@ -159,7 +159,7 @@ describe("searching in the workbench", () => {
     await panel.frame.getByRole("button", { name: /^Columns/ }).click();
     await panel.frame.getByRole("checkbox", { name: "order" }).uncheck();
     await panel.frame.getByRole("checkbox", { name: "headers.source" }).check();
-    await panel.has("the chosen fields", ([first]) => first?.slice(4).join() === "Ada,897,web");
+    await panel.has("the chosen fields", ([first]) => first?.slice(4, 7).join() === "Ada,897,web");
     await workbench.picture("search-conditions");
   });
 

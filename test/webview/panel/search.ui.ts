@@ -247,7 +247,7 @@ describe("the search of a panel", () => {
     assert.deepEqual(await panel.page.locator(".list mark").allTextContents(), ['"id":"<B>']);
     assert.equal((await panel.page.locator(".code mark").allTextContents()).join(""), '"id": "<B>');
     assert.equal(await panel.page.locator(".code").textContent(), code.code);
-    assert.equal(await panel.page.locator("b").count(), 0);
+    assert.equal(await panel.page.locator(".panes b").count(), 0);
   });
 
   it("counts from a header and opens a group with the keyboard, and keeps the count over a reload", async () => {

@@ -108,7 +108,7 @@ export function hitDetails(
             } as const,
           ]
         : []),
-      ...(isRecord ? [facts] : []),
+      ...(isRecord && facts.kind === "facts" ? [{ ...facts, title: write.say(text("Record")) }] : []),
     ],
   };
 }

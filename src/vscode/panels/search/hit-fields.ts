@@ -22,8 +22,8 @@ import type { PlacesSnapshot } from "./panel-search";
 const PREFIX = "value.";
 /** The number of hits from which columns are chosen. */
 const SAMPLES = 200;
-/** The number of field columns that are usually in sight without scrolling. */
-const IN_SIGHT = 4;
+/** The number of field columns that are usually in sight in a split editor. */
+const IN_SIGHT = 3;
 
 type Wanted = NonNullable<PlacesSnapshot["wanted"]>;
 

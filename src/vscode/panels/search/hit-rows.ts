@@ -50,6 +50,8 @@ export function searchFrame(
   const [first] = hasSeveralPlaces ? [] : (snapshot?.hits ?? []);
   const keyField = (first && findEntryFact(first)) ?? "key";
   const position = { grow: 0, align: "end", optional: true, priority: hasSeveralPlaces ? 0 : 1 } as const;
+  // The name of a key or file tells its row apart, so field columns must not squeeze it.
+  const nameWidth = first?.item.address && !first.item.isEntry ? 200 : 90;
   // The time of a file may have a mark.
   const markWidth = snapshot?.hits.some(({ file }) => file) ? 30 : 0;
   return {
@@ -81,8 +83,8 @@ export function searchFrame(
       write.column("key", ENTRY_TITLES[keyField] ?? (snapshot?.unit === "files" ? text("File") : text("Key")), {
         field: keyField,
         grow: 2,
-        minWidth: keyField === "id" ? 150 : keyWidth(snapshot),
-        narrow: keyField === "id" ? undefined : { minWidth: 90 },
+        minWidth: keyField === "id" ? 150 : Math.max(nameWidth, keyWidth(snapshot)),
+        narrow: keyField === "id" ? undefined : { minWidth: nameWidth },
         essential: true,
         showsMatches: true,
       }),

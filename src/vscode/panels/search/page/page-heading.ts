@@ -23,7 +23,11 @@ export function listPageFacts(write: TableWriter, snapshot: PageSnapshot | undef
   return [
     ...facts.slice(0, 1),
     ...(isFollowing && rate
-      ? [write.fact(describeRate(rate, written?.isUpperBound), { title: text("Written within the last minute.") })]
+      ? [
+          write.fact(describeRate(rate, written?.isUpperBound), {
+            title: text("The average while this page was open, over at most the last minute."),
+          }),
+        ]
       : []),
     ...facts.slice(1),
     ...(format ? [write.fact(format, { title: text("The format of the listed values.") })] : []),
@@ -32,10 +36,10 @@ export function listPageFacts(write: TableWriter, snapshot: PageSnapshot | undef
 }
 
 function describeRate(perSecond: number, isUpperBound = false): Text {
-  const isSlow = perSecond < 1;
-  const rate = isSlow ? perSecond * 60 : perSecond;
-  const figure = isUpperBound ? text("≤ {0}", count(Math.ceil(rate))) : count(Math.round(rate));
-  return isSlow ? text("{0} a minute", figure) : text("{0} a second", figure);
+  // A slow topic gets decimals, so that it does not look idle.
+  const scale = perSecond < 1 ? 100 : 1;
+  const rate = count((isUpperBound ? Math.ceil : Math.round)(perSecond * scale) / scale);
+  return text("{0} a second", isUpperBound ? text("≤ {0}", rate) : rate);
 }
 
 const FORMAT_TITLES: ReadonlyMap<string, string> = new Map([
