@@ -60,8 +60,8 @@ function listFacts(write: TableWriter, sessions: Sessions, { places, unit }: Pla
     // The progress in a log counts offsets, which are not all records.
     const read: Text | undefined = unit === "records" ? text("{0} read", getUnitWords(unit).count(records)) : progress;
     return [
-      // A profiler's progress names its cost, which a short panel must not hide.
-      ...(read ? [write.fact(read, unit === "commands" ? { tone: "info" } : {})] : []),
+      // The progress of a profiler or channel names its cost and limits, which a short panel must not hide.
+      ...(read ? [write.fact(read, unit === "commands" || unit === "messages" ? { tone: "info" } : {})] : []),
       ...(rate ? [write.fact(text("{0} a second", count(rate)))] : []),
       // The tone keeps it in sight in a short panel, since a replica may be stale.
       ...(origin ? [{ text: write.say(origin.label), ...(origin.isReplica && { tone: "info" as const }) }] : []),
