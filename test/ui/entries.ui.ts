@@ -213,7 +213,7 @@ describe("the page of a collection, in the single tree", () => {
     await view.expand("shop", "Redis", "db0");
     await click("board");
     await hasFact("5,000 members");
-    const tabs = workbench.page.getByRole("tab", { name: /^Table: board/ });
+    const tabs = workbench.page.getByRole("tab", { name: /^Key: board/ });
     await eventually(
       "one tab",
       () => tabs.count(),

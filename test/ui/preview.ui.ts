@@ -13,7 +13,7 @@ import { SearchPanel } from "./search-panel";
 
 const [ONE, TWO, STREAM] = ["preview-one", "preview-two", "events"];
 const topicTab = (topic: string) => `Topic: ${topic}`;
-const TABLE = `Table: ${STREAM}`;
+const TABLE = `Key: ${STREAM}`;
 const preview = (title: string) => `${title} (Preview)`;
 
 describe("the preview tab of topics and tables", () => {

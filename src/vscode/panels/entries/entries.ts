@@ -90,7 +90,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
   let localZone: string | undefined;
   return {
     id: feature.id,
-    title: text("Table"),
+    title: text("Key"),
     perAddress: true,
     gone: GONE,
     frame(reader, address, snapshot, choices) {
