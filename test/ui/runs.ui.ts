@@ -314,6 +314,7 @@ describe("F5 with the example service", () => {
       assert.match(await workbench.dialog("Restore and Run"), /Replaces .*checkout:revenue/);
       await workbench.notification("The restore is incomplete, so service was not started.");
       await workbench.picture("runs-incomplete");
+      await redis.set("left-over", "2");
       await workbench.dismiss("The restore is incomplete", "Try Again");
       await workbench.dialog("Restore and Run");
       await workbench.notification("The restore is incomplete");
@@ -328,13 +329,13 @@ describe("F5 with the example service", () => {
     }
   });
 
-  it("deletes both checkpoints and the undo copies of five restores", async () => {
+  it("deletes both checkpoints and the undo copies of five restores, one of which took two attempts", async () => {
     const { widget } = workbench.quickInput;
     await workbench.runCommand("Cluster Observer: Delete Checkpoints…");
     await workbench.quickInput.asks("Delete Checkpoints");
     await widget.getByRole("checkbox", { name: "Toggle all checkboxes" }).click();
     await workbench.picture("runs-checkpoints");
     await widget.getByRole("button", { name: "OK" }).click();
-    assert.match(await workbench.dialog("Delete"), /Delete 7 checkpoints/);
+    assert.match(await workbench.dialog("Delete"), /Delete 8 checkpoints/);
   });
 });
