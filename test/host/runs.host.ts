@@ -22,6 +22,8 @@ describe("marks around runs", () => {
 
   const setPlaces = (places?: readonly string[]) =>
     workspace.getConfiguration("clusterObserver").update("changes.markOnDebug", places, ConfigurationTarget.Global);
+  const setLiveTrees = (value?: string) =>
+    workspace.getConfiguration("clusterObserver").update("liveTrees", value, ConfigurationTarget.Global);
   const hasSeen = (...expected: string[]) => eventually(async () => assert.deepEqual(seen, expected));
   const runTask = (name: string) => commands.executeCommand("clusterObserver.runTaskAndShowChanges", name);
   const writingTask = (label: string, exitCode = 0) => ({
@@ -64,6 +66,8 @@ describe("marks around runs", () => {
       (await tasks.fetchTasks()).some(({ name }) => name === "blocked"),
     );
     await useProfile({ ...localProfile(), name: "runs", marksReadValues: true });
+    // The search for other writers after a run would scan the prefix too.
+    await setLiveTrees("never");
     await setPlaces([`runs/redis/0/${PREFIX}/`]);
   });
 
@@ -74,6 +78,7 @@ describe("marks around runs", () => {
   after(async () => {
     monitor?.destroy();
     await setPlaces(undefined);
+    await setLiveTrees(undefined);
     await setProfiles([localProfile()]);
     for (const terminal of window.terminals) terminal.dispose();
     await commands.executeCommand("workbench.action.closeAllEditors");

@@ -11,6 +11,7 @@ import { type LastResult, type NamedRun, readLastResult, toLastResult } from "..
 import { findSystem } from "../../../systems/index";
 import { localize } from "../../localize";
 import { report } from "../../notifications";
+import { settings } from "../../settings";
 import type { FeatureHost } from "../context";
 import type { RunContext } from "./run-context";
 
@@ -54,6 +55,8 @@ export class RunMemory {
   watchAfterRun(): void {
     const { mark, report: result, isPaused, hasEnded, phase } = this.current.state;
     if (phase !== "marked" || !mark || !result || isPaused || (this.getRun(mark) && !hasEnded)) return;
+    // Whoever has turned following off wants no reads that were not asked for.
+    if (!settings.followsServer(false)) return;
     if (mark.places.some(({ profile }) => this.host.services.profiles.byId(profile)?.production)) return;
     const { observer } = this.host.services;
     // Another read would open a connection that the user has just closed.
