@@ -54,11 +54,12 @@ describe("the trees in the workbench", () => {
     const { level } = await view.find(["local", "db0", "shop:", "session:"]);
     const session = (await view.rows()).find((row) => row.level > level && /^TTL [^·]+$/.test(row.description));
     assert.ok(session, "a session with a time to live");
-    await workbench.openDocument(
-      view,
-      ["local", "db0", "shop:", "session:", session.label],
-      `shop:session:${session.label}`,
-    );
+    await (await view.row("local", "db0", "shop:", "session:", session.label)).locator(".monaco-icon-label").click();
+    await workbench
+      .panelFrame()
+      .getByRole("heading", { name: `shop:session:${session.label}` })
+      .waitFor();
+    await workbench.panelFrame().getByRole("button", { name: "Open as JSON" }).click();
     assert.match(await workbench.editorText('"agent"'), /"city": /);
     await workbench.picture("redis");
     await view.collapse("local", "db0", "shop:");

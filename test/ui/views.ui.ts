@@ -71,7 +71,7 @@ describe("the views of the sidebar", () => {
       "redis console": "Redis: Open Console",
       "redis cli": "Redis: Open Console",
       "pub/sub": "Redis: Listen to Channel",
-      "failed jobs": "Cluster Observer: Consumer Lag",
+      "failed jobs": "Cluster Observer: Jobs",
       tail: "Kafka: Tail Topic",
       consume: "Kafka: Browse Records",
       "send message": "Kafka: Produce Record",
