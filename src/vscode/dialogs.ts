@@ -34,10 +34,10 @@ const join = (lines: readonly Text[], separator: string): string => escapeMarkup
 export async function ask(asked: Question): Promise<string | undefined> {
   const { footer = [], buttons, openDetails } = asked;
   const { lines, details = [] } = openDetails ? asked : inlineBriefDetails(asked);
-  const title = escapeMarkup(localize(asked.question));
+  const title = localize(asked.question);
   const show = (paragraphs: readonly (readonly Text[])[], titles: readonly string[]) => {
     const detail = paragraphs.flatMap((paragraph) => join(paragraph, "\n") || []).join("\n\n");
-    return window.showWarningMessage(title, { modal: true, detail }, ...titles);
+    return window.showWarningMessage(escapeMarkup(title), { modal: true, detail }, ...titles);
   };
   const more = l10n.t("Show Details");
   const chosen = await show([lines, footer], details.length || openDetails ? [...buttons, more] : buttons);
@@ -47,7 +47,7 @@ export async function ask(asked: Question): Promise<string | undefined> {
   // notification. It covers the first lines, which therefore repeat what the dialog said.
   await openDetails([asked.question, ...footer, ...lines, ...details]);
   const picked = await window.showQuickPick([...buttons, l10n.t("Cancel")], {
-    title,
+    title: escapeMarkup(title),
     placeHolder: l10n.t("Nothing has been changed yet. Review the list first."),
     ignoreFocusOut: true,
   });
