@@ -272,7 +272,10 @@ describe("a secured cluster", () => {
       const { content: document = "" } = (await edits.template?.(unreadable, NEVER)) ?? {};
       assert.deepEqual(await edits.validate?.(unreadable, document, NEVER), []);
       const drafted = await edits.plan("produceInEditor", [unreadable], { document }, NEVER);
-      assert.match(drafted.detail.map(say).join(), /encoding of the newest records there could not be determined/);
+      assert.match(
+        (drafted.warnings ?? []).map(say).join(),
+        /encoding of the newest records there could not be determined/,
+      );
       await assert.rejects(
         drafted.apply(() => {}, NEVER),
         { code: "denied" },

@@ -43,7 +43,7 @@ describe("edits of a real Memcached", () => {
   it("creates a key with flags and a time to live of any length", async () => {
     const answers = { name: "e:茶", value: Buffer.of(0, 13, 10, 255), ttl: "40d", flags: "7" };
     const plan = await editor.plan("setKey", ROOT, answers);
-    assert.match(planned(plan), /^Create the key e:茶\? .*4 B.*Flags: 7.*expire in 40 d/);
+    assert.match(planned(plan), /^Create the key e:茶\? .*Value: \\x00\\r\\n\\xff Flags: 7.*expire in 40 d/);
     const outcome = await plan.apply(() => {}, NEVER);
     assert.deepEqual([told(outcome), outcome.reveal], [["The key e:茶 was created."], at("e:茶")]);
     const key = Buffer.from("e:茶").toString("latin1");
