@@ -1,4 +1,4 @@
-// The time from a click on a row to its first visible data, against VS Code's own editors in the same window.
+// The time from a click on a row to its first visible data, against a Markdown preview in the same window.
 import { execFileSync } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -50,8 +50,7 @@ export async function run(options: BenchOptions): Promise<object> {
     topic: list("topic", 2),
     zset: list("zset"),
     hash: list("hash"),
-    md: list("md", 3),
-    json: list("json"),
+    md: list("md", 4),
   };
   execFileSync(process.execPath, ["scripts/build.mjs", "--production"]);
   return withBroker({ name: "clicks", smoke }, async (kafka) => {
@@ -63,7 +62,6 @@ export async function run(options: BenchOptions): Promise<object> {
       await fillTopics(tools, items.topic);
       await fillKeys(client, items.zset, items.hash);
       for (const name of items.md) writeFileSync(join(folder, `${name}.md`), `# Notes\n\nAbout \`${mark(name)}\`.\n`);
-      for (const name of items.json) writeFileSync(join(folder, `${name}.json`), JSON.stringify(user(name), null, 2));
       const connections = [
         { system: "kafka", brokers: kafka.brokers },
         { system: "redis", url: redis.url },
@@ -76,12 +74,12 @@ export async function run(options: BenchOptions): Promise<object> {
       workbench = await openWorkbench({ folder, settings, viewport, builtIn: ["markdown-language-features"] });
       const { inTree, inExplorer, closeAll } = await createSides(workbench);
       const topic = inTree("Kafka", "Topics", items.topic);
-      const markdown = inExplorer(items.md, "md");
+      const markdown = inExplorer(items.md);
       const inNewTab = (side: Side) => () => closeAll().then(side);
       return await runParts(options, {
         topic: () => alternate({ ours: topic, markdown }, plan),
         sortedSet: () => alternate({ ours: inTree("Redis", "db0", items.zset), markdown }, plan),
-        hash: () => alternate({ ours: inTree("Redis", "db0", items.hash), file: inExplorer(items.json, "json") }, plan),
+        hash: () => alternate({ ours: inTree("Redis", "db0", items.hash), markdown }, plan),
         firstTopic: () => alternate({ ours: inNewTab(topic), markdown: inNewTab(markdown) }, plan),
       });
     } finally {
@@ -139,11 +137,11 @@ async function createSides(workbench: OpenedWorkbench) {
       await view.expand("bench", parent);
       return measure((await view.row("bench", parent, name)).locator(".label-name"), name);
     },
-    inExplorer: (names: string[], extension: string) => async () => {
+    inExplorer: (names: string[]) => async () => {
       const name = names.shift() ?? "";
       const explorer = page.locator(".explorer-folders-view");
       if (!(await explorer.isVisible())) await page.locator('.activitybar [aria-label^="Explorer"]').first().click();
-      return measure(explorer.getByRole("treeitem", { name: `${name}.${extension}`, exact: true }), name);
+      return measure(explorer.getByRole("treeitem", { name: `${name}.md`, exact: true }), name);
     },
     closeAll: () => workbench.runCommand("View: Close All Editors"),
   };
