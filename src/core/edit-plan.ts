@@ -42,8 +42,10 @@ export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
   const lines = [
     ...(summary ? [summary] : []),
-    ...lossLines(destroys),
-    ...sideEffects,
+    // That nothing is lost must not precede a side effect, which may be just as permanent.
+    ...(destroys.kind === "nothing"
+      ? [...sideEffects, ...lossLines(destroys)]
+      : [...lossLines(destroys), ...sideEffects]),
     ...previews.slice(0, MAX_PREVIEWS),
     ...(previews.length > MAX_PREVIEWS
       ? [plural(previews.length - MAX_PREVIEWS, "1 more value is not shown.", "{0} more values are not shown.")]

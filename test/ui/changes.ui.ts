@@ -68,6 +68,7 @@ describe("the Changes panel", () => {
   });
 
   it("asks before it reads values, and says how to change a refusal", async () => {
+    await workbench.runCommand("View: Close Editor");
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("mine");
     await view.menu(["mine", `db${DB}`], "Mark Current State");

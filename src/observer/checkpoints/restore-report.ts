@@ -1,5 +1,5 @@
 // What the user reads after a restore: its outcome, the cause, and what is not restored. The counts are details.
-import { paragraph } from "../../core/failure";
+import { Failure, formatReason, isFailure, paragraph } from "../../core/failure";
 import type { MessageLayout } from "../../core/message-layout";
 import { count, type RenderText, type Text, text, verbatim } from "../../core/text";
 import { type OutcomeSummary, summarizeOutcome } from "../edits/outcome";
@@ -38,6 +38,13 @@ export function describeOutcome(
       ...(advice ? [advice] : []),
     ],
   };
+}
+
+/** Puts the outcome before the cause, if a restore could not be planned and a program was to run after it. */
+export function explainUnplanned(error: unknown, program: Text | undefined): unknown {
+  if (!program || !isFailure(error)) return error;
+  const what = text("Nothing was restored, so {0} was not started.", program);
+  return new Failure({ ...error, what, why: formatReason(error), cause: error });
 }
 
 function chooseHeadline({ state, changed }: RestoreOutcome, { isUndo, program }: RestorePurpose): Text {

@@ -119,10 +119,12 @@ function describeEffects(all: readonly LocatedDifference[]): readonly Text[] {
 
 /** What a check has found after the writes. */
 export function describeRemaining(places: string, remaining: readonly Difference[]): Text {
-  const names = remaining.flatMap(({ items }) => items).map(({ name }) => verbatim(clip(name, MAX_NAME_LENGTH)));
-  const total = sumCounts(remaining);
+  const [names, total] = [nameItems(remaining), sumCounts(remaining)];
   return text("Still different in {0}: {1} ({2}).", places, formatAmount(remaining), abbreviate(names, total));
 }
+
+const nameItems = (differences: readonly Difference[]): Text[] =>
+  differences.flatMap(({ items }) => items).map(({ name }) => verbatim(clip(name, MAX_NAME_LENGTH)));
 
 /** `3 keys, 1 document` */
 export const formatAmount = (differences: readonly Difference[]): Text =>
@@ -132,13 +134,15 @@ export const formatAmount = (differences: readonly Difference[]): Text =>
 
 export const nameGroup = ({ name }: RestoreGroup): Text => (name ? verbatim(name) : text("other names"));
 
-/** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. */
+/** `321 keys in redis db3 (trip:*, rider:*), 49 keys in redis db0 (otp:*)`, the largest first. Keys without a prefix are named. */
 function formatLocated(differences: readonly LocatedDifference[]): Text {
   const places = sortBySize(groupBy(differences, ({ place }) => place)).map(([place, own]) => {
-    const groups = sortBySize(groupBy(own, ({ group }) => group)).map(([group]) =>
-      nameGroup({ ...group, name: clip(group.name, MAX_NAME_LENGTH) }),
+    const names = sortBySize(groupBy(own, ({ group }) => group)).flatMap(([group, members]) =>
+      group.name ? verbatim(clip(group.name, MAX_NAME_LENGTH)) : nameItems(members),
     );
-    return text("{0} in {1} ({2})", formatAmount(own), place, abbreviate(groups));
+    const unnamed = own.filter(({ group }) => !group.name);
+    const rest = sumCounts(unnamed) - unnamed.flatMap(({ items }) => items).length;
+    return text("{0} in {1} ({2})", formatAmount(own), place, abbreviate(names, names.length + rest));
   });
   return abbreviate(places, places.length, 2 * MAX_NAMES);
 }

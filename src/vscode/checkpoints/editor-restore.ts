@@ -12,7 +12,7 @@ import {
   planAgain,
   planRestore,
 } from "../../observer/checkpoints/plan-restore";
-import { describeOutcome } from "../../observer/checkpoints/restore-report";
+import { describeOutcome, explainUnplanned } from "../../observer/checkpoints/restore-report";
 import { describeRestore, formatQuestion } from "../../observer/checkpoints/restore-texts";
 import type { CheckpointCall } from "../../observer/checkpoints/save-checkpoint";
 import { parsePlace } from "../../observer/runs/run-places";
@@ -90,7 +90,9 @@ export class EditorRestore {
         skipsNewRecords: request.skipsNewRecords,
         acceptServer: (server) => this.acceptServer(checkpoint, server),
       }),
-    );
+    ).catch((error: unknown) => {
+      throw explainUnplanned(error, request.program);
+    });
     await this.confirm({ ...request, planned });
   }
 

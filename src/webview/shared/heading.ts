@@ -11,6 +11,8 @@ export interface Action {
   readonly title?: string;
   /** True: a double click on a row runs it. */
   readonly isDefault?: boolean;
+  /** True: the Delete key runs it on the active row. It must ask for confirmation. */
+  readonly isDelete?: boolean;
   /** True: the details show it as a labelled button. Other actions are icons beside their title, or in its menu. */
   readonly hasLabel?: boolean;
   /** True: its button stands out. A page has one such button at a time. */
@@ -44,6 +46,8 @@ export interface Fact {
   readonly value?: string | { readonly until: number } | { readonly since: number };
   /** Present if the fact is trouble, or says that the page is partial. A short page never hides such a fact. */
   readonly tone?: Tone;
+  /** True: a short page keeps it beside the facts that have a tone. */
+  readonly isEssential?: boolean;
   /** The tooltip. */
   readonly title?: string;
   /** An icon after the phrase, such as a pencil. */

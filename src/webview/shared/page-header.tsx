@@ -43,10 +43,10 @@ export function PageHeader({ heading, tabs, more, children, drawTime, onAction, 
         <MoreButton label={more.label} items={[...items, ...more.items]} />
       </div>
       <ul class="heading-facts">
-        {facts.map(({ text, value, tone, title, action }, index) => {
+        {facts.map(({ text, value, tone, isEssential, title, action }, index) => {
           const [before = "", after = ""] = value === undefined ? [text] : text.split("{0}");
           return (
-            <li key={`${index + 1}`} class={tone && "toned"} title={title}>
+            <li key={`${index + 1}`} class={tone ? "toned" : isEssential ? "essential" : undefined} title={title}>
               {tone ? <Icon name={tone} /> : null}
               <span>
                 {visibleText(before)}

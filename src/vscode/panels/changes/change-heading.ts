@@ -84,7 +84,8 @@ function listFacts(state: ShownState, { kept, systems }: RunContext, differences
     differences && write.fact(plural(differences, "1 difference", "{0} differences")),
     isPartial && write.fact(totals ? text("Partial result") : text("Partly marked"), { tone: "warning" }),
     totals?.excluded && write.fact(text("{0} excluded", count(totals.excluded)), { tone: "muted" }),
-    step && write.fact(step),
+    // Without it, an old result could pass for that of the last run.
+    step && { ...write.fact(step), isEssential: true },
     systems.length && write.fact(verbatim(systems.join(", ")), { title, action: edit }),
   ].flatMap((fact) => fact || []);
 }

@@ -1,6 +1,7 @@
 // The Summary tab: findings, differences, what others write, and the totals of the groups.
 
 import { abbreviateNames, MAX_NAMES } from "../../../core/abbreviate-names";
+import { clip } from "../../../core/bytes";
 import { count, joinSentences, joinWithComma, plural, type Text, text } from "../../../core/text";
 import { type CountedFailure, describeFailure } from "../../../features/changes/failed-commands";
 import { type ChangeGroup, countMade, type GroupedReport, LISTED_KINDS } from "../../../features/changes/groups";
@@ -10,12 +11,13 @@ import { listRunDifferences } from "../../../observer/runs/last-result";
 import type { Block, Overview } from "../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
-import { formatGroupName, formatScope, toGroupId, toPlaceId } from "./change-texts";
+import { formatGroupName, formatName, formatScope, toGroupId, toPlaceId } from "./change-texts";
 import { buildDifferences, noteLimit } from "./difference-lines";
 import { buildEarlierFindings, buildFindings, buildHints } from "./finding-lines";
 import { ROWS_TAB, type RunContext, type ShownState } from "./run-context";
 import type { Selected } from "./selection";
 
+const MAX_NAME_LENGTH = 40;
 const MAX_TOTALS = 10;
 /** Smaller groups that are named too because something was deleted in them. */
 const MAX_DELETION_TOTALS = 5;
@@ -143,8 +145,8 @@ function buildTotals(grouped: GroupedReport, write: TableWriter): Block {
       columns: [text("Name"), ...kinds.map((kind) => KIND_COLUMNS[kind])].map((label) => write.say(label)),
       lines: groups.map((group) => ({
         id: toGroupId(group),
-        name: formatGroupName(group),
-        place: group.name || group.queue ? formatScope(group.first) : write.say(text("names without a prefix")),
+        name: group.name || group.queue ? formatGroupName(group) : listNames(group),
+        place: formatScope(group.first),
         values: kinds.map((kind) => (group.counts[kind] ? write.say(count(group.counts[kind])) : "")),
         isMuted: countMade(group.counts) === 0,
         show: { tab: ROWS_TAB, facet: "group", value: toGroupId(group) },
@@ -156,6 +158,13 @@ function buildTotals(grouped: GroupedReport, write: TableWriter): Block {
     })),
   };
 }
+
+/** Names without a prefix have nothing in common, so the first ones stand for their group. */
+const listNames = ({ changes }: ChangeGroup): string =>
+  abbreviateNames(
+    changes.slice(0, MAX_NAMES).map((change) => clip(formatName(change), MAX_NAME_LENGTH)),
+    changes.length,
+  );
 
 function listTotals({ groups }: GroupedReport): readonly ChangeGroup[] {
   // A remark about one more group takes as much room as that one.

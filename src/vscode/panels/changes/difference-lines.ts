@@ -37,6 +37,8 @@ export function buildDifferences(
       })),
     },
     remarks: [
+      // “No differences” alone would suggest that the values are equal.
+      ...(listed.total ? [] : [{ text: head.help }]),
       ...noteLimit(listed.lines.length, listed.total, write),
       ...listed.uncompared.map((sentence): Sentence => ({ text: sentence, tone: "warning" })),
     ],

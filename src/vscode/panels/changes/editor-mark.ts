@@ -1,13 +1,4 @@
-import {
-  commands,
-  DebugStackFrame,
-  type Disposable,
-  debug,
-  l10n,
-  type Uri,
-  type WebviewPanel,
-  workspace,
-} from "vscode";
+import { commands, DebugStackFrame, type Disposable, debug, l10n, Uri, type WebviewPanel, workspace } from "vscode";
 import { type Address, root } from "../../../core/address";
 import { coverageWarning } from "../../../core/coverage";
 import { isFailure } from "../../../core/failure";
@@ -152,7 +143,9 @@ export class EditorMark implements Disposable {
     const addresses = [given].flat();
     if (asksAgain) await this.traces.forget(this.listPlaces(addresses));
     observer.allowRetry();
-    await this.markNow(addresses, { isFromSetting: given === this.addresses && this.isFromSetting });
+    const mark = await this.markNow(addresses, { isFromSetting: given === this.addresses && this.isFromSetting });
+    // The panel says what to do next. A program, which passes a Uri, does not need it.
+    if (mark && !(target instanceof Uri)) this.panels.show(PANEL, FIRST_CHOICES, true);
   }
 
   /** Asks the open questions about traces now, so that a later mark with a time limit can read values. */

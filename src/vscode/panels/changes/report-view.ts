@@ -20,6 +20,7 @@ import type { GroupFields } from "./change-details";
 import { MORE } from "./change-rows";
 import { formatPreview } from "./change-texts";
 import { toFileValues } from "./file-lines";
+import { toPlainValues } from "./plain-values";
 import { type Selected, type SelectedGroup, selectChanges } from "./selection";
 
 /** What a row stands for: a change, or else its whole group. */
@@ -55,8 +56,11 @@ export class ReportView {
     this.comparison = shapes && previousRun && compareRun(previousRun, shapes);
   }
 
-  /** Like `readValues`, but with the lines of a file where they are known. */
-  readonly readShown: ReadValues = async (change, signal) => toFileValues(change) ?? this.readValues(change, signal);
+  private readonly readPlain: ReadValues = async (change, signal) =>
+    toPlainValues(change, await this.readValues(change, signal));
+
+  /** Like `readValues`, but without wrappers, and with the lines of a file where they are known. */
+  readonly readShown: ReadValues = async (change, signal) => toFileValues(change) ?? this.readPlain(change, signal);
 
   /** Resolves with undefined if other choices or another report came first. */
   select({ filter, facets }: Choices): Promise<Selected | undefined> {
@@ -163,7 +167,7 @@ export class ReportView {
   }
 
   private get hintSource(): HintSource {
-    return { readValues: this.readValues, comparedAt: this.report.comparedAt };
+    return { readValues: this.readPlain, comparedAt: this.report.comparedAt };
   }
 }
 

@@ -38,7 +38,7 @@ describe("the edits of stream groups and channels", () => {
       ([id, consumer, , times]) => `${id} ${consumer} ${times}`,
     );
 
-  /** Ann holds 1-0 to 3-0, Bob 4-0 and 5-0, and three more entries wait. All were delivered an hour ago. */
+  /** Ann holds 1-0, 3-0, Bob 4-0 and 5-0, and three more entries wait. All were delivered an hour ago. */
   beforeEach(async () => {
     await client.flushall();
     for (let n = 1; n <= 8; n++) await client.xadd("jobs/é", `${n}-0`, "n", n);

@@ -36,7 +36,7 @@ describe("pending entries that XNACK of Redis 8.8 has released", () => {
     await client.xreadgroup("GROUP", "mailers", "ann", "STREAMS", "jobs", ">");
     await client.call("XNACK", "jobs", "mailers", "FAIL", "IDS", 4, "1-0", "2-0", "3-0", "4-0");
     const plan = await editor.plan("claim", GROUP, { entries: "all", consumer: "bob" });
-    assert.match(planned(plan), /^Give 6 entries.*Entries 5-0 to 6-0, pending at ann.\n4 entries were released/s);
+    assert.match(planned(plan), /^Give 6 entries.*Entries 5-0, 6-0, pending at ann.\n4 entries were released/s);
     assert.equal(told(await plan.apply(() => {}, NEVER)), "Gave 6 entries to bob.");
     assert.deepEqual(await client.xpending("jobs", "mailers"), [6, "1-0", "6-0", [["bob", "6"]]]);
   });

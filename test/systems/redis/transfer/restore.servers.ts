@@ -156,10 +156,13 @@ describe("restoring Redis", () => {
     assert.equal(await client.dbsize(), 4);
   });
 
-  it("makes no group of an ID", async () => {
+  it("makes no group of an ID, and names such keys", async () => {
     const checkpoint = await saves.save(DB);
     await client.mset(range(12).flatMap(() => [`${randomUUID()}:state`, "1"]));
-    assert.equal(confirmationOf(await saves.plan(checkpoint))[0], "Deletes 12 keys in redis db0 (other names).");
+    assert.match(
+      confirmationOf(await saves.plan(checkpoint))[0] ?? "",
+      /^Deletes 12 keys in redis db0 \(([\da-f-]{36}:[^ ]+ ){3}and 9 more\)\.$/,
+    );
   });
 
   it("warns of evictions first, and reports them in the notification", async () => {

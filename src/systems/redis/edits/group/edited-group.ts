@@ -1,5 +1,6 @@
 // The group that an edit is for, and the pending entries that the user chooses.
 
+import { abbreviateNames } from "../../../../core/abbreviate-names";
 import { type Address, segment } from "../../../../core/address";
 import { chunks } from "../../../../core/chunks";
 import type { Answers } from "../../../../core/contract/edit";
@@ -97,13 +98,13 @@ export function describeChosen(group: GroupTarget, { entries, isCut }: ChosenEnt
 }
 
 function describeHeld(entries: readonly PendingRow[]): readonly Text[] {
-  const [first, last] = [entries[0], entries.at(-1)];
-  if (!first || !last) return [];
+  const [first] = entries;
+  if (!first) return [];
   const holders = new Set(entries.map(({ consumer }) => segment(consumer)));
   const holder = holders.size === 1 ? shownKey(first.consumer) : text("{0} consumers", count(holders.size));
   return [
-    first === last
+    entries.length === 1
       ? text("Entry {0}, pending at {1}.", first.id, holder)
-      : text("Entries {0} to {1}, pending at {2}.", first.id, last.id, holder),
+      : text("Entries {0}, pending at {1}.", abbreviateNames(entries.map(({ id }) => id)), holder),
   ];
 }
