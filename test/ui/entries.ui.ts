@@ -198,7 +198,7 @@ describe("the page of a collection, in the single tree", () => {
     await starts("user:41234");
     await workbench.reload();
     await starts("user:41234");
-    await press("Delete Field…");
+    await panel.frame.getByRole("grid").first().press("Delete");
     await workbench.dialog("Delete");
     await panel.frame.getByText("No field matches.").waitFor();
     await panel.button("Add Field…").click();

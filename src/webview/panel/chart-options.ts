@@ -55,8 +55,8 @@ const areWhole = (values: uPlot.AlignedData[number]): boolean =>
 const MIN_SPAN_MS = 30_000;
 
 function spanTimes(times: ArrayLike<number>): [number, number] {
-  const last = times[times.length - 1] ?? Date.now();
-  return [Math.min(times[0] ?? last, last - MIN_SPAN_MS), last];
+  const first = times[0] ?? Date.now();
+  return [first, Math.max(times[times.length - 1] ?? first, first + MIN_SPAN_MS)];
 }
 
 /** The points without a neighbor, which no line would show. */

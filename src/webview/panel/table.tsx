@@ -135,13 +135,19 @@ export function Table(props: TableProps) {
 
   const findDefault = (row: Line["row"]) => row.actions?.find((id) => actions.get(id)?.isDefault);
 
+  const findKeyAction = (key: string, row: Line["row"]) => {
+    // With checked rows, it would be unclear which ones the key means.
+    if (key === "Delete" && !selection?.checked.size) return row.actions?.find((id) => actions.get(id)?.isDelete);
+    // Enter opens the details, and then does what a double click does.
+    return key === "Enter" && row.id === open ? findDefault(row) : undefined;
+  };
+
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.target !== grid.current || event.altKey || event.ctrlKey || event.metaKey) return;
     const line = lines[activeIndex];
     const target = keyTarget(event.key, { count: lines.length, active: activeIndex, page });
     const fold = foldEffect(event.key, lines, activeIndex);
-    // Enter opens the details, and then does what a double click does.
-    const action = event.key === "Enter" && line && line.row.id === open ? findDefault(line.row) : undefined;
+    const action = line && findKeyAction(event.key, line.row);
     const next = target ?? (fold && "to" in fold ? fold.to : undefined);
     if (next !== undefined) {
       goTo(next);

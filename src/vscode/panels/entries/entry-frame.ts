@@ -99,7 +99,7 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
     actions: [
       ...action("copy", text("Copy Value"), { icon: "copy" }),
       ...action("change", edits.change?.title, { icon: "edit" }),
-      ...action("delete", edits.delete?.title, { icon: "trash" }),
+      ...action("delete", edits.delete?.title, { icon: "trash", isDelete: true }),
       ...action("open", text("Open in Editor"), { icon: "go-to-file", hasLabel: true }),
     ],
     toolbar: [
