@@ -237,6 +237,8 @@ export function describeAddresses(getWorld: () => World): void {
 
   it("says “none found” of locks only after looking, in each system", async () => {
     assert.match((await callers.operate("locks", "cassandra/shop", {})).notices.join(), /none was scanned/);
+    // The scenario of baselines has left a znode that may not be read.
+    const expected: Record<string, RegExp> = { cassandra: /^not set up$/, zookeeper: /not fully checked$/ };
     // Each has a lock by now, and no profile says where.
     for (const { id } of systems.filter(({ offers }) => offers?.locks)) {
       const connections = [{ ...findConnection(id), ...(id === "redis" && { allowTrace: true }) }];
@@ -246,8 +248,13 @@ export function describeAddresses(getWorld: () => World): void {
         await observer.check(root("one", id), NEVER);
         trouble.setPolled(["one"]);
         await eventually(async () => {
-          const { words } = trouble.summarize("one", true).find(({ topic }) => topic === "locks") ?? assert.fail();
-          assert.match(renderAll(words, english()) ?? "", id === "cassandra" ? /^not set up$/ : /OK|leaked|held long/);
+          const { words, gaps } =
+            trouble.summarize("one", true).find(({ topic }) => topic === "locks") ?? assert.fail();
+          assert.match(
+            renderAll(words, english()) ?? "",
+            expected[id] ?? /OK|leaked|held long/,
+            `${id}: ${renderAll(gaps, english())}`,
+          );
         });
       } finally {
         await observer.dispose();

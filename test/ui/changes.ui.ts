@@ -118,6 +118,8 @@ describe("the Changes panel", () => {
     await panel.frame.getByText("25 ×300, null").waitFor();
     await workbench.picture("changes-group");
     await panel.button("Show All").click();
+    // “Show All” also clears the filter, once the extension has responded.
+    await row("session:").waitFor();
     await panel.frame.getByRole("textbox", { name: "Filter names and values" }).fill("total: null");
     await names("order:+1", "77");
     await panel.button("Clear Filter").click();

@@ -81,7 +81,7 @@ describe("the edits of stream groups and channels", () => {
     await editor.do("acknowledge", GROUP, { entries: "consumer:bob" });
     assert.deepEqual(await listPending(), ["1-0 ann 1", "3-0 ann 1"]);
     const plan = await editor.plan("acknowledge", GROUP);
-    assert.match(planned(plan), /not get these 2 entries again.*Entries 1-0 to 3-0, pending at ann/s);
+    assert.match(planned(plan), /not get these 2 entries again.*Entries 1-0, 3-0, pending at ann/s);
     await read("bob", 1);
     await call("XACK", "1-0");
     assert.equal(told(await plan.apply(() => {}, NEVER)), "Acknowledged 1 entry.\n1 entry was no longer pending.");
@@ -101,7 +101,7 @@ describe("the edits of stream groups and channels", () => {
     await client.xtrim("jobs/é", "MINID", "2-0");
     await client.xdel("jobs/é", "4-0");
     const plan = await editor.plan("claim", GROUP, { consumer: "eve" });
-    assert.match(planned(plan), /^Give 3 entries to eve.*2 entries are left out.*Entries 2-0 to 5-0/s);
+    assert.match(planned(plan), /^Give 3 entries to eve.*2 entries are left out.*Entries 2-0, 3-0, 5-0/s);
     await client.xdel("jobs/é", "5-0");
     assert.match(told(await plan.apply(() => {}, NEVER)), /^Gave 2 entries to eve.\n1 entry had been/);
     assert.deepEqual(await listPending(), ["1-0 ann 1", "2-0 eve 1", "3-0 eve 1", "4-0 bob 1", "5-0 bob 1"]);
