@@ -116,6 +116,9 @@ export const MACHINE_ID_FILE = "machine-id";
 /** In the global storage folder: the saved drafts of edits, each named by the SHA-256 of its uri. */
 export const DRAFTS_FOLDER = "drafts";
 
+/** In the workspace's storage folder, or without a workspace in the global one: a `.redis` file for each console. */
+export const CONSOLES_FOLDER = "consoles";
+
 /** In the global storage folder: a folder for each checkpoint, as `observer/checkpoints/checkpoint.ts` declares it. */
 export const CHECKPOINTS_FOLDER = "checkpoints";
 

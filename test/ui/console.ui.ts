@@ -84,6 +84,15 @@ describe("the Redis console", () => {
     await run("GET cart", '"item": "teapot"');
   });
 
+  it("closes without a question, and opens again with its lines", async () => {
+    const tab = workbench.page.locator(".tab", { hasText: "dev redis db3" });
+    await tab.and(workbench.page.locator(":not(.dirty)")).waitFor();
+    await workbench.runCommand("View: Close All Editor Groups");
+    await tab.waitFor({ state: "hidden" });
+    await (await workbench.view("Redis")).menu(["dev", "db3"], "Open Console");
+    assert.equal((await workbench.editorText("GET cart")).match(/# Target/g)?.length, 1);
+  });
+
   it("completes commands, and the keys of earlier responses", async () => {
     await run("KEYS sale*", ODD_KEY);
     await complete("dbsi", "DBSIZE");

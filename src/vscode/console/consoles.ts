@@ -2,22 +2,25 @@ import {
   commands,
   type ExtensionContext,
   l10n,
+  languages,
   Position,
   Range,
   type Selection,
   type TextDocument,
   type TextEditor,
   type Uri,
+  WorkspaceEdit,
   window,
   workspace,
 } from "vscode";
-import type { Address } from "../../core/address";
+import { type Address, formatAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { isCommand, runScript } from "../../observer/console/run-script";
 import { findDatabase, formatTargetLine, type ScriptLine } from "../../observer/console/script";
 import { findSystem } from "../../systems/index";
 import { pickConnection } from "../commands/command";
+import { findTabs } from "../documents/uris";
 import { ensureEditable } from "../edits/allow-editing";
 import type { EditAction, EditRunner } from "../edits/edit-runner";
 import { withStepsIfSlow } from "../edits/step-progress";
@@ -26,6 +29,7 @@ import { confirmDone, report } from "../notifications";
 import type { Services } from "../services";
 import { Annotations } from "./annotations";
 import { registerCompletion } from "./completion";
+import { ConsoleFiles } from "./console-files";
 import { CONSOLE_LANGUAGE } from "./console-ids";
 import { Responses } from "./responses";
 import { Scripts } from "./scripts";
@@ -43,8 +47,9 @@ export async function startConsoles(
   if (!language) throw new Error(`${SYSTEM} declares no console`);
   const scripts = new Scripts(observer, language);
   const responses = new Responses(observer);
-  context.subscriptions.push(responses, new Annotations(scripts), ...registerCompletion(scripts));
-  return new Consoles(services, scripts, responses, runner);
+  const files = new ConsoleFiles(context);
+  context.subscriptions.push(files, responses, new Annotations(scripts), ...registerCompletion(scripts));
+  return new Consoles(services, scripts, responses, runner, files);
 }
 
 /** The commands of the console. Only `run` contacts a server. */
@@ -56,16 +61,34 @@ export class Consoles {
     private readonly scripts: Scripts,
     private readonly responses: Responses,
     private readonly runner: EditRunner,
+    private readonly files: ConsoleFiles,
   ) {}
 
   async open(row: Address | undefined): Promise<void> {
     const target = row ? findDatabase(this.scripts.observer, row) : await this.askTarget();
     if (!target) return;
-    const hint = l10n.t("Ctrl+Enter (macOS: Cmd+Enter) runs the line or selection.");
-    const content = `${formatTargetLine(target)}\n# ${hint}\n`;
-    const document = await workspace.openTextDocument({ language: CONSOLE_LANGUAGE, content });
-    const end = new Position(document.lineCount - 1, 0);
-    await window.showTextDocument(document, { selection: new Range(end, end) });
+    const opened = await this.files.open(target);
+    // Another extension may claim files that end with .redis.
+    const document =
+      opened.languageId === CONSOLE_LANGUAGE
+        ? opened
+        : await languages.setTextDocumentLanguage(opened, CONSOLE_LANGUAGE);
+    // VS Code keeps a closed document for a while, but a console that is opened anew asks before its first write.
+    if (!findTabs(document.uri).length) this.confirmed.delete(document);
+    const findEnd = () => document.lineAt(document.lineCount - 1).range.end;
+    const edit = new WorkspaceEdit();
+    edit.insert(document.uri, findEnd(), this.formatStart(document, target));
+    await workspace.applyEdit(edit);
+    await window.showTextDocument(document, { selection: new Range(findEnd(), findEnd()), preview: false });
+  }
+
+  /** What a console needs at its end, so that the cursor is in an empty line that runs at the target. */
+  private formatStart(document: TextDocument, target: Address): string {
+    const [content, line] = [document.getText(), `${formatTargetLine(target)}\n`];
+    if (!content) return `${line}# ${l10n.t("Ctrl+Enter (macOS: Cmd+Enter) runs the line or selection.")}\n`;
+    const last = this.scripts.read(document).at(-1)?.target;
+    const hasTarget = last && "path" in last && formatAddress(last) === formatAddress(target);
+    return (content.endsWith("\n") ? "" : "\n") + (hasTarget ? "" : line);
   }
 
   async run(uri: Uri | undefined): Promise<void> {
