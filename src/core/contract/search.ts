@@ -228,6 +228,8 @@ export interface ProfiledCommand {
   /** in upper case, with its subcommand */
   readonly name: string;
   readonly client: string;
+  /** The name that the client has given itself, if it is known. */
+  readonly clientName?: string;
   readonly database: number;
   /** only in a cluster */
   readonly node?: string;

@@ -14,7 +14,7 @@ import type { LoggedCommand } from "./command-log";
 import { MAX_LINE_BYTES, splitWords } from "./monitor-line";
 
 /** The fields that need no decoding, which makes the summary and most filters fast. */
-const PLAIN_FIELDS: ReadonlySet<string> = new Set(["command", "pattern", "client", "database", "node"]);
+const PLAIN_FIELDS: ReadonlySet<string> = new Set(["command", "pattern", "client", "clientName", "database", "node"]);
 /** Further binary arguments of one command stay bytes. */
 const MAX_DECODED_ARGUMENTS = 100;
 const CUT = text("Only the first {0} of a command are kept.", size(MAX_LINE_BYTES));
@@ -75,9 +75,10 @@ export class CommandItem implements SearchedItem {
   }
 
   private listPlainFields(): Map<Decoded, Decoded> {
-    const { database, node } = this.command;
+    const { database, node, clientName } = this.command;
     const fields = new Map<Decoded, Decoded>().set("command", this.name).set("pattern", this.findPattern());
     fields.set("client", this.client).set("database", database);
+    if (clientName) fields.set("clientName", toText(clientName));
     return node === undefined ? fields : fields.set("node", node);
   }
 

@@ -6,6 +6,7 @@ import type { MonitorLine } from "./monitor-line";
 export interface LoggedCommand extends MonitorLine, Received {
   /** only in a cluster */
   readonly node: string | undefined;
+  readonly clientName?: string;
 }
 
 const MAX_COMMANDS = 50_000;
@@ -38,7 +39,7 @@ export class CommandLog extends ReceivedLog<LoggedCommand> {
     return [...this.missingNodes, ...super.gaps];
   }
 
-  add({ time, database, client, quoted, isCut }: MonitorLine, node: string | undefined): void {
-    this.append({ number: this.end, time, database, client, quoted, isCut, node });
+  add({ time, database, client, quoted, isCut }: MonitorLine, node: string | undefined, clientName?: string): void {
+    this.append({ number: this.end, time, database, client, quoted, isCut, node, clientName });
   }
 }

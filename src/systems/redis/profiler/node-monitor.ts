@@ -9,6 +9,7 @@ import { isRefusal, Permissions, refusalText } from "../client/refusals";
 import type { Reply } from "../client/replies";
 import { MONITOR } from "../permits/profiler";
 import { Backlog } from "./backlog";
+import { ClientNames } from "./client-names";
 import { type MonitorLine, MonitorReader } from "./monitor-line";
 import { isSharedAddress, OwnRequests } from "./own-requests";
 
@@ -36,6 +37,7 @@ export class NodeMonitor {
   caveat: Text | undefined;
   private client: Client | undefined;
   private readonly own: OwnRequests;
+  private readonly names = new ClientNames();
   private readonly backlog = new Backlog();
   private readonly permissions = new Permissions();
   /** when the last bytes arrived, and the server's time of the last line */
@@ -46,9 +48,9 @@ export class NodeMonitor {
 
   constructor(
     private readonly target: MonitorTarget,
-    take: (line: MonitorLine) => void,
+    take: (line: MonitorLine, clientName: string | undefined) => void,
   ) {
-    this.own = new OwnRequests(take);
+    this.own = new OwnRequests((line) => take(line, this.names.find(line)));
   }
 
   /** The moment up to which all commands are known to have been read, if the connection ends now. */
@@ -100,12 +102,17 @@ export class NodeMonitor {
     if (await this.ask(GREETING, signal)) this.greetedAt = sentAt;
   }
 
-  private async listOwnClients(signal: AbortSignal): Promise<void> {
-    const { primaries } = this.target;
+  /** Empty if they may not be listed, or are too many. */
+  private async listClients(signal: AbortSignal): Promise<ReturnType<typeof clientsIn>> {
     const info = await this.ask(["INFO", "clients"], signal);
     const list =
       info && (connectedIn(info) ?? 0) > MAX_CLIENTS ? undefined : await this.ask(["CLIENT", "LIST"], signal);
-    const clients = list ? clientsIn(list) : [];
+    return list ? clientsIn(list) : [];
+  }
+
+  private async listOwnClients(signal: AbortSignal): Promise<void> {
+    const { primaries } = this.target;
+    const clients = await this.names.update(this.listClients(signal));
     const listAddresses = (isWanted: (facts: ReadonlyMap<string, string>) => unknown) =>
       clients.filter(isWanted).map((facts) => facts.get("addr") ?? "");
     const addresses = listAddresses((facts) => facts.get("name") === CLIENT_NAME);

@@ -63,7 +63,9 @@ export class Profiler {
     this.monitors = nodes.map((node) => {
       const name = deployment.mode === "cluster" ? node.hostPort : undefined;
       const replicated = primaries.includes(node) ? undefined : primaries.map(({ hostPort }) => hostPort);
-      return new NodeMonitor({ node, home, primaries: replicated }, (line) => this.log.add(line, name));
+      return new NodeMonitor({ node, home, primaries: replicated }, (line, clientName) =>
+        this.log.add(line, name, clientName),
+      );
     });
     const failures = await Promise.all(this.monitors.map((monitor) => monitor.start(signal).catch(orFailure(signal))));
     signal.throwIfAborted();

@@ -72,11 +72,12 @@ export function withProfiler<S extends Session & Required<Pick<Session, "search"
 
 const createReader = (profiler: Address, context: CommandContext): EntryReader<LoggedCommand, CommandItem> => ({
   createItem: (command) => new CommandItem(command, context),
-  locate: ({ number, time, database, node, quoted, isCut }, { name, client, key, isKeyCut }) => ({
+  locate: ({ number, time, database, node, quoted, isCut, clientName }, { name, client, key, isKeyCut }) => ({
     address: child(profiler, `${time}-${number}`),
     command: {
       name,
       client,
+      ...(clientName && { clientName }),
       database,
       node,
       keyAddress: key?.length && !isKeyCut ? child({ ...profiler, path: [] }, `${database}`, key) : undefined,

@@ -18,7 +18,7 @@ import { hasMoreHits, searchView, summarizeHits } from "./search-view";
 import { getUnitWords } from "./units";
 
 const SUMMARY_FIELDS = ["command", "pattern"];
-const FIELDS = [...SUMMARY_FIELDS, "key", "client", "database", "arguments"];
+const FIELDS = [...SUMMARY_FIELDS, "key", "client", "clientName", "database", "arguments"];
 const MAX_FACET_VALUES = 30;
 /** Further arguments share one section of the details. */
 const MAX_ARGUMENT_SECTIONS = 10;
@@ -144,7 +144,7 @@ export async function commandTable(snapshot: PlacesSnapshot, view: RowView, offe
 
   async function buildRow(hit: SearchHit, command: ProfiledCommand): Promise<Row> {
     const { key, value } = await readParts(hit.item);
-    const { name, client, database, node = "", keyAddress, isCut } = command;
+    const { name, client, clientName, database, node = "", keyAddress, isCut } = command;
     const risk = offer.explainRisk(name);
     const time = write.time(hit.time ?? 0);
     return {
@@ -152,7 +152,7 @@ export async function commandTable(snapshot: PlacesSnapshot, view: RowView, offe
       cells: {
         // Milliseconds tell more than the date here.
         time: { ...time, short: time.text.split(" ")[1] },
-        client,
+        client: clientName ? { text: clientName, title: `${clientName} · ${client}` } : client,
         node,
         database: `${database}`,
         command: risk ? write.cell(verbatim(name), { tone: "warning", badge: true, title: risk }) : name,
@@ -161,7 +161,7 @@ export async function commandTable(snapshot: PlacesSnapshot, view: RowView, offe
         ...(await buildHitFieldCells(hit.item, fields)),
       },
       actions: listActions(command),
-      facets: { command: [name], client: [client] },
+      facets: { command: [name], client: [clientName ?? client] },
       ...(risk && { tone: "warning" }),
     };
   }
@@ -171,7 +171,7 @@ export function commandDetails(hit: SearchHit, reader: LocaleContext, offer: Pro
   const { command, item, time = 0 } = hit;
   if (!command) return undefined;
   const write = new TableWriter(reader);
-  const { name, client, database, node } = command;
+  const { name, client, clientName, database, node } = command;
   const key = item.text("key");
   const all = listArguments(getParts(hit)?.value);
   const warnings = [offer.explainRisk(name), item.problem("value")].flatMap((why) => why ?? []);
@@ -187,7 +187,7 @@ export function commandDetails(hit: SearchHit, reader: LocaleContext, offer: Pro
       { kind: "sentences", id: "warnings", lines: warnings.map((why) => ({ text: write.say(why), tone: "warning" })) },
       write.facts("facts", [
         [text("Time"), timestamp(time)],
-        [text("Client"), verbatim(client)],
+        [text("Client"), clientName ? text("{0} · {1}", clientName, client) : verbatim(client)],
         [text("Node"), node === undefined ? undefined : verbatim(node)],
         [text("Database"), verbatim(`${database}`)],
       ]),

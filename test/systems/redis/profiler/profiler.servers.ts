@@ -69,6 +69,28 @@ describe("the Redis profiler", () => {
     await server?.stop();
   });
 
+  it("names a client that got its name before the start, and one that gets it later", async () => {
+    const [early, late] = [writer(server), writer(server)];
+    cleanUps.push(
+      () => early.disconnect(),
+      () => late.disconnect(),
+    );
+    await early.client("SETNAME", "billing");
+    const panel = await start();
+    await late.client("SETNAME", "mailer");
+    await early.get("invoice");
+    await late.get("letter");
+    await eventually(async () =>
+      assert.deepEqual(
+        panel.hits
+          .slice(-2)
+          .map(({ command }) => command?.clientName)
+          .sort(),
+        ["billing", "mailer"],
+      ),
+    );
+  });
+
   it("has the lines of redis-cli monitor", async () => {
     const [third, local] = [writer(server, 3), new Redis({ path: SOCKET })];
     cleanUps.push(
