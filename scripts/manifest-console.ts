@@ -6,6 +6,7 @@ import {
   RUN_LINES,
   SELECT_TARGET,
 } from "../src/vscode/console/console-ids";
+import { TEXT_CHANGES } from "../src/vscode/documents/save-settings";
 import { type Entry, ID } from "./manifest-entry";
 
 export const IN_CONSOLE = `editorLangId == ${CONSOLE_LANGUAGE}`;
@@ -38,6 +39,8 @@ export const CONSOLE_GRAMMARS: Entry[] = [
 
 export const CONSOLE_SETTINGS: Entry = {
   [`[${CONSOLE_LANGUAGE}]`]: {
+    // A console is saved while the user types.
+    ...TEXT_CHANGES,
     // Enter after `DEL user:1` must not complete it to `user:12`.
     "editor.acceptSuggestionOnEnter": "off",
     "editor.wordBasedSuggestions": "off",

@@ -44,7 +44,7 @@ export const SHORTCUTS = features.flatMap((feature) => listShortcuts(feature, sy
 /** A feature's commands stand under the system that offers it, as long as that is only one. */
 export function featureCategory(id: string): string | undefined {
   for (const feature of features) {
-    if (feature.edits?.[id]) return `%category.${feature.id}%`;
+    if (feature.edits?.[id]) return systems.find((system) => system.id === feature.editSystem)?.title;
     const isInPalette = listFeatureCommands(feature).some((command) => command.id === id && !command.needsRow);
     const [system, other] = offering(feature);
     if (isInPalette && system && !other) return system.title;
@@ -66,7 +66,7 @@ function buildPaletteCondition(feature: Feature, command: string): string {
   if (command === feature.show && offering(feature).every((system) => hasOwnCommand(feature, system))) return "false";
   return offering(feature)
     .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
-    .filter(({ id }) => command !== feature.page?.show || id === feature.page.system)
+    .filter(({ id }) => !feature.pages?.commands.includes(command) || id === (feature.pages.system ?? id))
     .map((system) => `${viewId(system)}.shown`)
     .join(" || ");
 }
@@ -93,13 +93,19 @@ export const featureRowItems = (): Entry[] =>
     feature.perProfile ? connectionItems(feature) : offering(feature).flatMap((system) => rowItems(feature, system)),
   );
 
-/** A feature of whole profiles is on every connection. The row has a button while it is in trouble. */
-function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
+/**
+ * A feature of whole profiles is on every connection, whose row has a button while it is in trouble. If it has pages
+ * for single connections, the Profiles view offers those instead.
+ */
+function connectionItems({ id, show, pages, menuOrder, watches }: Feature): Entry[] {
+  const inProfiles = (command: string) =>
+    item(command, `view == ${ID}.profilesView && viewItem =~ /^profileConnection /`, `2_panel@${menuOrder}`);
+  if (pages) return pages.commands.map(inProfiles);
   const on = (pattern: string) => `view =~ /^${ID}\\./ && viewItem =~ /^connection\\.${pattern}/`;
   return [
     item(show, on(`.*\\b${id}:trouble\\b`), "inline@2"),
     item(show, on(""), `1_panel@${menuOrder}`),
-    item(show, `view == ${ID}.profilesView && viewItem =~ /^profileConnection /`, `2_panel@${menuOrder}`),
+    inProfiles(show),
     ...(watches
       ? [
           item(watches.watch, on(`.*\\b${id}:unwatched\\b`), "1_panel@4"),
@@ -110,8 +116,10 @@ function connectionItems({ id, show, menuOrder, watches }: Feature): Entry[] {
 }
 
 export const featureProfileItems = (when: string): Entry[] =>
-  features.flatMap(({ show, showProfile, perProfile }) => [
-    ...(perProfile ? ["inline@0", "1_profile@2"].map((group) => item(show, when, group)) : []),
+  features.flatMap(({ show, showProfile, perProfile, inline, menuOrder }) => [
+    ...(perProfile
+      ? [...(inline ? ["inline@0"] : []), `1_profile@${menuOrder}`].map((group) => item(show, when, group))
+      : []),
     ...(showProfile ? [item(showProfile, when, "1_profile@2")] : []),
   ]);
 

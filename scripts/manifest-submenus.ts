@@ -47,6 +47,7 @@ const CROWDED: Readonly<Record<string, readonly string[]>> = {
     "editProfile",
     "deletePattern",
     "publish",
+    "openProfiler",
   ],
   ...Object.fromEntries(
     systems.flatMap(({ id, menus }) =>

@@ -1,30 +1,36 @@
 // The sidebar and the walkthrough. Their texts are in package.nls*.json.
-import { EXPANDED_VIEWS, systems } from "../src/systems/index";
+import { systems } from "../src/systems/index";
 import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
 
 const icon = "media/activity-bar.svg";
 
+/**
+ * An extension cannot resize a view. VS Code applies `initialSize` only to a view that appears expanded, and that it
+ * has not stored a height for. So no view starts collapsed, and another one stands in for Profiles while that would be
+ * alone and get the whole height: before the first profile, and before activation.
+ */
 export function views(): Entry {
-  const profiles = `${ID}.profilesView`;
+  const [profiles, welcome] = [`${ID}.profilesView`, `${ID}.welcomeView`];
+  const [hasProfiles, hasViews] = [`${ID}.hasProfiles`, `!${SINGLE_TREE.isOn}`];
   return {
     viewsContainers: { activitybar: [{ id: ID, title: "Cluster Observer", icon }] },
     views: {
       [ID]: [
         { id: `${ID}.favoritesView`, name: "%view.favorites%", icon, initialSize: 1, when: `${ID}.hasFavorites` },
-        { id: profiles, name: "%view.profiles%", icon, initialSize: 3, when: `!${SINGLE_TREE.isOn}` },
+        { id: welcome, name: "%view.profiles%", icon, initialSize: 2, when: `!${hasProfiles} && ${hasViews}` },
+        { id: profiles, name: "%view.profiles%", icon, initialSize: 2, when: `${hasProfiles} && ${hasViews}` },
         { id: SINGLE_TREE.id, name: "%view.tree%", icon, initialSize: 8, when: SINGLE_TREE.isOn },
-        ...systems.map((system, index) => ({
+        ...systems.map((system) => ({
           id: viewId(system),
           name: system.title,
           icon,
-          initialSize: system.menus?.hasSmallView ? 2 : 4,
-          when: `${viewId(system)}.shown && !${SINGLE_TREE.isOn}`,
-          ...(index >= EXPANDED_VIEWS && { visibility: "collapsed" }),
+          initialSize: system.menus?.hasSmallView ? 3 : 4,
+          when: `(${viewId(system)}.shown && ${hasProfiles} || ${viewId(system)}.shown == byHand) && ${hasViews}`,
         })),
       ],
     },
     viewsWelcome: [
-      ...[profiles, SINGLE_TREE.id].map((view) => ({ view, contents: "%welcome.profiles%", when: `${ID}.noProfiles` })),
+      ...[welcome, SINGLE_TREE.id].map((view) => ({ view, contents: "%welcome.profiles%", when: `${ID}.noProfiles` })),
       ...systems.map((system) => ({
         view: viewId(system),
         contents: "%welcome.system%",
@@ -37,7 +43,7 @@ export function views(): Entry {
 /** The steps of the walkthrough, each with its picture in media/. */
 const STEPS = {
   connect: "wizard",
-  browse: "overview",
+  browse: "browse",
   lag: "lag",
   locks: "locks",
   changes: "changes",

@@ -138,7 +138,6 @@ const TITLE_COMMANDS: Readonly<Record<string, string>> = {
 
 const editKey = (system: System, edit: Edit): string => `edit.${system.id}.${edit.id}`;
 
-const categoryKey = (system: System, edit: Edit): string => `${editKey(system, edit)}.category`;
 const filterKey = (system: System): string => `filter.${system.id}`;
 
 const filterWords = (reader: LocaleContext): Record<string, string> =>
@@ -147,11 +146,7 @@ const filterWords = (reader: LocaleContext): Record<string, string> =>
 const editWords = (reader: LocaleContext): Record<string, string> =>
   Object.fromEntries(
     systems.flatMap((system) =>
-      (system.edits ?? []).flatMap((edit) => {
-        const title = [editKey(system, edit), render(edit.title, reader)] as const;
-        if (!edit.subject) return [title];
-        return [title, [categoryKey(system, edit), `${system.title}: ${render(edit.subject, reader)}`] as const];
-      }),
+      (system.edits ?? []).map((edit) => [editKey(system, edit), render(edit.title, reader)] as const),
     ),
   );
 
@@ -177,10 +172,7 @@ function commands(): Entry[] {
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
     ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
     ...Object.keys(system.menus?.fixedRows ?? {}).map((id) => command(`${system.id}.${id}`, undefined)),
-    ...(system.edits ?? []).map((edit) => {
-      const category = edit.subject ? `%${categoryKey(system, edit)}%` : system.title;
-      return command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`, category);
-    }),
+    ...(system.edits ?? []).map((edit) => command(`${system.id}.${edit.id}`, undefined, `%${editKey(system, edit)}%`)),
   ]);
   return [
     ...Object.entries({ ...COMMANDS, ...ROW_COMMANDS }).map(([id, icon]) => command(id, icon)),
@@ -191,6 +183,8 @@ function commands(): Entry[] {
 }
 
 function findCategory(id: string): string {
+  // Its title in the palette names the system.
+  if (id === OPEN_CONSOLE) return CATEGORY;
   return featureCategory(id) ?? systems.find((system) => id.startsWith(`${system.id}.`))?.title ?? CATEGORY;
 }
 
@@ -202,6 +196,7 @@ function menus(): Record<string, Entry[]> {
   const inTree = `view =~ /^${ID}\\.(${systems.map((system) => system.id).join("|")}|tree)$/`;
   const row = (pattern: string) => `${inTree} && viewItem =~ /${pattern}/`;
   const inProfiles = `view =~ /^${ID}\\.(profilesView|tree)$/`;
+  const inFirstView = `view =~ /^${ID}\\.(welcomeView|profilesView|tree)$/`;
   const inSingleTree = `view == ${SINGLE_TREE.id}`;
   const profileRow = `${inProfiles} && viewItem =~ /^profile /`;
   const profileConnection = `${inProfiles} && viewItem =~ /^profileConnection/`;
@@ -255,15 +250,15 @@ function menus(): Record<string, Entry[]> {
       // Without a profile, the welcome view has the ways to add one.
       item("addProfile", `${inProfiles} && !${ID}.noProfiles`, "navigation@1"),
       item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
-      item("addConnection", inProfiles, "0_add@1"),
-      item("importConnections", inProfiles, "0_add@2"),
+      item("addConnection", inFirstView, "0_add@1"),
+      item("importConnections", inFirstView, "0_add@2"),
       item("refreshAll", inSingleTree, "navigation@3"),
-      item("showView", `view == ${ID}.profilesView`, "0_view@1"),
-      item("toggleSingleTree", inProfiles, "0_view@2"),
-      item("openProfilesSetting", inProfiles, "1_settings@1"),
-      item("goToAddress", inProfiles, "2_go@1"),
-      item("showLog", inProfiles, "3_log@1"),
-      item("openManual", inProfiles, "3_log@2"),
+      item("showView", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_view@1"),
+      item("toggleSingleTree", inFirstView, "0_view@2"),
+      item("openProfilesSetting", inFirstView, "1_settings@1"),
+      item("goToAddress", inFirstView, "2_go@1"),
+      item("showLog", inFirstView, "3_log@1"),
+      item("openManual", inFirstView, "3_log@2"),
       ...systems.flatMap((system) => [
         item(`${system.id}.filter`, `view == ${viewId(system)} && !${viewId(system)}.filtered`, "navigation@1"),
         item(`${system.id}.clearFilter`, `view == ${viewId(system)} && ${viewId(system)}.filtered`, "navigation@1"),
@@ -339,6 +334,9 @@ function menus(): Record<string, Entry[]> {
             "1_panel@8",
           ),
         ),
+      ...SHORTCUTS.filter(({ path }) => path).map(({ id, system }) =>
+        item(id, `${rowOfSystem(system)} && viewItem =~ /^connection/`, "1_panel@8"),
+      ),
       ...systems.flatMap(editItems),
       ...featureRowItems(),
       ...featureProfileItems(profileRow),

@@ -30,7 +30,6 @@ import { FavoritesView } from "./vscode/favorites/favorites-view";
 import { codeLinkCommands, registerNameHover } from "./vscode/links/code-links";
 import { linkCommands, registerLinks } from "./vscode/links/links";
 import { ClusterUriHandler } from "./vscode/links/uri-handler";
-import { report } from "./vscode/notifications";
 import { ChangesLoader } from "./vscode/panels/changes/changes-loader";
 import { FeatureLoader } from "./vscode/panels/feature-loader";
 import { ProfilesView } from "./vscode/profiles/profiles-view";
@@ -41,7 +40,6 @@ import { LIVE_TREES, SECTION } from "./vscode/settings";
 import { transferCommands } from "./vscode/transfer/transfer-commands";
 import { registerBadges } from "./vscode/tree/badge-decorations";
 import { ClusterView, viewAt } from "./vscode/tree/cluster-view";
-import { expandFirstViews } from "./vscode/tree/first-views";
 import { addressOfRow, type Row } from "./vscode/tree/rows";
 import { SingleTree } from "./vscode/tree/single-tree";
 import { TroubleRows } from "./vscode/tree/trouble-rows";
@@ -101,12 +99,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...features.start(),
     ...changes.start(),
     ...registerRuns({ extension: context, services, changes }),
-    new ProfilesView(
-      services,
-      views,
-      trouble,
-      () => void expandFirstViews(observer, context.workspaceState).catch((error) => report(error, log)),
-    ),
+    new ProfilesView(services, views, trouble),
     new AgentAccess(context, services),
     new SingleTree(views, services, trouble),
     trouble,

@@ -75,32 +75,25 @@ describe("package.json", () => {
     }
   });
 
-  it("begins an alias with the title that the menus have", () => {
-    const { commands } = JSON.parse(readText("package.json")).contributes as { commands: Record<string, string>[] };
-    const texts = readJson("package.nls.json");
-    const titles = new Map(commands.map(({ command, title = "" }) => [command, texts[title.slice(1, -1)]]));
-    const shorten = (id: string) => titles.get(`clusterObserver.${id}`)?.replace(/ \(.*\)/, "");
-    const ids = Object.keys(texts).flatMap((key) => /^alias\.(.*)/.exec(key)?.[1] ?? []);
-    assert.ok(ids.length > 0);
-    for (const id of ids) assert.equal(shorten(`${id}FromPalette`), shorten(id), id);
+  it("gives each entry of the palette a short title, with at most one term in parentheses", () => {
+    const entries = listPalette();
+    for (const { title } of entries) assert.ok(title.length <= 48 && !/\(.*,/.test(title), title);
+    for (const { title } of listPalette("package.nls.zh-cn.json")) assert.doesNotMatch(title, /（.*、/);
+    for (const wanted of ["Delete Topic…", "Retry Failed Jobs…", "Open Redis Console", "Set Time to Live (TTL)…"])
+      assert.ok(
+        entries.some(({ title }) => title === wanted),
+        wanted,
+      );
   });
 
-  it("shows what one looks for first in the palette, and deletes below it", () => {
-    const lines = listPalette()
-      .filter(({ when }) => !when.endsWith(".filtered"))
-      .map(({ line }) => line.replace(/ \(.*\)/, ""))
-      // As VS Code sorts it.
-      .sort((one, other) => one.localeCompare(other));
-    const of = (title: string) => lines.filter((line) => line.startsWith(`${title}: `));
-    // More than one system has it.
-    assert.ok(lines.includes("Cluster Observer: Consumer Lag"));
-    assert.ok(of("Kafka").includes("Kafka: Topic: Delete…"));
-    // What several systems offer belongs to none of them.
-    assert.ok(of("Cluster Observer").includes("Cluster Observer: Lock Status"));
-    for (const { title } of systems.filter(({ edits }) => edits?.length)) {
-      const first = of(title).findIndex((line) => line.includes("Delete"));
-      assert.ok(first >= 3, `${title}: ${of(title).join(", ")}`);
-    }
+  it("says in the palette what a command changes, and lists it under its system unless several have it", () => {
+    const lines = listPalette().map(({ line }) => line);
+    assert.deepEqual(
+      lines.filter((line) => /: (Delete|Edit|Rename|Move|Purge|Pause|Release)…$|: .*: /.test(line)),
+      [],
+    );
+    for (const wanted of ["Cluster Observer: Consumer Lag", "Cluster Observer: Lock Status", "Kafka: Delete Topic…"])
+      assert.ok(lines.includes(wanted), wanted);
   });
 
   it("has a way to each edit's node in the palette", () => {

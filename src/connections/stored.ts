@@ -32,9 +32,6 @@ export interface StoredWatch {
 export const upgradeWatchId = (key: string, id: string): string =>
   key === watchesKey("locks") ? id.replaceAll("](", "]~28") : id;
 
-/** In `workspaceState`: the ids of the systems whose views were expanded for the user, as a `string[]`. */
-export const EXPANDED_VIEWS_KEY = "expandedViews";
-
 /** In `workspaceState`: the addresses of a tree's expanded rows, oldest first, as a `string[]`. */
 export const expandedRowsKey = (system: string): string => `${system}.expandedRows`;
 

@@ -20,8 +20,8 @@ export interface Feature {
   readonly hasPreview?: boolean;
   /** a command on a whole profile */
   readonly showProfile?: string;
-  /** A command that opens a further page of the feature, and the ID of the only system that has that page. */
-  readonly page?: { readonly show: string; readonly system: string };
+  /** The commands that open further pages of the feature, and the ID of the system if only one has those pages. */
+  readonly pages?: { readonly commands: readonly string[]; readonly system?: string };
   /** its position among the panels in a row's menu */
   readonly menuOrder: number;
   /** true: each row with the menu entry also has a button */
@@ -57,7 +57,7 @@ export const lag = {
   id: "lag",
   icon: "graph-line",
   show: "showLag",
-  page: { show: "showJobs", system: "redis" },
+  pages: { commands: ["showJobs", "retryFailedJobs"], system: "redis" },
   menuOrder: 1,
   polling: { refresh: "refreshLag", interval: { fallback: 5, min: 1 } },
   watches: { watch: "watchGroup", unwatch: "unwatchGroup", stop: "stopWatching", interval: { fallback: 30, min: 5 } },
@@ -131,15 +131,36 @@ export const health = {
   },
 } satisfies Feature;
 
-export const features: readonly Feature[] = [lag, locks, search, usage, diskUsage, entries, listTable, health];
+export const overview = {
+  id: "overview",
+  icon: "dashboard",
+  show: "showOverview",
+  pages: { commands: ["showServer"] },
+  perProfile: true,
+  inline: true,
+  menuOrder: 0,
+  polling: { refresh: "refreshOverview", interval: { fallback: 5, min: 1 } },
+} satisfies Feature;
 
-/** The pages that show one row of Consumer Lag: the jobs of a queue, and the pending entries of a stream's group. */
-const LAG_PAGES = ["jobs", "pending"] as const;
+export const features: readonly Feature[] = [
+  lag,
+  locks,
+  search,
+  usage,
+  diskUsage,
+  entries,
+  listTable,
+  health,
+  overview,
+];
 
-export type PanelId = FeatureId | (typeof LAG_PAGES)[number];
+/** The pages behind a feature's own: the jobs of a queue, the pending entries of a stream's group, and one server. */
+const FURTHER_PAGES = ["jobs", "pending", "server"] as const;
+
+export type PanelId = FeatureId | (typeof FURTHER_PAGES)[number];
 
 /** The panels that features add. Each is restored after a reload. */
-export const PANEL_IDS: readonly PanelId[] = [...features.map(({ id }) => id), ...LAG_PAGES];
+export const PANEL_IDS: readonly PanelId[] = [...features.map(({ id }) => id), ...FURTHER_PAGES];
 
 interface FeatureCommand {
   readonly id: string;
@@ -153,7 +174,7 @@ export function listFeatureCommands({
   show,
   showRow,
   showProfile,
-  page,
+  pages,
   needsRow,
   polling,
   watches,
@@ -163,7 +184,7 @@ export function listFeatureCommands({
     { id: show, icon, ...(needsRow && { needsRow }) },
     { id: showRow, icon, needsRow: true },
     { id: showProfile, icon },
-    { id: page?.show },
+    ...(pages?.commands ?? []).map((id) => ({ id })),
     { id: polling?.refresh, icon: "refresh" },
     { id: watches?.watch, icon: "eye", needsRow: true },
     { id: watches?.unwatch, icon: "eye-closed", needsRow: true },

@@ -231,7 +231,8 @@ export class Monitor<S> {
     if (!this.reading) this.begin();
   }
 
-  private interval(): number | undefined {
+  /** The shortest interval that a subscriber wants; undefined while nothing is polled. */
+  protected interval(): number | undefined {
     if (this.disconnected) return undefined;
     const wanted = [...this.subscribers].filter(({ paused }) => !paused).map(({ intervalMs }) => intervalMs);
     return wanted.length ? Math.max(SHORTEST_INTERVAL, Math.min(...wanted)) : undefined;

@@ -26,9 +26,6 @@ export function offering(feature: FeatureId, connections: readonly Connection[])
   return connections.filter(({ system }) => findSystem(system)?.offers?.[feature]);
 }
 
-/** The number of views that fit in the sidebar with their rows. Further ones start collapsed. */
-export const EXPANDED_VIEWS = 3;
-
 /** The name of a connection within its profile: its own, or else the title of its system. */
 export const connectionLabel = ({ name, system }: Connection): string =>
   name === system ? (findSystem(system)?.title ?? name) : name;

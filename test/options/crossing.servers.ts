@@ -2,6 +2,7 @@
 
 import { describeAddresses } from "../scenarios/addresses";
 import { describeBaselines } from "../scenarios/baselines";
+import { describeMetrics } from "../scenarios/metrics";
 import { describeCases } from "./cases";
 import { describeCrossing } from "./crossing";
 import { describeImportFormats } from "./import-formats";
@@ -21,4 +22,5 @@ describe("options at each kind of address", () => {
   // These add data, so they come last.
   describe("baselines", () => describeBaselines(() => world));
   describe("addresses", () => describeAddresses(() => world));
+  describe("metrics", () => describeMetrics(() => world));
 });

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { fillCheckout } from "../../dev/demo/checkout-data";
 import { runCheckout } from "../../dev/demo/checkout-workspace";
 import { HealthPanel } from "../ui/health-panel";
@@ -12,6 +13,8 @@ type Scene = (workbench: OpenedWorkbench, shop: Shop) => Promise<void>;
 
 /** The consumer hangs soon after its start, and the verdict takes up to five minutes. */
 const STALL_TIMEOUT_MS = 480_000;
+/** The time that the charts of the Overview get to fill. */
+const CHART_MS = 60_000;
 
 const run = (workbench: OpenedWorkbench, title: string, choice?: string) =>
   workbench.runCommand(`Cluster Observer: ${title}`, choice);
@@ -19,14 +22,6 @@ const run = (workbench: OpenedWorkbench, title: string, choice?: string) =>
 async function hideSidebar(workbench: OpenedWorkbench): Promise<void> {
   if (await workbench.page.locator(".part.sidebar").isVisible())
     await workbench.runCommand("View: Toggle Primary Side Bar Visibility");
-}
-
-/** Gives the open views equal heights, and scrolls each to its first row. */
-async function shareSidebar({ page }: OpenedWorkbench): Promise<void> {
-  const borders = await page.locator(".sidebar .monaco-pane-view .monaco-sash:not(.disabled)").all();
-  // A double click evens out only the two views at that border.
-  for (const border of [...borders, ...borders, ...borders]) await border.dispatchEvent("dblclick");
-  for (const list of await page.locator(".sidebar .monaco-list:visible").all()) await list.press("Home");
 }
 
 async function openOrders(workbench: OpenedWorkbench): Promise<SearchPanel> {
@@ -44,17 +39,8 @@ export async function clear(workbench: OpenedWorkbench): Promise<void> {
   await workbench.runCommand("View: Close All Editor Groups");
 }
 
-/** Each scene takes the picture of its name. Lag is last, because a consumer of the shop hangs only after minutes. */
+/** Each scene takes the picture of its name. Lag comes late, because a consumer of the shop hangs only after minutes. */
 export const SCENES: Readonly<Record<string, Scene>> = {
-  async overview(workbench) {
-    await resize(workbench, 800, 1_360);
-    await openOrders(workbench);
-    await (await workbench.view("HDFS")).expand("local", "data", "shop");
-    await (await workbench.view("Redis")).expand("local", "db0", "shop:");
-    await shareSidebar(workbench);
-    await shoot(workbench, "overview", "window");
-  },
-
   async browse(workbench) {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("local", "db0", "shop:");
@@ -175,5 +161,20 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await panel.open("session-replay");
     await resize(workbench, 660, 1_140);
     await shoot(workbench, "lag", "editor");
+  },
+
+  async overview(workbench) {
+    await hideSidebar(workbench);
+    await run(workbench, "Open Overview", "local");
+    const frame = workbench.panelFrame();
+    const lock = frame.locator(".block-card", { hasText: "shop:lock:price-import" });
+    // Only older versions of Redis need consent.
+    const consent = frame.getByRole("button", { name: "Check", exact: true });
+    await lock.or(consent).first().waitFor();
+    if (await consent.isVisible()) await consent.click();
+    await lock.waitFor();
+    await sleep(CHART_MS);
+    await resize(workbench, 1_180, 1_140);
+    await shoot(workbench, "overview", "editor");
   },
 };

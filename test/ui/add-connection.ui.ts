@@ -59,7 +59,7 @@ describe("“Add Connection…” in the workbench", () => {
 
   it("adds a read-only profile, where releasing a lock offers to allow editing and then continues", async () => {
     await redis.set(lock, randomUUID(), "PX", 3_600_000, "NX");
-    await workbench.runCommand("Redis: Lock: Release…");
+    await workbench.runCommand("Redis: Release Lock…");
     await workbench.dismiss("The profile “local” is read-only.", "Allow Editing…");
     assert.match(await workbench.dialog("Allow Editing"), /Allow editing in the profile “local”\?/);
     await workbench.quickInput.asks();

@@ -4,7 +4,6 @@ import { FIRST_LOOK } from "../../dev/demo/window";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { localSettings } from "./local-profile";
-import { SearchPanel } from "./search-panel";
 
 describe("the window that npm start opens", () => {
   let workbench: SharedWorkbench;
@@ -21,12 +20,12 @@ describe("the window that npm start opens", () => {
 
   after(() => workbench?.close());
 
-  it("shows the sidebar with rows, the newest orders and the walkthrough", async () => {
+  it("shows the sidebar with rows, the Overview and the walkthrough", async () => {
     const { page } = workbench;
     await page.locator(".sidebar .composite.title").getByText("Cluster Observer").waitFor();
     await page.locator(".sidebar .monaco-list-row").filter({ hasText: "local" }).first().waitFor();
     await page.locator(".sidebar .monaco-list-row").filter({ hasText: "db0" }).first().waitFor();
-    await new SearchPanel(workbench).has("records", (rows) => rows.some((row) => /O-\d+/.test(row.join())));
+    await workbench.panelFrame().locator(".tile", { hasText: "Offline partitions" }).waitFor();
     await page.getByText("Find an ID everywhere").first().waitFor();
     await workbench.picture("first-look");
   });

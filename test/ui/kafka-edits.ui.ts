@@ -161,7 +161,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("asks for the group in the palette, shows the plan until it is read, and resets", async () => {
-    await workbench.runCommand("Kafka: Group: Reset Offsets…");
+    await workbench.runCommand("Kafka: Reset Offsets…");
     await workbench.quickInput.asks("Reset Offsets: shop › kafka");
     await workbench.quickInput.answer(GROUP);
     await workbench.quickInput.pick("All partitions with committed offsets");
@@ -305,7 +305,7 @@ describe("edits of Kafka in the workbench", () => {
       try {
         await consumer.subscribe({ topic: AVRO });
         await consumer.run({ autoCommit: false, eachBatch: async () => {} });
-        await workbench.runCommand("Kafka: Group: Skip Next Record…");
+        await workbench.runCommand("Kafka: Skip Next Record…");
         await workbench.quickInput.asks("Skip Next Record: shop › kafka");
         await workbench.quickInput.answer(WAITING_GROUP);
         await workbench.page.locator(".monaco-dialog-box").waitFor();

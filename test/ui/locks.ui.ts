@@ -234,7 +234,7 @@ describe("locks in the workbench", () => {
 
   it("extends the lock that is open, from the palette", async () => {
     await panel.open("shop:lock:stocktaking");
-    await workbench.runCommand("Redis: Lock: Extend…");
+    await workbench.runCommand("Redis: Extend Lock…");
     await workbench.quickInput.asks("Extend shop:lock:stocktaking: Time to live");
     await workbench.quickInput.answer("10 s");
     await workbench.quickInput.message("a lock is never shortened");

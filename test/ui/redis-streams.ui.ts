@@ -202,10 +202,15 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
   });
 
   it("opens Info with a summary, the slow log, and a HyperLogLog as its estimate", async () => {
-    await workbench.openDocument(view, ["mine", "Info"], "info");
+    const openJson = async (name: string) => {
+      await (await view.row("mine", name)).locator(".monaco-icon-label").click();
+      await workbench.panelFrame().getByRole("tab", { name, selected: true }).waitFor();
+      await workbench.panelFrame().getByRole("button", { name: "Open as JSON" }).click();
+    };
+    await openJson("Info");
     await workbench.page.locator(".codelens-decoration:visible", { hasText: /Memory.*clients?.*evicted/ }).waitFor();
     await workbench.picture("info");
-    await workbench.openDocument(view, ["mine", "Slow Log"], "slowlog");
+    await openJson("Slow Log");
     await workbench.editorText("microseconds");
     await workbench.picture("slow-log");
     await (await view.row("mine", "db0", "visitors")).click();
@@ -288,7 +293,8 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
         await workbench.quickInput.answer('{"title":"first"}');
         await workbench.dialog("Publish");
         await shows("first");
-        await workbench.openDocument(view, ["mine", "Info"], "info");
+        await (await view.row("mine", "Info")).locator(".monaco-icon-label").click();
+        await workbench.page.locator(".tab.active", { hasText: "Server:" }).waitFor();
         await publish("news", "while hidden");
         await workbench.page.locator(".tab", { hasText: "news" }).click();
         await shows("while hidden");
@@ -312,7 +318,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
 
     it("is heard by a typed pattern, stays paused after a reload, and shows the gap of a pause", async () => {
       const search = new SearchPanel(workbench);
-      await workbench.runCommand("Redis: Listen to Channel as a Subscriber…");
+      await workbench.runCommand("Redis: Listen to Channel…");
       await workbench.quickInput.asks("Listen to Channel as a Subscriber: mine › redis");
       await workbench.quickInput.type("orders.*");
       await workbench.quickInput.says("PSUBSCRIBE · counts as a subscriber");

@@ -80,7 +80,7 @@ describe("“Copy To…” in the workbench", () => {
 
   it("copies a file from the palette", async () => {
     const view = await workbench.view("HDFS", { alone: true });
-    await workbench.runCommand("HDFS: Copy To…");
+    await workbench.runCommand("HDFS: Copy Files To…");
     await workbench.quickInput.pick("staging");
     await answer("Copy To: staging › hdfs", "/user/hadoop/test/test.txt");
     await answer("Copy To: dev › hdfs", `/${TO}`);

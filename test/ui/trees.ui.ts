@@ -145,11 +145,7 @@ describe("the trees in the workbench", () => {
 
   it("shows the rows below a connection from the palette", async () => {
     await workbench.runCommand("Redis: Show Slow Log");
-    await eventually(
-      "the slow log",
-      () => workbench.activeTab(),
-      (tab) => /slow ?log/i.test(tab),
-    );
+    await workbench.panelFrame().getByRole("tab", { name: "Slow Log", selected: true }).waitFor();
     const view = await workbench.view("Kafka", { alone: true });
     for (const title of ["ACLs", "Brokers"]) {
       await workbench.runCommand(`Kafka: Show ${title}`);

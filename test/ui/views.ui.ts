@@ -50,11 +50,11 @@ describe("the views of the sidebar", () => {
     await workbench.picture("four-systems");
   });
 
-  it("start expanded for the first three systems in use, and only once", async () => {
+  it("start expanded, and then stay as the user leaves them", async () => {
     const expanded = () =>
       workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allTextContents();
     const are = (...titles: string[]) => eventually(`${titles}`, expanded, (now) => `${now}` === `${titles}`);
-    await are("Profiles", "Redis", "Kafka", "Memcached");
+    await are("Profiles", "Redis", "Kafka", "Memcached", "ZooKeeper");
     await workbench.view("Kafka", { alone: true });
     await workbench.view("Profiles");
     await workbench.restartExtension();
@@ -66,16 +66,15 @@ describe("the views of the sidebar", () => {
     const { page, quickInput } = workbench;
     await page.keyboard.press("F1");
     for (const [typed, title] of Object.entries({
-      "kafka lag": "Cluster Observer: Consumer Lag",
+      lag: "Cluster Observer: Consumer Lag",
       "redis search": "Redis: Search Keys",
-      "redis console": "Redis: Open Console",
-      "redis cli": "Redis: Open Console",
-      "pub/sub": "Redis: Listen to Channel",
-      "failed jobs": "Cluster Observer: Jobs",
+      "redis console": "Cluster Observer: Open Redis Console",
+      subscribe: "Redis: Listen to Channel",
+      "failed jobs": "Cluster Observer: Retry Failed Jobs",
       tail: "Kafka: Tail Topic",
-      consume: "Kafka: Browse Records",
-      "send message": "Kafka: Produce Record",
-      "analyze memory": "Redis: Analyze Keys and Memory",
+      messages: "Kafka: Browse Records",
+      produce: "Kafka: Produce Record",
+      analyze: "Redis: Analyze Keys",
     })) {
       await quickInput.type(`>${typed}`);
       await eventually(

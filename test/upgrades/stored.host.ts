@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Memento, Uri } from "vscode";
-import { DRAFTS_FOLDER, EXPANDED_VIEWS_KEY } from "../../src/connections/stored";
+import { DRAFTS_FOLDER } from "../../src/connections/stored";
 import { formatAddress, parseAddress, root } from "../../src/core/address";
 import { verbatim } from "../../src/core/text";
 import { createPlainObserver } from "../../src/observer/plain-host";
@@ -45,14 +45,6 @@ for (const [release, stored] of [
       const favorites = new Favorites(readOnlyMemento(stored.globalState));
       assert.deepEqual(favorites.all, stored.globalState.favorites);
       favorites.dispose();
-    });
-
-    it("remembers which views were expanded", () => {
-      const expanded = readOnlyMemento(stored.workspaceState).get<string[]>(EXPANDED_VIEWS_KEY);
-      assert.deepEqual(
-        systems.map(({ id }) => id).filter((id) => expanded?.includes(id)),
-        ["mongodb", "zookeeper"],
-      );
     });
 
     it("finds saved drafts, from their tabs and from their commands", async () => {

@@ -7,7 +7,6 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { atExit, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { QUIET, type Settings, writeSettingsFile } from "../../dev/workbench/settings";
-import manifest from "../../package.json";
 import { FOLDER_VARIABLE } from "../../src/agents/bridge/window-files";
 import { eventually } from "../support/eventually";
 import {
@@ -25,10 +24,6 @@ export interface SharedWindowOptions extends Pick<BrowserWorkbench, "settings" |
   /** the settings of the open folder */
   readonly workspaceSettings?: Settings;
 }
-
-const COLLAPSED_VIEWS = manifest.contributes.views.clusterObserver
-  .filter(({ visibility }) => visibility === "collapsed")
-  .map(({ name }) => name);
 
 const scratch = makeScratch();
 atExit(() => removeScratch(scratch));
@@ -135,12 +130,9 @@ export class SharedWorkbench extends WorkbenchPage {
   /** Gives the views their initial expansion and their initial shares of the height. */
   private async resetViews(): Promise<void> {
     await this.driver.send("execute", "workbench.view.extension.clusterObserver");
-    await this.page.locator(".sidebar .pane-header").evaluateAll((headers, collapsed) => {
-      for (const header of headers) {
-        const isCollapsed = collapsed.includes(header.querySelector(".title")?.textContent ?? "");
-        if (header.getAttribute("aria-expanded") === `${isCollapsed}`) header.click();
-      }
-    }, COLLAPSED_VIEWS);
+    await this.page.locator('.sidebar .pane-header[aria-expanded="false"]').evaluateAll((headers) => {
+      for (const header of headers) header.click();
+    });
     // A double click on the border between two views divides their height, so the second round evens out the first.
     const borders = await this.page.locator(".sidebar .monaco-pane-view .monaco-sash:not(.disabled)").all();
     for (const border of [...borders, ...borders]) await border.dispatchEvent("dblclick");

@@ -13,8 +13,6 @@ export interface Edit {
   readonly id: string;
   /** as a menu shows it: "Upload…" */
   readonly title: Text;
-  /** shown in the palette between system and title, if the title does not name its object: "Kafka: Topic: Delete…" */
-  readonly subject?: Text;
   /** kinds of nodes that it works on, as in `Node.kind`; "connection" for the row of the connection itself */
   readonly on: readonly string[];
   /** true: on several nodes at a time */

@@ -19,6 +19,7 @@ import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { SystemMenus, TransferOffer } from "./menus";
 import type { CodeNames } from "./names";
+import type { OverviewSource, ServerPage } from "./overview";
 import type { PageSource, PlaceOffer, SearchUnit } from "./place-page";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
@@ -253,6 +254,8 @@ export interface Session {
   rights?(signal: AbortSignal): Promise<readonly Fact[]>;
   /** whether the cluster works, and how many more of its nodes may fail */
   readonly health?: HealthSource;
+  /** The metrics of the Overview, and the tables of the server's page. */
+  readonly overview?: OverviewSource;
   /** how far consumers are behind, if the system has consumer groups or queues */
   readonly lag?: LagSource;
   /** the queues that job libraries keep in this system */
@@ -332,6 +335,8 @@ export interface Page {
   readonly left?: number;
   /** when the names were read, in milliseconds since 1970, if they may have changed since and are too many to read again */
   readonly listedAt?: number;
+  /** For a tree: true if the first level has the same gaps, so that a note here would only repeat them. */
+  readonly repeatsGaps?: boolean;
   /** has no gaps if the rows of all pages together are complete */
   readonly coverage: Coverage;
 }
@@ -408,6 +413,8 @@ export interface Node {
   readonly opensSearch?: boolean;
   /** true: a click opens `Session.listTable`, and only its twistie expands it */
   readonly opensListTable?: boolean;
+  /** True: a click opens the tab of the server's page that its path names, instead of its document. */
+  readonly opensServerTab?: boolean;
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
   readonly role?: Text;
 }
@@ -452,6 +459,7 @@ export interface Range {
  */
 export interface Offers {
   readonly health?: FeatureRows<unknown>;
+  readonly overview?: Offer & ServerPage;
   readonly lag?: LagOffer | (LagOffer & FeatureRows<LagTarget>);
   readonly locks?: FeatureRows<LockTarget>;
   readonly search?: SearchOffer;

@@ -13,6 +13,7 @@ import { HiddenWorkers } from "./hidden-workers";
 import { GroupHistory, partitionKey, slotsFor } from "./history";
 import { toJobRow } from "./job-rows";
 import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
+import { isStanding, MalformedRecords } from "./malformed-records";
 import { observe, observeMembers } from "./observe";
 import type { GroupLag, LagSnapshot } from "./snapshot";
 
@@ -36,6 +37,8 @@ const CLOSER_LOOK = 5_000;
 const EDIT_SEEN_WITHIN = 10_000;
 
 const MAX_INCLUDED = 1_000;
+/** The silent, stalled or stopped groups whose next records are decoded. */
+const MAX_STANDING = 20;
 
 /** Watches the groups of one connection. Keep it for as long as the connection lives: it holds the history. */
 export class LagMonitor extends Monitor<LagSnapshot> {
@@ -123,9 +126,23 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       missing.filter((one) => typeof one === "object"),
       signal,
     );
+    await this.markMalformed(judge, snapshot, signal);
     return jobs || failures
       ? { ...snapshot, unchecked: [jobs, failures].flatMap((part) => part?.missing ?? []) }
       : snapshot;
+  }
+
+  /** Only for views. A failure leaves no gap, since no verdict depends on it. */
+  private async markMalformed({ malformed }: LagJudge, { groups, takenAt }: LagSnapshot, signal: AbortSignal) {
+    if (this.readers().every(({ background }) => background)) return;
+    const standing = [...groups.filter(isStanding), ...groups.filter(({ verdict }) => verdict.state === "STOPPED")]
+      .filter(({ sample }) => sample.kind === "group")
+      .slice(0, MAX_STANDING);
+    if (!standing.length) return;
+    await this.lookCloser(text("Records"), signal, async ({ partitions }, inner) => {
+      if (partitions) await malformed.read(standing, partitions, takenAt, inner);
+    });
+    malformed.mark(standing);
   }
 
   /** Adds what the counts of job queues do not show: workers that no list has, and jobs that stay active. */
@@ -163,6 +180,7 @@ const SPARE = 1.25;
 export class LagJudge {
   readonly hiddenWorkers: HiddenWorkers;
   readonly activeJobs: ActiveJobs;
+  readonly malformed = new MalformedRecords();
   private readonly histories = new Map<string, GroupHistory>();
   private readonly retentions = new Map<string, Retention>();
   private readonly limits: Limits;

@@ -87,6 +87,15 @@ export interface GroupLag extends Leveled {
   readonly trend: readonly TrendPoint[];
   /** in the order of the sample's partitions */
   readonly partitions: readonly PartitionLag[];
+  /** Present if it is silent, stalled or stopped before a record that cannot be decoded. It changes no verdict. */
+  malformed?: MalformedRecord;
+}
+
+export interface MalformedRecord {
+  /** `orders/2@1042` */
+  readonly name: string;
+  readonly topic: string;
+  readonly fault: Text;
 }
 
 export interface PartitionLag {

@@ -43,6 +43,7 @@ function narrowToTopic(group: GroupLag, topic: string): GroupLag | undefined {
     verdict,
     level: verdict.state === group.verdict.state ? group.level : undefined,
     isRestarting: group.isRestarting,
+    ...(group.malformed?.topic === topic && { malformed: group.malformed }),
     lag: {
       total: lags.length ? lags.reduce((sum, lag) => sum + lag) : undefined,
       complete: samples.every(

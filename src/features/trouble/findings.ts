@@ -10,7 +10,7 @@ import { LAG_RULES, LOCK_RULES } from "../rules/catalog";
 import { isProblem, type Leveled, type Severity } from "../rules/level";
 
 type RuledState = keyof typeof LAG_RULES | keyof typeof LOCK_RULES;
-export type TroubleState = RuledState | "failed" | "silent" | "measuring" | "unknown";
+export type TroubleState = RuledState | "failed" | "malformed" | "silent" | "measuring" | "unknown";
 
 /** A group, queue or lock that is not known to be well. */
 export interface TroubleFinding {
@@ -47,6 +47,7 @@ function judgeGroup(group: GroupLag): TroubleFinding[] {
   const { id } = group.sample;
   const { state } = group.verdict;
   if (isRuled(state)) return applyLevel(id, state, group);
+  if (group.malformed) return [{ id, state: "malformed", severity: "warning" }];
   if (state === "SILENT") return [{ id, state: "silent", severity: "info" }];
   if (state !== "UNKNOWN") return [];
   return [{ id, state: isMeasuring(group.verdict) ? "measuring" : "unknown", severity: "info" }];

@@ -41,6 +41,14 @@ export interface TroubleTarget {
   readonly trace?: Text;
 }
 
+/** What the user is told before checks that leave a trace. */
+export const TRACE_OF_CHECKS = {
+  trace: text("On this server, reading a key marks it as recently used, which can change what a full cache evicts."),
+  choices: text(
+    "“Check” applies until you close or reload this window. “Always Allow” is saved in the profile, and also lets searches and other tools read this connection's values without asking.",
+  ),
+};
+
 /** If no connection was read, the line has the first of these that applies. */
 const CAUSES = {
   checking: text("checking…"),

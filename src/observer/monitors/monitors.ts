@@ -1,14 +1,18 @@
 import type { SessionPool } from "../../connections/session-pool";
-import { connectionAddress } from "../../core/address";
+import { type Address, connectionAddress } from "../../core/address";
 import { applyToHealth, applyToLag, applyToLocks } from "../../features/rules/apply-policy";
 import { FindingPolicy } from "../../features/rules/policy";
+import type { SubscribeOptions } from "../../features/subscription";
 import type { Consent } from "../consent";
 import type { ObserverHost } from "../host";
+import { OverviewFeed } from "../overview/overview-feed";
+import type { OverviewSnapshot } from "../overview/snapshot";
 import type { Profiles } from "../profiles";
 import { HealthService } from "./health-service";
 import { LagService } from "./lag-service";
 import { LockEvents } from "./lock-events";
 import { LockService } from "./lock-service";
+import { MetricsService } from "./metrics-service";
 import { TroubleBoard } from "./trouble-board";
 
 /** The features that poll. Panels, trees, watches and the API share them, and with that their history. */
@@ -18,6 +22,8 @@ export interface Monitors {
   readonly locks: LockService;
   readonly lockEvents: LockEvents;
   readonly trouble: TroubleBoard;
+  /** Follows a profile for its Overview, or a connection for its own page. */
+  followOverview(subject: Address, options: SubscribeOptions<OverviewSnapshot>): OverviewFeed;
   dispose(): void;
 }
 
@@ -35,6 +41,7 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
     health: new HealthService(pool, consent, report),
     lag: new LagService(pool, report),
     locks: new LockService(pool, report, host),
+    metrics: new MetricsService(pool, report),
   };
   const readPolicy = () => new FindingPolicy(host.sources("findings").map(({ value }) => value));
   services.health.adjust = (snapshot) => applyToHealth(snapshot, readPolicy());
@@ -54,6 +61,7 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
     ...services,
     lockEvents,
     trouble,
+    followOverview: (subject, options) => new OverviewFeed(subject, { ...services, pool, trouble }, options),
     dispose() {
       trouble.dispose();
       lockEvents.dispose();

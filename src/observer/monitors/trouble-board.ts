@@ -53,6 +53,8 @@ const pollKey = (feature: MonitoredFeature, connection: Connection): string =>
 export class TroubleBoard {
   private readonly polls = new Map<string, Poll>();
   private polled: ReadonlySet<string> = new Set();
+  /** The history keys of the connections that may be checked in spite of a trace. Other servers get another key. */
+  private readonly allowed = new WeakSet<object>();
   private readonly listeners = new Listeners();
   /** Called when a summary may have changed. Returns a function that removes the listener. */
   readonly onDidChange = this.listeners.add;
@@ -71,6 +73,18 @@ export class TroubleBoard {
   setPolled(profiles: Iterable<string>): void {
     this.polled = new Set(profiles);
     this.update();
+  }
+
+  /** Allows the checks of a connection in spite of their trace, until this process ends. */
+  allowTrace(connection: Address): void {
+    const key = this.parts.pool.historyKey(connection);
+    if (key) this.allowed.add(key);
+    this.update();
+  }
+
+  allowsTrace(connection: Connection): boolean {
+    const key = this.parts.pool.historyKey(connectionAddress(connection));
+    return this.parts.allowsTrace(connection) || (key !== undefined && this.allowed.has(key));
   }
 
   /** @param mayPoll false: it is a production profile, which has findings only while a panel or watch reads them */
@@ -122,7 +136,7 @@ export class TroubleBoard {
 
   private subscribe(poll: Poll): void {
     const { answer, connection, feature } = poll;
-    if (!answer || answer.failure || (answer.trace && !this.parts.allowsTrace(connection))) {
+    if (!answer || answer.failure || (answer.trace && !this.allowsTrace(connection))) {
       poll.subscription?.dispose();
       poll.subscription = undefined;
       return;

@@ -11,6 +11,7 @@ import { Schema } from "./client/schema";
 import { isShort } from "./client/values";
 import { readCql, readRows } from "./documents/document";
 import { declaredServers, serverNames } from "./fields";
+import { readMetrics } from "./health/metrics";
 import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
 import { createSearch } from "./search";
@@ -41,6 +42,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     health,
+    overview: { sample: (signal) => readMetrics(client, signal) },
     changes: cassandraChanges(view, decoder),
     locks: cassandraLocks(view, values),
     probe: cassandraProbe(client, serverNames(values)),

@@ -14,6 +14,7 @@ export const cassandra: System = {
   ...connectionSchema,
   offers: {
     health: HEALTH_OFFER,
+    overview: { menu: [] },
     locks: lockRows,
     search: {
       unit: "rows",

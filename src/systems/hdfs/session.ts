@@ -21,6 +21,7 @@ import { OpenedFiles, readDocument } from "./documents/document";
 import { FileStatuses } from "./documents/status";
 import { streamDocument } from "./documents/stream-file";
 import { hdfsEdits } from "./edits/source";
+import { readMetrics } from "./health/metrics";
 import { orStandby } from "./health/read/open";
 import { Servlets } from "./health/read/servlets";
 import { HdfsHealth } from "./health/source";
@@ -63,6 +64,7 @@ export async function openSession(connection: Connection, context: SessionContex
     changes: hdfsChanges(client, call),
     diskUsage: hdfsDiskUsage(client, lister, call),
     health: new HdfsHealth(servlets, endpoints, root(profile.id, name)),
+    overview: { sample: (signal) => readMetrics(servlets, endpoints, signal) },
     probe: hdfsProbe(readRevision, lister, directory),
     async children(parent, request, signal) {
       const path = requireTarget(parent);

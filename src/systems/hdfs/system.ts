@@ -24,6 +24,7 @@ export const hdfs: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
+    overview: { menu: [] },
     search: {
       unit: "files",
       menu: ["hdfs.directory"],

@@ -12,6 +12,7 @@ import { withConnectors } from "./connect/with-connectors";
 import { Documents, readValue } from "./documents/document";
 import { kafkaEdits } from "./edits/source";
 import { brokers, HTTP_SERVICES, tlsIn } from "./fields";
+import { kafkaOverview } from "./health/metrics";
 import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
@@ -55,6 +56,7 @@ export async function openSession(connection: Connection, context: SessionContex
       },
     },
     health: kafkaHealth(run, toControllers),
+    overview: kafkaOverview(run),
     lag: kafkaLag(connection, run),
     async listTable(signal) {
       const { readTopicTable } = await import("./tree/table/read-table");

@@ -45,6 +45,7 @@ export const kafka: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
+    overview: { menu: [] },
     lag: {
       kinds: ["group"],
       row: "kafka.group",

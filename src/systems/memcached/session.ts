@@ -14,11 +14,13 @@ import { NO_KEY_FACTS } from "../kit/search/walk-options";
 import { WalkSearch } from "../kit/search/walk-search";
 import { MemcachedChanges } from "./changes/source";
 import { Client } from "./client/client";
+import { isDumpGap } from "./client/dump-coverage";
 import { ItemTable } from "./client/item-table";
 import { Items, type ItemValue, isPlain, itemSource, UNASKABLE } from "./client/items";
 import { createServerClock, readStats, serverFacts, versionIn } from "./client/stats";
 import { memcachedEdits } from "./edits/source";
 import { server } from "./fields";
+import { memcachedOverview } from "./health/metrics";
 import { MemcachedHealth } from "./health/source";
 import { createKeyspaces, keyFacts, keyNode, toItemStatus } from "./tree/keys";
 import { listSlabs, readSlabs, slabFacts, slabNode, slabsNode } from "./tree/slabs";
@@ -50,6 +52,7 @@ export async function openSession(connection: Connection, context: SessionContex
     top,
     delimiter: () => Buffer.from(delimiter()),
     names: (request, signal) => keyspaces.names(0, request, signal),
+    isUsualGap: isDumpGap,
     rows: async (keys, above, signal, brief) => {
       const found = brief ? [] : await items.lookAt(keys, signal);
       return keys.map((key, index) => keyNode(top, key, above, found[index], items.isAskable(key)));
@@ -73,6 +76,7 @@ export async function openSession(connection: Connection, context: SessionContex
     changes,
     edits: memcachedEdits(connection.profile.access, editContext, () => keyspaces.forget(), decoder),
     health: new MemcachedHealth(client, top, context),
+    overview: memcachedOverview(client, top),
     usage: new MemcachedUsage(client, delimiter, context.timeout, now),
     suggest: (way, typed, signal) => tree.suggest(way, typed, signal),
     async children(parent, request, signal) {

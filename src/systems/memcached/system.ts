@@ -14,6 +14,13 @@ export const memcached: System = {
   ...connectionSchema,
   offers: {
     health: HEALTH_OFFER,
+    overview: {
+      menu: [],
+      tabs: [
+        { id: "stats", label: text("Stats") },
+        { id: "settings", label: text("Settings") },
+      ],
+    },
     search: {
       unit: "keys",
       menu: ["memcached.namespace"],

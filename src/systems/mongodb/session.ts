@@ -27,6 +27,7 @@ import { LegacyUuids } from "./documents/legacy-uuids";
 import { parseLocator } from "./documents/locator";
 import { DocumentLookup } from "./documents/lookup";
 import { mongodbEdits } from "./edits/source";
+import { readMetrics } from "./health/metrics";
 import { MongodbHealth } from "./health/source";
 import { readBulkDocuments } from "./listing/bulk-documents";
 import { Listings } from "./listing/listings";
@@ -86,6 +87,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     health,
+    overview: { sample: (signal) => readMetrics(client, signal) },
     changes: mongodbChanges(primaryQueries, location.db, decoder),
     edits: mongodbEdits(queries, primaryQueries, profile.access, options, decoder),
     exports: {

@@ -23,6 +23,7 @@ export const mongodb: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
+    overview: { menu: [] },
     search: {
       unit: "documents",
       menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],

@@ -14,6 +14,7 @@ export const LOOKING = [
   "GET /api/exchanges/{vhost}",
   "GET /api/exchanges/{vhost}/{exchange}",
   "GET /api/exchanges/{vhost}/{exchange}/bindings/source",
+  "GET /api/bindings",
   "GET /api/connections",
   "GET /api/connections/{connection}",
   "GET /api/connections/{connection}/channels",

@@ -11,6 +11,7 @@ import { createApi, openAmqp } from "./client/connect";
 import { Visibility } from "./client/visibility";
 import { readDocument } from "./documents/document";
 import { rabbitEdits } from "./edits/source";
+import { rabbitOverview } from "./health/metrics";
 import { RabbitHealth } from "./health/source";
 import { rabbitLag } from "./lag/source";
 import { readFacts, readRights, serverFacts } from "./tree/facts";
@@ -32,6 +33,7 @@ export async function openSession(connection: Connection, context: SessionContex
     decoder,
     changes: rabbitChanges(api, visibility, top),
     health: new RabbitHealth(api, top, context),
+    overview: rabbitOverview(api, visibility, top),
     lag: rabbitLag(api, visibility, top),
     edits: rabbitEdits(profile.access, decoder, (step, signal) => {
       const own = step === "apply" ? api.allowing(profile.access === "edit" ? [...LOOKING, ...EDITING] : LOOKING) : api;

@@ -32,6 +32,7 @@ export const rabbitmq: System = {
   ],
   offers: {
     health: HEALTH_OFFER,
+    overview: { menu: [] },
     lag: {
       row: "rabbitmq.queue",
       list: "rabbitmq.queues",

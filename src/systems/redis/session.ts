@@ -23,7 +23,9 @@ import { readsFromReplicas } from "./replicas/read-fields";
 import { primaryReads } from "./replicas/reads";
 import { ReplicaReads } from "./replicas/replica-reads";
 import { describeReport, readReport } from "./reports/document";
+import { readMetrics } from "./reports/metrics";
 import { reportAt, reportNode, withReports } from "./reports/rows";
+import { readReportTable } from "./reports/tables";
 import { searchAlongScans } from "./search/along-scans";
 import { keySource } from "./search/key-source";
 import { redisExports } from "./transfer/source";
@@ -55,6 +57,10 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     health,
+    overview: {
+      sample: (signal) => readMetrics(opened, signal),
+      readTab: (id, signal) => readReportTable(opened, top, id, signal),
+    },
     lag,
     jobQueues: new RedisJobQueues(opened, top, connection, context, decoder),
     locks,

@@ -21,6 +21,18 @@ export const redis: System = {
   allowed: ALLOWED_REQUESTS,
   offers: {
     health: HEALTH_OFFER,
+    overview: {
+      menu: [],
+      tabs: [
+        { id: "clients", label: text("Clients"), hasDocument: true },
+        { id: "slowlog", label: text("Slow Log"), hasDocument: true },
+        { id: "info", label: text("Info"), hasDocument: true },
+      ],
+      buttons: [
+        { command: "redis.openConsole", label: text("Open Console") },
+        { command: `redis.${profilerShortcut.id}`, label: profilerShortcut.title },
+      ],
+    },
     entries: {
       menu: [],
       onMarkedRows: true,

@@ -7,6 +7,7 @@ import { zooKeeperChanges } from "./changes/source";
 import { Client } from "./client/client";
 import { exists, getData } from "./client/requests";
 import { zooKeeperEdits } from "./edits/source";
+import { readMetrics } from "./health/metrics";
 import { ZooKeeperHealth } from "./health/source";
 import { zooKeeperLocks } from "./locks/source";
 import { ensembleFacts, identityFacts } from "./tree/ensemble";
@@ -27,6 +28,7 @@ export async function openSession(connection: Connection, context: SessionContex
     changes: zooKeeperChanges(client),
     edits: zooKeeperEdits(client, connection.profile.access, decoder),
     health: new ZooKeeperHealth(client, connection.values, context),
+    overview: { sample: (signal) => readMetrics(client, signal) },
     locks: zooKeeperLocks(client, connection),
     describe: async (address, signal) =>
       address.path.length ? tree.describe(address, signal) : ensembleFacts(client, signal),

@@ -1,10 +1,10 @@
-import { l10n, type QuickPickItem, window } from "vscode";
+import { commands as editorCommands, l10n, type QuickPickItem, window } from "vscode";
 import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
 import type { GoTo } from "../../core/contract/system";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
-import { openRow } from "../documents/uris";
+import { openRow, SHOW_SERVER, toUri } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { getSelectedText } from "../links/selection";
 import { localize } from "../localize";
@@ -25,7 +25,9 @@ export function goToCommands(views: readonly ClusterView[], services: Services):
       commands[`${id}.${name}`] = async () => {
         const top = await pick();
         if (!top) return;
-        if (!needs || services.observer.connection(top)?.values[needs]) await show(view, child(top, segment));
+        if (view.system.offers?.overview?.tabs?.some((tab) => tab.id === segment))
+          await editorCommands.executeCommand(SHOW_SERVER, toUri(child(top, segment)));
+        else if (!needs || services.observer.connection(top)?.values[needs]) await show(view, child(top, segment));
         else await inform(l10n.t("This connection has no “{0}”. Add it with “Edit Profile…”.", needs));
       };
     }

@@ -1,9 +1,8 @@
 import type { Menus } from "./lost-rows";
 
 /**
- * The ID of a command's alias. The palette searches only titles, and a command has the same title in every menu. So
- * the palette lists an alias instead, whose title adds the words that other tools have for the job. A command gets
- * one if package.nls*.json has `alias.<command>`.
+ * The ID of a command's alias. A command has the same title in every menu, but “Delete…” is clear only on a row. So the
+ * palette lists an alias instead, such as “Delete Topic…”. A command gets one if package.nls*.json has `alias.<command>`.
  */
 export const toAliasId = (id: string): string => `${id}FromPalette`;
 

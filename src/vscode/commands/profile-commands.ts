@@ -5,7 +5,7 @@ import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { offerTest } from "../connection-test/offer-test";
 import { findProfile } from "../documents/access";
-import { addressOfUri } from "../documents/uris";
+import { addressOfUri, PRESERVE_FOCUS } from "../documents/uris";
 import { allowEditing } from "../edits/allow-editing";
 import { escapeMarkup } from "../escape-markup";
 import { confirm, explain } from "../notifications";
@@ -45,16 +45,29 @@ export function profileCommands(
     if (connection) await run(connection);
   };
   const setup = () => loadSetup(services);
-  /** Runs a way to add connections, and reveals the new ones. @param add resolves with false if it was canceled */
+  /** Connecting without a further click must neither ask a question nor reach production. */
+  const mayConnect = (connection: Connection) =>
+    services.consent.isAllowed(connection) &&
+    !connection.values.ssh &&
+    !profiles.byId(connection.profile.id)?.production;
+  /** Runs a way to add connections, and shows the new ones. @param add resolves with false if it was canceled */
   const addAndReveal = async (add: (setup: Setup) => Promise<boolean>) => {
     const before = observer.connections().map(connectionAddress).map(connectionKey);
     if (!(await add(await setup()))) return;
-    const added = observer.connections().filter((one) => !before.includes(connectionKey(connectionAddress(one))));
+    const isNew = (connection: Connection) => !before.includes(connectionKey(connectionAddress(connection)));
+    const added = observer.connections().filter(isNew);
     // Not awaited: expanding a row waits for its server.
     for (const connection of added) {
       const view = viewAt(views, connectionAddress(connection), observer);
       view?.revealNew(connection).catch((error: unknown) => services.log.warn(explain(error)));
+      // Its row reports a failure.
+      if (mayConnect(connection))
+        observer.check(connectionAddress(connection), new AbortController().signal).catch(() => {});
     }
+    const profile = profiles.all.find(
+      ({ connections }) => connections.length > 0 && connections.every((one) => isNew(one) && mayConnect(one)),
+    );
+    if (profile) await commands.executeCommand(`${SECTION}.showOverview`, { type: "profile", profile }, PRESERVE_FOCUS);
   };
   return {
     addProfile: () => addAndReveal((setup) => setup.addProfile()),

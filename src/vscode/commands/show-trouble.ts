@@ -1,5 +1,6 @@
 import { l10n, type MessageItem, window } from "vscode";
 import type { TroubleTarget, TroubleTopic } from "../../features/trouble/summary";
+import { localize } from "../localize";
 import type { FeatureLoader } from "../panels/feature-loader";
 import { saveAllowTrace } from "../profiles/save-allow-trace";
 import type { Services } from "../services";
@@ -12,6 +13,7 @@ export function troubleCommands({ observer }: Services, features: FeatureLoader)
       const consent = target.trace ? await askForTrace() : "once";
       if (!consent) return;
       if (consent === "always") await saveAllowTrace(observer, target.connection);
+      else if (target.trace) (await observer.monitors()).trouble.allowTrace(target.connection);
       const panels = await features.load();
       await panels[topic].showTrouble(target);
     },
@@ -20,12 +22,8 @@ export function troubleCommands({ observer }: Services, features: FeatureLoader)
 
 /** Asks before anything is read. It is a dialog, because a notification can vanish before it is answered. */
 async function askForTrace(): Promise<"once" | "always" | undefined> {
-  const detail = [
-    l10n.t("On this server, reading a key marks it as recently used, which can change what a full cache evicts."),
-    l10n.t(
-      "“Check” reads while the panel is open. “Always Allow” also keeps the sidebar up to date, and lets searches and other tools read this connection's values without asking.",
-    ),
-  ].join("\n\n");
+  const { TRACE_OF_CHECKS } = await import("../../features/trouble/summary");
+  const detail = [TRACE_OF_CHECKS.trace, TRACE_OF_CHECKS.choices].map(localize).join("\n\n");
   const answer = await window.showInformationMessage<MessageItem & { consent?: "once" | "always" }>(
     l10n.t("Check for lag, locks and failed jobs?"),
     { modal: true, detail },

@@ -91,11 +91,14 @@ const hasConnection = (all: readonly Connection[], { id }: { readonly id: string
  */
 export function setProfileContexts({ observer, profiles }: Services): void {
   const connections = observer.connections();
-  void setContext("noProfiles", profiles.all.length + profiles.problems.length === 0);
+  const hasProfiles = profiles.all.length + profiles.problems.length > 0;
+  void setContext("noProfiles", !hasProfiles);
   void setContext("hasConnections", connections.length > 0);
   for (const { id } of systems) {
     void setContext(`${id}.shown`, hasConnection(connections, { id }) && "forConnections");
   }
+  // This comes last, so that all views appear at once. `scripts/manifest-views.ts` says why.
+  void setContext("hasProfiles", hasProfiles);
 }
 
 /** Shows a system's view, even if no profile has a connection to that system. */

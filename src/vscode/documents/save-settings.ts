@@ -2,7 +2,7 @@
 export const OWN_LANGUAGES = { json: "cluster-json", text: "cluster-text" } as const;
 
 /** Settings with which saving would change more than what was typed, and the values that switch them off. */
-const TEXT_CHANGES = {
+export const TEXT_CHANGES = {
   "files.trimTrailingWhitespace": false,
   "files.insertFinalNewline": false,
   "files.trimFinalNewlines": false,

@@ -64,6 +64,7 @@ export async function openDocument(uri: Uri, options: TextDocumentShowOptions = 
 }
 
 export const SHOW_ENTRIES = "clusterObserver.showEntries";
+export const SHOW_SERVER = "clusterObserver.showServer";
 export const SHOW_SEARCH = "clusterObserver.search";
 /** A further argument of a command that opens a panel: it does not take the focus. */
 export const PRESERVE_FOCUS = "preserveFocus";

@@ -89,8 +89,8 @@ export function addPanel<S>(context: FeatureContext, feature: Feature, options: 
   }
   for (const { id: command, system, title, asksPlace, isLive, path, prompt, rows } of listShortcuts(feature, systems)) {
     const locate = async (target?: Target) => {
-      const clicked = rows && addressOfTarget(target);
-      if (clicked && target?.type === "node" && rows.places.includes(target.node.kind)) return clicked;
+      const clicked = (rows || path) && addressOfTarget(target);
+      if (clicked && target?.type === "node" && rows?.places.includes(target.node.kind)) return clicked;
       const connection = clicked ? { ...clicked, path: [] } : await pick(system.id);
       if (connection && prompt) return promptPlace(title, prompt, connection);
       if (connection && path) return { ...connection, path };

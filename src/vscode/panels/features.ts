@@ -7,6 +7,7 @@ import { activateHealth } from "./health/health";
 import { activateLag } from "./lag/lag";
 import { activateListTable } from "./list-table/list-table";
 import { activateLocks } from "./locks/locks";
+import { activateOverview } from "./overview/overview";
 import { Preview } from "./preview";
 import { activateSearch } from "./search/search";
 import { activateUsage } from "./usage/usage";
@@ -18,10 +19,14 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   context.extension.subscriptions.push(...preview.listen());
   context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
   const search = activateSearch(context, monitors.lag);
-  return {
+  const monitored = {
     health: activateHealth(context, monitors.health),
     ...activateLag(context, monitors.lag, search.open),
     locks: activateLocks(context, monitors.locks, monitors.lockEvents),
+  };
+  return {
+    ...monitored,
+    ...activateOverview(context, monitors, monitored),
     search,
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),

@@ -30,6 +30,8 @@ export interface PanelKind<S> {
   readonly perWindow?: boolean;
   /** Whether a live search at this address burdens the server, so that showing or restoring its tab must not start it. */
   needsRequest?(address: Address): boolean;
+  /** Whether a new or restored tab reads once, and polls only after the user has resumed it. */
+  startsPaused?(address: Address): boolean;
   /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
   readonly gone?: Text;
   /** The heading, tabs, columns, actions and the message for an empty table. @param snapshot absent until there is one */

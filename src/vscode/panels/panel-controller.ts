@@ -204,8 +204,9 @@ export class PanelController<S> {
     return this.subscription;
   }
 
-  /** Whether the choices would start a live search that the user has not just asked for, and that needs a request. */
+  /** Whether the choices would start polls or a live search that need a request, which the user has not just made. */
   private get waitsForRequest(): boolean {
+    if (!this.subscription && this.kind.startsPaused?.(this.connection)) return true;
     const wouldStart = this.choices.search?.live && !this.wanted.search && !this.subscription?.isSubscribed;
     return Boolean(wouldStart && this.kind.needsRequest?.(this.connection));
   }

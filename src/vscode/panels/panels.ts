@@ -238,7 +238,7 @@ export class Panels<S> implements Disposable {
 
   /** The system's title, if the profile has other connections that can have such a panel. */
   private ambiguousSystem(connection: Address): string | undefined {
-    const id = features.find((feature) => feature.id === this.kind.id)?.id;
+    const id = this.kind.id === "server" ? "overview" : features.find((feature) => feature.id === this.kind.id)?.id;
     if (!id) return undefined;
     const { observer } = this.context.services;
     const all = observer.connections().filter(({ profile }) => profile.id === connection.profile);

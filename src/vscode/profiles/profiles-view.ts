@@ -17,6 +17,7 @@ import type { Connection } from "../../core/contract/system";
 import { same } from "../../core/same";
 import { duration } from "../../core/text";
 import { connectionLabel, findSystem } from "../../systems/index";
+import { PRESERVE_FOCUS, SHOW_SERVER } from "../documents/uris";
 import { localize } from "../localize";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
@@ -44,12 +45,10 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
   private shownExtras: readonly (Extra | undefined)[] = [];
   private checkTimer: NodeJS.Timeout | undefined;
 
-  /** @param onShown called when the view becomes visible, and when the profiles change while it is */
   constructor(
     private readonly services: Services,
     private readonly views: readonly ClusterView[],
     trouble: TroubleRows,
-    onShown: () => void,
   ) {
     const { observer, profiles } = services;
     const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: this });
@@ -61,10 +60,11 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
       { dispose: observer.onDidChangeState(refresh) },
       ...views.map(({ overlay }) => ({ dispose: overlay.onDidChange(() => this.repaint()) })),
       { dispose: profiles.onDidChange(refresh) },
-      { dispose: profiles.onDidChange(() => view.visible && onShown()) },
-      view.onDidChangeVisibility(({ visible }) => {
-        this.setVisible(visible);
-        if (visible) onShown();
+      view.onDidChangeVisibility(({ visible }) => this.setVisible(visible)),
+      // It never has a row, so it shows its welcome text.
+      window.registerTreeDataProvider<TreeItem>(`${SECTION}.welcomeView`, {
+        getChildren: () => [],
+        getTreeItem: (item) => item,
       }),
     ];
     this.setVisible(view.visible);
@@ -140,12 +140,8 @@ export function profileTreeItem(row: ProfileRow, observer: Services["observer"],
   }
 }
 
-function connectionItem(
-  connection: Connection,
-  { id, color, production }: Profile,
-  state: ConnectionState,
-  extra?: Extra,
-): TreeItem {
+function connectionItem(connection: Connection, profile: Profile, state: ConnectionState, extra?: Extra): TreeItem {
+  const { id, color, production } = profile;
   const { name, values } = connection;
   const system = findSystem(connection.system);
   const item = new TreeItem(connectionLabel(connection));
@@ -159,6 +155,11 @@ function connectionItem(
   item.description = [problem, endpoint, verdict.notes, isConnecting && status].filter(Boolean).join(" · ");
   item.iconPath = verdict.icon ?? stateIcon(state.state) ?? connectionIcon({ state, color, production });
   item.contextValue = `profileConnection ${state.state} ${connection.system}`;
+  const row: ProfileRow = { type: "profileConnection", connection, profile };
+  item.command =
+    state.state === "connected"
+      ? { command: SHOW_SERVER, title: l10n.t("Open"), arguments: [row, PRESERVE_FOCUS] }
+      : { command: `${SECTION}.connect`, title: l10n.t("Connect"), arguments: [row] };
   item.tooltip = status;
   if (state.state === "failed") item.tooltip = failureTooltip(state.failure);
   if (state.state === "connected")
@@ -203,7 +204,7 @@ function problemItem(problem: Problem): TreeItem {
 }
 
 function stateIcon(state: string): ThemeIcon | undefined {
-  if (state === "connected") return new ThemeIcon("pass-filled", new ThemeColor("testing.iconPassed"));
+  if (state === "connected") return new ThemeIcon("pass");
   if (state === "connecting") return new ThemeIcon("loading~spin");
   return state === "closed" ? new ThemeIcon("circle-outline") : undefined;
 }

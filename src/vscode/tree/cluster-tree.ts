@@ -102,7 +102,8 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     const repaintConnection = (connection: Connection) => {
       const row = this.connections.get(formatAddress(connectionAddress(connection)));
       if (!row) return;
-      this.changed.fire(row);
+      if (this.revealing) this.afterReveal.push(() => repaintConnection(connection));
+      else this.changed.fire(row);
       this.reportExpanded();
     };
     this.stopListening = [sessions.onDidChangeState(repaintConnection), overlay.onDidChange(() => this.repaint())];

@@ -163,7 +163,8 @@ export class ClusterView implements Disposable {
   /** Reveals a connection that the user has just added, and expands it where that is allowed. */
   async revealNew(connection: Connection): Promise<void> {
     const row = this.tree.roots().find((root) => root.connection === connection);
-    if (row) await this.host.reveal(row, { select: false, expand: this.tree.mayExpandUnasked(connection) });
+    const expand = this.tree.mayExpandUnasked(connection);
+    if (row) await this.tree.withoutRepaint(() => this.host.reveal(row, { select: false, expand }));
   }
 
   private updateTitle(): void {

@@ -8,7 +8,15 @@ import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
-import { type FormChoice, PRESERVE_FOCUS, PREVIEW, SHOW_ENTRIES, SHOW_SEARCH, toUri } from "../documents/uris";
+import {
+  type FormChoice,
+  PRESERVE_FOCUS,
+  PREVIEW,
+  SHOW_ENTRIES,
+  SHOW_SEARCH,
+  SHOW_SERVER,
+  toUri,
+} from "../documents/uris";
 import { localize, localizeAll } from "../localize";
 import { SECTION } from "../settings";
 import { supportsChildIds } from "./child-ids";
@@ -126,7 +134,7 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
   // A click expands an expandable row, unless it has a command. Its document is opened by its inline action or menu.
-  const panel = node.opensSearch ? SHOW_SEARCH : node.opensListTable ? `${SECTION}.${listTable.show}` : undefined;
+  const panel = findPanelCommand(node);
   if (panel || (node.readable && !node.expandable)) {
     // Only for `vscode.open` does VS Code distinguish click, Space, Enter and double click; options would override that.
     const command = panel ?? (node.opensEntries ? SHOW_ENTRIES : "vscode.open");
@@ -351,4 +359,10 @@ export function failureTooltip(failure: Failure): MarkdownString {
     if (part) markdown.appendMarkdown(`${wrappable(localize(part))}\n\n`);
   }
   return markdown;
+}
+
+function findPanelCommand({ opensSearch, opensListTable, opensServerTab }: Node): string | undefined {
+  if (opensSearch) return SHOW_SEARCH;
+  if (opensServerTab) return SHOW_SERVER;
+  return opensListTable ? `${SECTION}.${listTable.show}` : undefined;
 }

@@ -177,7 +177,7 @@ export class Level {
     const coverage = coverageOf(this.nodes.length, ...this.skipped, ...page.coverage.gaps);
     this.skipped = coverage.gaps.filter(({ state }) => state === "final");
     const pending = pendingGap(coverage);
-    const why = coverageWarning(coverage) ?? pending?.why;
+    const why = page.repeatsGaps && this.nodes.length ? undefined : (coverageWarning(coverage) ?? pending?.why);
     this.partial = why && { kind: "partial", partial: { why, state: pending?.state ?? "final" } };
     if (page.next !== undefined) {
       this.note =

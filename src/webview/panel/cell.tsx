@@ -101,8 +101,16 @@ export function cellTitle(cell: Cell | undefined): string | undefined {
 const WIDTH = 100;
 const HEIGHT = 14;
 
-const Spark = ({ values, title }: { readonly values: readonly (number | null)[]; readonly title: string }) => (
-  <svg class="spark" viewBox={`0 -1 ${WIDTH} ${HEIGHT + 2}`} preserveAspectRatio="none" role="img" aria-label={title}>
+/** Without a title, it only illustrates the figure beside it. */
+export const Spark = ({ values, title }: { readonly values: readonly (number | null)[]; readonly title?: string }) => (
+  <svg
+    class="spark"
+    viewBox={`0 -1 ${WIDTH} ${HEIGHT + 2}`}
+    preserveAspectRatio="none"
+    role="img"
+    aria-label={title}
+    aria-hidden={!title}
+  >
     <title>{title}</title>
     <path d={sparkPath(values, WIDTH, HEIGHT)} />
   </svg>

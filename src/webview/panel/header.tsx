@@ -41,7 +41,7 @@ export function Header(props: LinesProps) {
 
 /** What can be done with all rows of the table. */
 function listRowItems({ model, state: { taken }, frame, lines }: LinesProps): readonly MenuItem[] {
-  if (taken?.sections) return [];
+  if (taken?.sections || taken?.overview?.isWholePage) return [];
   const { words, allActions = [] } = frame;
   const groups = taken?.search?.groups?.groups;
   const rows = () => (groups ?? lines.map(({ row }) => row)).map(({ id }) => id);

@@ -32,6 +32,8 @@ import "../../../media/popups.css";
 import "../../../media/count.css";
 import "../../../media/diagram.css";
 import "../../../media/overview.css";
+import "../../../media/flow.css";
+import "../../../media/tiles.css";
 import "../../../media/search.css";
 
 const vscode = acquireVsCodeApi<FromPanel, SavedState>();

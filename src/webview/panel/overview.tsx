@@ -1,10 +1,12 @@
 import { Icon } from "../shared/icons";
 import { MoreButton } from "../shared/menu";
 import { fill, visibleText } from "../shared/text";
+import { FlowView } from "./flow";
 import { usePanel } from "./hooks";
 import type { PanelModel } from "./model";
 import type { Block, Card, Overview, OverviewLine, Selector } from "./protocol/overview";
 import { OPEN_RULE, type Sentence } from "./protocol/sections";
+import { Tiles } from "./tiles";
 
 interface Handlers {
   readonly onAction: (action: string, row: string) => void;
@@ -16,7 +18,7 @@ interface OverviewProps {
   readonly overview: Overview;
 }
 
-/** The Summary tab. No block scrolls by itself, so that none can hide a line. */
+/** A Summary tab, or the Overview of a profile. No block scrolls by itself, so that none can hide a line. */
 export function OverviewSection({ model, overview }: OverviewProps) {
   const handlers: Handlers = {
     onAction: (action, row) => model.post({ type: "action", action, row }),
@@ -27,7 +29,7 @@ export function OverviewSection({ model, overview }: OverviewProps) {
     },
   };
   return (
-    <div class="overview">
+    <div class={overview.isWholePage ? "overview whole-page" : "overview"}>
       {overview.blocks.map((block) => (
         <BlockView key={block.id} block={block} {...handlers} />
       ))}
@@ -36,7 +38,7 @@ export function OverviewSection({ model, overview }: OverviewProps) {
 }
 
 function BlockView({ block, ...handlers }: Handlers & { readonly block: Block }) {
-  const { id, title, help, link, cards, table, remarks } = block;
+  const { id, title, help, link, cards, table, flows, tiles, remarks } = block;
   return (
     <div class={`block block-${id}`}>
       {title ? (
@@ -74,18 +76,23 @@ function BlockView({ block, ...handlers }: Handlers & { readonly block: Block })
           </tbody>
         </table>
       ) : null}
+      {flows?.map((flow) => (
+        <FlowView key={flow.id} flow={flow} onAction={handlers.onAction} />
+      ))}
+      {tiles ? <Tiles tiles={tiles} onAction={handlers.onAction} /> : null}
       {remarks?.map((remark) => (
-        <Remark key={remark.link?.action ?? remark.text} remark={remark} {...handlers} />
+        <Remark key={remark.link ? remark.link.action + remark.link.row : remark.text} remark={remark} {...handlers} />
       ))}
     </div>
   );
 }
 
 /** A sentence that unfolds its note, if it has one. */
-function Statement({ tag, text, note }: Pick<Card, "tag" | "text" | "note">) {
+function Statement({ tag, subject, text, note }: Pick<Card, "tag" | "subject" | "text" | "note">) {
   const content = (
     <>
-      {tag ? <span class="block-tag">{tag}</span> : null} {text}
+      {tag ? <span class="block-tag">{tag}</span> : null}
+      {subject ? <b>{visibleText(subject)}</b> : null} {text}
     </>
   );
   if (!note) return <p class="statement">{content}</p>;
@@ -120,6 +127,17 @@ function CardView({ card, onAction, onShow }: Handlers & { readonly card: Card }
           {show.label}
         </button>
       ) : null}
+      {card.buttons?.map(({ label, action, row }) => (
+        <button
+          key={action}
+          type="button"
+          class="block-button"
+          aria-description={card.subject}
+          onClick={() => onAction(action, row)}
+        >
+          {label}
+        </button>
+      ))}
       {items.length ? <MoreButton label={words.more} items={items} /> : null}
     </li>
   );

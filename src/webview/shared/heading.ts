@@ -32,7 +32,7 @@ export interface Heading {
   /** An arrow beside the name, which chooses another subject. */
   readonly switcher?: Action;
   readonly primary?: Action;
-  /** Up to two icons after the primary button. */
+  /** Up to two icons after the primary button, or labelled buttons with `hasLabel`. */
   readonly buttons?: readonly Action[];
   /** The first entries of the “…” menu. */
   readonly menu?: readonly Action[];

@@ -26,6 +26,7 @@ const PATHS: Readonly<Record<string, string>> = {
   clock: CLOCK,
   close: "M4 4l8 8M12 4l-8 8",
   copy: "M5.5 5.5h8v8h-8zM3.5 10.5h-1v-8h8v1",
+  dashboard: `${CIRCLE}M8 8.5l2.6-3M4.5 8.5h.01M5.6 5.6h.01M8 4.5h.01M11.5 8.5h.01`,
   database: "M3 4c0-2.4 10-2.4 10 0v8c0 2.4-10 2.4-10 0zc0 2.4 10 2.4 10 0",
   "debug-pause": "M5.5 3v10M10.5 3v10",
   "debug-step-over": "M2.5 9a5.6 5.6 0 0 1 10.6-1.5M13.5 3.8v4h-4M8 10.8a1.3 1.3 0 1 0 0 2.6a1.3 1.3 0 1 0 0-2.6",

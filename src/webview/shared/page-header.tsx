@@ -39,7 +39,13 @@ export function PageHeader({ heading, tabs, more, children, drawTime, onAction, 
         {primary ? (
           <ActionButton action={{ isPrimary: true, ...primary }} onPress={() => onAction?.(primary.id)} />
         ) : null}
-        {buttons.map(drawIcon)}
+        {buttons.map((action) =>
+          action.hasLabel ? (
+            <ActionButton key={action.id} action={action} onPress={() => onAction?.(action.id)} />
+          ) : (
+            drawIcon(action)
+          ),
+        )}
         <MoreButton label={more.label} items={[...items, ...more.items]} />
       </div>
       <ul class="heading-facts">

@@ -1,4 +1,4 @@
-// The cost of keeping expanded trees of Redis and Kafka up to date, with idle servers and with busy writers.
+// The cost of keeping expanded trees and the Overview of Redis and Kafka up to date, with idle servers and with busy writers.
 import { execFile } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -73,15 +73,19 @@ async function measure(kafka: KafkaServer, options: BenchOptions): Promise<objec
         ],
       },
     };
-    const args = [await bundle("test/bench/live/follow.ts", redis.dir), JSON.stringify(scene)];
-    const follow = async (): Promise<object> => JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
+    const follow = async (script: string): Promise<object> => {
+      const args = [await bundle(`test/bench/live/${script}.ts`, redis.dir), JSON.stringify(scene)];
+      return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
+    };
+    const besideWriters = async (script: string): Promise<object> => {
+      const done = new AbortController();
+      const writing = keepWriting({ client, prefixes, tools, topics }, done.signal);
+      return (await Promise.all([follow(script).finally(() => done.abort()), writing]))[0];
+    };
     return await runParts(options, {
-      idle: follow,
-      async busy() {
-        const done = new AbortController();
-        const writing = keepWriting({ client, prefixes, tools, topics }, done.signal);
-        return (await Promise.all([follow().finally(() => done.abort()), writing]))[0];
-      },
+      idle: () => follow("follow"),
+      busy: () => besideWriters("follow"),
+      overview: () => besideWriters("overview"),
     });
   } finally {
     client.disconnect();

@@ -49,6 +49,16 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
     await broker.fill("held", 3);
   });
 
+  it("has unknown metrics, not zeros, for a user who may see no virtual host", async () => {
+    await broker.put("users/outsider", { password: PASSWORD, tags: "management" });
+    const { metrics, missing = [] } = await as("outsider", ({ overview = assert.fail() }) => overview.sample(NEVER));
+    assert.deepEqual(
+      metrics.map((metric) => "value" in metric && metric.value),
+      Array(5).fill(undefined),
+    );
+    assert.match(missing.map(({ why }) => say(why)).join(), /monitoring/);
+  });
+
   /**
    * Runs while a consumer of the user guest holds one of the three messages of `held`. Its connection is known by its
    * port, because the server also lists others: it opens an internal one for each HTTP publish or get, and can leave

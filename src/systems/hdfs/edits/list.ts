@@ -7,7 +7,7 @@ const ENTRIES = ["hdfs.directory", "hdfs.file", "hdfs.symlink"] as const;
 const goTo = "goToPath";
 
 const transfer = { group: "transfer", goTo } as const;
-const ofPaths = { subject: text("Path"), many: true, goTo } as const;
+const ofPaths = { many: true, goTo } as const;
 const change = { ...ofPaths, group: "change" } as const;
 
 export const EDITS_OF_HDFS: readonly Edit[] = [

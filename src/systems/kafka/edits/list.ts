@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import { notAllowed } from "../../kit/allowed";
 import type { ApiName } from "../client/protocol/schema";
 
-const ON_CONNECTOR = { subject: text("Connector"), on: ["kafka.connector"], asksNode: true, group: "change" } as const;
+const ON_CONNECTOR = { on: ["kafka.connector"], asksNode: true, group: "change" } as const;
 
 export const EDITS_OF_KAFKA: readonly Edit[] = [
   { id: "createTopic", title: text("New Topic…"), on: ["kafka.topics", "connection"], group: "create" },
@@ -19,7 +19,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "editAndResend",
     title: text("Edit and Resend…"),
-    subject: text("Record"),
     on: ["kafka.record"],
     inEditor: true,
     group: "create",
@@ -36,7 +35,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "resetOffsets",
     title: text("Reset Offsets…"),
-    subject: text("Group"),
     on: ["kafka.group"],
     group: "change",
     goTo: "goToGroup",
@@ -44,7 +42,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "skipRecord",
     title: text("Skip Next Record…"),
-    subject: text("Group"),
     on: ["kafka.group"],
     group: "change",
     goTo: "goToGroup",
@@ -52,7 +49,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "changeConfig",
     title: text("Change Configuration…"),
-    subject: text("Topic"),
     on: ["kafka.topic", "kafka.configuration"],
     group: "change",
     goTo: "goToTopic",
@@ -60,7 +56,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "addPartitions",
     title: text("Add Partitions…"),
-    subject: text("Topic"),
     on: ["kafka.topic"],
     group: "change",
     goTo: "goToTopic",
@@ -71,7 +66,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "deleteRecords",
     title: text("Delete Records…"),
-    subject: text("Topic"),
     on: ["kafka.topic", "kafka.partition"],
     group: "remove",
     goTo: "goToTopic",
@@ -79,7 +73,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "deleteGroup",
     title: text("Delete…"),
-    subject: text("Group"),
     on: ["kafka.group"],
     many: true,
     group: "remove",
@@ -89,7 +82,6 @@ export const EDITS_OF_KAFKA: readonly Edit[] = [
   {
     id: "deleteTopic",
     title: text("Delete…"),
-    subject: text("Topic"),
     on: ["kafka.topic"],
     many: true,
     group: "remove",

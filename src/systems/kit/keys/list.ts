@@ -10,7 +10,7 @@ export function keyEdits(system: string, spaces: readonly string[]) {
    * Shared by the edits of a selected key. The palette sorts alphabetically, so this subject puts them after “Go to
    * Key…” and “Lock Status”.
    */
-  const onKey = { subject: text("Selected Key"), on: [`${system}.key`], goTo: "goToKey" };
+  const onKey = { on: [`${system}.key`], goTo: "goToKey" };
   const on = [...spaces, "connection"];
   return {
     onKey,
@@ -22,7 +22,6 @@ export function keyEdits(system: string, spaces: readonly string[]) {
     deletePattern: {
       id: "deletePattern",
       title: text("Delete Keys by Pattern…"),
-      subject: text("Prefix"),
       on,
       group: "remove",
       key: "delete",

@@ -69,6 +69,8 @@ export interface NameTreeOptions {
   /** separates the parts of a name; if it is empty, there are no namespaces */
   delimiter(): Uint8Array;
   names(request: NamesRequest, signal: AbortSignal): Promise<KnownNames>;
+  /** Whether a gap comes and goes on a healthy server. A tree then keeps its shape, and notes the gap only once. */
+  isUsualGap?(gap: Gap): boolean;
   /**
    * The rows of the names, or why they cannot be shown.
    * @param above number of bytes that the parent row already shows; see `labelBelow`
@@ -105,7 +107,8 @@ export class NameTree {
     const view = await known.view.matching(request.filter, signal);
     const { rows, next, left } = await view.page(prefix, this.options.delimiter(), request, signal);
     // A scan with gaps may have missed a second child.
-    const mayJoin = request.isTree && !known.gaps?.length;
+    const areUsual = (gaps: readonly Gap[] = []) => gaps.every((gap) => this.options.isUsualGap?.(gap));
+    const mayJoin = request.isTree && areUsual(known.gaps);
     const kept = new Set(request.keptFolders);
     const contents = rows.map((row) => (mayJoin && !Buffer.isBuffer(row) ? this.join(view.names, row, kept) : row));
     const names = contents.filter((row) => Buffer.isBuffer(row));
@@ -136,6 +139,7 @@ export class NameTree {
       nodes,
       ...(expands ? { toExpand: view.names.order.length <= MAX_EXPANDED_MATCHES ? folders : folders.slice(0, 1) } : {}),
       ...(next === undefined ? {} : { next, ...(isLowerBound ? {} : { left }) }),
+      ...(request.isTree && prefix.length && isLowerBound && areUsual(gaps) ? { repeatsGaps: true } : {}),
       ...(listedAt === undefined ? {} : { listedAt }),
       coverage: coverageOf(nodes.length, ...gaps),
     };

@@ -24,6 +24,9 @@ const MAY_BE_MISSING = advise(
   },
 );
 
+/** An older server has this gap whenever an expired key has not been removed yet. */
+export const isDumpGap = ({ why }: Gap): boolean => why === MAY_BE_MISSING;
+
 /**
  * What a finished dump may have missed, judged by the server's counters.
  * @param before the statistics from before the dump

@@ -1,4 +1,5 @@
 import type { Failure } from "../../../core/failure";
+import { parseTotal } from "../../kit/metrics";
 import type { Stats } from "../client/stats";
 
 export interface Counters {
@@ -14,14 +15,9 @@ export interface Readings extends Counters {
   readonly previous?: Counters;
 }
 
-function counterIn(stats: Stats, name: string): bigint | undefined {
-  const value = stats.get(name) ?? "";
-  return /^\d{1,20}$/.test(value) ? BigInt(value) : undefined;
-}
-
 /** How much a counter has grown since the previous sample. Undefined if it has not, or if that is unknown. */
 export function computeGrowth({ stats, previous }: Readings, name: string): bigint | undefined {
-  const [now, before] = [counterIn(stats, name), previous && counterIn(previous.stats, name)];
+  const [now, before] = [parseTotal(stats.get(name)), parseTotal(previous?.stats.get(name))];
   return now !== undefined && before !== undefined && now > before ? now - before : undefined;
 }
 

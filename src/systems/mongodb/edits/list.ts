@@ -12,7 +12,6 @@ export const EDITS_OF_MONGODB: readonly Edit[] = [
   {
     id: "deleteDocument",
     title: text("Delete…"),
-    subject: text("Selected Document"),
     on: ["mongodb.document"],
     many: true,
     group: "remove",

@@ -17,6 +17,16 @@ const readSetting = (queue: Fields, name: string): unknown =>
 export const hasDeadLetterExchange = (queue: Fields): boolean =>
   readSetting(queue, "dead-letter-exchange") !== undefined;
 
+/** Without a key, dead letters keep their own. */
+export function toDeadLetterRoute(queue: Fields): { vhost: string; exchange: string; key: string | undefined } {
+  const key = readSetting(queue, "dead-letter-routing-key");
+  return {
+    vhost: textIn(queue, "vhost"),
+    exchange: String(readSetting(queue, "dead-letter-exchange")),
+    key: typeof key === "string" ? key : undefined,
+  };
+}
+
 /**
  * The names of the queues whose dead letters may reach a queue, by its key. Delays and retries are left out: a source
  * that has never delivered a message, and a target that passes its messages on.
@@ -28,20 +38,15 @@ export async function findDeadLetterOrigins(
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const forwarding = queues.filter(hasDeadLetterExchange);
   const passingOn = new Set(forwarding.map(toKey));
-  const toRoute = (queue: Fields) => {
-    const key = readSetting(queue, "dead-letter-routing-key");
-    return {
-      vhost: textIn(queue, "vhost"),
-      exchange: String(readSetting(queue, "dead-letter-exchange")),
-      key: typeof key === "string" ? key : undefined,
-    };
-  };
   const sources = forwarding.filter((queue) => countIn(queue, "message_stats.deliver_get"));
-  const routes = [...groupBy(sources, (queue) => JSON.stringify(toRoute(queue))).values()].slice(0, MAX_ROUTES);
+  const routes = [...groupBy(sources, (queue) => JSON.stringify(toDeadLetterRoute(queue))).values()].slice(
+    0,
+    MAX_ROUTES,
+  );
   const origins = new Map<string, string[]>();
   const endsAt = performance.now() + MAX_TIME;
   for (const own of routes) {
-    const route = toRoute(own[0] as Fields);
+    const route = toDeadLetterRoute(own[0] as Fields);
     const found = await findDestinations(api, route.vhost, route, signal).catch(orFailure(signal));
     if (isFailure(found)) break;
     for (const key of found.queues.map((name) => toKey({ vhost: route.vhost, name })))

@@ -1,7 +1,7 @@
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
 
-const onQueue = { subject: text("Queue"), on: ["rabbitmq.queue"], goTo: "goToQueue" };
+const onQueue = { on: ["rabbitmq.queue"], goTo: "goToQueue" };
 
 export const EDITS_OF_RABBITMQ: readonly Edit[] = [
   {

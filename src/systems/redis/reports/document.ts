@@ -58,8 +58,14 @@ export const describeReport = (id: ReportId): readonly Fact[] => [
   { label: text("Command"), value: verbatim(fullName(REPORTS[id].commands(0)[0])) },
 ];
 
-/** A JSON object with a property for each node. A node that fails is null, and the notice says why. */
-export async function readReport({ deployment, home }: Opened, id: ReportId, signal: AbortSignal): Promise<Piece> {
+/** What one node has responded. */
+export interface NodeReport {
+  readonly node: string;
+  readonly result: Failure | (ReturnType<Report["read"]> & { readonly reply: Reply });
+}
+
+/** Asks all nodes, and rejects only if none has a result. */
+export async function askNodes({ deployment, home }: Opened, id: ReportId, signal: AbortSignal): Promise<NodeReport[]> {
   const nodes = [...(await deployment.nodes(signal)), ...((await deployment.replicas?.(signal)) ?? [])];
   const max = Math.max(MIN_ITEMS_PER_NODE, Math.floor(MAX_ITEMS / nodes.length));
   const commands = REPORTS[id].commands(max);
@@ -77,15 +83,20 @@ export async function readReport({ deployment, home }: Opened, id: ReportId, sig
   };
   const results = await Promise.all(nodes.map((node) => readNode(node).catch(orFailure(signal))));
   if (results.every(isFailure)) throw results[0];
+  return results.map((result, at) => ({ node: nodes[at]?.hostPort ?? "", result }));
+}
+
+/** A JSON object with a property for each node. A node that fails is null, and the notice says why. */
+export async function readReport(opened: Opened, id: ReportId, signal: AbortSignal): Promise<Piece> {
+  const nodes = await askNodes(opened, id, signal);
   const contents = new Map<string, Decoded>();
   const notices: Text[] = [];
-  for (const [index, result] of results.entries()) {
-    const name = nodes[index]?.hostPort ?? "";
+  for (const { node: name, result } of nodes) {
     contents.set(name, isFailure(result) ? null : result.content);
     const notice = isFailure(result) ? result.what : result.notice;
     if (notice) notices.push(text("{0}: {1}", name, notice));
   }
-  const replies = results.flatMap((result) => (isFailure(result) ? [] : [result.reply]));
+  const replies = nodes.flatMap(({ result }) => (isFailure(result) ? [] : [result.reply]));
   const facts = REPORTS[id].summarize?.(replies, nodes.length);
   return {
     json: decodedJson(contents),
@@ -98,7 +109,7 @@ export async function readReport({ deployment, home }: Opened, id: ReportId, sig
 const refused = (command: string, failure: Failure): Failure =>
   new Failure({
     code: failure.code,
-    what: text("This document cannot be read: {0}.", refusalText(command, failure)),
+    what: text("This report cannot be read: {0}.", refusalText(command, failure)),
     why: failure.why,
     fix: failure.fix,
   });

@@ -1,7 +1,7 @@
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
 
-const onZnode = { subject: text("Znode"), on: ["zookeeper.znode"], goTo: "goToZnode" };
+const onZnode = { on: ["zookeeper.znode"], goTo: "goToZnode" };
 
 export const EDITS_OF_ZOOKEEPER: readonly Edit[] = [
   { id: "create", title: text("New Znode…"), on: ["zookeeper.znode", "connection"], group: "create" },

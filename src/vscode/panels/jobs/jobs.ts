@@ -4,7 +4,7 @@ import type { Job, JobChange, JobState } from "../../../core/contract/job-queues
 import { getWaitingKey, parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { text } from "../../../core/text";
 import { chooseState, listQueues } from "../../../features/lag/job-list";
-import { jobFigures } from "../../../features/lag/job-rows";
+import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
 import { pickConnection } from "../../commands/command";
 import { allowEditing } from "../../edits/allow-editing";
 import { copy } from "../../notifications";
@@ -52,7 +52,8 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
     },
   });
 
-  async function showFirstQueue(connection: Address): Promise<void> {
+  /** @param state "failed": the first queue that has such jobs, at their tab */
+  async function showFirstQueue(connection: Address, state?: "failed"): Promise<void> {
     // The page reports a failure, and tries again.
     const read = () =>
       service
@@ -61,18 +62,19 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
         .catch(() => undefined);
     const progress = { location: ProgressLocation.Window, title: l10n.t("Jobs") };
     const snapshot = service.current(connection) ?? (await window.withProgress(progress, read));
-    show(connection, snapshot && listQueues(snapshot)[0]?.sample.id);
+    const queues = snapshot ? listQueues(snapshot) : [];
+    const queue = (state && queues.find(({ sample }) => countFailedJobs(sample))) ?? queues[0];
+    show(connection, queue?.sample.id, state);
   }
 
-  context.addCommands({
-    async showJobs() {
-      const connection = await pickConnection(
-        () => service.connections().filter((one) => service.has(connectionAddress(one), "jobs")),
-        { title: l10n.t("Jobs"), none: l10n.t("No profile has a connection that can hold job queues yet.") },
-      );
-      if (connection) await showFirstQueue(connection);
-    },
-  });
+  const pickAndShow = (state?: "failed") => async () => {
+    const connection = await pickConnection(
+      () => service.connections().filter((one) => service.has(connectionAddress(one), "jobs")),
+      { title: l10n.t("Jobs"), none: l10n.t("No profile has a connection that can hold job queues yet.") },
+    );
+    if (connection) await showFirstQueue(connection, state);
+  };
+  context.addCommands({ showJobs: pickAndShow(), retryFailedJobs: pickAndShow("failed") });
   return {
     show,
     showTrouble: ({ connection, id, state }) =>

@@ -1,10 +1,10 @@
 import { clip } from "../../../core/bytes";
 import type { NextRecord, Position } from "../../../core/contract/lag";
 import { formatReason } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { plural, type Text, text, timestamp, verbatim } from "../../../core/text";
-import { LIMITS, nextReadableOffset } from "../../../features/lag/facts";
-import type { GroupLag, PartitionLag, VerdictState } from "../../../features/lag/snapshot";
+import { nextReadableOffset } from "../../../features/lag/facts";
+import { listHeldUp } from "../../../features/lag/held-up";
+import type { GroupLag, PartitionLag } from "../../../features/lag/snapshot";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import type { RecordState } from "./next-records";
@@ -13,35 +13,9 @@ import { PARTITION_ACTIONS, partitionRowId } from "./partition-table";
 /** Returns the record at a position, and starts reading it if necessary. See `NextRecords.get`. */
 export type GetRecord = (position: Position, version: string) => RecordState;
 
-/** Max partitions whose records are shown. “Open Next Record” is there for the others. */
-const MAX_RECORDS = 3;
 /** Max characters of a key, and of a value. The record's document has all. */
 const MAX_KEY_LENGTH = 300;
 const MAX_VALUE_LENGTH = 20_000;
-
-/** The verdicts of a partition whose consumer may fail on its next record, the most certain first. */
-const HELD_UP: readonly VerdictState[] = ["STALLED", "SILENT", "STOPPED", "REBALANCING"];
-
-/** A stalled group rebalances while its consumers stop or restart. A healthy one has no old record waiting then. */
-const isHeldUp = ({ verdict: { state }, sample, timeLag }: PartitionLag): boolean =>
-  HELD_UP.includes(state) && !!sample.lag && (state !== "REBALANCING" || (timeLag?.ms ?? 0) >= LIMITS.settle);
-
-/** The partitions whose next records are shown. In a share group, any record can be the one that is held up. */
-export function listHeldUp({ sample, partitions }: GroupLag): readonly PartitionLag[] {
-  if (sample.kind !== "group" || sample.type === "share") return [];
-  // A paused connector explains the standstill, and its tasks would never leave the group for a skip.
-  if (sample.connector?.halt === "paused") return [];
-  const held = partitions.filter(isHeldUp);
-  const worst = HELD_UP.find((state) => held.some(({ verdict }) => verdict.state === state));
-  const sorted = held.filter(({ verdict }) => verdict.state === worst).sort(oldestFirst);
-  // Without members, it is not known which topics a group has left. Their records are the oldest, so each topic gets one.
-  const firsts = [...groupBy(sorted, ({ sample: { topic } }) => topic).values()].flatMap((own) => own.slice(0, 1));
-  return [...new Set([...firsts, ...sorted])].slice(0, MAX_RECORDS);
-}
-
-/** By the age of the next record, so that a stalled partition stays first when the others stop and their lag grows. */
-const oldestFirst = (one: PartitionLag, other: PartitionLag): number =>
-  (other.timeLag?.ms ?? 0) - (one.timeLag?.ms ?? 0) || Number((other.sample.lag ?? 0n) - (one.sample.lag ?? 0n));
 
 function readNext({ sample, verdict }: PartitionLag, getRecord: GetRecord): RecordState | undefined {
   const { topic, partition } = sample;

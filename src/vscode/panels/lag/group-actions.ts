@@ -3,11 +3,11 @@ import type { Edit } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { nextReadableOffset } from "../../../features/lag/facts";
+import { listHeldUp } from "../../../features/lag/held-up";
 import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import { openDocument, toUri } from "../../documents/uris";
 import type { FeatureContext } from "../context";
-import { listHeldUp } from "./blocking-record";
 import { CONNECTOR_ACTIONS } from "./group-fixes";
 import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";
 

@@ -3,13 +3,15 @@
 import { formatAddress } from "../../../core/address";
 import type { LagKind } from "../../../core/contract/lag";
 import { plural, type Text, text } from "../../../core/text";
+import { listHeldUp } from "../../../features/lag/held-up";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
+import { isStanding } from "../../../features/lag/malformed-records";
 import { type GroupLag, streamFigures, type VerdictState } from "../../../features/lag/snapshot";
 import { listLagRules } from "../../../features/rules/catalog";
 import { OPEN_LINK } from "../failure-link";
 import type { Cause, NextStep } from "../monitors/cause";
 import { linkRules } from "../rule-links";
-import { findMalformed, type GetRecord, listHeldUp } from "./blocking-record";
+import { findMalformed, type GetRecord } from "./blocking-record";
 import { groupTone } from "./figures";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { headline } from "./group-rows";
@@ -27,8 +29,6 @@ const ADVICE: Partial<Record<VerdictState, Text>> = {
 
 /** The button for trouble that must be fixed outside of the editor. */
 const WATCH = { id: "watch", label: text("Notify Me When It Recovers") };
-
-const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
 
 /** The verdict of a row, and what to do about it. @param actions those that the row offers */
 export function explainVerdict(group: GroupLag, actions: readonly string[], getRecord?: GetRecord): Cause {

@@ -1,7 +1,7 @@
 import type { ConnectorEditId } from "../../../core/contract/lag";
 import { type Text, text } from "../../../core/text";
+import { listHeldUp } from "../../../features/lag/held-up";
 import type { GroupLag } from "../../../features/lag/snapshot";
-import { listHeldUp } from "./blocking-record";
 import { hasEditableOffsets, PARTITION_ACTIONS } from "./partition-table";
 
 /** The actions of a row that only some kinds have. */

@@ -25,7 +25,7 @@ export const formatRowCount = ([view, other]: readonly KindView[], all: number):
   view && !other ? view.summarize(all) : text("{0} queues and groups", count(all));
 
 /** Whether a row is in trouble, or may be: a silent consumer can be one that hangs. */
-const needsLook = (group: GroupLag): boolean => isTrouble(rowTone(group)) || group.verdict.state === "SILENT";
+export const needsLook = (group: GroupLag): boolean => isTrouble(rowTone(group)) || group.verdict.state === "SILENT";
 
 /** All rows of the panel, worst first, and their facets. Without the parts that only visible rows need. */
 export async function groupTable(

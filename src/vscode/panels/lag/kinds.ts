@@ -134,7 +134,7 @@ const GROUP: KindView = {
 };
 
 /** `shop:events` for the id `0/shop:events`, and `db2 › shop:events` in another database. */
-function streamName(id: string): string {
+export function streamName(id: string): string {
   const [database, ...key] = id.split("/");
   return database === "0" ? shownPath(key) : `db${database} › ${shownPath(key)}`;
 }

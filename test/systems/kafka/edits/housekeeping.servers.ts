@@ -178,7 +178,7 @@ describe("Kafka housekeeping", () => {
           /newest record of each key.* up to 3 records\. The amount of data lost is unknown/,
         ],
         [compact, "cleanup.policy", "default", /older than 1 d\. .* 2 records of 3 are already older\./],
-        [compact, "retention.ms", "1 h", /Nothing is deleted.* no effect/],
+        [compact, "retention.ms", "1 h", /no effect.*Nothing is deleted/],
         [compact, "delete.retention.ms", "1 h", /tombstones sooner/],
       ] as const)
         assert.match(planned(await editor.plan("changeConfig", at("topics", target), setting(name, value))), expected);

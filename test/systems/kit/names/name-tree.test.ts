@@ -32,6 +32,7 @@ describe("a tree of names", () => {
       top: TOP,
       delimiter: () => Buffer.from(":"),
       names: async () => ({ view, gaps: partial && [partial] }),
+      isUsualGap: ({ why }) => say(why) === "usual",
       rows: async (names, above) =>
         names.map((name): Node | Failure =>
           down.includes(name.toString())
@@ -53,6 +54,17 @@ describe("a tree of names", () => {
     const rows = [page.parent, ...page.nodes].filter((node) => node !== undefined);
     return { page, rows: rows.map((node) => [node.label, renderAll(node.detail, english())].join(" ")) };
   };
+
+  it("keeps its shape beside a usual gap, and marks that gap as a repetition below the first level", async () => {
+    const usual = { state: "final", why: text("usual") } as const;
+    const list = (gap: Gap, parent = TOP) =>
+      tree(gap).children(parent, { limit: 5, isTree: true, filter: "app:x" }, NEVER);
+    const [top, folder] = [await list(usual), await list(usual, namespaceAt(TOP, "app:"))];
+    assert.deepEqual([top.nodes[0]?.label, top.repeatsGaps, isComplete(top.coverage)], ["app:x", undefined, false]);
+    assert.deepEqual([folder.repeatsGaps, isComplete(folder.coverage)], [true, false]);
+    assert.equal((await list(SCANNED)).nodes[0]?.label, "app:");
+    assert.equal((await list(SCANNED, namespaceAt(TOP, "app:"))).repeatsGaps, undefined);
+  });
 
   it("gives a page with the row above it, whose count says whether names may be missing", async () => {
     assert.deepEqual((await rowsAt(tree(), "app:")).rows, ["app: 3 keys", "user: 2 keys", "x "]);

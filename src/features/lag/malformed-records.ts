@@ -1,0 +1,54 @@
+import { BoundedMap } from "../../core/bounded-map";
+import type { PartitionSource } from "../../core/contract/lag";
+import { nextReadableOffset } from "./facts";
+import { listHeldUp } from "./held-up";
+import type { GroupLag, MalformedRecord } from "./snapshot";
+
+/** Records that one snapshot waits for. The next snapshots read the others. */
+const MAX_READS = 6;
+const MAX_KEPT = 1_000;
+/** After this time, a record is read again, since its schema or the user's rules may have changed. */
+const MAX_AGE_MS = 120_000;
+
+export const isStanding = ({ verdict: { state } }: GroupLag): boolean => state === "STALLED" || state === "SILENT";
+
+/** Finds the groups that stand before a record that cannot be decoded, which is trouble long before their stall timeout. */
+export class MalformedRecords {
+  private readonly kept = new BoundedMap<string, { readonly at: number; readonly found?: MalformedRecord }>(MAX_KEPT);
+
+  /** Reads the next records that are not known yet. One that fails is not tried again at once. */
+  async read(groups: readonly GroupLag[], source: PartitionSource, now: number, signal: AbortSignal): Promise<void> {
+    const due = groups.flatMap(listPositions).filter(({ key }) => {
+      const { at } = this.kept.get(key) ?? {};
+      return at === undefined || now - at > MAX_AGE_MS;
+    });
+    await Promise.allSettled(
+      due.slice(0, MAX_READS).map(async ({ key, ...position }) => {
+        const record = await source.nextRecord(position, signal).catch((error: unknown) => {
+          if (!signal.aborted) this.kept.set(key, { ...this.kept.get(key), at: now });
+          throw error;
+        });
+        const [fault] = record?.faults ?? [];
+        const name = `${position.topic}/${position.partition}@${record?.offset}`;
+        this.kept.set(key, { at: now, found: fault && { name, topic: position.topic, fault } });
+      }),
+    );
+  }
+
+  /** Rows compute their details on demand, so they are changed in place instead of copied. */
+  mark(groups: readonly GroupLag[]): void {
+    for (const group of groups) {
+      const [found] = listPositions(group).flatMap(({ key }) => this.kept.get(key)?.found ?? []);
+      if (found) group.malformed = found;
+    }
+  }
+}
+
+/** The time in a key tells records at the same position apart, as in a topic that was created again. */
+const listPositions = (group: GroupLag) =>
+  listHeldUp(group).flatMap(({ sample, verdict }) => {
+    const { topic, partition } = sample;
+    const offset = nextReadableOffset(sample);
+    const key = `${topic}/${partition}@${offset} ${verdict.inputs.nextRecordAt}`;
+    return offset === undefined ? [] : { key, topic, partition, offset };
+  });

@@ -1,0 +1,46 @@
+import type { ServerTable } from "../../core/contract/overview";
+import type { Connection } from "../../core/contract/system";
+import type { Failure } from "../../core/failure";
+import type { Text } from "../../core/text";
+import type { HealthSnapshot } from "../../features/health/snapshot";
+import type { LagSnapshot } from "../../features/lag/snapshot";
+import type { LockSnapshot } from "../../features/locks/snapshot";
+import type { MetricsSnapshot } from "../../features/overview/metrics-history";
+
+export interface OverviewSnapshot {
+  /** In the order of the profile. */
+  readonly connections: readonly ConnectionOverview[];
+  /** True: no further read is planned. */
+  readonly isPaused: boolean;
+}
+
+/** What the monitors know of one connection. A part is absent if the system or the page does not have it. */
+export interface ConnectionOverview {
+  readonly connection: Connection;
+  /** False: only its health is read, which also connects again. */
+  readonly isOpen: boolean;
+  readonly health?: Reading<HealthSnapshot>;
+  readonly metrics?: Reading<MetricsSnapshot>;
+  readonly lag?: Reading<LagSnapshot>;
+  readonly locks?: Reading<LockSnapshot>;
+  /** The selected tab of a server's page. */
+  readonly table?: Reading<TakenTable>;
+  /** Whether `lag` includes job queues. */
+  readonly hasJobs: boolean;
+  /** The error of the job that failed last, by the ID of its queue. */
+  readonly jobErrors: ReadonlyMap<string, string>;
+  /** Why no lock is looked for, if the profile would have to say where. */
+  readonly unscanned?: Text;
+}
+
+/** Empty while the first read is under way. */
+export interface Reading<S> {
+  readonly snapshot?: S;
+  readonly failure?: Failure;
+  /** True: it is not read, because that would leave a trace that the user has not allowed. */
+  readonly needsConsent?: boolean;
+}
+
+export interface TakenTable extends ServerTable {
+  readonly takenAt: number;
+}

@@ -1,0 +1,55 @@
+import type { MetricsSample } from "../../../core/contract/overview";
+import { Failure, isFailure } from "../../../core/failure";
+import { plural, text } from "../../../core/text";
+import { known } from "../../kit/health";
+import { buildGauge, listRefusals, orRefusal } from "../../kit/metrics";
+import type { Endpoint } from "../client/endpoint";
+import { integer, type Json } from "../client/path";
+import { readStatus } from "./read/namenode";
+import type { Servlets } from "./read/servlets";
+
+export async function readMetrics(
+  servlets: Servlets,
+  endpoints: readonly Endpoint[],
+  signal: AbortSignal,
+): Promise<MetricsSample> {
+  const beans = await readActive(servlets, endpoints, signal).catch(orRefusal);
+  const get = (name: string) => integer(known(beans)?.[name]);
+  const live = get("NumLiveDataNodes");
+  return {
+    about: live === undefined ? [] : [plural(live, "1 live DataNode", "{0} live DataNodes")],
+    metrics: [
+      {
+        ...buildGauge("used", text("Used"), get("CapacityUsed"), "dfsadmin -report: DFS Used", "bytes"),
+        max: get("CapacityTotal"),
+      },
+      buildGauge("remaining", text("Remaining"), get("CapacityRemaining"), "dfsadmin -report: DFS Remaining", "bytes"),
+      buildGauge("files", text("Files and directories"), get("FilesTotal"), "JMX: FilesTotal"),
+      buildGauge("missing", text("Missing blocks"), get("NumberOfMissingBlocks"), "JMX: NumberOfMissingBlocks"),
+      buildGauge(
+        "underReplicated",
+        text("Under-replicated blocks"),
+        get("UnderReplicatedBlocks"),
+        "JMX: UnderReplicatedBlocks",
+      ),
+    ],
+    missing: listRefusals(beans),
+  };
+}
+
+/** A standby does not track which blocks lack replicas, and would report none. */
+async function readActive(servlets: Servlets, endpoints: readonly Endpoint[], signal: AbortSignal): Promise<Json> {
+  const servers = endpoints.map((origin) => ({ kind: "profile", origin }) as const);
+  const states = await Promise.all(
+    servers.map((server) => servlets.probe(server.origin, signal, (inner) => readStatus(servlets, server, inner))),
+  );
+  const active = servers.find((_, at) => known(states[at])?.state === "active");
+  if (states.every(isFailure)) throw states[0];
+  if (!active) throw new Failure({ code: "unsupported", what: text("No NameNode of this connection is active.") });
+  const [state, missing] = await Promise.all(
+    ["FSNamesystemState", "NameNodeInfo::NumberOfMissingBlocks"].map((name) =>
+      servlets.beans(active, "NameNode", name, signal),
+    ),
+  );
+  return { ...state, ...missing };
+}

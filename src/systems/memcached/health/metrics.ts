@@ -1,0 +1,56 @@
+import type { Address } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import type { MetricsSample, OverviewSource, ServerTable } from "../../../core/contract/overview";
+import { text, verbatim } from "../../../core/text";
+import { buildCounter, buildGauge, computeHitRate, parseTotal, sumAll } from "../../kit/metrics";
+import type { Client } from "../client/client";
+import { numberIn, readStats, type Stats } from "../client/stats";
+
+export const memcachedOverview = (client: Client, top: Address): OverviewSource => ({
+  sample: async (signal) => buildSample(await readStats(client, "", signal)),
+  readTab: async (id, signal) => buildTable(await readStats(client, id === "settings" ? id : "", signal), top),
+});
+
+function buildSample(stats: Stats): MetricsSample {
+  const get = (name: string) => parseTotal(stats.get(name));
+  const requests = new Map([[stats.get("pid") ?? "", sumAll([get("cmd_get"), get("cmd_set")])]]);
+  const [version, uptime] = [stats.get("version"), numberIn(stats, "uptime")];
+  return {
+    about: version ? [verbatim(shown(version))] : [],
+    uptimeMs: uptime && uptime * 1_000,
+    metrics: [
+      buildCounter("requests", text("Gets and sets"), requests, "stats: cmd_get + cmd_set"),
+      {
+        ...buildGauge("memory", text("Memory"), get("bytes"), "stats: bytes, limit_maxbytes", "bytes"),
+        max: get("limit_maxbytes"),
+      },
+      buildGauge("keys", text("Keys"), get("curr_items"), "stats: curr_items"),
+      buildGauge(
+        "hitRate",
+        text("Hit rate"),
+        computeHitRate(get("get_hits"), get("get_misses")),
+        text("{0}, since the server started", "stats: get_hits, get_misses"),
+        "percent",
+      ),
+      buildGauge(
+        "evictions",
+        text("Evicted keys"),
+        get("evictions"),
+        text("{0}, since the server started", "stats: evictions"),
+      ),
+    ],
+    missing: [],
+  };
+}
+
+const buildTable = (stats: Stats, address: Address): ServerTable => ({
+  columns: [
+    { id: "name", label: text("Name"), content: "text", minWidth: 220 },
+    { id: "value", label: text("Value"), content: "text" },
+  ],
+  rows: [...stats].map(([id, value]) => {
+    const title = verbatim(shown(id));
+    return { id, title, address, cells: { name: { text: title }, value: { text: verbatim(shown(value)) } } };
+  }),
+  missing: [],
+});

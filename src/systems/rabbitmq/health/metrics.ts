@@ -1,0 +1,61 @@
+import type { Address } from "../../../core/address";
+import { shown } from "../../../core/bytes";
+import type { OverviewSource, Route } from "../../../core/contract/overview";
+import { type Failure, formatReason, isFailure } from "../../../core/failure";
+import { type Text, text, verbatim } from "../../../core/text";
+import { known } from "../../kit/health";
+import { buildGauge, orRefusal } from "../../kit/metrics";
+import { RecentCache } from "../../kit/recent-cache";
+import { type Api, countIn, type Fields, numberIn, textIn } from "../client/api";
+import type { Visibility } from "../client/visibility";
+import { readRoutes } from "./routes";
+
+/** Routes rarely change, and the server lists all queues for them. */
+const ROUTES_TTL_MS = 30_000;
+
+/** Without the tag, the server counts only the user's own virtual hosts and connections, and does not say so. */
+const HIDDEN = { what: text("Other users and virtual hosts"), why: text("The user needs the tag “monitoring”.") };
+
+export function rabbitOverview(api: Api, visibility: Visibility, top: Address): OverviewSource {
+  const recent = new RecentCache<readonly Route[] | Failure>(ROUTES_TTL_MS);
+  return {
+    async sample(signal) {
+      const [overview, seesAll, routes] = await Promise.all([
+        api.object("GET /api/overview", [], signal),
+        visibility.seesOtherUsers(signal),
+        recent.load("", signal, () => readRoutes(api, top, signal).catch(orRefusal)),
+      ]);
+      const describe = (path: string) => text("{0}, as far as the user may see them", `/api/overview: ${path}`);
+      const total = (id: string, label: Text, path: string, fallback?: number) =>
+        buildGauge(id, label, countIn(overview, path) ?? fallback, describe(path));
+      // Without a queue, the server leaves out the totals of messages.
+      const seesNoQueue = countIn(overview, "object_totals.queues") === 0;
+      const none = seesNoQueue && seesAll ? 0 : undefined;
+      const rate = seesNoQueue && !seesAll ? undefined : findRate(overview);
+      const connections = seesAll ? countIn(overview, "object_totals.connections") : undefined;
+      const version = textIn(overview, "rabbitmq_version");
+      return {
+        about: version ? [verbatim(shown(version))] : [],
+        metrics: [
+          buildGauge("published", text("Published"), rate, describe("message_stats.publish"), "rate"),
+          total("ready", text("Ready"), "queue_totals.messages_ready", none),
+          total("unacknowledged", text("Unacked"), "queue_totals.messages_unacknowledged", none),
+          total("consumers", text("Consumers"), "object_totals.consumers"),
+          buildGauge("connections", text("Connections"), connections, describe("object_totals.connections")),
+        ],
+        routes: known(routes),
+        missing: [
+          ...(seesAll ? [] : [HIDDEN]),
+          ...(isFailure(routes) ? [{ what: text("Bindings"), why: formatReason(routes) }] : []),
+        ],
+      };
+    },
+  };
+}
+
+/** The server's own rate, since its counter moves only every five seconds. It has none before the first message. */
+function findRate(overview: Fields): number | undefined {
+  if (!overview.message_stats || overview.rates_mode === "none") return undefined;
+  const rate = numberIn(overview, "message_stats.publish_details.rate") ?? 0;
+  return rate < 0 ? undefined : rate;
+}

@@ -1,0 +1,150 @@
+// What the monitors have found in one connection, each as a sentence with a button. No rule is added here.
+import { abbreviateNames } from "../../../core/abbreviate-names";
+import { clip, shown } from "../../../core/bytes";
+import type { Route, RouteEnd } from "../../../core/contract/overview";
+import type { Connection } from "../../../core/contract/system";
+import { formatReason } from "../../../core/failure";
+import { joinSentences, plural, type Text, text } from "../../../core/text";
+import { healthAfter } from "../../../features/health/failed";
+import type { Health } from "../../../features/health/snapshot";
+import { isStanding } from "../../../features/lag/malformed-records";
+import type { GroupLag } from "../../../features/lag/snapshot";
+import type { LockSnapshot } from "../../../features/locks/snapshot";
+import { isProblem, type Severity } from "../../../features/rules/level";
+import { findInGroups, findInJobs, findInLocks, type TroubleFinding } from "../../../features/trouble/findings";
+import type { ConnectionOverview } from "../../../observer/overview/snapshot";
+import { connectionLabel } from "../../../systems/index";
+import { headline } from "../lag/group-rows";
+import { groupName } from "../lag/kinds";
+import { verdictText } from "../locks/lock-rows";
+import { type Destination, locate } from "./links";
+
+export interface Concern {
+  readonly connection: Connection;
+  readonly topic: "health" | "lag" | "jobs" | "locks";
+  readonly severity: Severity;
+  /** The state of the group or lock, or the rule of a finding about health. */
+  readonly state: string;
+  /** Called only for the few that are shown, of what may be thousands. */
+  describe(): Description;
+}
+
+interface Description extends Destination {
+  readonly subject: string;
+  readonly sentence: Text;
+  readonly button: Text;
+}
+
+const MAX_NAME_LENGTH = 100;
+const MAX_ERROR_LENGTH = 140;
+
+/** The verdict on a connection, also if its login was rejected. Undefined until the first read has ended. */
+export function getHealth({ health }: ConnectionOverview): Health | undefined {
+  if (!health?.failure) return health?.snapshot;
+  return { ...healthAfter(health.failure, 0), headline: formatReason(health.failure) };
+}
+
+/** The monitor of health reports a lost connection as a verdict, so this failure comes from the user's Disconnect. */
+export const isDisconnected = ({ health }: ConnectionOverview): boolean => health?.failure?.code === "closed";
+
+export const listConcerns = (overview: ConnectionOverview): Concern[] => [
+  ...listHealthConcerns(overview),
+  ...listLagConcerns(overview),
+  ...(overview.locks?.snapshot ? listLockConcerns(overview.connection, overview.locks.snapshot) : []),
+];
+
+function listHealthConcerns(overview: ConnectionOverview): Concern[] {
+  const { connection } = overview;
+  const health = getHealth(overview);
+  if (!health || isDisconnected(overview)) return [];
+  const [action, button] = health.isUnread
+    ? (["test", text("Test Connection")] as const)
+    : (["health", text("Show Health")] as const);
+  return health.findings
+    .filter(({ severity }) => isProblem(severity))
+    .map(({ severity, text: sentence, rule }, at) => ({
+      connection,
+      topic: "health",
+      state: rule,
+      // Nothing else is known of a server that cannot be read, so it comes first.
+      severity: health.isUnread ? "error" : severity,
+      describe: () => ({
+        subject: connectionLabel(connection),
+        sentence,
+        button,
+        ...locate(action, connection, `${rule} ${at}`),
+      }),
+    }));
+}
+
+function listLagConcerns(overview: ConnectionOverview): Concern[] {
+  const { connection, lag, hasJobs } = overview;
+  if (!lag?.snapshot) return [];
+  const byId = new Map(lag.snapshot.groups.map((group) => [group.sample.id, group]));
+  const findings = [...findInGroups(lag.snapshot, hasJobs).findings, ...findInJobs(lag.snapshot).findings];
+  return findings.flatMap((finding): Concern[] => {
+    const { id, severity, state } = finding;
+    const group = byId.get(id);
+    if (!group || (!isProblem(severity) && state !== "silent")) return [];
+    const topic = group.sample.kind === "jobs" ? "jobs" : "lag";
+    return [{ connection, topic, severity, state, describe: () => describeGroup(group, finding, overview) }];
+  });
+}
+
+function describeGroup(
+  group: GroupLag,
+  { id, state, amount = 1 }: TroubleFinding,
+  { connection, jobErrors, metrics }: ConnectionOverview,
+): Description {
+  const { sample } = group;
+  const subject = clip(groupName(sample), MAX_NAME_LENGTH);
+  if (state === "failed") {
+    const error = clip(jobErrors.get(id)?.trim().split("\n", 1)[0] ?? "", MAX_ERROR_LENGTH);
+    const sentence = error
+      ? plural(amount, "1 job has failed: {1}", "{0} jobs have failed. The last error: {1}", error)
+      : plural(amount, "1 job has failed.", "{0} jobs have failed.");
+    return { subject, sentence, button: text("Show Jobs"), ...locate("failedJobs", connection, id) };
+  }
+  if (sample.kind === "jobs")
+    return { subject, sentence: headline(group), button: text("Show Jobs"), ...locate("jobs", connection, id) };
+  const sentence = explainLag(group, metrics?.snapshot?.routes ?? []);
+  return { subject, sentence, button: text("Show Lag"), ...locate("lag", connection, id) };
+}
+
+/** The verdict, with its likely cause if one is known. */
+function explainLag(group: GroupLag, routes: readonly Route[]): Text {
+  const { malformed, sample, verdict } = group;
+  if (malformed && isStanding(group))
+    return text("Does not get past the record {0}, which is malformed. {1}", malformed.name, malformed.fault);
+  if (malformed) return joinSentences(headline(group), text("The next record, {0}, is malformed.", malformed.name));
+  const sources = verdict.state === "STOPPED" ? listDeadLetterSources(sample.id, routes) : [];
+  if (!sources.length) return headline(group);
+  const binding = text(
+    "It is bound to the dead-letter exchange of {0}.",
+    abbreviateNames(sources.map((name) => shown(name))),
+  );
+  return joinSentences(headline(group), binding);
+}
+
+function listDeadLetterSources(queue: string, routes: readonly Route[]): string[] {
+  const isQueue = ({ kind, name }: RouteEnd) => kind === "queue" && name === queue;
+  const exchanges = new Set(routes.filter((one) => !one.isDeadLetter && isQueue(one.to)).map(({ from }) => from.name));
+  return routes
+    .filter(({ to, isDeadLetter }) => isDeadLetter && (to.kind === "exchange" ? exchanges.has(to.name) : isQueue(to)))
+    .map(({ from }) => from.name);
+}
+
+function listLockConcerns(connection: Connection, snapshot: LockSnapshot): Concern[] {
+  const byId = new Map(snapshot.locks.map((lock) => [lock.id, lock]));
+  return findInLocks(snapshot).findings.flatMap(({ id, severity, state }): Concern[] => {
+    const lock = byId.get(id);
+    if (!lock || !isProblem(severity)) return [];
+    const describe = () => ({
+      subject: clip(shown(lock.name), MAX_NAME_LENGTH),
+      sentence: verdictText(lock),
+      button: text("Show Lock"),
+      ...locate("locks", connection, id),
+    });
+    return [{ connection, topic: "locks", severity, state, describe }];
+  });
+}

@@ -1,0 +1,127 @@
+import { commands, l10n, Uri } from "vscode";
+import { type Address, child, parseAddress, segmentText } from "../../../core/address";
+import { text } from "../../../core/text";
+import { overview as feature } from "../../../features/features";
+import type { TroubleTopic } from "../../../features/trouble/summary";
+import type { Monitors } from "../../../observer/monitors/monitors";
+import type { OverviewSnapshot } from "../../../observer/overview/snapshot";
+import { addressOfTarget, pickConnection, type Target } from "../../commands/command";
+import { addressOfUri, openDocument, PRESERVE_FOCUS, toUri } from "../../documents/uris";
+import { saveAllowTrace } from "../../profiles/save-allow-trace";
+import { SECTION, settings } from "../../settings";
+import type { FeatureContext } from "../context";
+import { addPanel, type TroublePanel } from "../feature";
+import type { PanelKind } from "../kind";
+import { Panels } from "../panels";
+import { exportTab, getTable, tabDetails } from "../search/page/system-tab";
+import { TableWriter } from "../table-writer";
+import type { OverviewAction } from "./links";
+import { overviewContent, overviewFrame, PROFILE_COMMANDS } from "./overview-page";
+import { CHARTS_TAB, getOffer, OPEN_JSON, serverContent, serverFrame } from "./server-page";
+
+type TroublePanels = Readonly<Record<TroubleTopic, TroublePanel>>;
+
+const run = (command: string, target: Target | Uri) => commands.executeCommand(`${SECTION}.${command}`, target);
+
+const getShownTable = ({ connections }: OverviewSnapshot) => getTable(connections[0]?.table?.snapshot);
+
+/** Adds the Overview of a profile, and the page of each of its servers. */
+export function activateOverview(context: FeatureContext, monitors: Monitors, troubles: TroublePanels) {
+  const { observer, profiles, consent } = context.services;
+  const links: Readonly<Record<string, (address: Address) => unknown>> = createLinks(context, monitors, troubles);
+  const follow = async (action: string, row: string, { profile }: Address) => {
+    const address = parseAddress(row);
+    if (address?.profile === profile && Object.hasOwn(links, action)) await links[action]?.(address);
+  };
+  const shared = {
+    subscribe: monitors.followOverview,
+    startsPaused: ({ profile }) => Boolean(profiles.byId(profile)?.production) && !settings.followsServer(true),
+    details: (snapshot, row, { reader }) => tabDetails(new TableWriter(reader), getShownTable(snapshot), row, []),
+    exported: (snapshot, rows) => exportTab("", getShownTable(snapshot), rows),
+    onDidChange: profiles.onDidChange,
+  } satisfies Partial<PanelKind<OverviewSnapshot>>;
+
+  const overview = addPanel<OverviewSnapshot>(context, feature, {
+    kind: {
+      ...shared,
+      id: feature.id,
+      title: text("Overview"),
+      perProfile: true,
+      frame: (reader, { profile }, snapshot) => overviewFrame(reader, profiles.byId(profile), snapshot),
+      table: async (snapshot, { reader }) => overviewContent(snapshot, reader),
+      async act(action, row, address) {
+        const profile = profiles.byId(address.profile);
+        if (profile && PROFILE_COMMANDS.some(({ id }) => id === action))
+          await run(action, { type: "profile", profile });
+        else await follow(action, row, address);
+      },
+    },
+    noConnection: text("No profile has a connection yet."),
+    async wanted({ profile }) {
+      for (const connection of profiles.byId(profile)?.connections ?? [])
+        if (!(await consent.request(connection))) break;
+      return {};
+    },
+  });
+
+  const serverKind: PanelKind<OverviewSnapshot> = {
+    ...shared,
+    id: "server",
+    title: text("Server"),
+    frame: (reader, _address, snapshot, choices) => serverFrame(reader, snapshot, choices?.tab),
+    table: (snapshot, { reader, choices }) => serverContent(snapshot, reader, choices.tab),
+    async act(action, row, address, snapshot) {
+      const connection = observer.connection(address);
+      const isButton = getOffer(snapshot?.connections[0]).buttons?.some(({ command }) => command === action);
+      if (action === OPEN_JSON) await openDocument(toUri(child(address, server.chosenAt(address)?.tab ?? "")));
+      else if (isButton && connection) await run(action, { type: "connection", connection });
+      else await follow(action, row, address);
+    },
+  };
+  const server = new Panels(serverKind, context, () => settings.interval(feature));
+  context.extension.subscriptions.push(server);
+  context.addRestorer("server", (panel, state) => server.restore(panel, state));
+  context.addCommands({
+    [feature.polling.refresh]: () => overview.active?.refresh(),
+    /** The path of an address selects a tab. */
+    async showServer(target?: Target | Uri, flag?: unknown) {
+      const address =
+        (target instanceof Uri ? addressOfUri(target) : addressOfTarget(target)) ??
+        (await pickConnection(() => observer.connections(), { none: l10n.t("No profile has a connection yet.") }));
+      const connection = address && observer.connection(address);
+      if (!connection || !(await consent.request(connection))) return;
+      server.show(address, { tab: address.path[0] ?? CHARTS_TAB, filter: "" }, flag === PRESERVE_FOCUS);
+    },
+  });
+  return { overview, server };
+}
+
+function createLinks(
+  { services: { observer }, reveal }: FeatureContext,
+  { trouble }: Monitors,
+  troubles: TroublePanels,
+): Record<OverviewAction, (address: Address) => unknown> {
+  const showRow =
+    (topic: TroubleTopic, state?: "failed") =>
+    ({ path: [row], ...connection }: Address) =>
+      troubles[topic].showTrouble({ connection: { ...connection, path: [] }, id: row && segmentText(row), state });
+  const runOnConnection = (command: string) => (address: Address) => {
+    const connection = observer.connection(address);
+    return connection && run(command, { type: "connection", connection });
+  };
+  return {
+    lag: showRow("lag"),
+    jobs: showRow("jobs"),
+    failedJobs: showRow("jobs", "failed"),
+    locks: showRow("locks"),
+    health: runOnConnection("showHealth"),
+    server: runOnConnection("showServer"),
+    topics: runOnConnection("showListTable"),
+    test: runOnConnection("testConnection"),
+    topic: (address) => run("search", toUri(address)),
+    stream: (address) => run("showEntries", toUri(address)),
+    reveal,
+    check: (address) => trouble.allowTrace(address),
+    allowTrace: (address) => saveAllowTrace(observer, address),
+  };
+}

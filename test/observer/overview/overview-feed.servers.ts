@@ -1,0 +1,138 @@
+// @needs own:redis @core
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import type { Redis } from "ioredis";
+import { freezeRedis } from "../../../dev/servers/redis";
+import { root } from "../../../src/core/address";
+import { fillBullQueue } from "../../support/bull-queue";
+import { eventually } from "../../support/eventually";
+import { say } from "../../support/session";
+import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
+import { openOverview } from "./opened-overview";
+
+const REDIS = root("dev", "redis");
+
+describe("the Overview of a real Redis", () => {
+  let server: OwnServer;
+  let redis: Redis;
+  let page: Awaited<ReturnType<typeof openOverview>>;
+
+  beforeEach(async () => {
+    // With these settings and an LFU policy, each access raises the frequency of a key.
+    server = await ownServer(["--lfu-decay-time", "0", "--lfu-log-factor", "0"]);
+    redis = writer(server);
+    await redis.set("lock:payout", randomUUID());
+  });
+
+  afterEach(async () => {
+    await page?.close();
+    redis?.disconnect();
+    await server?.stop();
+  });
+
+  async function open(values = {}, options = {}) {
+    page = await openOverview([{ system: "redis", url: server.url, ...values }], options);
+  }
+  const says = (pattern: RegExp) => eventually(async () => assert.match(page.listCards(), pattern));
+  const waitForRate = () => eventually(async () => assert.equal(typeof page.getMetric("commands")?.value, "number"));
+  /** A monitor has a current snapshot only while somebody polls it. */
+  const countPolled = () =>
+    (["health", "lag", "locks"] as const).filter((id) => page.monitors[id].current(REDIS)).length;
+
+  it("touches no key until the user has agreed once, and then names the lock and the job's error", async () => {
+    await fillBullQueue(server.port, { failed: [{}, {}], charge: () => assert.fail("card declined") });
+    await redis.config("SET", "maxmemory-policy", "allkeys-lfu");
+    // This rules out CLIENT NO-TOUCH in every version.
+    await redis.acl("SETUSER", "default", "-client");
+    const readUses = async () => Promise.all((await redis.keys("*")).sort().map((key) => redis.object("FREQ", key)));
+    const uses = await readUses();
+    await open();
+    await waitForRate();
+    await says(/^Check Redis for lag, locks and failed jobs\?.*$/);
+    assert.deepEqual(await readUses(), uses);
+    page.monitors.trouble.allowTrace(REDIS);
+    await says(/^lock:payout .*no time to live.*\ninvoices \(BullMQ\) 2 jobs have failed.*card declined$/);
+  });
+
+  it("reads once while it is paused, and polls only while it is resumed and visible", async () => {
+    await open({ allowTrace: true }, { paused: true });
+    await says(/lock:payout/);
+    await eventually(async () => assert.equal(page.getMetric("keys")?.value, 1n));
+    assert.equal(countPolled(), 0);
+    page.feed.set({ paused: false });
+    await eventually(async () => assert.equal(countPolled(), 3));
+    page.feed.set({ paused: true, isHidden: true });
+    assert.equal(countPolled(), 0);
+  });
+
+  it("shows an outage instead of old figures, and draws a break after the restart", async () => {
+    await open({ allowTrace: true });
+    await waitForRate();
+    await server.end();
+    await says(/^Redis .*refused.*$/);
+    assert.deepEqual(page.getBlock("servers")?.tiles?.[0]?.figures, []);
+    await server.start();
+    await eventually(async () => {
+      const signs = page.getMetric("commands")?.values.map((rate) => (rate === null ? " " : rate < 0 ? "-" : "+"));
+      assert.match(signs?.join("") ?? "", /^ \++ +\++$/);
+    });
+  });
+
+  it("does not wait for a frozen server", async () => {
+    const frozen = await ownServer();
+    const thaw = freezeRedis(frozen);
+    try {
+      page = await openOverview([frozen, server].map(({ url }, n) => ({ name: `r${n}`, system: "redis", url })));
+      await eventually(async () => {
+        const tiles = page.getBlock("servers")?.tiles?.map(({ state, figures }) => `${state.tone} ${figures.length}`);
+        assert.deepEqual(tiles, ["muted 0", "ok 4"]);
+      });
+    } finally {
+      thaw();
+      await frozen.stop();
+    }
+  });
+
+  it("calls a denied metric unknown, and says why", async () => {
+    await redis.acl("SETUSER", "default", "-info");
+    await open();
+    await eventually(async () => {
+      const { tiles: [tile] = [], remarks } = page.getBlock("servers") ?? {};
+      assert.deepEqual(
+        [tile?.main, ...(tile?.figures ?? [])].map((one) => one?.value),
+        Array(5).fill("unknown"),
+      );
+      assert.match(remarks?.[0]?.text ?? "", /info/i);
+    });
+  });
+
+  it("stays disconnected without an alarm, until it is refreshed", async () => {
+    await open({ allowTrace: true });
+    await says(/lock:payout/);
+    await page.observer.disconnect(page.observer.connection(REDIS) ?? assert.fail());
+    await eventually(async () => assert.match(page.getBlock("servers")?.tiles?.[0]?.state.text ?? "", /^Disconnected/));
+    assert.deepEqual([page.listCards(), countPolled()], ["", 0]);
+    page.feed.refresh();
+    await says(/lock:payout/);
+  });
+
+  it("has the clients, the slow log and INFO as tables", async () => {
+    await redis.client("SETNAME", "player-api");
+    await redis.config("SET", "slowlog-log-slower-than", 0);
+    await redis.set("note", "two words");
+    await redis.config("SET", "slowlog-log-slower-than", -1);
+    const [[, , microseconds]] = (await redis.slowlog("GET", 1)) as [number[]];
+    await open({}, { server: "redis" });
+    async function findRow(tab: string, title: string) {
+      page.feed.choose({ tab });
+      const find = () => page.getServer()?.table?.snapshot?.rows.find((row) => say(row.title) === title)?.cells;
+      await eventually(async () => assert.ok(find(), title));
+      return find() ?? {};
+    }
+    assert.equal(say((await findRow("clients", "player-api")).addr?.text), `127.0.0.1:${redis.stream.localPort}`);
+    assert.equal(Number((await findRow("slowlog", 'set note "two words"')).microseconds?.value), microseconds);
+    assert.equal(say((await findRow("info", "tcp_port")).value?.text), `${server.port}`);
+    assert.equal(page.monitors.locks.monitor(REDIS).hasSubscribers, false);
+  });
+});

@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { child, parseAddress, root, segmentText } from "../../../../src/core/address";
+import type { Route } from "../../../../src/core/contract/overview";
+import { Failure } from "../../../../src/core/failure";
+import { english, verbatim } from "../../../../src/core/text";
+import type { GroupLag, VerdictState } from "../../../../src/features/lag/snapshot";
+import type { ConnectionOverview } from "../../../../src/observer/overview/snapshot";
+import { overviewContent } from "../../../../src/vscode/panels/overview/overview-page";
+import { FLOW_NODE_HEIGHT } from "../../../../src/webview/panel/protocol/overview";
+import { group, partition, snapshot, verdict } from "../lag/snapshot";
+
+const TOP = root("dev", "kafka");
+
+const reader = (id: string, topic: string, state: VerdictState, more: Partial<GroupLag> = {}) =>
+  group(id, [partition({ topic, lag: 3n })], { verdict: verdict(state), ...more });
+
+interface Scene extends Partial<ConnectionOverview> {
+  readonly rates?: Record<string, number>;
+  readonly routes?: Route[];
+}
+
+function show(groups: GroupLag[], { rates = {}, routes, ...more }: Scene = {}) {
+  const topics = { parent: child(TOP, "topics"), written: new Map(Object.keys(rates).map((name) => [name, 0n])) };
+  const getTopicRates = (name: string) => [rates[name] ?? null];
+  const connection: ConnectionOverview = {
+    connection: { profile: { id: "dev", name: "dev", access: "observe" }, name: "kafka", system: "kafka", values: {} },
+    isOpen: true,
+    hasJobs: false,
+    jobErrors: new Map(),
+    lag: { snapshot: snapshot(groups) },
+    metrics: {
+      snapshot: { takenAt: 0, times: [], about: [], metrics: [], missing: [], topics, routes, getTopicRates },
+    },
+    ...more,
+  };
+  const { blocks = [] } = overviewContent({ connections: [connection], isPaused: false }, english()).overview ?? {};
+  const [attention, flow] = ["attention", "flow"].map((id) => blocks.find((block) => block.id === id));
+  const { nodes = [], edges = [], height = 0 } = flow?.flows?.[0] ?? {};
+  const { cards = [], remarks = [] } = attention ?? {};
+  return { cards, remarks, nodes, edges, height, omitted: flow?.remarks?.at(-1)?.text };
+}
+
+describe("the Overview", () => {
+  it("says in one quiet line what was checked, and counts what is ignored", () => {
+    const { cards, remarks } = show([reader("a", "t", "OK"), reader("b", "t", "STOPPED", { level: "off" })]);
+    assert.deepEqual(cards, []);
+    assert.deepEqual(remarks, [{ text: "No problem found. Checked: 2 groups or queues. · 1 ignored", tone: "ok" }]);
+  });
+
+  it("gives no tick while anything is unread, refused, not allowed, unknown or being measured", () => {
+    const failure = new Failure({ code: "denied", what: verbatim("Denied.") });
+    const measuring = { verdict: verdict("UNKNOWN", { inputs: { spanMs: 1 } }) };
+    const pages = [
+      ...[{}, { failure }, { needsConsent: true }].map((locks) => show([], { locks })),
+      ...[{}, measuring].map((more) => show([reader("a", "t", "UNKNOWN", more)])),
+    ];
+    for (const { remarks } of pages) assert.equal(remarks[0]?.tone, "muted");
+    assert.match(pages[1]?.remarks[1]?.note ?? "", /Denied/);
+  });
+
+  it("puts the worst first, and lets no crowd of stopped groups hide another finding", () => {
+    const stopped = Array.from({ length: 100 }, (_, n) => reader(`old${n}`, "t", "STOPPED"));
+    const { cards, remarks } = show([
+      reader("slow", "t", "FALLING_BEHIND"),
+      ...stopped,
+      reader("hung", "t", "STALLED"),
+    ]);
+    assert.deepEqual(
+      cards.map(({ subject }) => subject),
+      ["hung", "old0", "old1", "old2", "slow"],
+    );
+    assert.equal(remarks[0]?.text, "97 more findings about lag in Kafka.");
+  });
+
+  it("names the queues whose dead letters may be those that nobody reads", () => {
+    const [queue, exchange] = [
+      { kind: "queue", address: TOP },
+      { kind: "exchange", address: TOP },
+    ] as const;
+    const routes = [
+      { from: { ...queue, name: "refunds" }, to: { ...exchange, name: "dlx" }, isDeadLetter: true },
+      { from: { ...exchange, name: "dlx" }, to: { ...queue, name: "dead" } },
+    ];
+    const { cards } = show([reader("dead", "t", "STOPPED"), reader("dlx", "t", "STOPPED")], { routes });
+    assert.deepEqual(
+      cards.map(({ text }) => text.endsWith("dead-letter exchange of refunds.")),
+      [true, false],
+    );
+  });
+
+  it("leads to a group whatever its name", () => {
+    for (const id of ["a/b ~2F", "](command:x)", "..", "仓库"]) {
+      const row = show([reader(id, "t", "STALLED")]).cards[0]?.buttons?.[0]?.row ?? "";
+      assert.deepEqual(parseAddress(row)?.path.map(segmentText), [id]);
+    }
+  });
+
+  it("shows the troubled and the busiest of 10,000 topics, and counts the others", () => {
+    const rates = Object.fromEntries(Array.from({ length: 10_000 }, (_, n) => [`t${n}`, n]));
+    const groups = Object.keys(rates).map((topic, n) => reader(`g${n}`, topic, n ? "OK" : "STALLED"));
+    const { nodes, omitted } = show(groups, { rates });
+    const expected = [0, 9993, 9994, 9995, 9996, 9997, 9998, 9999].flatMap((n) => [`g${n}`, `t${n}`]);
+    assert.deepEqual(nodes.map(({ name }) => name).sort(), expected.sort());
+    assert.equal(omitted, "Left out for Kafka: 9,992 topics, 9,992 groups.");
+  });
+
+  it("leaves out no troubled group for a busy one, if all of them fit", () => {
+    const stalled = Array.from({ length: 7 }, (_, n) => reader(`hung${n}`, "t", "STALLED"));
+    const rates = { a: 1, b: 2, c: 3 };
+    const { nodes } = show([...stalled, ...Object.keys(rates).map((topic) => reader(topic, topic, "OK"))], { rates });
+    assert.equal(nodes.filter(({ name }) => name.startsWith("hung")).length, 7);
+  });
+
+  it("draws new rates before the lag has been read again", () => {
+    const groups = [reader("a", "x", "OK")];
+    const lag = { snapshot: snapshot(groups) };
+    for (const x of [1, 9]) assert.deepEqual(show([], { lag, rates: { x } }), show(groups, { rates: { x } }));
+  });
+
+  it("describes each box with its arrows, and moves none when rates and verdicts change", () => {
+    const before = show([reader("a", "x", "OK"), reader("b", "y", "OK")], { rates: { x: 9, y: 1 } }).nodes;
+    const after = show([reader("b", "y", "STALLED"), reader("a", "x", "OK")], { rates: { x: 1, y: 9 } }).nodes;
+    assert.deepEqual(
+      after.map(({ id, y }) => [id, y]),
+      before.map(({ id, y }) => [id, y]),
+    );
+    const labels = after.map(({ link }) => link.label);
+    for (const label of ["y, topic, 9/s. Read by b.", "b, Stalled · lag 3. Reads y."])
+      assert.ok(labels.includes(label));
+  });
+
+  it("lays out any routes without overlaps, also cycles and repeated bindings", () => {
+    const end = fc.record({
+      kind: fc.constantFrom("queue", "exchange"),
+      name: fc.constantFrom("a", "b", "c", "__proto__", "\u0001"),
+      address: fc.constant(TOP),
+    });
+    const check = (routes: Route[]) => {
+      const { nodes, edges, height } = show([], { routes });
+      assert.equal(
+        nodes.length,
+        new Set(routes.flatMap(({ from, to }) => [from.kind + from.name, to.kind + to.name])).size,
+      );
+      for (const [at, { column, y }] of nodes.entries()) {
+        const next = nodes[at + 1];
+        assert.ok(y >= FLOW_NODE_HEIGHT / 2 && y + FLOW_NODE_HEIGHT / 2 <= height);
+        if (next?.column === column) assert.ok(next.y - y >= FLOW_NODE_HEIGHT);
+      }
+      for (const { points } of edges)
+        for (const [at, { column }] of points.slice(1).entries())
+          assert.equal(Math.abs(column - (points[at]?.column ?? 0)), 1);
+    };
+    fc.assert(fc.property(fc.array(fc.record({ from: end, to: end, isDeadLetter: fc.boolean() })), check));
+  });
+});
