@@ -8,6 +8,15 @@ import type { ListColumn, ListFigure } from "./list-table";
 /** What the users of a system call the things that its search finds. */
 export type SearchUnit = "records" | "keys" | "files" | "messages" | "commands" | "documents" | "rows" | "znodes";
 
+/** The query language of a database. */
+export interface QueryLanguage {
+  /** The same in every locale: "CQL". */
+  readonly name: string;
+  /** Matches the beginning of a text that is meant as a query. It is used without regard to case. */
+  readonly start: RegExp;
+  readonly example: string;
+}
+
 /** What is known of a place from its address alone, so that its heading is drawn before any request. */
 export interface PlaceOffer {
   /** Its own name, safe to show. */
@@ -18,6 +27,8 @@ export interface PlaceOffer {
   readonly icon: string;
   /** Replaces the unit of the system's search. */
   readonly unit?: SearchUnit;
+  /** Present for a collection or table. Its search takes `SearchRequest.statement` and `SearchRequest.table`. */
+  readonly language?: QueryLanguage;
   /** The edit of the page's primary button. */
   readonly primary?: PageEdit;
   /** The edits in the page's menu. */

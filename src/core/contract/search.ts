@@ -3,6 +3,7 @@ import type { Decoded } from "../decoded";
 import type { FailureLink } from "../failure";
 import type { PathSelection } from "../path-pattern";
 import type { Text } from "../text";
+import type { Constraint } from "./constraint";
 import type { Coverage } from "./coverage";
 import type { ValueClass } from "./decoding";
 import type { SearchScreen } from "./disclosure";
@@ -81,6 +82,28 @@ export interface SearchRequest {
   readonly sink?: SearchSink;
   /** Set if every item matches and is only printed. A source of records may pass them to it in place of hits. */
   readonly printer?: RecordPrinter;
+  /** A query in the system's own language, whose results are the items. It is never set together with `screen`. */
+  readonly statement?: string;
+  /** Set by the page of a collection or table. The items then come in the page's order, and not in that of the API. */
+  readonly table?: { readonly sort?: FieldSort };
+}
+
+export interface FieldSort {
+  /** The path inside the value, with dots. */
+  readonly field: string;
+  readonly descending: boolean;
+}
+
+/** What a database says about the rows that it returns. */
+export interface TableResult {
+  /** How many match and how they were found, in short phrases. */
+  readonly facts: readonly Text[];
+  /** The fields by which the server can sort these rows. */
+  readonly sortable: readonly string[] | "any";
+  /** True: the rows have the order of the request's `sort`. A source ignores a sort that its server cannot do. */
+  readonly isSorted?: boolean;
+  /** True: the rows are not whole stored items, as after a projection or a grouping. */
+  readonly isComputed?: boolean;
 }
 
 /** Prints records in the order of the search. They count towards the limit of a step. */
@@ -113,6 +136,8 @@ export interface SearchSink {
   readonly readsContents: boolean;
   /** the fields inside a value that the sink and the filter read, such as `items.sku`; absent: they read all of it */
   readonly paths?: ReadonlySet<string>;
+  /** Like `paths`, for documents and rows, in which `time` and the other facts of records are fields, too. */
+  readonly storedPaths?: readonly string[];
   /**
    * Reads what is counted of an item. Returns why that is unknown, or else a function that counts it. A step may be
    * repeated after a failure, so the source calls that function only the first time.
@@ -174,6 +199,8 @@ export interface SearchStep {
   readonly read: { readonly records: number; readonly bytes: number };
   /** since the search began */
   readonly origin?: ReadSource;
+  /** Present if the address is one collection or table. */
+  readonly table?: TableResult;
 }
 
 /** Milliseconds since 1970. An open end is infinite. */
@@ -340,6 +367,8 @@ export interface SearchFilter {
   readonly literal?: SearchLiteral;
   /** Rules out a JSON value by a few of its fields, so that the others need not be parsed. */
   readonly projection?: SearchProjection;
+  /** What a server can check. With a `mask`, it has only what cannot reveal a masked value outside a list. */
+  readonly constraint?: Constraint;
   /** true: the items need their `KEY_FACTS`, and `literal` may stand for one of those */
   readonly readsKeyFacts?: boolean;
   /** Set for agents. The source must then pass whole values and rows, since a part of a text cannot be masked. */

@@ -31,6 +31,7 @@ export class Counter implements SearchSink {
   readonly filter: SearchFilter;
   readonly readsContents: boolean;
   readonly paths: ReadonlySet<string> | undefined;
+  readonly storedPaths: readonly string[] | undefined;
   private readonly fields: readonly Field[];
   private readonly hasMeasure: boolean;
   private readonly nulls = new NullCauses();
@@ -64,6 +65,7 @@ export class Counter implements SearchSink {
     const readsAll =
       !usesShortcuts() || conditions.text || fields.some(({ part, isWhole }) => part === "value" && isWhole);
     this.paths = readsAll ? undefined : new Set(fields.flatMap(({ inValue }) => inValue?.id ?? []));
+    this.storedPaths = this.paths && [...this.paths, ...fields.flatMap(({ storedPath }) => storedPath ?? [])];
   }
 
   /** @param fields the counted fields and the measure, if their paths mean something else in these items, as in a table */

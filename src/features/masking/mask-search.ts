@@ -10,6 +10,7 @@ import { type Field, isNumbered, parseField } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { looseText } from "../search/words";
 import { MASKED, type Mask, WITHHELD } from "./mask";
+import { maskConstraint } from "./mask-constraint";
 import { hasWithheldPart, IN_PARTS, maskText, maskValue, PARTLY_WITHHELD, UNDECODED } from "./mask-value";
 import { lacksNames } from "./nameless";
 
@@ -61,14 +62,15 @@ export class MaskedSearch implements SearchMask {
   }
 
   /** The filter without `literal` and `projection`, which look at stored bytes. */
-  wrap(filter: SearchFilter): SearchFilter {
-    const { text, key, matchesName, readsKeyFacts, explainAbsentFields } = filter;
+  async wrap(filter: SearchFilter): Promise<SearchFilter> {
+    const { text, key, constraint, matchesName, readsKeyFacts, explainAbsentFields } = filter;
     return {
       text,
       key,
       matchesName,
       readsKeyFacts,
       explainAbsentFields,
+      constraint: constraint && (await maskConstraint(constraint, this.maskAt(this.place))),
       mask: this,
       matches: (item) => this.match(filter, item),
     };

@@ -9,7 +9,7 @@ export const isNumber = (input: string): boolean => input.trim() !== "" && !Numb
 /** Negative, zero or positive, exact at any number of digits. Both texts must pass `isNumber`. */
 export function compareNumbers(one: string, other: string): number {
   if (Number(one) !== Number(other)) return Number(one) - Number(other);
-  const [first, second] = [normalize(one), normalize(other)];
+  const [first, second] = [normalizeNumber(one), normalizeNumber(other)];
   // Both are beyond the range of a double, and `Infinity` is beyond all digits.
   if (!first || !second) return Math.sign(Number(one)) * (Number(!first) - Number(!second));
   if (first.sign !== second.sign) return first.sign - second.sign;
@@ -26,7 +26,7 @@ const [MIN_SPELLED_DIGITS, MAX_SPELLED_DIGITS] = [4, 20];
  * place, and its digits in other bases. Undefined if they would not rule out much.
  */
 export function listSpellings(number: string): readonly string[] | undefined {
-  const { digits = "", exponent = 0 } = normalize(number) ?? {};
+  const { digits = "", exponent = 0 } = normalizeNumber(number) ?? {};
   const { length } = digits;
   if (length < MIN_SPELLED_DIGITS || length > MAX_SPELLED_DIGITS || exponent > MAX_SPELLED_DIGITS) return undefined;
   const pointed = Array.from(digits, (_, at) => (at ? `${digits.slice(0, at)}.${digits.slice(at)}` : digits));
@@ -36,7 +36,7 @@ export function listSpellings(number: string): readonly string[] | undefined {
 }
 
 /** A number as sign × 0.digits × 10^exponent. */
-function normalize(number: string): { sign: number; exponent: number; digits: string } | undefined {
+export function normalizeNumber(number: string): { sign: number; exponent: number; digits: string } | undefined {
   const written = number.trim();
   const decimal = RADIX_PREFIX.test(written) && written.length <= MAX_RADIX_LENGTH ? `${BigInt(written)}` : written;
   const [, sign, whole, fraction = "", exponent = 0] = DECIMAL.exec(decimal) ?? [];

@@ -1,3 +1,4 @@
+import type { Interval } from "../../core/contract/constraint";
 import {
   DAY_MS,
   offsetAt,
@@ -13,6 +14,9 @@ export interface TimeOperand {
   /** bounds of the values that it includes or equals, in milliseconds since 1970; a value without a zone counts as UTC */
   readonly from: number;
   readonly to: number;
+  /** The whole milliseconds that it includes, for values with a zone and for those without. */
+  readonly instants: Interval<number>;
+  readonly localTimes: Interval<number>;
   /** Negative if the value is earlier. */
   compare(value: WrittenTime): number;
   /** Whether the value is within the day, minute or second that was typed. */
@@ -35,6 +39,8 @@ export function timeOperand(input: string, zone: TimeZone): TimeOperand | undefi
   return {
     from: Math.min(local, instant),
     to: Math.max(local, instant) + Math.max(precisionMs, lengthMs) + 1,
+    instants: { from: instant, to: instant + Math.max(0, lengthMs - 1) },
+    localTimes: { from: local, to: local + Math.max(0, precisionMs - 1) },
     compare,
     includes(value) {
       const after = compare(value);

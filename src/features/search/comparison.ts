@@ -1,6 +1,7 @@
 import type { Decoded } from "../../core/decoded";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
+import { listOrderedCandidates } from "./candidates";
 import { compareDurations, readDuration } from "./compare-durations";
 import { compareNumbers, compareTexts, isNumber } from "./compare-numbers";
 import { completeTime, timeIn, timeOperand } from "./compare-times";
@@ -113,7 +114,13 @@ const ordered =
       field,
       test,
       undefined,
-      pair ? undefined : { ...outlineOrder(wanted, time, accepts), passesList: false },
+      pair
+        ? undefined
+        : {
+            ...outlineOrder(wanted, time, accepts),
+            passesList: false,
+            candidates: listOrderedCandidates(wanted, time, accepts(1)),
+          },
     );
   };
 

@@ -1,3 +1,4 @@
+import type { Candidates } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import type { Field, FieldValues } from "./fields";
@@ -40,6 +41,8 @@ export interface Outline {
   readonly passesList?: boolean;
   /** the only text that passes */
   readonly text?: string;
+  /** The values that may pass or be undecided, for a server that filters. Absent: any. */
+  readonly candidates?: Candidates;
 }
 
 /** The results below and above a range. Within it, the test decides. */

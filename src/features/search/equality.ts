@@ -1,5 +1,6 @@
 // The one equality of conditions: `=` and `!=` in an expression, and `equals` in `where`.
 import { shown } from "../../core/bytes";
+import type { Candidates } from "../../core/contract/constraint";
 import type { MatchResult, SearchLiteral, Undecided } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
@@ -7,6 +8,7 @@ import { halfWidth } from "../../core/input/punctuation";
 import type { TimeZone } from "../../core/input/time";
 import { splitAtUuid } from "../../core/stored-forms";
 import { type Text, text } from "../../core/text";
+import { listEqualCandidates } from "./candidates";
 import { isWithin, readDuration } from "./compare-durations";
 import { compareNumbers, isNumber, listSpellings } from "./compare-numbers";
 import { type TimeOperand, timeIn, timeOperand } from "./compare-times";
@@ -14,6 +16,7 @@ import type { Outline } from "./condition";
 import { type Field, isWholeKey } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
+import { parsePrinted } from "./forms/parse-printed";
 import { compilePrintedEquality, formatRegex } from "./forms/printed-value";
 import type { Token } from "./tokens";
 import { typeOf, unwrap, type ValueType } from "./unwrap";
@@ -37,7 +40,7 @@ export interface ValueFinder {
   readonly outline?: Outline;
 }
 
-const CONSTANTS: ReadonlyMap<string, Decoded> = new Map([
+const CONSTANTS: ReadonlyMap<string, boolean | null> = new Map([
   ["true", true],
   ["false", false],
   ["null", null],
@@ -141,8 +144,30 @@ export function compileEquality(field: Field, operand: Operand, zone: TimeZone):
       ...(hasOneForm && { ...outlineOrder(wanted, time, () => false), text: hasToOccur ? operand.text : undefined }),
       passesNull: constant === null,
       passesList: testPrinted || readings.some((reading) => reading.startsWith("[")) ? undefined : false,
+      candidates: testPrinted
+        ? listCallCandidates(readings)
+        : listEqualCandidates({
+            readings: [...readings, wanted],
+            spelledNumber: isWantedNumber && readsTextAsNumber ? wanted : undefined,
+            time,
+            constant: named,
+            isAmbiguous: Boolean(isTimeLike || isNumberLike || duration),
+          }),
     },
   };
+}
+
+/** A call such as `ObjectId('…')` or `ISODate('…')` stands for its argument, and a time in it is in UTC. */
+function listCallCandidates(readings: readonly string[]): Candidates | undefined {
+  const [typed = ""] = readings;
+  const call = /^[A-Z]/.test(typed) ? parsePrinted(typed) : undefined;
+  if (call?.is !== "word") return undefined;
+  return listEqualCandidates({
+    readings: [...readings, call.text],
+    time: timeOperand(call.text, "UTC"),
+    constant: CONSTANTS.get(call.text.toLowerCase()),
+    isAmbiguous: readDuration(call.text) !== undefined,
+  });
 }
 
 /** Max characters of a value in a hint. */

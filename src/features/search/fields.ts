@@ -88,6 +88,8 @@ export interface Field {
     readonly id: string;
     read(value: Decoded): FieldValues;
   };
+  /** For a fact of records, such as `time`: its path in documents and rows, which have it as a field. */
+  readonly storedPath?: readonly string[];
   /** true: it is the whole key or value */
   readonly isWhole?: boolean;
   /** true: its text is trimmed in padded rows */
@@ -194,6 +196,7 @@ function withoutListItems(values: readonly Decoded[]): readonly Decoded[] {
 function factField(name: string): Field {
   const inner = innerField("value", [name]);
   return {
+    storedPath: [name],
     async read(item) {
       const fact = item.facts.get(name);
       return fact === undefined ? inner.read(item) : { values: [fact] };

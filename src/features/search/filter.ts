@@ -14,6 +14,7 @@ import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
 import { toCondition } from "./comparison";
 import { allOf } from "./condition";
+import { requireAll, toConstraint } from "./constraint";
 import { compileEquality, type Operand, type ValueFinder } from "./equality";
 import { parseExpression } from "./expression";
 import { type Field, isWholeKey, parseField, undecoded } from "./fields";
@@ -65,6 +66,7 @@ export function compileQuery(
       // The key's literal comes first because it costs least: the other conditions are then checked in few records only.
       literal: [key, ...parts, expression].find((part) => part?.literal)?.literal,
       projection: paths.length ? { paths, excludes: (value) => necessary.holdsFor(value) === false } : undefined,
+      constraint: requireAll([key?.constraint, toConstraint(necessary)]),
     }),
     matchesName: expression || where.length ? undefined : nameFinder(key, text, matchCase),
     async matches(item) {

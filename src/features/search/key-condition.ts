@@ -1,8 +1,11 @@
 import { encodeUtf8, shown } from "../../core/bytes";
+import type { Constraint } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral } from "../../core/contract/search";
 import { decodedLine } from "../../core/decoded-json";
 import { globber } from "../../core/matcher";
+import { listEqualCandidates } from "./candidates";
 import type { Truth } from "./condition";
+import { requireAny } from "./constraint";
 import { undecoded } from "./fields";
 import { compileEqualForms } from "./forms/equal-forms";
 import { markForm } from "./forms/mark";
@@ -17,6 +20,7 @@ export interface KeyCondition {
   /** absent for a pattern */
   readonly bytes?: Uint8Array;
   readonly literal?: SearchLiteral;
+  readonly constraint?: Constraint;
   /** see `SearchFilter.matchesName` */
   matchName(name: Uint8Array): string | undefined;
   holds(item: SearchedItem): Promise<Truth>;
@@ -34,6 +38,7 @@ export function keyCondition(key: string | Uint8Array): KeyCondition {
     ...typed,
     // Without escapes, the typed key contains the printed one.
     literal: typed.literal && printed.literal && { ...printed.literal, inAnyBytes: false },
+    constraint: requireAny([typed.constraint, printed.constraint]),
     matchName: (name) => typed.matchName(name) ?? printed.matchName(name),
     holds: async (item) => (await printed.holds(item)) === true || typed.holds(item),
   };
@@ -75,8 +80,11 @@ function compileKey(key: string | Uint8Array): KeyCondition {
     return isShown || (undecoded(item, "key") ?? false);
   }
 
+  const candidates =
+    label === key && !mayBeEscaped && !isAbridged ? listEqualCandidates({ readings: [label] }) : undefined;
   return {
     bytes,
+    constraint: candidates && { key: candidates },
     literal:
       bytes.length && !mayBeEscaped && !isAbridged
         ? { next, parts: ["key"], inAnyBytes: label === undefined }

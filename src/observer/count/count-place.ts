@@ -74,12 +74,18 @@ async function countItems(
   signal: AbortSignal,
   masked: MaskedSearch | undefined,
 ): Promise<CountedPlace> {
-  const { readsContents, paths } = counter;
-  const filter = masked?.wrap(counter.filter) ?? counter.filter;
+  const { readsContents, paths, storedPaths } = counter;
+  const filter = (await masked?.wrap(counter.filter)) ?? counter.filter;
   // A source keeps its progress by the sink, and two connections may have topics of the same name.
   const sink: SearchSink = masked
     ? { readsContents, prepare: async (item) => counter.prepare(await masked.maskItem(item)) }
-    : { readsContents, paths, prepare: (item) => counter.prepare(item), addProjected: counter.addProjected };
+    : {
+        readsContents,
+        paths,
+        storedPaths,
+        prepare: (item) => counter.prepare(item),
+        addProjected: counter.addProjected,
+      };
   const { query, allowTrace, screen, endsAt } = request;
   const search = { ...query.source, allowTrace, screen, filter, sink, order: "oldest", limit: 1 } as const;
   let paused: SearchStep | undefined;

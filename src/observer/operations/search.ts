@@ -1,7 +1,7 @@
 import type { ApiSearch, ApiSearched } from "../../api";
 import { nameOption } from "../../core/advice";
 import type { Gap } from "../../core/contract/coverage";
-import { hasConditions, type SearchedRange, type SearchHit } from "../../core/contract/search";
+import { hasConditions, type SearchedRange, type SearchFilter, type SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { usesShortcuts } from "../../core/shortcuts";
@@ -93,9 +93,10 @@ async function searchItems<Link>(
       : undefined;
   const steps = places.map((place): PlaceStep => {
     const masked = mask && new MaskedSearch((at) => maskAt(observer, mask, at), place, conditions);
-    const filter = masked?.wrap(request.filter) ?? request.filter;
+    let filter: SearchFilter | undefined;
     const allowTrace = observer.decideTrace(place, traceOption) || (frontEnd.cursorAllowsTrace ? traceOption : false);
     return async (left, after) => {
+      filter ??= (await masked?.wrap(request.filter)) ?? request.filter;
       const step = await observer.searchStep(
         place,
         { ...request, filter, allowTrace, printer, limit: printer ? PRINTED_LINES : left, cursor: after },

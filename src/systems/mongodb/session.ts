@@ -185,10 +185,11 @@ export async function openSession(connection: Connection, context: SessionContex
   const walk = new WalkSearch(session, {
     name: searchedName,
     counted: "mongodb.document",
-    items(folder, request, signal) {
+    items(folder) {
       const target = parseTarget(folder);
       if (!isCollection(target)) return undefined;
-      return listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
+      return (request, signal) =>
+        listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
     },
     bulk(folder) {
       const target = parseTarget(folder);

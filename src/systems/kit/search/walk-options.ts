@@ -1,7 +1,8 @@
 import type { Address } from "../../../core/address";
+import type { Constraint } from "../../../core/contract/constraint";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchedItem, SearchFilter } from "../../../core/contract/search";
+import type { SearchedItem, SearchFilter, SearchRequest, TableResult } from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/decoded";
 import type { Failure } from "../../../core/failure";
@@ -26,10 +27,24 @@ export interface ListedValues {
   readonly types: readonly string[];
 }
 
-export interface ItemRequest {
+/** What a server may use to send less. */
+export interface Narrowing {
+  readonly constraint?: Constraint;
+  /** True: a mask applies, so the constraint must not rule out an item that has a list on its path. */
+  readonly isMasked?: boolean;
+}
+
+export interface BulkRequest extends Narrowing {
+  /** The top-level fields that the count may read, apart from the key. Absent: all. */
+  readonly names?: ReadonlySet<string>;
+}
+
+export interface ItemRequest extends Narrowing, Pick<SearchRequest, "statement" | "table"> {
+  /** The number of hits that the step wants. A page may have more. */
+  readonly limit: number;
   readonly cursor: string | undefined;
   readonly pass: Pass;
-  /** Absent: no item may be ruled out. */
+  /** Absent: only the constraint may rule out items. */
   readonly filter: SearchFilter | undefined;
 }
 
@@ -39,7 +54,13 @@ export interface ItemPage extends Page {
   readonly contents: readonly PrefetchedCollection[];
   /** the further items of the page */
   readonly ruledOut: { readonly count: number; readonly bytes: number };
+  readonly table?: TableResult;
+  /** True: the server has left out items that cannot match. Their number is unknown. */
+  readonly isNarrowed?: boolean;
 }
+
+/** Lists one folder in one pass, and may keep state between its pages. It can be called again after a rejection. */
+export type ReadItems = (request: ItemRequest, signal: AbortSignal) => Promise<ItemPage>;
 
 export interface WalkOptions {
   /** The trace that reading this many contents leaves on the server; undefined if there is none. */
@@ -59,9 +80,9 @@ export interface WalkOptions {
   /** The kind of the rows that a count includes, if the system has others with a document. */
   readonly counted?: string;
   /** Reads the items of a folder for a count; undefined if the folder is listed by `children`. */
-  readonly bulk?: (folder: Address) => ReadBulkPage | undefined;
+  readonly bulk?: (folder: Address, request: BulkRequest) => ReadBulkPage | undefined;
   /** Lists the items of a folder for a search; undefined if the folder is listed by `children`. */
-  readonly items?: (folder: Address, request: ItemRequest, signal: AbortSignal) => Promise<ItemPage> | undefined;
+  readonly items?: (folder: Address) => ReadItems | undefined;
   /** The bulk source of a folder's keys; undefined if the folder is listed by `children`. */
   readonly keys?: (folder: Address) => KeySource | undefined;
   /**

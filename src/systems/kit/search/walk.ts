@@ -3,7 +3,14 @@ import { type Address, child, segmentBytes, segmentText, shownPath } from "../..
 import { shown } from "../../../core/bytes";
 import type { Gap } from "../../../core/contract/coverage";
 import { type SearchScreen, UNMASKABLE } from "../../../core/contract/disclosure";
-import type { SearchedRange, SearchHit, SearchRequest, SearchSink, SearchStep } from "../../../core/contract/search";
+import type {
+  SearchedRange,
+  SearchHit,
+  SearchRequest,
+  SearchSink,
+  SearchStep,
+  TableResult,
+} from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
@@ -16,7 +23,7 @@ import { ByteList } from "../names/byte-list";
 import { keyValue } from "../names/name-address";
 import { type KeyPage, LONG_NAME } from "../names/name-tree";
 import { buildPage } from "../paging";
-import { BulkCount } from "./bulk-count";
+import { BulkCount, listTopNames } from "./bulk-count";
 import { ContentSearch, hitAt } from "./content-search";
 import { findFieldPrefilter } from "./field-prefilter";
 import { matchName, NO_CONTENT, namedItem } from "./items";
@@ -26,7 +33,14 @@ import { formatSearched } from "./progress";
 import type { Reading, SearchedSession } from "./reading";
 import { type Pass, Skipped } from "./skipped";
 import { allowTraceTo } from "./trace";
-import { type ItemPage, type KeySource, type ListedValues, toItemFacts, type WalkOptions } from "./walk-options";
+import {
+  type ItemPage,
+  type KeySource,
+  type ListedValues,
+  type ReadItems,
+  toItemFacts,
+  type WalkOptions,
+} from "./walk-options";
 
 /** milliseconds per step; less if something was found, so that it is shown soon */
 const STEP = 1_000;
@@ -66,6 +80,7 @@ type Listed = ListedItems | ListedKeys;
 interface Folder {
   readonly address: Address;
   cursor?: string;
+  readItems?: ReadItems;
   /** true while the folder's names are still being scanned */
   isScanned?: boolean;
   /** the next page, which is being prefetched; it resolves to undefined if that fails */
@@ -96,7 +111,12 @@ export class Walk {
   private sink: SearchSink | undefined;
   /** true in a count that needs no contents */
   private isNamesOnly = false;
-  private selection: Partial<Pick<SearchRequest, "keys" | "paths" | "filter">> = {};
+  private selection: Partial<Pick<SearchRequest, "keys" | "paths" | "filter" | "limit" | "statement" | "table">> = {};
+  /** True: there is no pass for the names, so the number of contents is unknown until the end. */
+  private isSinglePass: boolean | undefined;
+  /** See `ItemPage`. */
+  private table: TableResult | undefined;
+  private isNarrowed = false;
   /** the entries and rows that were searched as items, and the number of keys and files that have them */
   private readonly entries = { count: 0, holders: 0 };
   /** present for an agent */
@@ -117,11 +137,6 @@ export class Walk {
     this.folders = [{ address: top }];
   }
 
-  /** Whether this is a count without a pass for the names, so that the number of contents is unknown until its end. */
-  private get isSinglePass(): boolean {
-    return this.sink !== undefined && !this.options.keys;
-  }
-
   step(request: SearchRequest, signal: AbortSignal) {
     const step = this.idle.then(() => this.run(adaptFilter(request), signal));
     this.idle = step.catch(() => {});
@@ -136,6 +151,7 @@ export class Walk {
     this.screen = request.screen;
     this.selection = request;
     this.isNamesOnly = request.sink?.readsContents === false && !(request.entries && this.session.readEntries);
+    this.isSinglePass ??= skipsNames(request, this.options);
     if (this.isSinglePass) this.reads = "contents";
     let why: Text | undefined;
     const slice = new TimeSlice();
@@ -154,7 +170,8 @@ export class Walk {
     const isOver = this.isOver && !this.hits.length;
     const { unsearched } = this.options;
     const rest: Gap | undefined = why ? { why, state: "resume" } : isOver ? unsearched && gap(unsearched) : IN_PROGRESS;
-    const items = this.sink ? this.readable.read - this.readWithGaps : this.names - this.keyFolders;
+    const listed = this.isSinglePass ? this.readable.read : this.names - this.keyFolders;
+    const items = this.sink ? this.readable.read - this.readWithGaps : listed;
     const covered = this.entries.holders ? Math.max(0, items - this.entries.holders) + this.entries.count : items;
     return {
       hits,
@@ -163,6 +180,7 @@ export class Walk {
       ...searchStatus(coverageOf(covered, rest, this.refusedTrace, ...this.skipped.gaps), undefined),
       ...(why && this.asksAboutTrace && { asksAboutTrace: true }),
       read: { records: this.names + this.readable.read - before, bytes: this.readable.readBytes - bytesBefore },
+      ...(this.table && { table: this.table }),
       isOver,
     };
   }
@@ -209,7 +227,8 @@ export class Walk {
     return page;
   }
 
-  private async page({ address, cursor, isScanned: resume }: Folder, signal: AbortSignal): Promise<Listed> {
+  private async page(folder: Folder, signal: AbortSignal): Promise<Listed> {
+    const { address, cursor, isScanned: resume } = folder;
     const begins = cursor === undefined && !resume;
     if (this.screen?.isUnmaskable(address))
       return { nodes: [], coverage: coverageOf(0, gap(UNMASKABLE, { count: 1, unit: "folders" })) };
@@ -237,14 +256,23 @@ export class Walk {
       if (!node && address.path.at(-1) !== "") throw nothingAt(address);
     }
     const { session, sink } = this;
-    const bulk = sink && usesShortcuts() && this.options.bulk?.(address);
+    const { filter: given, limit = PAGE, statement, table } = this.selection;
+    const narrowing = { constraint: given?.constraint, isMasked: Boolean(this.screen || given?.mask) };
+    const names = sink?.storedPaths && listTopNames(sink.storedPaths);
+    const bulk = sink && !statement && usesShortcuts() && this.options.bulk?.(address, { ...narrowing, names });
     if (sink && bulk) {
       const reading = { session, node: { address }, isTextSearch: false };
       return { ...buildPage([]), bulk: new BulkCount(reading, sink, await bulk(signal), maskName) };
     }
-    const filter = this.screen || this.selection.filter?.mask ? undefined : this.selection.filter;
-    const items = await this.options.items?.(address, { cursor, pass: this.reads, filter }, signal);
-    if (items) return { ...items, maskName };
+    folder.readItems ??= this.options.items?.(address);
+    if (folder.readItems) {
+      const filter = narrowing.isMasked ? undefined : given;
+      const request = { ...narrowing, cursor, pass: this.reads, filter, limit, statement, table };
+      const items = await folder.readItems(request, signal);
+      if (address === this.top) this.table = items.table ?? this.table;
+      this.isNarrowed ||= items.isNarrowed === true;
+      return { ...items, maskName };
+    }
     const children = await session.children(address, { cursor, resume, limit: PAGE, brief: true }, signal);
     return { ...children, maskName, folder: address === this.top ? undefined : address };
   }
@@ -528,6 +556,7 @@ export class Walk {
     const { scanning, readable, reads } = this;
     const names = this.names - this.keyFolders;
     if (scanning) return scanning;
+    if (this.isNarrowed) return text("Filtered by the server, which sent {0}", count(readable.read || names));
     if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
     if (this.entries.holders) return plural(this.entries.count, "Searched 1 entry", "Searched {0} entries");
     const searched = formatSearched(
@@ -546,11 +575,17 @@ const isFetched = (content: ContentSearch | BulkCount): boolean =>
 const awaitsPrefetch = (content: ContentSearch | BulkCount): content is ContentSearch =>
   content instanceof ContentSearch && content.awaitsPrefetch && !content.isDone;
 
+/** A count needs no names. Nor does a database if only contents can match, and listing them would read all of it. */
+function skipsNames({ sink, statement, table, filter }: SearchRequest, { keys, items }: WalkOptions): boolean {
+  if (sink) return !keys;
+  return items !== undefined && Boolean(statement || table || (filter.constraint && !filter.matchesName));
+}
+
 /** The request without the shortcuts of its filter that would skip what it asks for. */
 function adaptFilter(request: SearchRequest): SearchRequest {
-  const { filter, entries, values } = request;
+  const { filter, entries, values, statement, table } = request;
   const literal = filter.readsKeyFacts ? undefined : filter.literal;
-  if (!entries && !values) return { ...request, filter: { ...filter, literal } };
+  if (!entries && !values && !statement && !table) return { ...request, filter: { ...filter, literal } };
   // A name that matches no longer stands for its content, but an exact key still spares reading all others.
   const hasKey = (name: Uint8Array) => matchName(filter, name) !== undefined;
   const keys = request.keys ?? (filter.key && filter.matchesName && hasKey);
