@@ -143,6 +143,8 @@ export interface ApiCoverage {
   readonly read: number;
   /** their total number, if known; may be an estimate */
   readonly of?: number;
+  /** True if the server has left out documents or rows that cannot match. `read` does not count those. */
+  readonly isNarrowed?: boolean;
   readonly gaps: readonly ApiGap[];
 }
 
@@ -545,6 +547,8 @@ export interface SearchOptions {
   readonly key?: string | Uint8Array;
   /** `value.amount > 100 and not headers.test` */
   readonly expression?: string;
+  /** A query in the language of the collection or table: a MongoDB filter or pipeline, or one SELECT. It implies `values`. */
+  readonly query?: string;
   /** the start of the range: milliseconds since 1970, an offset, or a consumer group's committed offset */
   readonly from?: ApiPosition;
   /** the end of the range, exclusive; default: the current end */
@@ -572,7 +576,8 @@ export interface SearchOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface CountOptions extends Omit<SearchOptions, "order" | "values" | "allowTrace" | "limit" | "cursor"> {
+export interface CountOptions
+  extends Omit<SearchOptions, "query" | "order" | "values" | "allowTrace" | "limit" | "cursor"> {
   /** the paths of the fields whose values make a group, as in `where`; absent: there is one group */
   readonly by?: readonly string[];
   /** the path of a field whose numbers are summed for each group */
@@ -817,6 +822,8 @@ export interface ApiSearch<Link = Uri> extends ApiOrigin {
   readonly hits: readonly ApiHit<Link>[];
   /** the ranges that were read */
   readonly searched: readonly ApiSearched[];
+  /** With `query`: what the server says about it, such as the number of matches and the index. The wording may change. */
+  readonly plan?: string;
   readonly complete: boolean;
   readonly coverage: ApiCoverage;
   /** why the result is incomplete, such as a broker that is down; absent if only `limit` ended it */

@@ -109,7 +109,10 @@ function buildReport<Result extends ApiCompleteness & { readonly coverage?: ApiC
   lines: readonly string[],
 ): Report {
   const reasons = toLines("gap", why?.split("\n") ?? []);
-  const result = dataLine("result", { ...members, ...(coverage && { read: coverage.read, of: coverage.of }) });
+  const result = dataLine("result", {
+    ...members,
+    ...(coverage && { read: coverage.read, of: coverage.of, isNarrowed: coverage.isNarrowed }),
+  });
   return {
     lines: [result, ...reasons.slice(0, MAX_LEADING), ...lines, ...reasons.slice(MAX_LEADING)],
     hasGaps: !complete,

@@ -62,8 +62,8 @@ export const toolOperation = (name: ToolName): OperationName => (name === "read"
 export const TOOLS: readonly ToolDefinition[] = Object.keys(DESCRIPTIONS)
   .filter(isToolName)
   .map((name) => {
-    // Agents cannot choose a format, since another one could show masked fields.
-    const { as: _refused, ...input } = OPERATIONS[toolOperation(name)].input;
+    // Agents cannot choose a format or send a query, since either could show masked fields.
+    const { as: _format, query: _query, ...input } = OPERATIONS[toolOperation(name)].input;
     const options = Object.entries(input).map(([option, schema]) => [
       option,
       SHORT_SCHEMAS[option] ?? toJsonSchema(schema),

@@ -89,6 +89,7 @@ const TABLE = {
     summary: "Find records, keys, documents and files",
     flags: {
       ...QUERY,
+      "query TEXT": "a MongoDB filter, find or pipeline, or one CQL SELECT; implies --values",
       values: "add the whole decoded item to each hit",
       "order newest|oldest": "of records and stream entries; default newest",
       ...limit("hits", 100),
@@ -98,6 +99,7 @@ const TABLE = {
     examples: [
       "search cluster://local/kafka/topics/orders --text C-2281 --profiles profiles.json",
       "search kafka://localhost:9092/orders --where value.status=FAILED --from 1h --values --jsonl",
+      "search mongodb://localhost/shop/orders --query '{ total: { $gt: 100 } }'",
     ],
   },
   count: {

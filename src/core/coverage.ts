@@ -31,7 +31,8 @@ export const pendingGap = ({ gaps }: Coverage): Gap | undefined =>
 /** The coverage of reads that do not overlap, such as successive pages. */
 export function addCoverage(one: Coverage, other: Coverage): Coverage {
   const of = one.of === undefined || other.of === undefined ? {} : { of: one.of + other.of };
-  return { ...coverageOf(one.read + other.read, ...one.gaps, ...other.gaps), ...of };
+  const narrowed = (one.isNarrowed || other.isNarrowed) && { isNarrowed: true };
+  return { ...coverageOf(one.read + other.read, ...one.gaps, ...other.gaps), ...of, ...narrowed };
 }
 
 const gapKey = ({ state, amount, why }: Gap): string => `${state} ${amount?.unit} ${render(why, english())}`;

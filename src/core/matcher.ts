@@ -124,3 +124,6 @@ function setAt(
   const isMember = (byte: number) => members.has(byte) || ranges.some(([min, max]) => byte >= min && byte <= max);
   return { accepts: (byte) => isMember(byte) !== negated, end: at };
 }
+
+/** A regular expression that matches a text literally. */
+export const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");

@@ -3,6 +3,7 @@ import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
 import { decodedJson } from "../../core/decoded-json";
 import { withIsoDates } from "../../core/extended-dates";
 import { timestamp } from "../../core/text";
+import { flattenFields } from "../../features/search/plain-value";
 import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
 import { escapeJson, printNote } from "./messages";
@@ -15,6 +16,7 @@ export interface PrintOptions {
   readonly by?: readonly string[];
   readonly measure?: string;
   readonly filter?: string;
+  readonly query?: string;
 }
 
 export function printProfiles({ profiles }: ProfileList<string>, terminal: Terminal): void {
@@ -110,14 +112,29 @@ function listValueColumns<Row>(
   });
 }
 
-export function printSearch({ hits, complete, coverage }: ApiSearch<string>, terminal: Terminal): void {
+export function printSearch(
+  { hits, complete, coverage, plan }: ApiSearch<string>,
+  terminal: Terminal,
+  { query }: PrintOptions,
+): void {
   const { out } = terminal;
+  if (query !== undefined) {
+    out.writeLines(formatResults(hits, terminal));
+    printNote([`${formatCount(hits.length)} listed`, plan].filter(Boolean).join(" · "), terminal);
+    return;
+  }
   const isTable = hits.length > 0 && hits.every(({ row, uri }) => row && uri === hits[0]?.uri);
   out.writeLines(isTable ? formatRowHits(hits, terminal) : formatHits(hits, terminal));
-  const searched = `${formatCount(coverage.read)} searched`;
+  const searched = coverage.isNarrowed ? "filtered by the server" : `${formatCount(coverage.read)} searched`;
   if (hits.length) printNote(`${formatAmount(hits.length, "match", "matches")}, ${searched}.`, terminal);
   else if (!complete) printNote(`No matches in the part that was read (${searched}).`, terminal);
-  else printNote(coverage.read ? `No matches, ${searched}.` : "No matches: there is nothing to search here.", terminal);
+  else
+    printNote(
+      coverage.read || coverage.isNarrowed
+        ? `No matches, ${searched}.`
+        : "No matches: there is nothing to search here.",
+      terminal,
+    );
 }
 
 /** The whole item if the hit has it, and otherwise the matching text. */
@@ -146,6 +163,18 @@ function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonl
     `${out.paint("cyan", shown(uri))}${time === undefined ? "" : `  ${out.paint("dim", formatFigure(timestamp(time)))}`}`,
     `  ${shown(formatMatch(hit))}`,
   ]);
+}
+
+/** The results of a query, with a column for each field. */
+function formatResults(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {
+  const rows = hits.map(({ value }) => flattenFields(toDecoded(value)));
+  const names = [...new Set(rows.flatMap((row) => [...row.keys()]))];
+  const cells = rows.map((row) => names.map((name) => row.get(name)));
+  return formatTable(
+    listValueColumns(names, cells, (row) => row),
+    cells,
+    out,
+  );
 }
 
 function formatRowHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {
@@ -193,7 +222,7 @@ export function printCount(result: ApiCount, terminal: Terminal, { by = [], meas
   if (total === 0) {
     const where = complete ? "" : " in the part that was read";
     printNote(
-      `Nothing to count${where}${coverage.read ? `: none of ${formatCount(coverage.read)} matches` : ""}.`,
+      `Nothing to count${where}${coverage.read && !coverage.isNarrowed ? `: none of ${formatCount(coverage.read)} matches` : ""}.`,
       terminal,
     );
   } else if (titles.length) {

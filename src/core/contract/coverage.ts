@@ -8,6 +8,8 @@ import type { Text } from "../text";
 export interface Coverage {
   /** items that were read: rows, records, keys or files */
   readonly read: number;
+  /** True: the server has left out items that cannot match, and `read` does not count them. */
+  readonly isNarrowed?: boolean;
   /** items in all, if known; may be an estimate */
   readonly of?: number;
   /** empty only if the result is exact. The next page of a listing or table is not a gap. */

@@ -29,6 +29,8 @@ export interface PlaceOffer {
   readonly unit?: SearchUnit;
   /** Present for a collection or table. Its search takes `SearchRequest.statement` and `SearchRequest.table`. */
   readonly language?: QueryLanguage;
+  /** The edits of each stored item that its search finds. */
+  readonly rowEdits?: readonly PageEdit[];
   /** The edit of the page's primary button. */
   readonly primary?: PageEdit;
   /** The edits in the page's menu. */

@@ -2,7 +2,8 @@
 // test/features/search/candidates.test.ts checks that it leaves out nothing that they accept.
 import type { Candidates, Interval, Spellings } from "../../core/contract/constraint";
 import { DAY_MS } from "../../core/input/time";
-import { listIdEncodings, splitAtUuid } from "../../core/stored-forms";
+import { escapePattern } from "../../core/matcher";
+import { listIdEncodings, listWholeEncodings, splitAtUuid } from "../../core/stored-forms";
 import { isNumber, normalizeNumber } from "./compare-numbers";
 import type { TimeOperand } from "./compare-times";
 
@@ -73,9 +74,7 @@ export function listOrderedCandidates(wanted: string, time: TimeOperand | undefi
 }
 
 const listIdentifiers = (reading: string): readonly Uint8Array[] =>
-  /^[\da-f]{24}$/.test(reading) ? [Buffer.from(reading, "hex")] : listIdEncodings(reading).map(({ bytes }) => bytes);
-
-export const escapePattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  /^[\da-f]{24}$/.test(reading) ? [Buffer.from(reading, "hex")] : listWholeEncodings(reading).map(({ bytes }) => bytes);
 
 /** What `Number` skips around a number. */
 const SPACES =

@@ -24,6 +24,7 @@ export interface SearchSnapshot {
   readonly unread: readonly TimeSpan[];
   /** `SearchStep.progress`; absent until the first step has ended */
   readonly progress?: Text;
+  readonly table?: SearchStep["table"];
   /**
    * - "searching": it goes on by itself.
    * - "enough": `PAGE` hits were found; `more` goes on.
@@ -162,6 +163,7 @@ export class RunningSearch {
       unread: holes.unread,
       state,
       ...(progress ? { progress } : {}),
+      ...(past.table && { table: past.table }),
       ...(why ? { why } : {}),
       ...(failure ? { failure } : {}),
       ...(state === "paused" && past.asksAboutTrace && { asksAboutTrace: true }),

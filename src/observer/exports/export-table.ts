@@ -1,33 +1,18 @@
-import { randomBytes } from "node:crypto";
-import { createWriteStream } from "node:fs";
-import { rename, rm } from "node:fs/promises";
-import { pipeline } from "node:stream/promises";
 import { isDeepStrictEqual } from "node:util";
 import { addCoverage, coverageOf, coverageWarning } from "../../core/coverage";
 import { Decimal, type Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
-import type { Text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { rowPage, type Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
 import { formatValue, rowsAtOnce, toNamedRow } from "../tables/rows";
 import type { Field } from "./csv";
 import { BYTE_ORDER_MARK, csv } from "./csv";
+import { type Exported, writeWhole } from "./write-whole";
 
 export type TableFormat = "csv" | "jsonl";
 
-export interface Exported {
-  readonly rows: number;
-  /** number of fields that were marked because a spreadsheet would run them as a formula */
-  readonly guarded: number;
-  /** why rows or values are missing */
-  readonly problem?: Text;
-}
-
-/**
- * Writes all rows to a file. Until it is complete, it has a temporary name: half a table would look like the whole
- * one, and the target may be the file that is being read. Rejects if the rows end too early without a gap that says so.
- */
+/** Writes all rows to a file. Rejects if the rows end too early without a gap that says so. */
 export async function exportTable(
   table: Table,
   format: TableFormat,
@@ -35,25 +20,17 @@ export async function exportTable(
   signal: AbortSignal,
   progress: (rows: number) => void,
 ): Promise<Exported> {
-  const unfinished = `${path}.${randomBytes(4).toString("hex")}.part`;
-  try {
-    for (;;) {
-      const columns = table.columns.length;
-      let done: Exported = { rows: 0, guarded: 0 };
-      const parts = formatTable(table, format, signal, (now) => {
-        done = now;
-        progress(now.rows);
-      });
-      await pipeline(parts, createWriteStream(unfinished, { flags: "w" }), { signal });
-      // Later rows may have brought new columns: then the file is written again with all of them.
-      if (format === "csv" && table.columns.length > columns) continue;
-      await rename(unfinished, path);
-      return done;
-    }
-  } catch (error) {
-    await rm(unfinished, { force: true });
-    throw error;
-  }
+  let done: Exported = { rows: 0, guarded: 0 };
+  let columns = 0;
+  const formatAll = () => {
+    columns = table.columns.length;
+    return formatTable(table, format, signal, (now) => {
+      done = now;
+      progress(now.rows);
+    });
+  };
+  await writeWhole(path, formatAll, () => format === "csv" && table.columns.length > columns, signal);
+  return done;
 }
 
 async function* formatTable(

@@ -2,6 +2,7 @@ import { formatAddress } from "../../core/address";
 import type { SearchHit } from "../../core/contract/search";
 import type { Decoded } from "../../core/decoded";
 import { decodedLine } from "../../core/decoded-json";
+import { flattenFields } from "../../features/search/plain-value";
 import { exportedMatch } from "../operations/export-hit";
 import { getParts } from "../search/hit-parts";
 import type { ExportedRows } from "./exported-rows";
@@ -16,6 +17,14 @@ export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
     lines: all.map((content) => HEADER.map((name) => written(content.get(name)))),
     jsonLines: () => all.map((content) => `${decodedLine(content, Number.POSITIVE_INFINITY)}\n`).join(""),
   };
+}
+
+/** Documents or rows. Their CSV has a column for each field, and their JSON is that of all other hits. */
+export function exportedFields(hits: readonly SearchHit[]): ExportedRows {
+  const rows = hits.map((hit) => flattenFields(getParts(hit)?.value ?? null));
+  const header = [...new Set(rows.flatMap((row) => [...row.keys()]))];
+  const lines = rows.map((row) => header.map((name) => row.get(name)));
+  return { header, lines, isTyped: true, jsonLines: () => exportedHits(hits).jsonLines?.() ?? "" };
 }
 
 const written = (value: Decoded | undefined): string | undefined =>

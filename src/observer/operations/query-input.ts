@@ -59,6 +59,7 @@ export const COUNT_INPUT = {
 
 export const SEARCH_INPUT = {
   ...QUERY_INPUT,
+  query: v.optional(string),
   order: v.optional(v.picklist(["newest", "oldest"], '"newest" or "oldest"')),
   values: v.optional(flag),
   limit: v.optional(wholeNumber(1), 100),

@@ -4,6 +4,7 @@ import type { Gap } from "../../core/contract/coverage";
 import { hasConditions, type SearchedRange, type SearchFilter, type SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
+import { Failure } from "../../core/failure";
 import { usesShortcuts } from "../../core/shortcuts";
 import { type RenderText, type Text, text } from "../../core/text";
 import { MaskedSearch } from "../../features/masking/mask-search";
@@ -11,6 +12,7 @@ import { compileFilter } from "../../features/search/filter";
 import { isLocalAddress } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
 import { searchScreened } from "../masking/screen-search";
+import { findLanguage, requireLanguage } from "../search/language";
 import { listPlaces } from "../search/profile-places";
 import { isPattern, type Query } from "../search/query";
 import { buildRangeHint } from "../search/ranges";
@@ -20,6 +22,7 @@ import { findSearchOffer, mayHaveEntries, NO_ENTRIES } from "../search/unused-op
 import type { Call } from "./call";
 import { addHints, apiCoverage, apiOrigin } from "./completeness";
 import { exportHit, type HitContent, readHitContent } from "./export-hit";
+import { InvalidOption } from "./input";
 import type { SearchInput } from "./query-input";
 import type { PrintingFrontEnd } from "./record-lines";
 import { parseRowCursor } from "./row-cursor";
@@ -32,7 +35,8 @@ const PATTERN_MARK = "*";
 const PRINTED_LINES = 5_000;
 
 /** Searches an address, or the default places of a profile one after the other. */
-export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiSearch<Link>> {
+export function search<Link>(call: Call<Link>, given: SearchInput): Promise<ApiSearch<Link>> {
+  const input = checkStatement(call, given);
   const wasPattern = input.cursor?.startsWith(PATTERN_MARK) ?? false;
   const cursor = wasPattern ? input.cursor?.slice(PATTERN_MARK.length) : input.cursor;
   const first = cursor === undefined ? undefined : { wasPattern, wasTable: parseRowCursor(cursor) !== undefined };
@@ -49,18 +53,36 @@ export function search<Link>(call: Call<Link>, input: SearchInput): Promise<ApiS
   });
 }
 
+/** The results of a query may exist nowhere else, so its hits have their values. */
+function checkStatement({ observer, address, mask }: Call, input: SearchInput): SearchInput {
+  if (input.query === undefined) return input;
+  if (mask)
+    throw new Failure({
+      code: "forbidden",
+      what: text("Agents cannot send a query, since it could show masked fields."),
+      fix: text("To filter by contents, search with an expression."),
+    });
+  if (!input.query.trim()) throw new InvalidOption("query must not be empty");
+  requireLanguage(observer, address);
+  return { ...input, values: input.values ?? true };
+}
+
 /** Why the hits are not those that the address or the order asks for. */
 function explainHits<Link>(
-  { observer, address }: Call<Link>,
+  { observer, address, mask }: Call<Link>,
   query: Query,
-  { order, entries }: SearchInput,
+  { order, entries, text: wanted = "" }: SearchInput,
   hits: ApiSearch<Link>["hits"],
 ): readonly (Text | false | undefined)[] {
   const places = listPlaces(observer, address);
   const isOrdered =
     hits.every(({ entry, time }) => entry && time !== undefined) ||
     places.every((place) => findSearchOffer(observer, place)?.follows?.(place));
+  const language = hits.length || mask ? undefined : findLanguage(observer, address);
   return [
+    language &&
+      new RegExp(language.start, "i").test(wanted) &&
+      text("This was searched for as text. To run it as a query, use {0}.", nameOption("query")),
     order &&
       hits.length > 1 &&
       !isOrdered &&
@@ -79,10 +101,11 @@ function explainHits<Link>(
 async function searchItems<Link>(
   { observer, address, signal, frontEnd, mask, screen, render }: Call<Link>,
   { conditions, source }: Query,
-  { limit, cursor, order, values, allowTrace: traceOption }: SearchInput,
+  { limit, cursor, order, values, query: statement, allowTrace: traceOption }: SearchInput,
 ): Promise<ApiSearch<Link>> {
   const places = listPlaces(observer, address);
-  const request = { ...source, filter: compileFilter(conditions), order, values, screen };
+  const request = { ...source, filter: compileFilter(conditions), order, values, screen, statement };
+  let plan: string | undefined;
   const contents = new Map<SearchHit, HitContent>();
   const exportHits = (hits: readonly SearchHit[]) => hits.map((hit) => exportHit(hit, contents.get(hit), frontEnd));
   const { lineOutput }: PrintingFrontEnd<Link> = frontEnd;
@@ -103,6 +126,7 @@ async function searchItems<Link>(
         signal,
       );
       frontEnd.onProgress?.(render(step.progress));
+      if (statement) plan = step.table?.facts.map((fact) => render(fact)).join(" · ");
       const gaps: Gap[] = [];
       const slice = new TimeSlice();
       for (const hit of step.hits) {
@@ -136,6 +160,7 @@ async function searchItems<Link>(
     hits: exportHits(result.hits),
     searched: result.searched.map((range) => apiSearched(range, render)),
     ...apiCoverage(result.coverage, render),
+    ...(plan && { plan }),
     ...(hint && { hint }),
     ...apiOrigin(result.origin),
     ...(result.cursor === undefined ? {} : { cursor: result.cursor }),

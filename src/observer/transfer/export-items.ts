@@ -15,7 +15,10 @@ import { buildHeader, buildTrailer, STOPPED_TRAILER } from "./envelope";
 export interface Selection extends ExportRequest {
   readonly places: readonly [Address, ...Address[]];
   /** If set, the items are all matches of this search in `places`. */
-  readonly search?: Pick<SearchRequest, "filter" | "from" | "to" | "partitions" | "keys" | "format">;
+  readonly search?: Pick<
+    SearchRequest,
+    "filter" | "from" | "to" | "partitions" | "keys" | "format" | "statement" | "values"
+  >;
   /** true: the user has accepted what `findTrace` says */
   readonly allowTrace?: boolean;
 }
@@ -77,7 +80,7 @@ export async function exportItems(
 }
 
 /** @param gaps gets those of the search */
-async function* findHits(
+export async function* findHits(
   observer: Observer,
   places: readonly Address[],
   search: NonNullable<Selection["search"]>,

@@ -9,6 +9,7 @@ import {
   numberIn,
   readElements,
   TYPE,
+  textIn,
   valueAt,
 } from "./bson/elements";
 import { encodeValue } from "./bson/write";
@@ -31,20 +32,24 @@ interface Rule {
 }
 
 const ALWAYS = ["$db", "$readPreference", "$clusterTime"];
+const QUERY_OPTIONS = ["collation", "hint", "let", "maxTimeMS"];
 
 /**
  * The read-only commands. None has `lsid`: a server session would be written to the collection
- * `config.system.sessions`. A query cannot leave a cursor open, run JavaScript, or run without a time limit.
+ * `config.system.sessions`. A query cannot leave a cursor open, write, run JavaScript, or run without a time limit.
  */
 const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   [
-    "aggregate $collStats",
+    "aggregate",
     {
-      fields: ["pipeline", "cursor", "maxTimeMS"],
-      accepts: (command) =>
-        [STATISTICS, PLAIN_STATISTICS].some(({ bytes }) => valueAt(command, "pipeline")?.bytes.equals(bytes)),
+      fields: ["pipeline", "cursor", ...QUERY_OPTIONS],
+      accepts(command) {
+        const limit = numberIn(valueAt(documentsIn(valueAt(command, "pipeline")).at(-1), "$limit"));
+        return isBounded(command, limit, numberIn(valueAt(command, "cursor", "batchSize")));
+      },
     },
   ],
+  ["aggregate $collStats", { fields: ["pipeline", "cursor", "maxTimeMS"] }],
   ["authenticate", { fields: ["mechanism"] }],
   ["buildInfo", { fields: [] }],
   ["connPoolStats", { fields: [] }],
@@ -52,14 +57,21 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   // Without `$ownOps`, the response could contain the queries of other users.
   ["currentOp", { fields: ["$ownOps", "opid"], accepts: (command) => isTrue(valueAt(command, "$ownOps")) }],
   [
+    "explain",
+    {
+      fields: ["verbosity", "maxTimeMS"],
+      // Any other verbosity would run the query.
+      accepts: (command) =>
+        textIn(valueAt(command, "verbosity")) === "queryPlanner" &&
+        ["find", "aggregate"].some((name) => valueAt(command, "explain", name)) &&
+        !findRefused(command),
+    },
+  ],
+  [
     "find",
     {
-      fields: ["filter", "sort", "projection", "skip", "limit", "batchSize", "maxTimeMS"],
-      accepts: (command) =>
-        numberAt(command, "batchSize") > numberAt(command, "limit") &&
-        numberAt(command, "limit") > 0 &&
-        numberAt(command, "maxTimeMS") > 0 &&
-        !runsCode(command),
+      fields: ["filter", "sort", "projection", "skip", "limit", "batchSize", ...QUERY_OPTIONS],
+      accepts: (command) => isBounded(command, numberAt(command, "limit"), numberAt(command, "batchSize")),
     },
   ],
   ["hello", { fields: [] }],
@@ -123,19 +135,30 @@ function replaces(update: Buffer): boolean {
 }
 
 const CODE = new Set(["$where", "$function", "$accumulator"]);
+/** The stages that write, and the one that keeps a cursor open. */
+const REFUSED_STAGES = new Set(["$out", "$merge", "$changeStream"]);
 
-/** Whether a query makes the server run JavaScript, at any level. */
-export function runsCode(document: Buffer): boolean {
-  let found = false;
+/** What a query must not have at any depth: "code" for JavaScript, or the name of a stage. Undefined if it only reads. */
+export function findRefused(document: Buffer): string | undefined {
+  let found: string | undefined;
   const look = (element: BsonElement): boolean => {
-    found ||= CODE.has(element.name.toString()) || element.type === TYPE.code || element.type === TYPE.codeWithScope;
+    const name = element.name.toString();
     const inner = documentIn(element);
-    if (inner && !found) eachElement(inner, look);
-    return found;
+    if (CODE.has(name) || element.type === TYPE.code || element.type === TYPE.codeWithScope) found = "code";
+    else if (REFUSED_STAGES.has(name)) found = name;
+    else if (inner) eachElement(inner, look);
+    return found !== undefined;
   };
   eachElement(document, look);
   return found;
 }
+
+/** The server closes the cursor of a query whose limit fits into the first batch. */
+const isBounded = (command: Buffer, limit = 0, batchSize = 0): boolean =>
+  limit > 0 && batchSize > limit && numberAt(command, "maxTimeMS") > 0 && !findRefused(command);
+
+const isStatistics = (command: Buffer): boolean =>
+  [STATISTICS, PLAIN_STATISTICS].some(({ bytes }) => valueAt(command, "pipeline")?.bytes.equals(bytes));
 
 export const allowed: readonly AllowedRequests[] = [
   { names: [...LOOKING.keys()] },
@@ -151,7 +174,7 @@ export const allowEdits: Permit = permit(new Map([...LOOKING, ...EDITING]));
 function permit(rules: ReadonlyMap<string, Rule>): Permit {
   return (command) => {
     const [first, ...others] = readElements(command).map(({ name }) => name.toString());
-    const name = first === "aggregate" ? "aggregate $collStats" : (first ?? "");
+    const name = first === "aggregate" && isStatistics(command) ? "aggregate $collStats" : (first ?? "");
     const rule = rules.get(name);
     const known = rule && others.every((field) => ALWAYS.includes(field) || rule.fields.includes(field));
     if (!known || rule.accepts?.(command) === false) throw notAllowed("MongoDB", first ?? "");

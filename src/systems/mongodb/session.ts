@@ -29,10 +29,11 @@ import { DocumentLookup } from "./documents/lookup";
 import { mongodbEdits } from "./edits/source";
 import { readMetrics } from "./health/metrics";
 import { MongodbHealth } from "./health/source";
-import { readBulkDocuments } from "./listing/bulk-documents";
 import { Listings } from "./listing/listings";
 import { explainEmpty, listForms } from "./listing/other-forms";
-import { listSearchedDocuments } from "./listing/searched-documents";
+import { createPages } from "./page/source";
+import { readCountedDocuments } from "./query/counted-documents";
+import { SearchedDocuments } from "./query/searched-documents";
 import { withLoggedForms } from "./search";
 import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, searchedName } from "./tree/documents";
@@ -100,6 +101,7 @@ export async function openSession(connection: Connection, context: SessionContex
         yield* withStalenessGap(pages, { queries: own, mode, primary: primaryQueries.withDeadlines() }, signal);
       },
     },
+    pages: createPages(queries),
     probe: mongodbProbe(queries),
     async children(parent, request, signal) {
       const { db, collection, id } = requireTarget(parent);
@@ -188,12 +190,12 @@ export async function openSession(connection: Connection, context: SessionContex
     items(folder) {
       const target = parseTarget(folder);
       if (!isCollection(target)) return undefined;
-      return (request, signal) =>
-        listSearchedDocuments({ listings, lookup, uuids, decoder }, folder, target, request, signal);
+      const searched = new SearchedDocuments({ queries, listings, lookup, uuids, decoder }, folder, target);
+      return (request, signal) => searched.read(request, signal);
     },
-    bulk(folder) {
+    bulk(folder, request) {
       const target = parseTarget(folder);
-      return isCollection(target) ? readBulkDocuments(queries, target, decoder) : undefined;
+      return isCollection(target) ? readCountedDocuments(queries, target, request, decoder) : undefined;
     },
   });
   const search: SearchSource = {

@@ -6,6 +6,7 @@ import { declareListedNames } from "../kit/names/code-names";
 import { allowed } from "./allowed";
 import { EDITS_OF_MONGODB } from "./edits/list";
 import { connectionSchema } from "./fields";
+import { offerPage } from "./page/offer";
 import { parseTyped } from "./tree/target";
 
 export const mongodb: System = {
@@ -26,6 +27,7 @@ export const mongodb: System = {
     overview: { menu: [] },
     search: {
       unit: "documents",
+      placeAt: offerPage,
       menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],
       marked: ["mongodb.database", "mongodb.collection"],
       shortcuts: [{ id: "search", title: text("Search Documents…") }],

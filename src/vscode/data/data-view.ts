@@ -2,11 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
 import { Failure } from "../../core/failure";
-import { plural, type Text, text } from "../../core/text";
+import { text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import { parseChain } from "../../decoders/rule";
 import type { Table } from "../../decoders/table";
-import { markedFields } from "../../observer/exports/csv";
 import { exportTable, type TableFormat } from "../../observer/exports/export-table";
 import type { Observer } from "../../observer/observer";
 import type { OpenedTable } from "../../observer/tables/open-table";
@@ -14,11 +13,10 @@ import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { chainWith, isDirectory } from "../../observer/tables/text-choices";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
-import { notify } from "../dialogs";
 import { addressOfUri } from "../documents/uris";
-import { suggestFile, toDiskPath } from "../file-locations";
-import { localize, reader } from "../localize";
-import { copy, report, withProgress } from "../notifications";
+import { reader } from "../localize";
+import { copy, report } from "../notifications";
+import { saveTable } from "../save-table";
 import type { Services } from "../services";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
@@ -161,33 +159,12 @@ function onDidWrite(file: Uri, listener: () => void): Disposable {
   };
 }
 
-/** Writes all rows to a file, with progress that can be cancelled. */
-async function exportRows(open: (signal: AbortSignal) => Promise<OpenedTable>, format: TableFormat, uri: Uri) {
-  const name = `${fileName(uri).replace(/\.\w+$/, "")}.${format}`;
-  const target = await window.showSaveDialog({
-    title: l10n.t("Export"),
-    defaultUri: suggestFile(name),
-    filters: format === "csv" ? { CSV: ["csv"] } : { "JSON Lines": ["jsonl"] },
-  });
-  if (!target) return;
-  const path = toDiskPath(target);
-  const done = await withProgress(l10n.t("Exporting {0}", name), async (signal, progress) => {
-    let opened: OpenedTable | undefined;
+const exportRows = (open: (signal: AbortSignal) => Promise<OpenedTable>, format: TableFormat, uri: Uri) =>
+  saveTable(`${fileName(uri).replace(/\.\w+$/, "")}.${format}`, async (path, signal, progress) => {
+    const opened = await open(signal);
     try {
-      opened = await open(signal);
-      return await exportTable(opened.table, format, path, signal, (rows) =>
-        progress.report({ message: localize(plural(rows, "1 row", "{0} rows")) }),
-      );
-    } catch (error) {
-      if (signal.aborted) return undefined;
-      throw error;
+      return await exportTable(opened.table, format, path, signal, progress);
     } finally {
-      await opened?.close();
+      await opened.close();
     }
   });
-  if (!done) return;
-  const sentences: Text[] = [plural(done.rows, "Exported 1 row to {1}.", "Exported {0} rows to {1}.", path)];
-  if (done.guarded) sentences.push(markedFields(done.guarded));
-  if (done.problem) sentences.unshift(text("The export may be incomplete or incorrect: {0}", done.problem));
-  await notify({ severity: done.problem ? "warning" : "info", lines: sentences });
-}

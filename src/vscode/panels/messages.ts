@@ -63,6 +63,7 @@ const searchChoices = compactObject({
   to: bound,
   fields: strings,
   isCondition: lenient(v.boolean()),
+  isStatement: lenient(v.boolean()),
 });
 
 /** VS Code stores these across upgrades, so a new field must be optional. */
@@ -101,7 +102,12 @@ const message = v.variant("type", [
   v.object({ type: v.literal("more"), place: string, isAlways: v.optional(v.boolean()) }),
   v.object({
     type: v.literal("search"),
-    query: compactObject({ ...searchFields, from: lenient(position), to: lenient(position) }),
+    query: compactObject({
+      ...searchFields,
+      statement: v.optional(string),
+      from: lenient(position),
+      to: lenient(position),
+    }),
     isRestored: v.fallback(v.boolean(), false),
   }),
   v.object({ type: v.literal("action"), action: string, row: string }),

@@ -105,7 +105,10 @@ function findServerOrder(columns: readonly Column[], view: string): Sort | undef
 function describePartial({ state: { taken, choices, store }, frame }: Omit<PanelProps, "model">): string | undefined {
   if (!taken?.isPartial) return undefined;
   const { words, locale, finds } = frame;
-  const caveats = [!finds && isNarrowed(choices) && words.filtersLoaded, choices.sort && words.sortsLoaded];
+  const caveats = [
+    !finds && isNarrowed(choices) && words.filtersLoaded,
+    choices.sort && !taken.isSorted && words.sortsLoaded,
+  ];
   return fill(caveats.filter(Boolean).join(" "), figure(store.rows.length, locale));
 }
 

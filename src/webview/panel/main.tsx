@@ -194,10 +194,10 @@ function Announcer({ state: { store, taken } }: { readonly state: PanelState }) 
 }
 
 function useLines(
-  { store, choices: { filter, facets, sort: chosen }, frame }: PanelState,
+  { store, choices: { filter, facets, sort: chosen }, frame, taken }: PanelState,
   folded: ReadonlyMap<string, boolean>,
 ): readonly Line[] {
-  const sort = chosen ?? frame?.sort;
+  const sort = taken?.isSorted ? undefined : (chosen ?? frame?.sort);
   const locale = frame?.locale ?? "en";
   const local = frame?.finds ? "" : filter;
   const narrowed = useMemo(

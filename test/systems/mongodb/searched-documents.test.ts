@@ -12,7 +12,7 @@ import { parseDocument } from "../../../src/systems/mongodb/bson/parse";
 import { readDecodedJson } from "../../../src/systems/mongodb/documents/documents";
 import { idText } from "../../../src/systems/mongodb/documents/id";
 import { isPlain, PlainDocument } from "../../../src/systems/mongodb/documents/plain-document";
-import { prefilterDocuments } from "../../../src/systems/mongodb/listing/prefilter-documents";
+import { prefilterDocuments } from "../../../src/systems/mongodb/query/prefilter-documents";
 import { withLoggedForms } from "../../../src/systems/mongodb/search";
 import { NEVER } from "../../support/session";
 

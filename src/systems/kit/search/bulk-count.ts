@@ -26,6 +26,8 @@ export interface BulkPage {
   readonly bytes: number;
   item(index: number): BulkItem;
   readonly gap?: Gap;
+  /** See `Coverage.isNarrowed`. */
+  readonly isNarrowed?: boolean;
   /** absent at the end */
   readonly next?: ReadBulkPage;
 }

@@ -117,7 +117,7 @@ export class ContentSearch {
       const result = sink && typeof match === "string" ? await sink.prepare(item) : match;
       if (typeof result === "function") result();
       else if (typeof result === "string") {
-        const kept = values ? item : new NamedItem(named, keptPart(content, filter), signal);
+        const kept = values || request.table ? item : new NamedItem(named, keptPart(content, filter), signal);
         hits.push(Object.assign(hitAt(this.node, result, kept), locateMatch(part, this.index)));
         if (isEntry) continue;
         this.isDone = true;

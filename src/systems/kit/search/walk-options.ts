@@ -55,7 +55,7 @@ export interface ItemPage extends Page {
   /** the further items of the page */
   readonly ruledOut: { readonly count: number; readonly bytes: number };
   readonly table?: TableResult;
-  /** True: the server has left out items that cannot match. Their number is unknown. */
+  /** See `Coverage.isNarrowed`. */
   readonly isNarrowed?: boolean;
 }
 

@@ -173,11 +173,12 @@ export class Walk {
     const listed = this.isSinglePass ? this.readable.read : this.names - this.keyFolders;
     const items = this.sink ? this.readable.read - this.readWithGaps : listed;
     const covered = this.entries.holders ? Math.max(0, items - this.entries.holders) + this.entries.count : items;
+    const coverage = coverageOf(covered, rest, this.refusedTrace, ...this.skipped.gaps);
     return {
       hits,
       searched: this.searched(),
       progress: this.progress(),
-      ...searchStatus(coverageOf(covered, rest, this.refusedTrace, ...this.skipped.gaps), undefined),
+      ...searchStatus(this.isNarrowed ? { ...coverage, isNarrowed: true } : coverage, undefined),
       ...(why && this.asksAboutTrace && { asksAboutTrace: true }),
       read: { records: this.names + this.readable.read - before, bytes: this.readable.readBytes - bytesBefore },
       ...(this.table && { table: this.table }),
@@ -262,7 +263,9 @@ export class Walk {
     const bulk = sink && !statement && usesShortcuts() && this.options.bulk?.(address, { ...narrowing, names });
     if (sink && bulk) {
       const reading = { session, node: { address }, isTextSearch: false };
-      return { ...buildPage([]), bulk: new BulkCount(reading, sink, await bulk(signal), maskName) };
+      const first = await bulk(signal);
+      this.isNarrowed ||= first.isNarrowed === true;
+      return { ...buildPage([]), bulk: new BulkCount(reading, sink, first, maskName) };
     }
     folder.readItems ??= this.options.items?.(address);
     if (folder.readItems) {

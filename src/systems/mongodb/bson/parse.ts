@@ -30,7 +30,14 @@ export function parseWithLiterals(written: string): ParsedDocument {
 
 export const parseValue = (written: string): BsonValue => new Parser(written).whole();
 
-const SPACE = /(?:\s+|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
+/** Reads one value of a longer text, and returns where it ends. */
+export const parseValueAt = (written: string, at: number) => new Parser(written, at).oneValue();
+
+/** Reads the arguments of a call from their opening parenthesis on, and returns where they end. */
+export const parseArgumentsAt = (written: string, at: number) => new Parser(written, at).callArguments();
+
+/** Spaces and comments. */
+export const SPACE = /(?:\s+|\/\/[^\r\n]*|\/\*[\s\S]*?\*\/)*/y;
 const NUMBER = /[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?![\w$.])/y;
 /** most numbers */
 const SMALL = /^-?\d{1,9}$/;
@@ -41,13 +48,15 @@ const PLAIN = /[^\p{Quotation_Mark}\\\n]*/uy;
 
 class Parser {
   readonly literals: [offset: number, digits: string][] = [];
-  private at = 0;
   private readonly out = new Output();
 
   /** the input with ASCII signs; strings, names and patterns are taken from `written` */
   private readonly syntax: string;
 
-  constructor(private readonly written: string) {
+  constructor(
+    private readonly written: string,
+    private at = 0,
+  ) {
     this.syntax = halfWidth(written);
   }
 
@@ -56,6 +65,14 @@ class Parser {
     this.skipSpace();
     if (this.at < this.written.length) throw this.problem(text("unexpected text after the end"));
     return { type, bytes: this.out.takeFrom(0) };
+  }
+
+  oneValue(): { readonly value: BsonValue; readonly end: number } {
+    return { value: { type: this.value(0), bytes: this.out.takeFrom(0) }, end: this.at };
+  }
+
+  callArguments(): { readonly values: readonly BsonValue[]; readonly end: number } {
+    return { values: this.values(0), end: this.at };
   }
 
   wholeDocument(): Buffer {

@@ -2,7 +2,7 @@ import { BoundedMap } from "../../../core/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
-import { Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
+import { Failure, hasCode, isFailure, isUnanswered, orUnknown } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { joined, RecentCache } from "../../kit/recent-cache";
 import { PLAIN_STATISTICS, STATISTICS } from "../allowed";
@@ -78,6 +78,7 @@ export type CommandRunner = Pick<Client, "ask" | "askAll">;
 export class Queries {
   private readonly storages = new RecentCache<Storage>(REMEMBERED, MAX_REMEMBERED);
   private readonly definitions = new RecentCache<Buffer>(REMEMBERED, MAX_REMEMBERED);
+  private readonly indexLists = new RecentCache<readonly Buffer[]>(REMEMBERED, MAX_REMEMBERED);
   private readonly denials = new BoundedMap<string, true>(MAX_REMEMBERED);
   /** set by `serverFacts` when the session opens */
   isFerretDb1 = false;
@@ -159,12 +160,7 @@ export class Queries {
     signal: AbortSignal,
   ): Promise<readonly (Statistics | Failure)[]> {
     if (!collections.length) return [];
-    const commands = collections.map((collection) => ({
-      aggregate: stringValue(collection),
-      pipeline: this.isFerretDb1 ? PLAIN_STATISTICS : STATISTICS,
-      cursor: {},
-      maxTimeMS: this.time(),
-    }));
+    const commands = collections.map((collection) => this.buildStatistics(collection));
     const responses = await this.client.askAll(db, commands, signal);
     return responses.map((response, index) => {
       const known = isFailure(response) ? response : statisticsIn(response);
@@ -174,6 +170,12 @@ export class Queries {
       else this.denials.delete(key);
       return known;
     });
+  }
+
+  /** The command for the statistics of a collection. */
+  buildStatistics(collection: Uint8Array): Fields {
+    const pipeline = this.isFerretDb1 ? PLAIN_STATISTICS : STATISTICS;
+    return { aggregate: stringValue(collection), pipeline, cursor: {}, maxTimeMS: this.time() };
   }
 
   /** Whether its statistics were denied the last time. A poll does not ask again, since the server may log each denial. */
@@ -194,10 +196,21 @@ export class Queries {
   forget(): void {
     this.storages.clear();
     this.definitions.clear();
+    this.indexLists.clear();
   }
 
   async indexes({ db, collection }: CollectionName, signal: AbortSignal): Promise<readonly Buffer[]> {
     return (await this.list(db, { listIndexes: stringValue(collection) }, signal)).documents;
+  }
+
+  /** Like `indexes`, but cached, and empty if the server does not tell. */
+  async knownIndexes(name: CollectionName, signal: AbortSignal): Promise<readonly Buffer[]> {
+    const key = cacheKey(name.db, name.collection);
+    const known = this.indexLists.get(key);
+    if (known) return known;
+    const indexes = (await this.indexes(name, signal).catch(orUnknown)) ?? [];
+    this.indexLists.set(key, indexes);
+    return indexes;
   }
 
   /** At most `limit` documents; fewer, and not complete, if they have more than 16 MB together. */
@@ -247,7 +260,7 @@ export class Queries {
   }
 
   /** The documents of the first answer. If there are more, their cursor is closed. */
-  private async first(db: Uint8Array, command: Fields, signal: AbortSignal): Promise<FirstResponse> {
+  async first(db: Uint8Array, command: Fields, signal: AbortSignal): Promise<FirstResponse> {
     const response = await this.ask(db, command, signal);
     const id = valueAt(response, "cursor", "id");
     const isComplete = !isTrue(id);

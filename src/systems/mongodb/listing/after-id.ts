@@ -39,6 +39,18 @@ export function afterId(id: BsonValue, isFerretDb1: boolean): Fields {
   return id.type === TYPE.null ? ofLaterType : { $or: [{ _id: { $gt: id } }, ofLaterType] };
 }
 
+/** Like `afterId`, for the documents that sort before an `_id`. */
+export function beforeId(id: BsonValue, isFerretDb1: boolean): Fields {
+  const rank = RANKS.findIndex((types) => types.includes(id.type));
+  if (rank < 0 || isNotANumber(id)) return { $expr: { $lt: ["$_id", { $literal: id }] } };
+  const earlier = [TYPE.null, ...RANKS.slice(0, rank).flat()];
+  const tests = isFerretDb1
+    ? [{ $type: earlier.filter((type) => !NOT_IN_FERRETDB.includes(type)) }]
+    : // The documents of a view may lack an `_id`.
+      [{ $type: ["minKey", ...earlier] }, { $eq: Number.NaN }, { $exists: false }];
+  return { $or: [{ $lt: id }, ...tests].map((test) => ({ _id: test })) };
+}
+
 /** Whether `$gt` alone finds everything from one `_id` up to another. */
 export const isComparable = (id: BsonValue, last: BsonValue): boolean =>
   !isNotANumber(id) && RANKS.some((types) => types.includes(id.type) && types.includes(last.type));

@@ -8,7 +8,7 @@ import { encodeDocument, type Fields } from "../bson/write";
 import type { CollectionName, FirstResponse, Queries, Query } from "../client/queries";
 import { identifyKey } from "../documents/id";
 import { digest } from "../documents/locator";
-import { afterId, isComparable } from "./after-id";
+import { afterId, beforeId, isComparable } from "./after-id";
 import { hasKey, mayBeEqual, NULL, readKey } from "./keys";
 import type { Layout } from "./layout";
 
@@ -66,7 +66,7 @@ export class BatchReader {
     private readonly layout: Layout,
     private readonly query: Buffer | undefined,
     private readonly signal: AbortSignal,
-    private readonly projection?: Fields,
+    private readonly options: Pick<Query, "projection" | "maxTimeMS"> = {},
   ) {}
 
   /** @param size the wanted number of documents. Those with one key stay together, so a batch can have more or fewer. */
@@ -127,11 +127,17 @@ export class BatchReader {
     if (layout.kind === "timed") return { [layout.key]: layout.sort ? { $lt: key } : { $gt: key } };
     if (layout.kind === "clustered") {
       // The server finds no bound for a clustered collection in the `$or` of `afterId`.
-      const query = { filter: encodeDocument({}), sort: { _id: -1 }, projection: { _id: 1 }, limit: 1 };
+      const query = {
+        filter: encodeDocument({}),
+        sort: { _id: layout.isDescending ? 1 : -1 },
+        projection: { _id: 1 },
+        limit: 1,
+      };
       const last = valueAt((await queries.find(this.name, query, this.signal)).documents[0], "_id");
-      if (last && isComparable(key, last)) return { _id: { $gt: key } };
+      if (last && isComparable(key, last) && isComparable(last, key))
+        return { _id: { [layout.isDescending ? "$lt" : "$gt"]: key } };
     }
-    return afterId(key, queries.isFerretDb1);
+    return (layout.isDescending ? beforeId : afterId)(key, queries.isFerretDb1);
   }
 
   private async scan(position: Position, size: number): Promise<Batch> {
@@ -191,12 +197,13 @@ export class BatchReader {
   private find(conditions: readonly Fields[], options: Omit<Query, "filter">): Promise<FirstResponse> {
     const all = [...(this.query ? [this.query] : []), ...conditions];
     const filter = encodeDocument(all.length ? { $and: all } : {});
-    return this.queries.find(this.name, { filter, projection: this.projection, ...options }, this.signal);
+    const { projection, maxTimeMS = options.maxTimeMS } = this.options;
+    return this.queries.find(this.name, { filter, projection, ...options, maxTimeMS }, this.signal);
   }
 }
 
 /** The last documents, at least one. */
-function takeOverlap(documents: readonly Buffer[]): readonly Buffer[] {
+export function takeOverlap(documents: readonly Buffer[]): readonly Buffer[] {
   const end = documents.slice(-MAX_OVERLAP.documents);
   let bytes = end.reduce((sum, { length }) => sum + length, 0);
   while (end.length > 1 && bytes > MAX_OVERLAP.bytes) bytes -= end.shift()?.length ?? 0;

@@ -14,6 +14,8 @@ export interface Layout {
   /** the field by which documents are ordered and looked up */
   readonly key: string;
   readonly sort?: Fields;
+  /** True: `sort` is by descending `_id`, as on the page of a collection. */
+  readonly isDescending?: boolean;
   /** false: no two documents have the same key */
   readonly mayRepeat: boolean;
   /** true for a view that groups, so that each query computes all of it */
@@ -25,6 +27,9 @@ export interface Layout {
   /** estimated bytes of a document */
   readonly average: number;
 }
+
+/** Whether the server can begin to read at any `_id`. */
+export const hasIdOrder = ({ kind }: Layout): boolean => kind === "indexed" || kind === "clustered";
 
 const BY_ID = { key: "_id", sort: { _id: 1 } };
 const GROUPING_STAGES = ["$group", "$bucket", "$bucketAuto", "$sortByCount"];

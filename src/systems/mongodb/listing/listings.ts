@@ -11,7 +11,7 @@ import { identifyKey, idText } from "../documents/id";
 import { digest, formatLocator } from "../documents/locator";
 import { type Batch, BatchReader, type Entry, MAX_BATCH, type Position, REORDERED } from "./batches";
 import { readKey } from "./keys";
-import { findLayout, type Layout } from "./layout";
+import { findLayout, hasIdOrder, type Layout } from "./layout";
 
 /** bytes of documents on one page, by their average size */
 const PAGE_BYTES = 4 * 1024 * 1024;
@@ -51,25 +51,21 @@ export class Listings {
   async page(
     name: CollectionName,
     query: Buffer | undefined,
-    request: Pick<PageRequest, "cursor" | "limit"> & { readonly needsOnlyIds?: boolean },
+    request: Pick<PageRequest, "cursor" | "limit">,
     signal: AbortSignal,
   ): Promise<ListedPage> {
     const deadline = performance.now() + this.queries.time();
     const layout = await findLayout(this.queries, name, signal);
-    // A locator depends on the whole document.
-    const projection = request.needsOnlyIds && !layout.mayRepeat ? { _id: 1 } : undefined;
     const limit = Math.max(1, Math.min(request.limit, Math.floor(PAGE_BYTES / layout.average)));
     const { size = limit, offset = 0, returned, ...position } = parseCursor(request.cursor);
     const batchKey = (cursor = "") => `${cacheKey(name.db, name.collection, query)} ${cursor} `;
     const cached = this.batches.get(batchKey(request.cursor));
-    const batch =
-      cached ?? (await new BatchReader(this.queries, name, layout, query, signal, projection).read(position, size));
+    const batch = cached ?? (await new BatchReader(this.queries, name, layout, query, signal).read(position, size));
     this.batches.clear(batchKey(request.cursor));
     const begin = findOffset(batch.entries, offset, returned);
     const end = (begin ?? offset) + limit;
     const entries = batch.entries.slice(end - limit, end);
-    const isUnique = query && layout.mayRepeat ? await this.checkIds(name, entries, deadline, signal) : undefined;
-    const documents = entries.map((entry) => new ListedEntry(entry, layout, isUnique));
+    const documents = await this.nameEntries(name, layout, entries, query && deadline, signal);
     const gap = begin === undefined ? REORDERED : batch.gap;
     const last = entries.at(-1);
     if (last && end < batch.entries.length) {
@@ -78,9 +74,20 @@ export class Listings {
       return { documents, gap, next };
     }
     if (!batch.next) return { documents, gap };
-    const isIndexed = layout.kind === "indexed" || layout.kind === "clustered";
-    const next = formatCursor({ ...batch.next, size: isIndexed ? undefined : Math.min(2 * size, MAX_BATCH) });
+    const next = formatCursor({ ...batch.next, size: hasIdOrder(layout) ? undefined : Math.min(2 * size, MAX_BATCH) });
     return documents.length || gap ? { documents, gap, next } : this.page(name, query, { limit, cursor: next }, signal);
+  }
+
+  /** @param deadline set if a query has selected the entries: the time until which their `_id`s may be checked */
+  async nameEntries(
+    name: CollectionName,
+    layout: Layout,
+    entries: readonly Entry[],
+    deadline: number | undefined,
+    signal: AbortSignal,
+  ): Promise<readonly ListedDocument[]> {
+    const isUnique = deadline && layout.mayRepeat ? await this.checkIds(name, entries, deadline, signal) : undefined;
+    return entries.map((entry) => new ListedEntry(entry, layout, isUnique));
   }
 
   /** A query can hide other documents with the same `_id`, which that `_id` as an address would open instead. */

@@ -97,6 +97,7 @@ function collectionNode(parent: Address, { name, type }: Listed, known: Statisti
     ...(label.startsWith("system.") ? { tone: "muted" } : {}),
     expandable: true,
     readable: true,
+    opensSearch: true,
     role: type === "view" ? text("view") : text("collection"),
   };
 }

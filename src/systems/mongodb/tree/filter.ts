@@ -1,7 +1,7 @@
 import { Failure, isFailure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { text } from "../../../core/text";
-import { runsCode } from "../allowed";
+import { findRefused } from "../allowed";
 import { parseDocument } from "../bson/parse";
 
 /** Also attempts at a query, such as `status: "paid"` or `db.c.find(…)`, which as names would silently match nothing. */
@@ -16,8 +16,14 @@ export const isQuery = (filter: string | undefined): filter is string => QUERY.t
 /** Reads a query. Throws a failure "invalid" if it cannot be read, or would make the server run JavaScript. */
 export function parseQuery(filter: string): Buffer {
   const query = parsed(filter);
-  if (!runsCode(query)) return query;
-  throw new Failure({
+  if (findRefused(query) === "code") throw refuseCode();
+  return query;
+}
+
+export const withDollars = (typed: string): string => typed.replace(WIDE_DOLLAR, "$");
+
+export function refuseCode(): Failure {
+  return new Failure({
     code: "forbidden",
     what: text("Queries with JavaScript ({0}) are not sent.", "$where, $function, $accumulator"),
     fix: text("Use MongoDB's own operators, such as {0}.", "$expr"),
@@ -26,7 +32,7 @@ export function parseQuery(filter: string): Buffer {
 
 function parsed(filter: string): Buffer {
   try {
-    return parseDocument(filter.replace(WIDE_DOLLAR, "$"));
+    return parseDocument(withDollars(filter));
   } catch (error) {
     if (!isFailure(error)) throw error;
     throw new Failure({

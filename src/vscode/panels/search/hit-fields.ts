@@ -2,8 +2,10 @@
 
 import { clip } from "../../../core/bytes";
 import type { SearchedItem } from "../../../core/contract/search";
+import type { Decoded } from "../../../core/decoded";
 import { getOrCreate } from "../../../core/group-by";
 import { parseField } from "../../../features/search/fields";
+import { toPlainValue } from "../../../features/search/plain-value";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { type Cell, FIELD, type Fields } from "../../../webview/panel/protocol/table";
@@ -19,7 +21,7 @@ import {
 import type { RowView } from "../kind";
 import type { PlacesSnapshot } from "./panel-search";
 
-const PREFIX = "value.";
+export const PREFIX = "value.";
 /** The number of hits from which columns are chosen. */
 const SAMPLES = 200;
 /** The number of field columns that are usually in sight in a split editor. */
@@ -69,7 +71,7 @@ export async function selectFields(
 }
 
 /** The fields that the conditions name, and the first one of each value that has the searched text. */
-function listSearchedFields(samples: readonly RowFields[], wanted: Wanted): readonly string[] {
+export function listSearchedFields(samples: readonly RowFields[], wanted: Wanted): readonly string[] {
   const highlight = compileHighlight(wanted);
   const named = (wanted.conditions ?? [])
     .flatMap((condition) => condition.split(/[^\p{L}\d_.-]+/u))
@@ -84,13 +86,18 @@ function listSearchedFields(samples: readonly RowFields[], wanted: Wanted): read
 const removePrefix = (name: string): string => (name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name);
 
 /** The fields of an item's value, and those of `paths` that lead through a list, or into its key or headers. */
-async function readFields(item: SearchedItem, paths: readonly string[]): Promise<RowFields> {
-  const fields = new Map(listFields((await readParts(item)).value, PREFIX));
+export async function readFields(item: SearchedItem, paths: readonly string[]): Promise<RowFields> {
+  // Only documents and rows have no class. Any other value is shown as it was written.
+  const simplify = (value: Decoded) =>
+    item.address && !item.shape && !item.classify?.("value") ? toPlainValue(value) : value;
+  const fields = new Map(listFields(simplify((await readParts(item)).value), PREFIX));
   for (const path of paths) {
     if (fields.has(path)) continue;
     const { values: all } = await parseField(path).read(item);
     // A list is followed by its items.
-    const values = all.filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]));
+    const values = all
+      .filter((one, at) => !(Array.isArray(one) && one.length > 0 && all[at + 1] === one[0]))
+      .map(simplify);
     const value = values.length > 1 ? clip(values.map(formatCell).join(", "), MAX_CELL_LENGTH) : values[0];
     if (value !== undefined) fields.set(path, { path: [], value });
   }

@@ -15,7 +15,7 @@ import { describeForm } from "./form-titles";
 import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
-import { hasMoreHits, listSeenFields, searchView, summarizeHits } from "./search-view";
+import { hasMoreHits, listProblems, listSeenFields, searchView, summarizeHits } from "./search-view";
 import { getUnitWords } from "./units";
 
 /** what can be done with a hit; only records can be sent again */
@@ -203,11 +203,7 @@ export async function searchTable(
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
     search,
-    missing: places.flatMap(({ searched }) =>
-      searched.flatMap(({ what, problem }) =>
-        problem ? [{ text: write.say(text("{0}: {1}", what, problem)), tone: "warning" as const }] : [],
-      ),
-    ),
+    missing: listProblems(snapshot, write),
   };
 
   async function buildRow(

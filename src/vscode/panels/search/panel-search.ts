@@ -2,9 +2,16 @@ import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
 import type { SearchUnit } from "../../../core/contract/place-page";
 import type { ReadSource } from "../../../core/contract/read-source";
-import { hasConditions, type SearchFilter, type SearchHit, type Subscriber } from "../../../core/contract/search";
+import {
+  type FieldSort,
+  hasConditions,
+  type SearchFilter,
+  type SearchHit,
+  type Subscriber,
+} from "../../../core/contract/search";
 import type { Clock } from "../../../core/deadline";
 import { asFailure, type Failure } from "../../../core/failure";
+import { same } from "../../../core/same";
 import type { Text } from "../../../core/text";
 import { narrowToGroup } from "../../../features/count/counter";
 import { parseExpression } from "../../../features/search/expression";
@@ -19,6 +26,7 @@ import {
 } from "../../../features/search/running-search";
 import { explainWildcards } from "../../../features/search/wildcards";
 import type { MonitorState, SubscribeOptions } from "../../../features/subscription";
+import { findLanguage, requireLanguage } from "../../../observer/search/language";
 import { buildRangeHint, checkCountedRange } from "../../../observer/search/ranges";
 import type { Sessions } from "../../../observer/sessions";
 import type { Selection } from "../../../observer/transfer/export-items";
@@ -29,9 +37,9 @@ import type { CountChoices } from "../../../webview/shared/count";
 import type { CountSnapshot } from "../../count/groups-view";
 import type { PanelSubscription } from "../kind";
 import { PanelCount } from "./panel-count";
-import { findSearchOffer, findUnit } from "./place-offer";
+import { findSearchOffer, findUnit, isOnlyPlace } from "./place-offer";
 import { PROFILER_SHARE, ProfilerControl } from "./profiler-control";
-import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange } from "./queries";
+import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange, toFieldSort } from "./queries";
 
 /** What was found in several places, and how far each of them was searched. */
 export interface PlacesSnapshot {
@@ -40,6 +48,8 @@ export interface PlacesSnapshot {
   readonly hits: readonly SearchHit[];
   /** What the hits are. Absent: things of several kinds. */
   readonly unit?: SearchUnit;
+  /** True: the hits are the rows of one collection or table. */
+  readonly isTable?: boolean;
   /** When Live found a hit, in milliseconds since 1970. */
   readonly arrivals?: WeakMap<SearchHit, number>;
   readonly order?: Query["order"];
@@ -86,6 +96,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** those of them whose trace the user has allowed, also for the places that are still listing names */
   private readonly traceAllowed = new Set<string>();
   private filter: SearchFilter | undefined;
+  private sort: FieldSort | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
   private selectMatches: PlacesSnapshot["selectMatches"];
   private hidden: () => number = () => 0;
@@ -134,13 +145,20 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
       if (query.count && !query.count.group) this.showGroups(query, query.count);
-      else this.findRows(query, isSameRange && !isRepeated ? before : [], togglesLive ? before : []);
+      else this.findRows(query, isSameRange && !isRepeated && !this.isTable ? before : [], togglesLive ? before : []);
       for (const { search } of this.places) search.pause(this.paused);
       // Rows and groups must not stand in for each other until the first step has ended.
-      if (this.paused || query.count || previous?.count) this.changed();
+      if (this.paused || query.count || previous?.count || this.isTable) this.changed();
     } catch (error) {
-      this.tell({ ...this.state, status: "failed", failure: asFailure(error) });
+      // The rows of the previous query would look like the result of this one.
+      if (this.isTable) this.places = [];
+      const cleared = this.isTable && { snapshot: { takenAt: 0, hits: [], places: [], hidden: 0, isTable: true } };
+      this.tell({ ...this.state, ...cleared, status: "failed", failure: asFailure(error) });
     }
+  }
+
+  private get isTable(): boolean {
+    return isOnlyPlace(this.address, this.query) && findLanguage(this.sessions, this.address) !== undefined;
   }
 
   /**
@@ -158,14 +176,17 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.filter = filter;
     this.hidden = hidden;
     this.readAt = Date.now();
-    const plan = { filter, ...buildPlan(query) };
+    const plan = { filter, ...buildPlan(query), ...(this.isTable && { table: { sort: this.sort } }) };
     this.range = plan;
-    const { from, to, partitions } = plan;
-    const isNarrowed = hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions;
+    const { from, to, partitions, statement } = plan;
+    const isNarrowed =
+      hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions || statement;
     this.selectMatches = (place) => ({
       places: [place],
       // A filter counts what it hides, so the panel's own is not shared.
-      search: isNarrowed ? { filter: compile().filter, from, to, partitions } : undefined,
+      search: isNarrowed
+        ? { filter: compile().filter, from, to, partitions, ...(statement && { statement }) }
+        : undefined,
       allowTrace: this.traceAllowed.has(connectionKey(place)),
     });
     this.places = this.beginAll(query, () => plan, loaded);
@@ -223,8 +244,15 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.changed();
   }
 
-  choose({ notifies = false }: Pick<Choices, "notifies">): void {
+  choose({ notifies = false, sort: chosen }: Pick<Choices, "notifies" | "sort">): void {
     this.notifies = notifies;
+    const sort = toFieldSort(chosen);
+    if (same(sort, this.sort)) return;
+    this.sort = sort;
+    if (!this.isTable || this.shownCount) return;
+    // Until the server has answered, it is unknown whether it sorts.
+    const { sortable = "any", isSorted } = this.places[0]?.search.snapshot.table ?? {};
+    if (isSorted || sortable === "any" || (sort && sortable.includes(sort.field))) this.refresh();
   }
 
   set({ paused = this.paused, isHidden }: { readonly paused?: boolean; readonly isHidden?: boolean }): void {
@@ -325,6 +353,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const search: RunningSearch = new RunningSearch(allowTrace ? { ...plan, allowTrace } : plan, {
       step: async (given, signal) => {
         const request = this.hasEntries(address) ? { ...given, entries: true } : given;
+        if (request.statement) requireLanguage(this.sessions, address);
         if (request.sink) checkCountedRange(this.sessions.connection(address), request);
         const subscriber = this.subscriberAt(address);
         if (subscriber?.signal && this.profiler) await this.profiler.confirmStart(subscriber.signal);
@@ -370,10 +399,9 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       ...search.snapshot,
     }));
     if (!places.length) return;
-    const hits = inOrder(
-      places.flatMap((place) => place.hits),
-      this.query?.order,
-    );
+    const { isTable } = this;
+    const found = places.flatMap((place) => place.hits);
+    const hits = isTable ? found : inOrder(found, this.query?.order);
     const count = this.shownCount?.snapshot(places, this.isReading);
     const isSearching = places.some(({ state }) => state === "searching") || count?.state === "reading";
     // Whoever stops a count that has only the group null needs the hint, too.
@@ -385,6 +413,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const snapshot = {
       takenAt: this.readAt,
       hits,
+      ...(isTable && { isTable }),
       unit: findUnit(
         this.sessions,
         places.map(({ address }) => address),

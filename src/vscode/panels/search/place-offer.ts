@@ -19,7 +19,7 @@ export const findEdit = (sessions: Sessions, place: Address, id: string): Edit |
   findSystemAt(sessions, place)?.edits?.find((edit) => edit.id === id);
 
 /** Whether a panel searches only the place that it was opened for. */
-export const isOnlyPlace = (address: Address, search: SearchChoices | undefined): boolean =>
+export const isOnlyPlace = (address: Address, search: Pick<SearchChoices, "places"> | undefined): boolean =>
   (search?.places ?? []).every((place) => place === formatAddress(address));
 
 /** Undefined if the places differ in it. The parts of a collection have another name for each of its types. */

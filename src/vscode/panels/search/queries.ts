@@ -1,5 +1,6 @@
 // Compares the queries of the Search panel, and turns them into plans.
-import type { SearchPosition } from "../../../core/contract/search";
+
+import type { FieldSort, SearchPosition } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
@@ -7,6 +8,7 @@ import { same } from "../../../core/same";
 import { text } from "../../../core/text";
 import type { SearchPlan } from "../../../features/search/running-search";
 import type { Position, Query } from "../../../webview/panel/protocol/search";
+import { FIELD, type Sort } from "../../../webview/panel/protocol/table";
 import { countKey } from "../../../webview/shared/count";
 
 /** Without times: “10 minutes ago” is another one each time. */
@@ -36,12 +38,22 @@ export const pickConditions = ({ text: wanted, matchCase, conditions, key, timeZ
 });
 
 /** Throws a `Failure` where the list of partitions cannot be read. */
-export function buildPlan({ places, from, to, partitions, order, live, timeZone }: Query): Omit<SearchPlan, "filter"> {
+export function buildPlan({
+  statement,
+  places,
+  from,
+  to,
+  partitions,
+  order,
+  live,
+  timeZone,
+}: Query): Omit<SearchPlan, "filter"> {
   const only = parsePartitions(partitions);
   return {
     order,
     live,
     asksFirst: places.length > 0,
+    ...(statement && { statement }),
     ...(from ? { from: parsePosition(from, timeZone) } : {}),
     ...(to ? { to: parsePosition(to, timeZone) } : {}),
     ...(only ? { partitions: only } : {}),
@@ -62,6 +74,14 @@ export function parsePosition(position: Position, zone: TimeZone): SearchPositio
   if (offset !== undefined && offset < 2n ** 63n) return { offset };
   const what = text("“{0}” is not an offset.", position.offset);
   throw new Failure({ code: "invalid", what, fix: text("Example: {0}.", "1042") });
+}
+
+/** The sort of a header for the server; undefined unless its column is a field of the value. */
+export function toFieldSort(sort: Sort | undefined): FieldSort | undefined {
+  const prefix = `${FIELD}value.`;
+  return sort?.column.startsWith(prefix)
+    ? { field: sort.column.slice(prefix.length), descending: sort.descending }
+    : undefined;
 }
 
 const MAX_PARTITIONS = 100_000;

@@ -6,6 +6,7 @@ import { count, plural, size, type Text, text } from "../../../core/text";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol/search";
+import type { Sentence } from "../../../webview/panel/protocol/sections";
 import { buildGroupsView } from "../../count/groups-view";
 import { writeFailureLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
@@ -45,8 +46,19 @@ export const hasMoreHits = ({ places }: PlacesSnapshot): boolean =>
   places.some(({ state, why, dropped }) => state !== "complete" || why !== undefined || dropped > 0);
 
 /** The paths that the menus offer for columns and conditions. */
-export const listSeenFields = (hits: readonly SearchHit[]): Promise<readonly string[]> =>
-  seenFields(hits.slice(0, SAMPLES).map(({ item }) => item));
+export const listSeenFields = async (hits: readonly SearchHit[]): Promise<readonly string[]> =>
+  (await seenFields(hits.slice(0, SAMPLES).map(({ item }) => item))).filter((path) => !WRAPPER.test(path));
+
+/** The inside of a date, a number or an ID in Extended JSON is no field of its own. */
+const WRAPPER = /\.\$(?:oid|uuid|date|number\w+)$/;
+
+/** The parts of the places that could not be searched. */
+export const listProblems = ({ places }: PlacesSnapshot, write: TableWriter): readonly Sentence[] =>
+  places.flatMap(({ searched }) =>
+    searched.flatMap(({ what, problem }) =>
+      problem ? [{ text: write.say(text("{0}: {1}", what, problem)), tone: "warning" as const }] : [],
+    ),
+  );
 
 /** Why the hits of a place may not be all: where the search stopped, and what it skipped. */
 export function placeWarning(
@@ -79,6 +91,7 @@ export async function searchView(
   const bytes = places.reduce((all, place) => all + place.bytes, 0);
   const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
   const isSearching = places.some(({ state }) => state === "searching");
+  const facts = (places.length === 1 && places[0]?.table?.facts) || [];
   // In files, a count takes each row.
   const formatTotal = unit && unit !== "files" ? getUnitWords(unit).count : undefined;
   return {
@@ -106,6 +119,7 @@ export async function searchView(
     ...(hidden
       ? { hidden: write.say(plural(hidden, "1 match hidden by your settings", "{0} matches hidden by your settings")) }
       : {}),
+    ...(facts.length > 0 && { plan: facts.map((fact) => write.say(fact)).join(" · ") }),
     ...(hint && { hint: write.say(hint) }),
     fields: await listSeenFields(hits),
     times: histogram(

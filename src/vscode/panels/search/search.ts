@@ -43,6 +43,8 @@ import { confirmProfiler, findProfiler, withProfilers } from "./profiler";
 import { buildSearchHeading, CHOOSE_PLACES } from "./search-heading";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
+import { exportAll } from "./table/export-all";
+import { withTables } from "./table/with-tables";
 import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
@@ -59,7 +61,13 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
   );
   const pageHost = createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range }));
   const panels: Panels<PageSnapshot> = addPanel(context, feature, {
-    kind: withPages(withProfilers(kind, context), pageHost),
+    kind: withPages(
+      withTables(withProfilers(kind, context), {
+        ...pageHost,
+        exportAll: (snapshot) => exportAll(services.observer, snapshot),
+      }),
+      pageHost,
+    ),
     noConnection,
     wanted: initialChoices,
     live: (address) => ({ ...FIRST_TAB, search: { ...keptConditions(address), live: true } }),
@@ -80,8 +88,18 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
 
   /** The conditions and columns of the open panel at an address, without its range and places. */
   function keptConditions(address: Address): SearchChoices {
-    const { text, isCondition, matchCase, conditions, key, fields } = panels.chosenAt(address)?.search ?? EVERYTHING;
-    return { ...EVERYTHING, text, matchCase, conditions, key, fields, ...(isCondition && { isCondition }) };
+    const { text, isCondition, isStatement, matchCase, conditions, key, fields } =
+      panels.chosenAt(address)?.search ?? EVERYTHING;
+    return {
+      ...EVERYTHING,
+      text,
+      matchCase,
+      conditions,
+      key,
+      fields,
+      ...(isCondition && { isCondition }),
+      ...(isStatement && { isStatement }),
+    };
   }
 
   function initialChoices(address: Address, wanted?: string): InitialChoices {

@@ -26,7 +26,7 @@ export const isTransfer = (action: string): action is keyof typeof ACTIONS => Ob
 
 /** The entries of the panel's “…” menu. */
 export function listTransfers(observer: Observer, snapshot: PlacesSnapshot | undefined): Action[] {
-  if (!snapshot?.places.some(({ address }) => hasItems(observer, address))) return [];
+  if (!snapshot?.places.some(({ address, table }) => hasItems(observer, address) && !table?.isComputed)) return [];
   return Object.entries(ACTIONS).map(([id, { title, icon }]) => ({ id, label: localize(title), icon }));
 }
 

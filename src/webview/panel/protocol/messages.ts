@@ -33,6 +33,8 @@ export interface Content {
   readonly extent?: Sentence;
   /** True: there are more rows than the table has, so a sort or filter by the webview says what it covers. */
   readonly isPartial?: boolean;
+  /** True: the server has sorted the rows as `Choices.sort` asks, so the webview keeps their order. */
+  readonly isSorted?: boolean;
   /** True: the rows of the selected tab are still being read. */
   readonly isLoading?: boolean;
   /** The row that the page opens by itself, such as the worst one. */
@@ -68,6 +70,8 @@ export interface Frame {
   readonly locale: string;
   /** true: the rows are found by a search, which the reader describes */
   readonly searches?: boolean;
+  /** Present if the search box also takes queries. `start` is the pattern by which they begin, in any case. */
+  readonly language?: { readonly name: string; readonly start: string; readonly example: string };
   /** true: nothing that is searched has a time */
   readonly withoutRange?: boolean;
   /** true: nothing that is searched can be followed */

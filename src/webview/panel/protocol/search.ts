@@ -12,6 +12,8 @@ export interface SearchChoices {
   readonly text: string;
   /** True: `text` is an expression, like those of `conditions`. Searches of earlier releases lack it. */
   readonly isCondition?: boolean;
+  /** True: `text` is a query in the language of the database. */
+  readonly isStatement?: boolean;
   readonly matchCase: boolean;
   /** expressions such as `value.amount > 100`; all have to hold */
   readonly conditions: readonly string[];
@@ -42,7 +44,8 @@ export type Bound =
   /** what a consumer group has read */
   | { readonly kind: "group"; readonly group: string };
 
-export interface Query extends Omit<SearchChoices, "from" | "to" | "fields" | "isCondition"> {
+export interface Query extends Omit<SearchChoices, "from" | "to" | "fields" | "isCondition" | "isStatement"> {
+  readonly statement?: string;
   readonly from?: Position;
   readonly to?: Position;
   /** of typed times; the host adds the zone in which it writes the rows */
@@ -65,6 +68,8 @@ export interface SearchView {
   readonly hidden?: string;
   /** names a field of the conditions that no item has, or a range that is ignored */
   readonly hint?: string;
+  /** What a database says about the query: "2,052 documents match · No index used". */
+  readonly plan?: string;
   /** the fields that were seen, for columns and conditions */
   readonly fields: readonly string[];
   /** shown instead of rows */

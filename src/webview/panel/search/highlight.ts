@@ -2,9 +2,9 @@ import type { SearchChoices } from "../protocol/search";
 
 /** Finds the searched text, with any spaces around JSON's punctuation, as the search does; undefined if there is none. */
 export function compileHighlight(
-  wanted: Pick<SearchChoices, "text" | "matchCase" | "isCondition"> | undefined,
+  wanted: Pick<SearchChoices, "text" | "matchCase" | "isCondition" | "isStatement"> | undefined,
 ): RegExp | undefined {
-  if (wanted?.isCondition) return undefined;
+  if (wanted?.isCondition || wanted?.isStatement) return undefined;
   const parts = (wanted?.text ?? "").split(/([{}[\]:,])/).flatMap((part) => part.trim() || []);
   const source = parts.map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("\\s*");
   return source ? new RegExp(source, wanted?.matchCase ? "" : "i") : undefined;

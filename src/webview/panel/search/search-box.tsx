@@ -1,12 +1,13 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { IconButton, ModeButton, onEnter, TextBox } from "../../shared/controls";
+import { fill } from "../../shared/text";
 import type { PanelProps } from "../model";
 import type { SearchChoices } from "../protocol/search";
 import { EVERYTHING } from "./choices";
-import { isCondition } from "./is-condition";
+import { getMeaning, guessMeaning, joinLines, withMeaning } from "./meaning";
 
-/** The one box for a text or a condition. It shows which of them it understands, and Enter begins the search. */
-export function SearchBox({ model, state, frame: { words, profiler } }: PanelProps) {
+/** The one box for a text, a condition or a query. It shows which of them it understands, and Enter begins the search. */
+export function SearchBox({ model, state, frame: { words, profiler, language } }: PanelProps) {
   const { search = EVERYTHING } = state.choices;
   const [typed, setTyped] = useState(model.typed);
   // `useEffect` would run after the next paint, and erase what was typed by then.
@@ -23,33 +24,45 @@ export function SearchBox({ model, state, frame: { words, profiler } }: PanelPro
     return () => window.removeEventListener("focus", focusBox);
   }, []);
   // The searched text keeps its meaning, which the user may have switched, or an earlier release has stored.
-  const asCondition = typed === search.text ? search.isCondition === true : isCondition(typed);
+  const guessed = guessMeaning(typed, language);
+  const meaning = typed === search.text ? getMeaning(search) : guessed;
+  const other = meaning !== "text" ? "text" : guessed === "statement" ? guessed : "condition";
   const type = (text: string) => {
     model.typed = text;
     setTyped(text);
   };
-  const begin = (change: Partial<SearchChoices> = {}) => {
-    const { isCondition: compares, ...next } = { ...search, text: typed, isCondition: asCondition, ...change };
-    model.search(compares ? { ...next, isCondition: true } : next);
-  };
+  const begin = (change: Partial<SearchChoices> = {}, as = meaning) =>
+    model.search(withMeaning({ ...search, text: typed, ...change }, as));
   const clear = () => {
     type("");
-    begin({ text: "", isCondition: false });
+    begin({ text: "" }, "text");
     focus();
   };
-  const mode = asCondition
-    ? { label: words.condition, title: words.switchToText }
-    : { label: words.plainText, title: words.switchToCondition };
+  const paste = (event: ClipboardEvent) => {
+    const pasted = event.clipboardData?.getData("text/plain") ?? "";
+    const input = event.target;
+    if (!language || !pasted.includes("\n") || !(input instanceof HTMLInputElement)) return;
+    const line = joinLines(pasted);
+    if (meaning !== "statement" && guessMeaning(line, language) !== "statement") return;
+    event.preventDefault();
+    input.setRangeText(line, input.selectionStart ?? 0, input.selectionEnd ?? 0, "end");
+    type(input.value);
+  };
+  const mode = {
+    text: { label: words.plainText, title: other === "statement" ? words.switchToStatement : words.switchToCondition },
+    condition: { label: words.condition, title: words.switchToText },
+    statement: { label: language?.name ?? words.statement, title: words.switchFromStatement },
+  }[meaning];
   return (
-    <div class="search-box" ref={box}>
+    <div class="search-box" ref={box} onPaste={paste}>
       <TextBox
         icon="search"
-        label={profiler ? words.filter : words.searchText}
+        label={profiler ? words.filter : language ? fill(words.searchOrQuery, language.example) : words.searchText}
         value={typed}
         onInput={type}
-        onKeyDown={onEnter(begin)}
+        onKeyDown={onEnter(() => begin())}
       >
-        {typed.trim() ? <ModeButton action={mode} onPress={() => begin({ isCondition: !asCondition })} /> : null}
+        {typed.trim() ? <ModeButton action={mode} onPress={() => begin({}, other)} /> : null}
         <button
           type="button"
           class="icon-button"

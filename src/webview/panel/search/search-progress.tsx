@@ -15,10 +15,15 @@ interface ProgressProps {
 
 /** Below the toolbar. The caveats of several places arrive one by one and would move the rows, so `SearchNotes` has them. */
 export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { readonly listsPlaces: boolean }) {
-  const { places = [], hidden, hint } = search ?? {};
+  const { places = [], hidden, hint, plan } = search ?? {};
   const only = places.length === 1 ? places[0] : undefined;
   return (
     <>
+      {plan ? (
+        <p class="search-state muted search-plan" role="status">
+          {plan}
+        </p>
+      ) : null}
       {only && (needsAttention(only) || (only.state === "failed" && only.text)) ? (
         <p class="search-state">
           <Icon name={chooseIcon(only)} />

@@ -19,7 +19,7 @@ export function listPageFacts(write: TableWriter, snapshot: PageSnapshot | undef
     write.fact(fact.text, { title: fact.note, ...(fact.isMissing && { tone: "warning" }) }),
   );
   const { rate, written, takenAt } = summary;
-  const format = describeFormat(snapshot.hits);
+  const format = snapshot.isTable ? undefined : describeFormat(snapshot.hits);
   return [
     ...facts.slice(0, 1),
     ...(isFollowing && rate

@@ -111,8 +111,9 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
     this.reading.refresh();
   }
 
-  /** Reads the facts and the shown tab after an edit. The search stays, since the user may be working through its rows. */
+  /** Reads the facts and the shown tab after an edit. A search of records stays, since an edit does not change them. */
   expire(): void {
+    if (this.inner.state.snapshot?.isTable) this.inner.refresh();
     this.reading.refresh();
   }
 

@@ -1,0 +1,52 @@
+// Documents and rows as people read them: without the wrappers of Extended JSON, and with a column for each field.
+import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/decoded";
+import { decodedLine } from "../../core/decoded-json";
+import { formatRegex } from "./forms/printed-value";
+import { unwrap } from "./unwrap";
+
+/** Deeper levels keep their wrappers, and stay in one column. */
+const MAX_DEPTH = 8;
+
+/** A value in which a date is its ISO 8601 text, a decimal a number, and an ID its digits. */
+export function toPlainValue(value: Decoded, depth = 0): Decoded {
+  if (typeof value !== "object" || depth >= MAX_DEPTH) return value;
+  if (Array.isArray(value)) return value.map((item) => toPlainValue(item, depth + 1));
+  const plain = readWrapper(value);
+  if (plain !== undefined || !(value instanceof Map)) return plain ?? value;
+  return new Map([...value].map(([name, member]) => [name, toPlainValue(member, depth + 1)]));
+}
+
+/** Undefined unless the value is one of MongoDB's types. The rare ones are written as its shell writes them. */
+function readWrapper(value: Decoded): Decoded | undefined {
+  const [name] =
+    value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
+  if (typeof name !== "string") return undefined;
+  const inner = unwrap(value);
+  if (typeof inner === "string") {
+    if (/^\$number(?:Decimal|Long|Double)$/.test(name))
+      return /^-?\d[\d.E+-]*$/.test(inner) ? new Decimal(inner) : inner;
+    return /^\$(?:oid|uuid|date)$/.test(name) ? inner : undefined;
+  }
+  if (!(inner instanceof Map)) return undefined;
+  if (name === "$timestamp") return `Timestamp({ t: ${inner.get("t")}, i: ${inner.get("i")} })`;
+  if (name === "$binary")
+    return `Binary.createFromBase64('${inner.get("base64")}', ${Number(`0x${inner.get("subType")}`)})`;
+  return name === "$regularExpression" ? formatRegex(inner) : undefined;
+}
+
+export type FlatField = string | number | bigint | boolean | Decimal | null;
+
+/** The fields of a value by their paths. A list is JSON, and a name with a dot is quoted, so that no field hides another. */
+export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
+  const fields = new Map<string, FlatField>();
+  const add = (inner: Decoded, path: readonly string[]): void => {
+    if (inner instanceof Map && inner.size > 0 && hasOnlyNames(inner) && path.length < MAX_DEPTH) {
+      for (const [name, member] of inner) add(member, [...path, /^$|[."]/.test(name) ? JSON.stringify(name) : name]);
+      return;
+    }
+    const isScalar = typeof inner !== "object" || inner === null || inner instanceof Decimal;
+    fields.set(path.join(".") || "value", isScalar ? inner : decodedLine(inner, Number.POSITIVE_INFINITY));
+  };
+  add(toPlainValue(value), []);
+  return fields;
+}

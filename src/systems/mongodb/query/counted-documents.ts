@@ -1,0 +1,64 @@
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { Decoded } from "../../../core/decoded";
+import { UNDECODED } from "../../kit/decoded-value";
+import { BULK_PAGE, type BulkItem, type BulkPage, type ReadBulkPage } from "../../kit/search/bulk-count";
+import type { BulkRequest } from "../../kit/search/walk-options";
+import { pickFields } from "../bson/decoded";
+import { valueAt } from "../bson/elements";
+import type { CollectionName, Queries } from "../client/queries";
+import { readDecodedJson } from "../documents/documents";
+import { idText } from "../documents/id";
+import { findLayout } from "../listing/layout";
+import { fullName } from "../tree/target";
+import { Scan } from "./scan";
+
+/** The documents of the first page, which have all their fields. */
+const FIRST_SIZE = 1_000;
+
+/** Reads the documents of a collection or view that a count may include. */
+export function readCountedDocuments(
+  queries: Queries,
+  name: CollectionName,
+  request: BulkRequest,
+  decoder: ValueDecoder = UNDECODED,
+): ReadBulkPage {
+  const collection = fullName(name);
+
+  async function readPage(scan: Scan, size: number, signal: AbortSignal): Promise<BulkPage> {
+    const { entries, isLast, isNarrowed, gap } = await scan.read({ ...request, size }, signal);
+    return {
+      length: entries.length,
+      bytes: entries.reduce((sum, { document }) => sum + document.length, 0),
+      item: (index) => new BulkDocument(entries[index]?.document as Buffer, collection, decoder),
+      gap,
+      isNarrowed,
+      next: isLast ? undefined : (inner) => readPage(scan, BULK_PAGE.items, inner),
+    };
+  }
+
+  return async (signal) => {
+    const layout = await findLayout(queries, name, signal);
+    return readPage(new Scan({ queries, name, layout }), layout.isView ? BULK_PAGE.items : FIRST_SIZE, signal);
+  };
+}
+
+class BulkDocument implements BulkItem {
+  constructor(
+    readonly stored: Buffer,
+    private readonly collection: string,
+    private readonly decoder: ValueDecoder,
+  ) {}
+
+  get name(): Uint8Array {
+    const id = valueAt(this.stored, "_id");
+    return Buffer.from(id ? idText(id) : "");
+  }
+
+  pick(names: ReadonlySet<string>): Decoded | undefined {
+    return pickFields(this.stored, names);
+  }
+
+  readJson(signal: AbortSignal): Promise<Uint8Array> {
+    return readDecodedJson(this.stored, this.collection, this.decoder, signal);
+  }
+}

@@ -1,0 +1,105 @@
+// The Search panel at one collection or table, whose rows have only fields: no key, time or place.
+import type { Address } from "../../../../core/address";
+import { shown } from "../../../../core/bytes";
+import { decodedJson } from "../../../../core/decoded-json";
+import { chosenBy } from "../../../../core/group-by";
+import { type Text, text } from "../../../../core/text";
+import { hitId } from "../../../../features/search/kept-hits";
+import { toPlainValue } from "../../../../features/search/plain-value";
+import { exportedFields } from "../../../../observer/exports/hit-export";
+import { getParts } from "../../../../observer/search/hit-parts";
+import type { PanelKind } from "../../kind";
+import { TableWriter } from "../../table-writer";
+import type { PageHost } from "../page/with-pages";
+import type { PlacesSnapshot } from "../panel-search";
+import { findPlaceOffer, isOnlyPlace, listEditActions } from "../place-offer";
+import { exportCoverage } from "../search-view";
+import { getUnitWords } from "../units";
+import { writeTableRows } from "./table-rows";
+
+export interface TableHost extends Pick<PageHost, "sessions" | "runEdit"> {
+  /** Saves all matches as CSV, also those that are not loaded. */
+  exportAll(snapshot: PlacesSnapshot): Promise<void>;
+}
+
+const EXPORT_ALL = "exportAllAsCsv";
+
+export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): PanelKind<PlacesSnapshot> {
+  const { sessions } = host;
+  const listRowEdits = (address: Address) => findPlaceOffer(sessions, address)?.rowEdits ?? [];
+  const findHit = (snapshot: PlacesSnapshot | undefined, id: string) =>
+    snapshot?.isTable ? snapshot.hits.find((hit) => hitId(hit) === id) : undefined;
+  /** A computed row is stored nowhere, so it cannot be opened or changed. */
+  const listActions = ({ places: [place] }: PlacesSnapshot): readonly string[] =>
+    !place || place.table?.isComputed
+      ? []
+      : ["open", ...listRowEdits(place.address).map(({ id }) => id), "compare", "copyAddress"];
+
+  return {
+    ...search,
+    frame(reader, address, snapshot, choices) {
+      const frame = search.frame(reader, address, snapshot, choices);
+      const { language } = findPlaceOffer(sessions, address) ?? {};
+      if (!language || !isOnlyPlace(address, choices?.search)) return frame;
+      const write = new TableWriter(reader);
+      const exportAll = { id: EXPORT_ALL, label: write.say(text("Export All Matches as CSV…")), icon: "table" };
+      const noRows = snapshot && explainNoRows(snapshot);
+      return {
+        ...frame,
+        language: { ...language, start: language.start.source },
+        columns: frame.columns.filter(({ holdsFields }) => holdsFields),
+        actions: [...frame.actions, ...listEditActions(write, sessions, address, listRowEdits(address))],
+        allActions: [...(snapshot?.selectMatches ? [exportAll] : []), ...(frame.allActions ?? [])],
+        noRows: noRows ? write.say(noRows) : "",
+      };
+    },
+
+    table: (snapshot, view) =>
+      snapshot.isTable ? writeTableRows(snapshot, view, listActions(snapshot)) : search.table(snapshot, view),
+
+    details(snapshot, id, view) {
+      const hit = findHit(snapshot, id);
+      if (!hit) return search.details(snapshot, id, view);
+      const write = new TableWriter(view.reader);
+      const actions = listActions(snapshot);
+      const problem = hit.item.problem("value");
+      const content = decodedJson(toPlainValue(getParts(hit)?.value ?? null));
+      return {
+        title:
+          (actions.length && shown(hit.item.key ?? "")) ||
+          write.say(text("Result {0}", snapshot.hits.indexOf(hit) + 1)),
+        actions,
+        sections: [
+          write.sentences(
+            "problems",
+            text("Not Decoded"),
+            problem ? [{ text: write.say(problem), tone: "warning" }] : [],
+          ),
+          write.code("value", snapshot.unit === "rows" ? text("Row") : text("Document"), content),
+        ],
+      };
+    },
+
+    exported: (snapshot, ids) =>
+      snapshot.isTable && !snapshot.count
+        ? { ...exportedFields(chosenBy(ids, snapshot.hits, hitId)), coverage: exportCoverage(snapshot) }
+        : search.exported(snapshot, ids),
+
+    act(action, id, address, snapshot, reader) {
+      const hit = findHit(snapshot, id);
+      const edit = listRowEdits(address).find((one) => one.id === action);
+      return hit && edit
+        ? host.runEdit(edit.id, hit.address, edit.answers ?? {})
+        : search.act(action, id, address, snapshot, reader);
+    },
+
+    actOnAll: async (action, rows, snapshot, open) =>
+      action === EXPORT_ALL ? host.exportAll(snapshot) : search.actOnAll?.(action, rows, snapshot, open),
+  };
+}
+
+/** Undefined after a failure, which has a message of its own. */
+function explainNoRows({ places: [place], unit }: PlacesSnapshot): Text | undefined {
+  if (!place || place.failure) return undefined;
+  return place.state === "searching" ? text("No result yet.") : getUnitWords(unit).noMatch;
+}

@@ -1,0 +1,31 @@
+// How the search box reads its text.
+import type { Frame } from "../protocol/messages";
+import type { SearchChoices } from "../protocol/search";
+import { isCondition } from "./is-condition";
+
+export type Meaning = "text" | "condition" | "statement";
+
+export function guessMeaning(typed: string, language: Frame["language"]): Meaning {
+  // Chinese input methods write full-width signs.
+  if (language && new RegExp(language.start, "i").test(typed.normalize("NFKC"))) return "statement";
+  return isCondition(typed) ? "condition" : "text";
+}
+
+export const getMeaning = (search: SearchChoices): Meaning =>
+  search.isStatement ? "statement" : search.isCondition ? "condition" : "text";
+
+export const withMeaning = (
+  { isCondition: _, isStatement: __, ...search }: SearchChoices,
+  meaning: Meaning,
+): SearchChoices => ({
+  ...search,
+  ...(meaning === "condition" && { isCondition: true }),
+  ...(meaning === "statement" && { isStatement: true }),
+});
+
+/** A string, an escaped character, a block comment, or else a line break with the comment before it. */
+const LINE_END = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\\.|\/\*[\s\S]*?\*\/)|(?:(?:\/\/|(?<!\S)--).*|[\r\n])\s*/g;
+
+/** A pasted query in one line. Its comments are dropped, since each would otherwise swallow the following lines. */
+export const joinLines = (pasted: string): string =>
+  pasted.replace(LINE_END, (_, kept: string | undefined) => kept ?? " ").trim();
