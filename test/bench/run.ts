@@ -34,6 +34,7 @@ const BENCHMARKS: Readonly<Record<string, () => Promise<Benchmark>>> = {
   restore: () => import("./transfer/restore"),
   cli: () => import("./cli"),
   stalls: () => import("./stalls/stalls"),
+  lookups: () => import("./lookups/lookups"),
   clicks: () => import("./clicks"),
 };
 

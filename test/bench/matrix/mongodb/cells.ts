@@ -44,7 +44,7 @@ function toArguments({ url, collection, operation, text, command }: PeerTask): r
   }[operation];
 }
 
-/** One collection, against a script with the official driver that also works in the client. */
+/** One collection, against a script with the official driver, which lets the server filter and group. */
 export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
   const start = once(async () => {
     const server = await startOwn(mongodb);
@@ -54,6 +54,8 @@ export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
     onClose(() => client.close());
     const orders = client.db().collection("orders");
     await insertDocuments(orders, scale(DOCUMENTS));
+    await orders.aggregate([{ $out: "indexed" }]).toArray();
+    await client.db().collection("indexed").createIndex({ amount: 1 });
     await client.db().createCollection("view", { viewOn: "orders", pipeline: [{ $set: { currency: "EUR" } }] });
     // This process writes on request, since the start of another driver would count for both sides.
     const port = await freePort();
@@ -81,6 +83,7 @@ export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
 
   return {
     ...Object.fromEntries(OPERATIONS.map((one) => [`mongodb.collection.${one}`, () => provide("orders", one)])),
+    "mongodb.indexed.condition": () => provide("indexed", "condition"),
     "mongodb.view.count": () => provide("view", "count"),
   };
 };

@@ -1,4 +1,4 @@
-// node peer.cjs <PeerTask as JSON>: does an operation in the client with the official driver, and prints JSON lines.
+// node peer.cjs <PeerTask as JSON>: does an operation with the official driver, and prints JSON lines.
 import { execFileSync } from "node:child_process";
 import { BSON, type Collection, type Document, type FindOptions, MongoClient } from "mongodb";
 
@@ -18,8 +18,12 @@ function print(rows: readonly unknown[]): void {
 }
 
 /** Whole batches, which saves a promise for each document. */
-async function* readBatches<Item = Document>(orders: Collection, options: FindOptions): AsyncGenerator<Item[]> {
-  const cursor = orders.find({}, { batchSize: 2_000, enableUtf8Validation: false, ...options });
+async function* readBatches<Item = Document>(
+  orders: Collection,
+  options: FindOptions,
+  filter = {},
+): AsyncGenerator<Item[]> {
+  const cursor = orders.find(filter, { batchSize: 2_000, enableUtf8Validation: false, ...options });
   while (await cursor.hasNext()) yield cursor.readBufferedDocuments() as Item[];
 }
 
@@ -47,13 +51,10 @@ async function main({ url, collection, operation, text, command }: PeerTask): Pr
     for await (const batch of readBatches<Buffer>(orders, { raw: true }))
       print(batch.filter((bytes) => pattern.test(bytes.toString("latin1"))).map((bytes) => BSON.deserialize(bytes)));
   } else if (operation === "condition") {
-    for await (const batch of readBatches(orders, { projection: { amount: 1 } }))
-      print(batch.filter(({ amount }) => amount < 1));
+    for await (const batch of readBatches(orders, { projection: { _id: 1 } }, { amount: { $lt: 1 } })) print(batch);
   } else {
-    const counts = new Map<string, number>();
-    for await (const batch of readBatches(orders, { projection: { _id: 0, "home.city": 1 } }))
-      for (const { home } of batch) counts.set(home.city, (counts.get(home.city) ?? 0) + 1);
-    print([...counts].map(([city, count]) => ({ values: [city], count })));
+    const groups = await orders.aggregate([{ $sortByCount: "$home.city" }]).toArray();
+    print(groups.map(({ _id, count }) => ({ values: [_id], count })));
   }
   await client.close();
 }
