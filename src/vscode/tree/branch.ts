@@ -270,7 +270,7 @@ export class Branch {
         this.level.stop();
         return;
       }
-      this.level.fail(asFailure(error));
+      this.level.fail(asFailure(error), filter);
     }
     this.endLoad();
   }

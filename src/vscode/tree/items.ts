@@ -3,7 +3,7 @@ import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
 import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";
-import { type Failure, type FailureCode, isFailure } from "../../core/failure";
+import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
 import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
@@ -212,7 +212,7 @@ function noteLook(note: Note): NoteLook {
       return partialLook(note.partial);
     case "failure":
       return {
-        label: localize(note.failure.what),
+        label: localize(note.failure.code === "invalid" ? formatReason(note.failure) : note.failure.what),
         icon: "error",
         color: "list.errorForeground",
         command: "explain",

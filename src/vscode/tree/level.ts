@@ -20,6 +20,8 @@ export class Level {
   private note: Note | undefined;
   private partial: Note | undefined;
   private stale: Note | undefined;
+  /** The filter with which the rows were listed. */
+  private filter: string | undefined;
   private skipped: readonly Gap[] = [];
 
   constructor(readonly parent: ParentRow) {}
@@ -142,8 +144,9 @@ export class Level {
     this.end(page, filter);
   }
 
-  /** Keeps the rows and adds the failure below them. */
-  fail(failure: Failure): void {
+  /** Adds the failure below the rows. Those of another filter are removed, since they would look like its matches. */
+  fail(failure: Failure, filter = this.filter): void {
+    if (filter !== this.filter) [this.nodes, this.pinned, this.stale] = [[], [], undefined];
     this.note = { kind: "failure", failure };
     this.partial = undefined;
   }
@@ -171,6 +174,7 @@ export class Level {
   }
 
   private end(page: Page, filter: string | undefined): void {
+    this.filter = filter;
     // The pages are complete, so pinned rows that are not in them no longer exist.
     if (hasAllRows(page) && !filter) this.pinned = [];
     // What an earlier page skipped is still missing after the next one is loaded.

@@ -114,6 +114,13 @@ describe("Level", () => {
     assert.deepEqual(said(level.rows()), ["a", "failure"]);
   });
 
+  it("drops the rows of another filter when the new one fails", () => {
+    const level = new Level(parent);
+    level.replace(page(["a"]));
+    level.fail(new Failure({ code: "invalid", what: text("late") }), "{ n: { $gtt: 1 } }");
+    assert.deepEqual(said(level.rows()), ["failure"]);
+  });
+
   it("says that a scan goes on, and offers to go on after it was stopped", () => {
     const level = new Level(parent);
     level.replace(page([], { coverage: coverageOf(0, IN_PROGRESS) }));
