@@ -10,7 +10,7 @@ import { type Condition, drawConditions, type Hit, KIND_COUNT, RESPELLED_CONDITI
 
 export const SEED = Number(process.env.CLUSTER_OBSERVER_TEST_SEED ?? 1);
 /** `CLUSTER_OBSERVER_SEEDS=10` tries ten times as many conditions. */
-const ROUNDS = Number(process.env.CLUSTER_OBSERVER_SEEDS ?? 1);
+export const ROUNDS = Number(process.env.CLUSTER_OBSERVER_SEEDS ?? 1);
 
 export interface Source {
   /** the connection of a profile; absent for a local file */

@@ -4,15 +4,18 @@ import { CompressionTypes, Partitioners } from "kafkajs";
 import { BSON, MongoClient } from "mongodb";
 import { SUPERUSER } from "../../dev/servers/hdfs-configuration";
 import { mongodb } from "../../dev/servers/neighbours/mongodb";
-import { startOwn } from "../../dev/servers/neighbours/neighbour";
+import { type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 import { createShopClient } from "../../dev/shop/topics";
+import { mongodb as system } from "../../src/systems/mongodb/system";
 import { Random } from "../support/random";
+import { openSystem, using } from "../support/session";
 import { Files, forEach } from "../systems/hdfs/files";
 import { fixedRegistry } from "../systems/kafka/registry/fixed-registry";
 import { describeMongodb } from "../systems/mongodb/own-server";
 import { judgeShortcuts, SEED } from "./judge";
+import { judgeFilters } from "./mongodb-filters";
 import {
   AVRO_SCHEMA,
   AVRO_SCHEMA_ID,
@@ -83,11 +86,28 @@ describe("searches of HDFS with and without shortcuts", () => {
 });
 
 describeMongodb("searches of MongoDB with and without shortcuts", () => {
+  let server: OwnNeighbour;
+  let driver: MongoClient;
+  let url: string;
+
+  before(async () => {
+    server = await startOwn(mongodb);
+    url = `mongodb://127.0.0.1:${server.port}`;
+    driver = await MongoClient.connect(url, { serverSelectionTimeoutMS: 600_000 });
+  });
+
+  after(async () => {
+    await driver?.close();
+    await server?.stop();
+  });
+
+  it("agree on mixed types, missing fields and collations", () =>
+    using(openSystem(system, "mongodb", { url }, { timeout: 600_000 }), (session) =>
+      judgeFilters(driver.db("filters"), session),
+    ));
+
   it("agree on documents", async () => {
     const random = new Random(SEED);
-    const server = await startOwn(mongodb);
-    const url = `mongodb://127.0.0.1:${server.port}`;
-    const driver = await MongoClient.connect(url, { serverSelectionTimeoutMS: 600_000 });
     const drawTyped = () =>
       random.pick([
         { n: random.pick([new BSON.Double(1500), BSON.Long.fromInt(1500), new BSON.Decimal128("12.50")]) },
@@ -96,24 +116,19 @@ describeMongodb("searches of MongoDB with and without shortcuts", () => {
         { blob: drawValue(random, FORMATS) },
         {},
       ]);
-    try {
-      const documents = Array.from({ length: ITEMS }, (_, _id) => ({
-        _id,
-        ...drawOrder(random),
-        born: new Date(random.pick(["1968-09-10", "1990-08-24"])),
-        ...drawTyped(),
-      }));
-      await driver.db("shop").collection<{ _id: number }>("orders").insertMany(documents);
-      await judgeShortcuts({
-        connection: { system: "mongodb", url },
-        path: "shop/orders",
-        items: ITEMS,
-        canExport: true,
-        isWellFormed: true,
-      });
-    } finally {
-      await driver.close();
-      await server.stop();
-    }
+    const documents = Array.from({ length: ITEMS }, (_, _id) => ({
+      _id,
+      ...drawOrder(random),
+      born: new Date(random.pick(["1968-09-10", "1990-08-24"])),
+      ...drawTyped(),
+    }));
+    await driver.db("shop").collection<{ _id: number }>("orders").insertMany(documents);
+    await judgeShortcuts({
+      connection: { system: "mongodb", url },
+      path: "shop/orders",
+      items: ITEMS,
+      canExport: true,
+      isWellFormed: true,
+    });
   });
 });

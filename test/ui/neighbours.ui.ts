@@ -1,6 +1,7 @@
 // @needs own:cassandra? own:memcached own:mongodb? own:rabbitmq own:zookeeper @window:standalone
 
 import assert from "node:assert/strict";
+import { Decimal128, MongoClient } from "mongodb";
 import { cassandra, cassandraProblem } from "../../dev/servers/neighbours/cassandra";
 import { memcached, stored, tellMemcached } from "../../dev/servers/neighbours/memcached";
 import { mongodb, mongodbProblem } from "../../dev/servers/neighbours/mongodb";
@@ -8,10 +9,12 @@ import { type Neighbour, type OwnNeighbour, startOwn } from "../../dev/servers/n
 import { rabbitmq } from "../../dev/servers/neighbours/rabbitmq";
 import { zookeeper } from "../../dev/servers/neighbours/zookeeper";
 import { eventually } from "../support/eventually";
+import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
 import { LagPanel } from "./lag-panel";
 import { LocksPanel } from "./locks-panel";
+import { SearchPanel } from "./search-panel";
 
 // Systems beside Redis, Kafka and HDFS, with the example shop that `npm start -- --with` writes. Their features are those of the
 // first three, so that one system for each is enough here.
@@ -85,6 +88,42 @@ describe("other systems in the workbench", () => {
     await workbench.picture("mongodb");
   });
 
+  it("open a collection as a table that takes queries, and that the server sorts", async function () {
+    if (!SHOWN.includes(mongodb)) this.skip(); // no mongod, and no conda to install one
+    const client = await MongoClient.connect(`mongodb://127.0.0.1:${own.get(mongodb)?.port}`, {
+      serverSelectionTimeoutMS: 600_000,
+    });
+    const visits = Array.from({ length: 1_000 }, (_, n) => ({
+      _id: n + 1,
+      n,
+      fee: new Decimal128(`${(n + 500) % 1_000}.50`),
+      at: new Date(0),
+    }));
+    await client
+      .db("shop")
+      .collection<{ _id: number }>("audits")
+      .insertMany(visits)
+      .finally(() => client.close());
+    const view = await workbench.view("MongoDB", { alone: true });
+    await view.expand("shop", "shop");
+    await view.menu(["shop", "shop"], "Refresh");
+    await (await view.row("shop", "shop", "audits")).click();
+    const panel = new SearchPanel(workbench);
+    const beginsWith = (cells: string) => panel.has(cells, ([first]) => first?.slice(1, 4).join() === cells);
+    await beginsWith("999,499.50,1970-01-01T00:00:00.000Z");
+    await panel.search("{ n: { $gte: 100 } }");
+    await panel.frame.getByText("900 documents match · No index used").waitFor();
+    await panel.frame.locator("th .sort", { hasText: "fee" }).click();
+    await beginsWith("499,999.50,1970-01-01T00:00:00.000Z");
+    await assertAccessible(panel.frame);
+    await workbench.picture("collection");
+    await panel.search("{ n: { $gtt: 100 } }");
+    await panel.frame.getByText("unknown operator: $gtt").waitFor();
+    await panel.has("no rows", ({ length }) => length === 0);
+    await panel.frame.getByRole("tab", { name: /^Indexes/ }).click();
+    await panel.has("the index", ([first]) => first?.[0] === "_id_");
+  });
+
   it("show a row of Cassandra with its blob decoded", async function () {
     if (!SHOWN.includes(cassandra)) this.skip(); // Cassandra itself does not run on this Java.
     const view = await workbench.view("Cassandra", { alone: true });
@@ -147,6 +186,7 @@ describe("other systems in the workbench", () => {
     await showsHeader(/^no TTL · 6 B/);
 
     const connections = [{ system: "memcached", ...memcached.connection(port), allowTrace: true }];
+    await workbench.resetViews();
     await workbench.setUserSetting("clusterObserver.profiles", [{ name: "shop", connections }]);
     await workbench.runCommand("Cluster Observer: Refresh Document");
     await workbench.page.locator(".statusbar-item", { hasText: "Following" }).waitFor();

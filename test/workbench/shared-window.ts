@@ -127,8 +127,11 @@ export class SharedWorkbench extends WorkbenchPage {
     await page.evaluate("navigator.clipboard.writeText('')");
   }
 
-  /** Gives the views their initial expansion and their initial shares of the height. */
-  private async resetViews(): Promise<void> {
+  /**
+   * Gives the views their initial expansion and their initial shares of the height. It reaches only those that are shown,
+   * so call it before a test removes the last connection of a collapsed view.
+   */
+  async resetViews(): Promise<void> {
     await this.driver.send("execute", "workbench.view.extension.clusterObserver");
     await this.page.locator('.sidebar .pane-header[aria-expanded="false"]').evaluateAll((headers) => {
       for (const header of headers) header.click();

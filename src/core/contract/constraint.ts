@@ -28,7 +28,7 @@ export interface Candidates {
   readonly texts: readonly string[] | "any";
   /** Further texts, which are too many to list: the spellings of a number, a time or a UUID. */
   readonly spellings: readonly Spellings[];
-  /** The bytes of UUIDs, in each byte order, and of ObjectIds. */
+  /** The bytes of UUIDs, in each byte order, and of ObjectIds. The digits of an ObjectId may also be in `spellings`. */
   readonly identifiers: readonly Uint8Array[] | "any";
   readonly constants: readonly (boolean | null)[];
 }

@@ -1,5 +1,5 @@
 // The values that may pass a comparison, for servers that filter. It mirrors equality.ts and comparison.ts, and
-// test/features/search/candidates.test.ts checks that it leaves out nothing that they accept.
+// test/shortcuts/mongodb-filters.ts checks that it leaves out nothing that they accept.
 import type { Candidates, Interval, Spellings } from "../../core/contract/constraint";
 import { DAY_MS } from "../../core/input/time";
 import { escapePattern } from "../../core/matcher";
@@ -56,8 +56,8 @@ export function listEqualCandidates(operand: EqualOperand): Candidates | undefin
         : []),
       ...readings.flatMap(spellUuid),
     ],
-    // The digits of an ObjectId can be a number or a duration.
-    identifiers: isAmbiguous || spelledNumber !== undefined ? "any" : readings.flatMap(listIdentifiers),
+    // The digits of an ObjectId can be a duration.
+    identifiers: isAmbiguous ? "any" : readings.flatMap(listIdentifiers),
     constants: constant === undefined ? [] : [constant],
   };
 }

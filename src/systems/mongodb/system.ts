@@ -28,6 +28,7 @@ export const mongodb: System = {
     search: {
       unit: "documents",
       placeAt: offerPage,
+      titleAt: (address) => offerPage(address)?.page?.label,
       menu: ["mongodb.database", "mongodb.collection", "mongodb.view"],
       marked: ["mongodb.database", "mongodb.collection"],
       shortcuts: [{ id: "search", title: text("Search Documents…") }],

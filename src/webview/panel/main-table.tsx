@@ -107,7 +107,7 @@ function describePartial({ state: { taken, choices, store }, frame }: Omit<Panel
   const { words, locale, finds } = frame;
   const caveats = [
     !finds && isNarrowed(choices) && words.filtersLoaded,
-    choices.sort && !taken.isSorted && words.sortsLoaded,
+    choices.sort && !taken.isSorted && store.rows.length > 0 && words.sortsLoaded,
   ];
   return fill(caveats.filter(Boolean).join(" "), figure(store.rows.length, locale));
 }

@@ -18,6 +18,7 @@ import { facts, NEVER, openSystem, type SessionOptions, using } from "../../supp
 import { assertSurvivesRotation } from "../kit/rotation";
 import { DnsServer } from "./dns-server";
 import { describeMongodb } from "./own-server";
+import { searchAll } from "./reading";
 
 const PASSWORD = "pässword, with = ½";
 const ESCAPED_USERS = {
@@ -141,6 +142,15 @@ describeMongodb("a MongoDB with users and TLS", () => {
       await using(open({ url, user: "follower" }, { ...ann, sent }), async (session) => {
         const level = await expandLevel(session, child(root("p", "mongodb"), "followed"));
         assert.deepEqual([await level.probe(), await level.poll(), countStatistics()], ["list", ["a unknown"], 1]);
+        const address = child(root("p", "mongodb"), "followed", "a");
+        await session.pages?.readSummary(address, NEVER);
+        assert.equal(countStatistics(), 1);
+        await admin
+          .db("followed")
+          .collection("a")
+          .insertMany([1, 2, 2].map((n) => ({ a: { n } })));
+        assert.equal((await searchAll(session, address, { expression: "a.n = 2" }, { table: {}, limit: 1 })).length, 2);
+        assert.equal((await searchAll(session, address, {}, { statement: "[{ $sortByCount: '$a.n' }]" })).length, 2);
       });
       await admin.db("followed").dropDatabase();
     } finally {

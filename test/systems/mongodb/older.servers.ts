@@ -7,10 +7,11 @@ import { shopCommands } from "../../../dev/servers/neighbours/mongodb-shop";
 import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../src/core/address";
 import type { Session } from "../../../src/core/contract/system";
+import { compileFilter } from "../../../src/features/search/filter";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { keepsTheContract } from "../../support/contract";
 import { healthOf } from "../../support/health";
-import { facts, NEVER, openSystem, using } from "../../support/session";
+import { facts, NEVER, openSystem, say, using } from "../../support/session";
 
 const SHOP = child(root("p", "mongodb"), "shop");
 const suite = condaCommand() ? describe : describe.skip; // without conda, there is no other version than the machine's own
@@ -58,6 +59,19 @@ suite("MongoDB 4.2", () => {
     const content = Buffer.from(Buffer.from(bytes).toString().replace("王芳", "王方"));
     const outcome = await (await session.edits?.write?.(target, content, bytes, NEVER))?.apply(() => {}, NEVER);
     assert.deepEqual([outcome?.done.length, outcome?.failed], [1, []]);
+  });
+
+  it("checks conditions, and explains a query", async () => {
+    const search = async (expression: string, statement?: string) =>
+      (await session.search?.search(
+        child(SHOP, "customers"),
+        { filter: compileFilter({ expression }), limit: 9, statement },
+        NEVER,
+      )) ?? assert.fail();
+    const { coverage } = await search("_id = C-2001 or absent.n = 7");
+    assert.equal(coverage.isNarrowed, true);
+    const { table } = await search("", '{ _id: "C-2001" }');
+    assert.deepEqual(table?.facts.map(say), ["1 document matches", "Index _id_ used"]);
   });
 
   it("has a health", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Address, formatAddress, parseAddress } from "../../../src/core/address";
-import type { SearchHit, SearchQuery } from "../../../src/core/contract/search";
+import type { SearchHit, SearchQuery, SearchRequest } from "../../../src/core/contract/search";
 import type { Node, Session } from "../../../src/core/contract/system";
 import { compileFilter } from "../../../src/features/search/filter";
 import { NEVER, say } from "../../support/session";
@@ -21,11 +21,16 @@ export async function listAll(session: Session, parent: Address, limit: number, 
 }
 
 /** All hits of a search, which must be complete. */
-export async function searchAll(session: Session, top: Address, query: SearchQuery): Promise<SearchHit[]> {
+export async function searchAll(
+  session: Session,
+  top: Address,
+  query: SearchQuery,
+  more: Partial<SearchRequest> = {},
+): Promise<SearchHit[]> {
   const filter = compileFilter(query);
   const hits: SearchHit[] = [];
   for (let cursor: string | undefined; ; ) {
-    const step = (await session.search?.search(top, { filter, limit: 1_000, cursor }, NEVER)) ?? assert.fail();
+    const step = (await session.search?.search(top, { filter, limit: 1_000, cursor, ...more }, NEVER)) ?? assert.fail();
     hits.push(...step.hits);
     cursor = step.cursor;
     if (step.state === "complete") return hits;

@@ -74,6 +74,15 @@ describeMongodb("edits on a sharded MongoDB", () => {
       assert.deepEqual(await opened(rows), own);
       const hits = await searchAll(session, items, { expression: `value._id >= 10 and value.tenant = "${tenant}"` });
       assert.deepEqual(await opened(hits), own);
+      const statement = `{ _id: { $gte: 10 }, tenant: "${tenant}" }.sort({ _id: 1 })`;
+      assert.deepEqual(await opened(await searchAll(session, items, {}, { statement })), own);
+      const newest = await searchAll(
+        session,
+        items,
+        { expression: `_id >= 10 and tenant = ${tenant}` },
+        { table: {}, limit: 1 },
+      );
+      assert.deepEqual(await opened(newest), own.toReversed());
     }
     const rows = await listAll(session, items, 10, "{ _id: { $in: [10, 11] } }");
     assert.deepEqual(rows.at(-1)?.address, child(items, "11"));

@@ -15,7 +15,7 @@ export function offerPage(address: Address): PlaceOffer | undefined {
   if (!isCollection(target)) return undefined;
   return {
     name: verbatim(fullName(target)),
-    icon: "files",
+    icon: "json",
     language: LANGUAGE,
     primary: { id: "insertDocument", icon: "add" },
     rowEdits: [

@@ -18,6 +18,7 @@ export interface DocumentReader {
   complete?(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
 }
 
+const SORTED = text("Sorted by the server");
 const NEWEST_FIRST = text("Newest first");
 
 export async function openReader(
@@ -33,16 +34,22 @@ export async function openReader(
   const sortable = filter?.text ? [] : "any";
   const sort = filter?.text || !canSort(table.sort) ? undefined : table.sort;
   const describe = (...facts: readonly Text[]): TableResult => ({ facts, sortable, isSorted: sort !== undefined });
-  if (sort?.field === "_id" && hasIdOrder(layout)) return scanById(collection, sort.descending, describe());
+  if (sort?.field === "_id" && hasIdOrder(layout)) return scanById(collection, sort.descending, describe(SORTED));
   if (sort || layout.isView) {
     const query = {
       filter: await findFilter(collection, request, signal),
       sort: sort && (await toSort(collection, sort, signal)),
     };
-    return readStatement(collection, query, { isStable: !layout.mayRepeat }, describe());
+    return readStatement(
+      collection,
+      query,
+      { isStable: !layout.mayRepeat },
+      describe(sort ? SORTED : text("In the order of the view")),
+    );
   }
   if (layout.kind === "timed" && layout.sort) return scanById(collection, false, describe(NEWEST_FIRST));
-  if (layout.kind === "timed" || layout.kind === "natural") return scanById(collection, false, describe());
+  if (layout.kind === "timed" || layout.kind === "natural")
+    return scanById(collection, false, describe(text("Oldest first")));
   const highest = { filter: encodeDocument({}), sort: { _id: -1 }, projection: { _id: 1 }, limit: 1 };
   const id = valueAt((await queries.find(name, highest, signal)).documents[0], "_id");
   // An ObjectId begins with its time. Other documents are stored in the order of their insertion, which has no index.

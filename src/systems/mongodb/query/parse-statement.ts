@@ -26,7 +26,8 @@ export interface Statement {
   readonly isCount?: boolean;
 }
 
-const METHODS = "find, findOne, countDocuments, aggregate; sort, project, skip, limit, hint, collation, count";
+const READS = ["find", "findOne", "aggregate", "countDocuments", "count", "estimatedDocumentCount"];
+const OPTIONS = ["sort", "project", "projection", "skip", "limit", "hint", "collation", "count", "let"];
 /** These change how a shell fetches or prints the results, and not the results. */
 const IGNORED = ["pretty", "toArray", "batchSize", "maxTimeMS", "allowDiskUse", "comment"];
 
@@ -58,6 +59,7 @@ class StatementParser {
   parse(): Statement {
     let statement = this.take(/(?=[{[])/y) ? this.readBare() : this.readCall();
     for (let method = this.take(METHOD); method; method = this.take(METHOD)) {
+      checkMethod(method[1] ?? "", [...OPTIONS, ...IGNORED]);
       const [value, other] = this.readArguments();
       if (other) throw invalid(text("{0} has too many arguments.", method[1] ?? ""));
       statement = withOption(statement, method[1] ?? "", value);
@@ -82,6 +84,7 @@ class StatementParser {
     }
     const [, method] = this.take(/\.?\s*(\w+)\s*(?=\()/y) ?? [];
     if (!method) throw invalid(text("This is not a MongoDB query."));
+    checkMethod(method, READS);
     return begin(method, this.readArguments());
   }
 
@@ -134,8 +137,7 @@ function begin(method: string, values: readonly BsonValue[]): Statement {
     const pipeline = (isList ? readElements(first.bytes) : values).map((stage) => toDocument(stage, method));
     return withOptions({ pipeline }, method, isList ? rest : []);
   }
-  const isCount = ["count", "countDocuments", "estimatedDocumentCount"].includes(method);
-  if (!isCount && method !== "find" && method !== "findOne") throw unsupported(method);
+  const isCount = !method.startsWith("find");
   const filter = first && toDocument(first, method);
   if (isCount) return withOptions({ filter, isCount }, method, rest);
   const [projection, ...options] = rest;
@@ -155,13 +157,12 @@ function withOptions(statement: Statement, method: string, [options, other]: rea
 
 function withOption(statement: Statement, option: string, value: BsonValue | undefined): Statement {
   if (IGNORED.includes(option)) return statement;
+  checkMethod(option, OPTIONS);
   if (option === "hint") return { ...statement, hint: value };
   if (option === "collation" || option === "let") return { ...statement, [option]: toDocument(value, option) };
-  if (option === "count" && !statement.pipeline)
-    return { ...statement, skip: undefined, limit: undefined, isCount: true };
+  if (option === "count") return { ...statement, isCount: true };
   const name = option === "project" ? "projection" : option;
   const isNumber = name === "skip" || name === "limit";
-  if (!isNumber && name !== "sort" && name !== "projection") throw unsupported(option);
   const given = isNumber ? toCount(value, option) : toDocument(value, option);
   const { pipeline } = statement;
   if (pipeline)
@@ -187,9 +188,14 @@ function toCount(value: BsonValue | undefined, method: string): number {
 const invalid = (what: Text): Failure =>
   new Failure({ code: "invalid", what, fix: text("Example: {0}", `${LANGUAGE.example}.sort({ total: -1 })`) });
 
-const unsupported = (method: string): Failure =>
-  new Failure({
+function checkMethod(method: string, known: readonly string[]): void {
+  if (known.includes(method)) return;
+  throw new Failure({
     code: "invalid",
     what: text("{0} cannot be used here.", method),
-    fix: text("A query only reads, with these methods: {0}.", METHODS),
+    fix: text(
+      "A query only reads, with these methods: {0}.",
+      "find, findOne, aggregate, countDocuments; sort, project, skip, limit, hint, collation",
+    ),
   });
+}

@@ -1,5 +1,5 @@
 // The candidates of a comparison as MongoDB's operators. Each operator is a range of an index.
-import type { Candidates, Interval } from "../../../core/contract/constraint";
+import type { Candidates, Interval, Spellings } from "../../../core/contract/constraint";
 import { MAX_ISO_TIME_MS } from "../../../core/decoded";
 import { escapePattern } from "../../../core/matcher";
 import { listWholeEncodings } from "../../../core/stored-forms";
@@ -39,7 +39,9 @@ export const listDateTests = ({ times }: Candidates): readonly Fields[] =>
 
 /** Each candidate passes one of these tests. For an equality, the first one lists the values that are usually meant. */
 export function listValueTests(candidates: Candidates): readonly Fields[] {
-  const { numbers, texts, spellings, identifiers, constants } = candidates;
+  const { numbers, times, texts, spellings, identifiers, constants } = candidates;
+  // The condition may then also hold for an empty list, which no test for a type finds.
+  if (texts === "any" && numbers.some(isUnbounded) && times.some(isUnbounded)) return [{ $exists: true }];
   const listed: Written[] = [
     ...numbers.filter(isExact).map(({ from }) => Number(from)),
     ...(texts === "any" ? [] : texts),
@@ -59,12 +61,8 @@ export function listValueTests(candidates: Candidates): readonly Fields[] {
     ...(listed.length ? [{ $in: listed }] : []),
     ...numbers.filter((interval) => !isExact(interval)).map(toNumberTest),
     ...listDateTests(candidates),
-    // Unlike a range of strings, a regular expression does not depend on the collation.
-    ...(texts === "any" ? [] : spellings).map(({ prefixes, pattern }) => ({
-      $regex: pattern,
-      $options: "i",
-      $in: prefixes.map((prefix) => toRegex(`^${escapePattern(prefix)}`)),
-    })),
+    ...(texts === "any" ? [] : spellings.flatMap(listSpellingTests)),
+    ...(numbers.length ? spellings.flatMap(listObjectIdTests) : []),
     ...(identifiers === "any" ? [] : NO_UUID),
     { $type: types },
   ];
@@ -82,6 +80,30 @@ export function listKeyTests(candidates: Candidates): readonly Fields[] | undefi
     { $not: toRegex("^[ !#$&-z|-~]*$"), $type: "string" },
   ];
 }
+
+const BYTE_ORDER_MARK = "\ufeff";
+
+/** Unlike most ranges of strings, a regular expression does not depend on the collation. */
+function listSpellingTests({ prefixes, pattern }: Spellings): readonly Fields[] {
+  const whole = { $regex: pattern, $options: "i" };
+  const $in = prefixes
+    .filter((prefix) => prefix !== BYTE_ORDER_MARK)
+    .map((prefix) => toRegex(`^${escapePattern(prefix)}`));
+  // For this prefix, the server would write a bound of invalid UTF-8 to `system.profile`, which drivers then cannot read.
+  const marked = prefixes.includes(BYTE_ORDER_MARK) ? [{ ...whole, $gte: BYTE_ORDER_MARK, $lt: "\uff00" }] : [];
+  return [{ ...whole, $in }, ...marked];
+}
+
+/** The digits of an ObjectId can spell a number. */
+const listObjectIdTests = ({ prefixes }: Spellings): readonly Fields[] =>
+  prefixes
+    .filter((prefix) => /^\d{1,24}$/.test(prefix))
+    .map((prefix) => {
+      const [$gte, $lte] = ["0", "f"].flatMap((digit) => toIdentifiers(Buffer.from(prefix.padEnd(24, digit), "hex")));
+      return { $gte, $lte };
+    });
+
+const isUnbounded = ({ from, to }: Interval<unknown>): boolean => from === undefined && to === undefined;
 
 const isExact = ({ from, to }: Interval<string>): boolean => from === to && /^-?\d{1,15}$/.test(from ?? "");
 

@@ -54,7 +54,7 @@ export function SearchBox({ model, state, frame: { words, profiler, language } }
     statement: { label: language?.name ?? words.statement, title: words.switchFromStatement },
   }[meaning];
   return (
-    <div class="search-box" ref={box} onPaste={paste}>
+    <div class={`search-box ${language ? "takes-queries" : ""}`} ref={box} onPaste={paste}>
       <TextBox
         icon="search"
         label={profiler ? words.filter : language ? fill(words.searchOrQuery, language.example) : words.searchText}

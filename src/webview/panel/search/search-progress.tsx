@@ -19,7 +19,7 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
   const only = places.length === 1 ? places[0] : undefined;
   return (
     <>
-      {plan ? (
+      {plan !== undefined ? (
         <p class="search-state muted search-plan" role="status">
           {plan}
         </p>

@@ -22,7 +22,7 @@ export const SEARCH_WORDS = {
   switchToText: translate("This is read as a condition on fields. Click to search for it as text."),
   switchToCondition: translate("This is searched for as text. Click to read it as a condition on fields."),
   statement: translate("Query"),
-  searchOrQuery: translate("Text, a condition such as total > 100, or a query such as {0}"),
+  searchOrQuery: translate("Text, total > 100, or {0}"),
   switchFromStatement: translate("This is sent to the server as a query. Click to search for it as text."),
   switchToStatement: translate("This is searched for as text. Click to send it to the server as a query."),
   matchCase: translate("Match Case"),

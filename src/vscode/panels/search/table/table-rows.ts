@@ -57,7 +57,7 @@ export async function writeTableRows(
     isSorted: table?.isSorted,
     takenAt: isUnknown ? undefined : takenAt,
     summary: search.groups?.summary ?? (isUnknown ? "" : write.say(summarizeHits(snapshot))),
-    search,
+    search: state === "searching" && !snapshot.count ? { plan: "", ...search } : search,
     missing: listProblems(snapshot, write),
   };
 }
