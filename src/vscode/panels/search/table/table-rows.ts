@@ -37,7 +37,8 @@ export async function writeTableRows(
     if (slice.isOver) await slice.next(new AbortController().signal);
   }
   const panel = view.fieldColumns ?? view;
-  const fields = (!hits.length && lastFields.get(panel)) || selectColumns(snapshot, values, chosen);
+  const fields =
+    (!hits.length && state === "searching" && lastFields.get(panel)) || selectColumns(snapshot, values, chosen);
   lastFields.set(panel, fields);
   const rows = await writeRows([...hits.entries()], ([at, hit]) => {
     const cells = buildFieldCells(values[at] ?? new Map(), fields);
