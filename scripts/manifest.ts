@@ -81,6 +81,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   allowAgents: undefined,
   copyMcpConfiguration: undefined,
   produceDraft: "play",
+  sendDraft: "play",
   resetDraft: "discard",
   runTaskAndShowChanges: "play",
   showChangesOfEachRun: undefined,
@@ -208,6 +209,13 @@ function menus(): Record<string, Entry[]> {
   const anyDocument = "resourceScheme =~ /^cluster(-hex|-decoded)?$/";
   const inSearch = `${IN_SHARED_PANEL} && ${ID}.panelKind == search`;
   const draft = "resourceScheme == cluster-draft";
+  // The query of a draft is the ID of its edit.
+  const labelled = systems.flatMap(({ edits = [] }) => edits.flatMap(({ id, labelDraft }) => (labelDraft ? id : [])));
+  const isNoRecord = `resource =~ /\\?(${labelled.join("|")})$/`;
+  const senders = Object.entries({
+    produceDraft: `${draft} && !(${isNoRecord})`,
+    sendDraft: `${draft} && ${isNoRecord}`,
+  });
   const followable = `${anyDocument} && !activeCustomEditorId && !${ID}.isFollowing`;
   const followed = `${anyDocument} && ${ID}.isFollowing`;
   const dataFile = `resourceExtname =~ /^\\.(${DATA_FILES.join("|")})$/i`;
@@ -230,7 +238,8 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.copyValue`, when: `${anyDocument} && !activeCustomEditorId` },
       { command: `${ID}.addSearchFavorite`, when: inSearch },
       { command: `${ID}.keepPanelOpen`, when: IN_PREVIEW },
-      ...["produceDraft", "resetDraft"].map((id) => ({ command: `${ID}.${id}`, when: draft })),
+      ...senders.map(([id, when]) => ({ command: `${ID}.${id}`, when })),
+      { command: `${ID}.resetDraft`, when: draft },
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
       ...["refreshDocument", "revealInView"].map((id) => ({ command: `${ID}.${id}`, when: anyDocument })),
@@ -355,7 +364,7 @@ function menus(): Record<string, Entry[]> {
       item("refreshDocument", readable, "navigation@1"),
       item("addSearchFavorite", inSearch, "navigation@1"),
       item("keepPanelOpen", IN_PREVIEW, "navigation@0"),
-      item("produceDraft", draft, "navigation@1"),
+      ...senders.map(([id, when]) => item(id, when, "navigation@1")),
       item(RUN_LINES, `resourceLangId == ${CONSOLE_LANGUAGE}`, "navigation@1"),
       item("follow", followable, "navigation@2"),
       item("stopFollowing", followed, "navigation@2"),

@@ -66,9 +66,10 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     runningEdits,
     (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
+    async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
   );
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
-  const features = new FeatureLoader({ extension: context, services, reveal, editor });
+  const features: FeatureLoader = new FeatureLoader({ extension: context, services, reveal, editor });
   const changes = new ChangesLoader({ extension: context, services, reveal, editor }, reports, (places) => {
     for (const view of views) view.tree.update(places);
   });

@@ -116,6 +116,14 @@ export const listTable = {
   hasPreview: true,
 } satisfies Feature;
 
+export const queues = {
+  id: "queues",
+  icon: "inbox",
+  show: "showQueues",
+  menuOrder: 0,
+  hasPreview: true,
+} satisfies Feature;
+
 export const health = {
   id: "health",
   icon: "heart",
@@ -150,6 +158,7 @@ export const features: readonly Feature[] = [
   diskUsage,
   entries,
   listTable,
+  queues,
   health,
   overview,
 ];

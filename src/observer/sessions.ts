@@ -12,6 +12,7 @@ import type { FileCopySource } from "../core/contract/file-copy";
 import type { JobQueueSource } from "../core/contract/job-queues";
 import type { ListTable } from "../core/contract/list-table";
 import type { PageSummary, TabContent } from "../core/contract/place-page";
+import type { QueueList, QueuePage } from "../core/contract/queues";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type {
@@ -190,6 +191,10 @@ export class Sessions {
 
   readPageTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined> {
     return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readTab(address, tab, inner));
+  }
+
+  readQueues(address: Address, signal: AbortSignal): Promise<QueueList | QueuePage> {
+    return this.pool.run(address, signal, ({ queues }, inner) => required(queues, NO_PAGES).read(address, inner));
   }
 
   listTable(connection: Address, signal: AbortSignal): Promise<ListTable> {

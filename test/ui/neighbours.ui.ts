@@ -9,6 +9,7 @@ import { type Neighbour, type OwnNeighbour, startOwn } from "../../dev/servers/n
 import { rabbitmq } from "../../dev/servers/neighbours/rabbitmq";
 import { zookeeper } from "../../dev/servers/neighbours/zookeeper";
 import { eventually } from "../support/eventually";
+import { Broker } from "../systems/rabbitmq/broker";
 import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
 import { type SharedWorkbench, useSharedWindow } from "../workbench/shared-window";
@@ -40,7 +41,7 @@ describe("other systems in the workbench", () => {
         return { system: neighbour.id, ...neighbour.connection(server.port) };
       }),
     );
-    const settings = { "clusterObserver.profiles": [{ name: "shop", color: "green", connections }] };
+    const settings = { "clusterObserver.profiles": [{ name: "shop", color: "green", access: "edit", connections }] };
     workbench = await useSharedWindow({ settings });
   });
 
@@ -138,14 +139,60 @@ describe("other systems in the workbench", () => {
     const queues = await workbench.view("RabbitMQ", { alone: true });
     await queues.menu("shop", "Consumer Lag");
     const panel = new LagPanel(workbench);
-    await panel.has("payments.failed", "Stopped");
-    assert.equal((await panel.rows())[0]?.verdict, "Stopped");
+    await panel.has("payments.failed", "Dead letters");
+    assert.match((await panel.rows())[0]?.verdict ?? "", /^(Stopped|Dead letters)$/);
     await panel.open("payments.failed");
     await panel.details
       .locator(".cause")
-      .getByText(/^There is no consumer/)
+      .getByText(/dead letters from payments/)
       .waitFor();
     await workbench.picture("queues");
+  });
+
+  it("lead from the table of queues to dead letters, send some back, and publish a draft", async () => {
+    const broker = new Broker(() => own.get(rabbitmq) ?? assert.fail());
+    const route = { "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "invoices.dlq" };
+    await broker.put("queues/%2F/invoices", { durable: true, arguments: route });
+    await broker.put("queues/%2F/invoices.dlq", { durable: true });
+    await broker.fill("invoices", 3);
+    await broker.reject("invoices", 3, "invoices.dlq");
+    await workbench.runCommand("View: Close All Editors");
+    const view = await workbench.view("RabbitMQ", { alone: true });
+    await view.expand("shop", "/");
+    await (await view.row("shop", "/", "Queues")).click();
+    const frame = workbench.panelFrame();
+    await frame.getByText("3 dead letters from invoices").waitFor();
+    await assertAccessible(frame);
+
+    await workbench.runCommand("View: Close All Editors");
+    await view.expand("shop", "/", "Queues");
+    await (await view.row("shop", "/", "Queues", "invoices.dlq")).click();
+    await frame.getByRole("button", { name: "Peek Messages…" }).click();
+    await workbench.quickInput.asks("Peek Messages: Messages");
+    await workbench.quickInput.answer("10");
+    await workbench.dialog("Peek");
+    await frame.getByText("rejected", { exact: true }).first().click();
+    await frame.getByText("A consumer of invoices rejected it.").waitFor();
+    await assertAccessible(frame);
+    await workbench.picture("dead-letters");
+
+    await frame.getByRole("button", { name: "Send Back…" }).click();
+    await workbench.quickInput.asks("Send Dead Letters Back: Messages");
+    await workbench.quickInput.answer("2");
+    await workbench.dialog("Send Back");
+    await frame.getByRole("button", { name: "Peek Messages…" }).waitFor();
+    assert.deepEqual(await broker.drainNumbers("invoices"), [0, 1]);
+
+    await view.menu(["shop", "/", "Queues", "invoices"], "Publish Message…");
+    await workbench.editorText('"payload"');
+    await workbench.runCommand("Cluster Observer: Send This Draft…");
+    await workbench.dialog("Publish");
+    await eventually(
+      "the message",
+      () => broker.drain("invoices"),
+      ([one]) => `${one?.content}` === "{}",
+    );
+    await workbench.runCommand("Notifications: Clear All Notifications");
   });
 
   it("show locks of Curator in Lock Status, with who waits", async () => {

@@ -21,6 +21,10 @@ export interface Edit {
   readonly asDocument?: boolean;
   /** true: its only input, `document`, is written in an editor tab; see `EditSource.template` */
   readonly inEditor?: boolean;
+  /** The link above such a draft that sends it: "Insert into shop.orders…". Absent: it produces a record to a topic. */
+  labelDraft?(connection: string, target: Address): Text;
+  /** True: its draft may have more than JSON, which the editor must not mark as an error. */
+  readonly extendsJson?: boolean;
   /** true: nothing changes at the server (a download), so every profile has it */
   readonly reads?: boolean;
   /** id of the `GoTo` with which the palette asks for the node; absent: it asks for the connection only */
@@ -206,6 +210,8 @@ export interface EditOutcome {
   readonly changed: readonly Address[];
   /** the new node, to be revealed in the tree */
   readonly reveal?: Address;
+  /** The queue whose page shows what the edit has read. */
+  readonly peeked?: Address;
   /** data that the edit has read, to be shown as a document; the file extension of its title selects the language */
   readonly result?: { readonly title: Text; readonly text: string };
 }

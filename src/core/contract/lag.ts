@@ -164,6 +164,10 @@ export interface GroupSample {
   readonly failure?: Text;
   /** for the views only: it changes no verdict */
   readonly connector?: GroupConnector;
+  /** Present for a dead-letter queue with messages. Like the next member, it changes no verdict. */
+  readonly deadLetters?: DeadLetters;
+  /** The dead-letter queues of this queue that have messages. */
+  readonly deadLetterQueues?: readonly { readonly id: string; readonly letters: DeadLetters }[];
   readonly problem?: Problem;
   /** helps to find the cause of its problem, or that of a partition */
   readonly link?: FailureLink;
@@ -173,6 +177,17 @@ export interface GroupSample {
  * "empty": it has no members · "rebalancing": partitions are being assigned · "unknown": the system does not report it
  */
 export type GroupPhase = "stable" | "rebalancing" | "empty" | "dead" | "unknown";
+
+/** The content of a dead-letter queue that is not empty. It is inferred from the routes, since no message is read. */
+export interface DeadLetters {
+  readonly count: number;
+  /** True: programs also publish to the queue, so some of its messages may be no dead letters. */
+  readonly isUpperBound: boolean;
+  /** The names of the queues whose dead letters can arrive here. */
+  readonly sources: readonly string[];
+  /** The reasons that the last peek has found. */
+  readonly reasons?: Text;
+}
 
 export interface MemberSample {
   readonly id: string;

@@ -40,7 +40,7 @@ export interface ListFigure {
   /** as shown, with "≤" or "≥" if the value is only a bound */
   readonly text: Text;
   /** what is sorted and exported; absent if it is unknown */
-  readonly value?: bigint | "unlimited";
+  readonly value?: bigint | number | "unlimited";
   /** the tooltip */
   readonly note?: Text;
 }

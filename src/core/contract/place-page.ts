@@ -94,6 +94,8 @@ export interface PageFact {
   readonly note?: Text;
   /** True: a failure has made it unknown or incomplete. */
   readonly isMissing?: boolean;
+  /** True: it needs attention. */
+  readonly isTrouble?: boolean;
 }
 
 export interface PageProblem {

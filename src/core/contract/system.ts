@@ -21,6 +21,7 @@ import type { SystemMenus, TransferOffer } from "./menus";
 import type { CodeNames } from "./names";
 import type { OverviewSource, ServerPage } from "./overview";
 import type { PageSource, PlaceOffer, SearchUnit } from "./place-page";
+import type { QueuePlace, QueueSource } from "./queues";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
@@ -280,6 +281,8 @@ export interface Session {
   readonly entries?: EntrySource;
   /** reads its main list as a table, if the system offers one */
   readonly listTable?: ReadListTable;
+  /** Reads the table of its queues and their pages, if it is a broker. */
+  readonly queues?: QueueSource;
   /** decodes its values, including those of `readValue` */
   readonly decoder?: ValueDecoder;
   /** reads items for exports, copies and checkpoints */
@@ -413,6 +416,8 @@ export interface Node {
   readonly opensSearch?: boolean;
   /** true: a click opens `Session.listTable`, and only its twistie expands it */
   readonly opensListTable?: boolean;
+  /** True: a click opens what `Session.queues` reads at its address. */
+  readonly opensQueues?: boolean;
   /** True: a click opens the tab of the server's page that its path names, instead of its document. */
   readonly opensServerTab?: boolean;
   /** for screen readers, where label and detail do not say what the row is: "directory", "hash" */
@@ -467,6 +472,7 @@ export interface Offers {
   readonly diskUsage?: Offer;
   readonly entries?: Offer;
   readonly listTable?: ListTableOffer;
+  readonly queues?: Offer & { placeAt(address: Address): QueuePlace };
 }
 
 export type FeatureId = keyof Offers;

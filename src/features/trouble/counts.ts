@@ -26,6 +26,7 @@ const STATES: Readonly<Record<Exclude<TroubleState, "failed">, (amount: Text) =>
   fragile: (amount) => text("{0} fragile", amount),
   residue: (amount) => text("{0} residual", amount),
   heldLong: (amount) => text("{0} held long", amount),
+  deadLetters: (amount) => text("{0} with dead letters", amount),
   malformed: (amount) => text("{0} at a malformed record", amount),
   silent: (amount) => text("{0} silent", amount),
   measuring: (amount) => text("{0} being measured", amount),

@@ -3,6 +3,7 @@
 import type { Missing } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { type Text, text } from "../../core/text";
+import { getDeadLetters } from "../lag/dead-letters";
 import { countFailedJobs, formatQueueName, jobFigures } from "../lag/job-rows";
 import { type GroupLag, isMeasuring, type LagSnapshot } from "../lag/snapshot";
 import type { LockSnapshot, LockStatus } from "../locks/snapshot";
@@ -10,7 +11,7 @@ import { LAG_RULES, LOCK_RULES } from "../rules/catalog";
 import { isProblem, type Leveled, type Severity } from "../rules/level";
 
 type RuledState = keyof typeof LAG_RULES | keyof typeof LOCK_RULES;
-export type TroubleState = RuledState | "failed" | "malformed" | "silent" | "measuring" | "unknown";
+export type TroubleState = RuledState | "failed" | "deadLetters" | "malformed" | "silent" | "measuring" | "unknown";
 
 /** A group, queue or lock that is not known to be well. */
 export interface TroubleFinding {
@@ -46,6 +47,7 @@ function applyLevel(id: string, state: RuledState, { level }: Leveled): TroubleF
 function judgeGroup(group: GroupLag): TroubleFinding[] {
   const { id } = group.sample;
   const { state } = group.verdict;
+  if (getDeadLetters(group)) return applyLevel(id, "STOPPED", group).map((one) => ({ ...one, state: "deadLetters" }));
   if (isRuled(state)) return applyLevel(id, state, group);
   if (group.malformed) return [{ id, state: "malformed", severity: "warning" }];
   if (state === "SILENT") return [{ id, state: "silent", severity: "info" }];

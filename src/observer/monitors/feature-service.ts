@@ -190,7 +190,7 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
 const pickOwnFields = (feature: FeatureId, connection: Connection | undefined) =>
   Object.entries(connection?.values ?? {}).filter(([name]) => name.startsWith(`${feature}.`));
 
-const disconnected = ({ profile, name }: Connection): Failure =>
+export const disconnected = ({ profile, name }: Connection): Failure =>
   new Failure({
     code: "closed",
     what: text("{0} was disconnected.", verbatim(`${profile.name} › ${name}`)),

@@ -50,5 +50,7 @@ export const HEADERS: EditInput = {
 };
 
 /** Previews each header on its own line, so that the confirmation shows how the input was split. */
-export const headerPreviews = (headers: readonly Pair[]): readonly ValuePreview[] =>
+export const headerPreviews = (
+  headers: readonly { readonly name: string; readonly value: unknown }[],
+): readonly ValuePreview[] =>
   headers.map(({ name, value }) => ({ label: text("Header {0}", name), text: JSON.stringify(value) }));

@@ -9,11 +9,15 @@ import { EDITING, LOOKING } from "./allowed";
 import { rabbitChanges } from "./changes/source";
 import { createApi, openAmqp } from "./client/connect";
 import { Visibility } from "./client/visibility";
+import { DeadLetterFinder } from "./dead-letters/finder";
 import { readDocument } from "./documents/document";
+import { PeekedMessages } from "./edits/conventions";
 import { rabbitEdits } from "./edits/source";
 import { rabbitOverview } from "./health/metrics";
 import { RabbitHealth } from "./health/source";
 import { rabbitLag } from "./lag/source";
+import { readQueueList } from "./pages/queue-list";
+import { readQueuePage } from "./pages/queue-page";
 import { readFacts, readRights, serverFacts } from "./tree/facts";
 import { parseTarget, requireTarget } from "./tree/target";
 import { RabbitTree } from "./tree/tree";
@@ -28,16 +32,33 @@ export async function openSession(connection: Connection, context: SessionContex
   const visibility = new Visibility(api);
   const tree = new RabbitTree(api, visibility, top);
   const decoder = context.decoder?.();
+  const peeked = new PeekedMessages();
+  const finder = new DeadLetterFinder(api, peeked);
+  const pages = { api, visibility, finder, peeked, top };
 
   const session = {
     decoder,
     changes: rabbitChanges(api, visibility, top),
     health: new RabbitHealth(api, top, context),
     overview: rabbitOverview(api, visibility, top),
-    lag: rabbitLag(api, visibility, top),
+    lag: rabbitLag(api, visibility, finder, top),
+    queues: {
+      async read(address, signal) {
+        const target = requireTarget(address);
+        if (target.is === "queue") return readQueuePage(pages, target.vhost, target.name, signal);
+        return readQueueList(pages, target.is === "root" ? undefined : target.vhost, signal);
+      },
+    },
     edits: rabbitEdits(profile.access, decoder, (step, signal) => {
       const own = step === "apply" ? api.allowing(profile.access === "edit" ? [...LOOKING, ...EDITING] : LOOKING) : api;
-      return { api: own, signal, top, decoder, openAmqp: (vhost) => openAmqp(own, vhost, values, context, signal) };
+      return {
+        api: own,
+        signal,
+        top,
+        decoder,
+        peeked,
+        openAmqp: (vhost) => openAmqp(own, vhost, values, context, signal),
+      };
     }),
     children: async (parent, request, signal) => tree.children(requireTarget(parent), request, signal),
     probe: async (levels, signal) =>

@@ -5,7 +5,7 @@ import { declareListedNames } from "../kit/names/code-names";
 import { allowed } from "./allowed";
 import { EDITS_OF_RABBITMQ } from "./edits/list";
 import { connectionSchema } from "./fields";
-import { parseLagTarget, parseTyped } from "./tree/target";
+import { parseLagTarget, parseQueuePlace, parseTyped } from "./tree/target";
 
 export const rabbitmq: System = {
   id: "rabbitmq",
@@ -40,6 +40,7 @@ export const rabbitmq: System = {
       kinds: ["queue"],
       target: parseLagTarget,
     },
+    queues: { menu: ["rabbitmq.queues"], placeAt: parseQueuePlace },
     search: {
       isDescriptive: true,
       menu: ["rabbitmq.vhost", "rabbitmq.queues", "rabbitmq.exchanges", "rabbitmq.connections"],
@@ -47,7 +48,10 @@ export const rabbitmq: System = {
       shortcuts: [{ id: "search", title: text("Search Queues and Exchanges…") }],
     },
   },
-  menus: { crowded: { "queue ": [] } },
+  menus: {
+    crowded: { "queues ": [], "queue ": ["publish", "move"], "exchange ": ["publish"] },
+    withoutOpenButton: ["rabbitmq.queue"],
+  },
   disclosure: {
     plainKinds: [
       "rabbitmq.vhost",

@@ -2,7 +2,7 @@ import { type Disposable, languages, type TextDocument, workspace } from "vscode
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
 import { isJsonValue } from "../../observer/decoding/json-value";
-import { DRAFT_SCHEME } from "../drafts/draft-uri";
+import { DRAFT_SCHEME, findDraftEdit } from "../drafts/draft-uri";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import { detectLanguage } from "./detect-language";
@@ -45,7 +45,8 @@ export class DocumentLanguages implements Disposable {
     const savable = uri.scheme === DRAFT_SCHEME || (part ? canBeSaved(part) : document.isDirty);
     const settings = workspace.getConfiguration(undefined, { uri, languageId: usual });
     const needsOwn = savable && (this.wouldAutoSaveToServer(document) || changesTextOnSave(settings));
-    const language = needsOwn ? OWN_LANGUAGES[/^json/.test(usual) ? "json" : "text"] : usual;
+    const extendsJson = uri.scheme === DRAFT_SCHEME && findDraftEdit(uri)?.extendsJson;
+    const language = needsOwn || extendsJson ? OWN_LANGUAGES[/^json/.test(usual) ? "json" : "text"] : usual;
     if (languageId !== language) await languages.setTextDocumentLanguage(document, language);
   }
 

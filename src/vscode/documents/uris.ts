@@ -65,6 +65,7 @@ export async function openDocument(uri: Uri, options: TextDocumentShowOptions = 
 
 export const SHOW_ENTRIES = "clusterObserver.showEntries";
 export const SHOW_SERVER = "clusterObserver.showServer";
+export const SHOW_QUEUES = "clusterObserver.showQueues";
 export const SHOW_SEARCH = "clusterObserver.search";
 /** A further argument of a command that opens a panel: it does not take the focus. */
 export const PRESERVE_FOCUS = "preserveFocus";
@@ -81,11 +82,18 @@ export interface FormChoice {
 
 /** Opens what a click on a readable row opens. */
 export async function openRow(
-  { address, opensEntries, collectionType }: Pick<Node, "address" | "opensEntries" | "collectionType">,
+  {
+    address,
+    opensEntries,
+    opensQueues,
+    collectionType,
+  }: Pick<Node, "address" | "opensQueues" | "opensEntries" | "collectionType">,
   options?: TextDocumentShowOptions,
 ): Promise<void> {
-  if (opensEntries)
-    await commands.executeCommand(SHOW_ENTRIES, toUri(address), options?.preview === false ? undefined : PREVIEW, {
+  const preview = options?.preview === false ? undefined : PREVIEW;
+  if (opensQueues) await commands.executeCommand(SHOW_QUEUES, toUri(address), preview);
+  else if (opensEntries)
+    await commands.executeCommand(SHOW_ENTRIES, toUri(address), preview, {
       clicked: collectionType,
     } satisfies FormChoice);
   else await openDocument(toUri(address), options);

@@ -55,6 +55,7 @@ export class DraftLoader {
   commands(): Record<string, Command> {
     return {
       produceDraft: async (uri?: Uri) => (await this.load()).produce(uri),
+      sendDraft: async (uri?: Uri) => (await this.load()).produce(uri),
       resetDraft: async (uri?: Uri) => (await this.load()).reset(uri),
     };
   }

@@ -52,7 +52,7 @@ export class DraftValidation implements Disposable {
       .then(() => this.validate(document, signal))
       .then(
         (problems) => problems.map((problem) => toDiagnostic(document, problem)),
-        (error: unknown) => [warning(l10n.t("The record could not be validated. {0}", this.explain(error)))],
+        (error: unknown) => [warning(l10n.t("The draft could not be validated. {0}", this.explain(error)))],
       );
     if (!signal.aborted) this.diagnostics.set(document.uri, found);
   }

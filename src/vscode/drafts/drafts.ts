@@ -16,6 +16,7 @@ import { DRAFTS_FOLDER } from "../../connections/stored";
 import type { Address } from "../../core/address";
 import type { Edit, EditSource, Template } from "../../core/contract/edit";
 import { nothingAt } from "../../core/failure";
+import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import { ensureUtf8 } from "../documents/encoding";
 import type { EditRunner } from "../edits/edit-runner";
@@ -25,7 +26,7 @@ import { explain, inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { DraftFiles } from "./draft-files";
-import { DRAFT_SCHEME, draftTarget, draftUri } from "./draft-uri";
+import { DRAFT_SCHEME, draftTarget, draftUri, findDraftEdit } from "./draft-uri";
 import { DraftValidation } from "./draft-validation";
 
 export interface DraftHost {
@@ -84,7 +85,7 @@ export class Drafts implements Disposable {
     } finally {
       this.opening.delete(uri.toString());
     }
-    if (await inform(l10n.t("This is your earlier draft, which differs from the record."), l10n.t("Reset Draft")))
+    if (await inform(l10n.t("This is your earlier draft, which differs from the original."), l10n.t("Reset Draft")))
       await this.reset(uri);
   }
 
@@ -143,12 +144,12 @@ async function draftAt(uri = window.activeTextEditor?.document.uri): Promise<Tex
 }
 
 function buildLenses(uri: Uri): CodeLens[] {
-  const { profile, connection, path } = draftTarget(uri);
-  const location = escapeMarkup([profile, connection, path[1]].join(" › "));
+  const target = draftTarget(uri);
+  const connection = `${target.profile} › ${target.connection}`;
+  const label =
+    findDraftEdit(uri)?.labelDraft?.(connection, target) ??
+    text("Produce to {0}…", `${connection} › ${target.path[1]}`);
   const lens = (id: string, title: string) =>
     new CodeLens(new Range(0, 0, 0, 0), { title, command: `${SECTION}.${id}`, arguments: [uri] });
-  return [
-    lens("produceDraft", `$(play) ${l10n.t("Produce to {0}…", location)}`),
-    lens("resetDraft", l10n.t("Reset Draft")),
-  ];
+  return [lens("produceDraft", `$(play) ${escapeMarkup(localize(label))}`), lens("resetDraft", l10n.t("Reset Draft"))];
 }

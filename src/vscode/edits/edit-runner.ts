@@ -56,6 +56,7 @@ export class EditRunner {
     private readonly running: RunningEdits,
     private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
+    private readonly showPeek: (queue: Address) => Promise<void>,
   ) {}
 
   /**
@@ -215,6 +216,7 @@ export class EditRunner {
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
     this.refreshViews(outcome);
+    if (outcome.peeked) await this.showPeek(outcome.peeked);
     if (result) await this.reports.show(localize(result.title), result.text);
     return outcome;
   }

@@ -108,7 +108,26 @@ export class WindowAsker implements Asker {
     items.push({ label: l10n.t("From a File…"), answer: () => this.contentOfFile(input, step) });
     if (input.optional)
       items.splice(previous && !kept ? 0 : items.length, 0, { label: l10n.t("Skip"), answer: async () => ({}) });
-    return (await this.pick(items, input, step))?.answer();
+    const chosen = await this.pickOrType(items, input, step);
+    return typeof chosen === "string" ? this.typeContent({ ...input, fallback: chosen }, step) : chosen?.answer();
+  }
+
+  /** The list looks like an input box, so users type their text into it. A text that matches no item is returned. */
+  private pickOrType(
+    items: readonly AnswerItem[],
+    input: EditInput,
+    step: Step,
+  ): Promise<AnswerItem | string | undefined> {
+    const box = window.createQuickPick<AnswerItem>();
+    box.title = this.formatTitle(input, step);
+    box.placeholder = input.help && localize(input.help);
+    box.ignoreFocusOut = true;
+    box.items = items;
+    return new Promise<AnswerItem | string | undefined>((resolve) => {
+      box.onDidAccept(() => resolve(box.selectedItems[0] ?? box.value));
+      box.onDidHide(() => resolve(undefined));
+      box.show();
+    }).finally(() => box.dispose());
   }
 
   private async keepFiles(input: EditInput, step: Step, value: readonly string[]): Promise<Answer | undefined> {

@@ -13,6 +13,8 @@ export interface TreeRows<R> {
   at(address: Address): { readonly id: string; readonly row?: R } | undefined;
   /** the state in a word or two, most important first */
   detail(row: R): readonly Text[];
+  /** Whether that says all that the node itself would. */
+  replacesDetail?(row: R): boolean;
   /** undefined: the node's own icon */
   icon(row: R): string | undefined;
   tone(row: R): PanelTone;
@@ -68,6 +70,7 @@ export class FeatureOverlay<S, R> implements Overlay {
     const icon = this.tree.icon(row);
     return {
       detail: [...this.tree.detail(row), ...(isWatched ? [text("watched")] : [])],
+      ...(this.tree.replacesDetail?.(row) && { replacesDetail: true }),
       ...(icon ? { icon } : {}),
       ...(TONES[tone] ? { tone: TONES[tone] } : {}),
       marks,

@@ -40,6 +40,8 @@ interface PanelOptions<S> {
   readonly pickTitle?: Text;
   readonly subjects?: ConnectionQuestion["subjects"];
   readonly noConnection: Text;
+  /** The first interval of a panel that polls without a setting of its own. */
+  readonly intervalMs?: number;
   /** What the panel shows first when it is opened from a row of the tree. */
   wanted?(address: Address): InitialChoices | Promise<InitialChoices>;
   /** what it shows first when it is opened for a whole connection; absent: the user's last choices */
@@ -61,7 +63,8 @@ const PROGRESS_INTERVAL_MS = 1_000;
 export function addPanel<S>(context: FeatureContext, feature: Feature, options: PanelOptions<S>): Panels<S> {
   const { id, show, showRow = show, polling } = feature;
   const { kind, pickTitle = kind.title, noConnection } = options;
-  const intervalMs = () => (polling ? settings.interval({ ...feature, polling }) : PROGRESS_INTERVAL_MS);
+  const intervalMs = () =>
+    polling ? settings.interval({ ...feature, polling }) : (options.intervalMs ?? PROGRESS_INTERVAL_MS);
   const panels = new Panels(kind, context, intervalMs, feature.hasPreview ? context.preview : undefined);
   const { observer } = context.services;
   const pick = (system?: string) =>

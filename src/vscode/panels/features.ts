@@ -9,6 +9,7 @@ import { activateListTable } from "./list-table/list-table";
 import { activateLocks } from "./locks/locks";
 import { activateOverview } from "./overview/overview";
 import { Preview } from "./preview";
+import { activateQueues } from "./queues/queues";
 import { activateSearch } from "./search/search";
 import { activateUsage } from "./usage/usage";
 
@@ -31,6 +32,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
     usage: activateUsage(context),
     diskUsage: activateDiskUsage(context),
     entries: activateEntries(context),
+    queues: activateQueues(context, monitors.lag),
     listTable: activateListTable(context),
   } satisfies Record<PanelId, unknown>;
 }

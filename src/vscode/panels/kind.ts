@@ -44,7 +44,7 @@ export interface PanelKind<S> {
   /** undefined if the row does not exist */
   details(snapshot: S, row: string, view: RowView): Details | undefined;
   /** the content of copy and export: these rows, in this order */
-  exported(snapshot: S, rows: readonly string[]): ExportedRows | Promise<ExportedRows>;
+  exported(snapshot: S, rows: readonly string[], choices?: Choices): ExportedRows | Promise<ExportedRows>;
   /**
    * Runs an action of a row. The caller reports its failure.
    * @param snapshot the one that the panel shows, since the user's decision is based on it

@@ -274,7 +274,7 @@ export class PanelController<S> {
   private deliver(to: "copy" | "export", format: "csv" | "json", rows: readonly string[]): void {
     const { snapshot } = this.state;
     if (snapshot === undefined) return;
-    const records = this.kind.exported(snapshot, rows);
+    const records = this.kind.exported(snapshot, rows, this.choices);
     this.host.attempt(async () => this.host.deliver(records instanceof Promise ? await records : records, to, format));
   }
 

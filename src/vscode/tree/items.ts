@@ -13,6 +13,7 @@ import {
   PRESERVE_FOCUS,
   PREVIEW,
   SHOW_ENTRIES,
+  SHOW_QUEUES,
   SHOW_SEARCH,
   SHOW_SERVER,
   toUri,
@@ -129,7 +130,11 @@ function nodeItem(node: Node, mark: string, extra: Extra = {}): TreeItem {
     node.expandable || node.hasTreeRows ? TreeItemCollapsibleState.Collapsed : TreeItemCollapsibleState.None,
   );
   const tone = extra.tone ?? node.tone;
-  item.description = localizeAll([...(extra.detail ?? []), ...readableName(node), ...getDrawnDetail(node)]);
+  item.description = localizeAll([
+    ...(extra.detail ?? []),
+    ...readableName(node),
+    ...(extra.replacesDetail ? [] : getDrawnDetail(node)),
+  ]);
   const color = tone ? TONES[tone] : node.iconColor;
   item.iconPath = new ThemeIcon(extra.icon ?? node.icon, color ? new ThemeColor(color) : undefined);
   item.contextValue = [buildContextValue(node) + mark, extra.marks ?? ""].join(" ").trimEnd();
@@ -361,8 +366,9 @@ export function failureTooltip(failure: Failure): MarkdownString {
   return markdown;
 }
 
-function findPanelCommand({ opensSearch, opensListTable, opensServerTab }: Node): string | undefined {
+function findPanelCommand({ opensSearch, opensListTable, opensQueues, opensServerTab }: Node): string | undefined {
   if (opensSearch) return SHOW_SEARCH;
+  if (opensQueues) return SHOW_QUEUES;
   if (opensServerTab) return SHOW_SERVER;
   return opensListTable ? `${SECTION}.${listTable.show}` : undefined;
 }

@@ -108,6 +108,8 @@ export interface Overlay {
 export interface Extra {
   /** before the node's own detail */
   readonly detail?: readonly Text[];
+  /** True: the node's own detail would only repeat it. */
+  readonly replacesDetail?: boolean;
   readonly icon?: string;
   readonly tone?: Tone;
   /** words for the `when` clauses of menus */

@@ -49,6 +49,7 @@ const PATHS: Readonly<Record<string, string>> = {
   "graph-line": "M2.5 2.5v11h11M4.5 10.5l3-3.5 2.5 2 3.5-4.5",
   heart: "M8 13.3L2.9 8.2A3.2 3.2 0 0 1 8 4.4a3.2 3.2 0 0 1 5.1 3.8z",
   history: CLOCK,
+  inbox: "M2 9l2-6h8l2 6v4H2zh3.5l1 1.7h3l1-1.7H14",
   info: `${CIRCLE}M8 7.4v3.6M8 5v.01`,
   json: "M5.5 2.5C3 2.5 5 7.5 2 8c3 .5 1 5.5 3.5 5.5M10.5 2.5C13 2.5 11 7.5 14 8c-3 .5-1 5.5-3.5 5.5",
   key: "M5 8.2a2.7 2.7 0 1 0 0 5.4a2.7 2.7 0 1 0 0-5.4M7 9L13.5 2.5M11 5l2 2",

@@ -1,4 +1,4 @@
-// @needs own:mongodb
+// @needs own:mongodb python
 
 import assert from "node:assert/strict";
 import { tellMongodb } from "../../../dev/servers/neighbours/mongodb";
@@ -13,6 +13,7 @@ import { mongodb } from "../../../src/systems/mongodb/system";
 import { planned } from "../../support/editor";
 import { NEVER, openSystem, say } from "../../support/session";
 import { describeMongodb, startReplicaSet } from "./own-server";
+import { pymongo } from "./shop-editor";
 
 const ITEMS = child(root("p", "mongodb"), "edits", "items");
 
@@ -125,6 +126,25 @@ describeMongodb("changes of a real MongoDB", () => {
       "{",
     ])
       await assert.rejects(save("1", wrong, bytes), { name: "Failure", code: "invalid" }, wrong);
+  });
+
+  it("clones a document with a new _id and its own types, and starts a new one from the fields of the newest", async () => {
+    const bson = '__import__("bson")';
+    await pymongo(
+      server.port,
+      `db.clones.insert_many([{"_id": 0, "n": 5, "long": ${bson}.Int64(5), "double": 5.0, "fee": ${bson}.Decimal128("4.90"),
+        "at": ${bson}.DatetimeMS(-1), "uuid": ${bson}.Binary(bytes(16), 3), "mixed": [1, 1.0, {"_id": ${bson}.ObjectId()}]}]
+        + [{"_id": id, "n": ${bson}.Int64(id), "name": "Kim"} for id in range(1, 12)])`,
+    );
+    const clones = { ...ITEMS, path: ["shop", "clones"] };
+    const readDraft = async (address: typeof ITEMS) => (await session.edits?.template?.(address, NEVER))?.content ?? "";
+    assert.deepEqual(JSON.parse(await readDraft(clones)), { n: { $numberLong: "0" }, name: "" });
+    const original = child(clones, "0");
+    const document = Buffer.from(`// a comment\n${await readDraft(original)}`);
+    for (const _ of [1, 2]) await (await plan("cloneDocument", [original], { document })).apply(() => {}, NEVER);
+    const copies = `[${bson}.encode(one) for one in db.clones.find({"double": 5}, {"_id": 0})]`;
+    assert.deepEqual(await pymongo(server.port, `[len(${copies}), len(set(${copies}))]`), [3, 1]);
+    assert.equal((await session.edits?.validate?.(clones, "{ a: paid }", NEVER))?.[0]?.offset, 5);
   });
 
   it("inserts a document, with an _id of its own or a new one", async () => {

@@ -17,6 +17,7 @@ import { eventually } from "../../workbench/eventually";
 import { Broker, numbers } from "./broker";
 import { connected } from "./connected";
 import { queueAt, TOP } from "./opened";
+import { readPage } from "./queue-pages";
 
 const QUORUM = { "x-queue-type": "quorum" };
 const REJECT = { "x-overflow": "reject-publish" };
@@ -174,8 +175,8 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
   it("peeks without a dead-letter queue once the user accepts the risk", async () => {
     await broker.fill("limit-1", 3);
     assert.equal((await editor.form("peek", queueAt("limit-1")))[0]?.fallback, "refuse");
-    const { result } = await editor.do("peek", queueAt("limit-1"), { count: "3", atLimit: "drop" });
-    assert.equal(JSON.parse(result?.text ?? "").length, 3);
+    await editor.do("peek", queueAt("limit-1"), { count: "3", atLimit: "drop" });
+    assert.equal((await readPage(editor.session, "limit-1")).peek?.messages.length, 3);
     assert.equal((await broker.drainNumbers("limit-1")).length, 3);
   });
 

@@ -4,12 +4,14 @@ import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { amqpPort, callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { child } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
+import { decodedJson } from "../../../src/core/decoded-json";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { planned, SessionEditor, told } from "../../support/editor";
 import { NEVER, openSystem, say } from "../../support/session";
 import { eventually } from "../../workbench/eventually";
 import { connected } from "./connected";
 import { opened, queueAt, rowText, TOP } from "./opened";
+import { readPage } from "./queue-pages";
 
 const DEAD_LETTERS = { "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "to" };
 
@@ -76,10 +78,12 @@ export function edits(server: () => OwnNeighbour): void {
       (await messagesOf("from")).every(({ fields }) => !fields.redelivered),
       "planning takes nothing",
     );
-    const { result, ...outcome } = await plan.apply(() => {}, NEVER);
-    assert.deepEqual(told(outcome), ["Requeued 2 messages in from."]);
-    assert.match(result?.text ?? "", /"payload": \{ "order": "O-700042", "total": 12345678901234567890 \}/);
-    assert.match(result?.text ?? "", /"payload": "茶"/);
+    assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["Peeked at 2 messages in from."]);
+    const { peek } = await readPage(editor.session, "from");
+    assert.deepEqual(
+      peek?.messages.map(({ payload }) => decodedJson(payload).replace(/\s+/g, " ")),
+      ['{ "order": "O-700042", "total": 12345678901234567890 }', '"茶"'],
+    );
     await assert.rejects(editor.form("peek", queueAt("audit")), { code: "invalid" });
   });
 
@@ -230,10 +234,10 @@ export function edits(server: () => OwnNeighbour): void {
       /delivery limit of 1 are dropped unless/,
     );
     assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
-      "Requeued 1 message in once-again.",
+      "Peeked at 1 message in once-again.",
     ]);
     assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
-      "Requeued 0 messages in once-again.",
+      "Peeked at 1 message in once-again.",
       "1 message was then dropped or dead-lettered.",
     ]);
     assert.deepEqual(await messagesOf("once-again"), []);

@@ -9,6 +9,7 @@ import { rabbitmq, startRabbit } from "../../../dev/servers/neighbours/rabbitmq"
 import { freePort } from "../../../dev/servers/process";
 import { browses } from "./browsing";
 import { losesNoMessages } from "./data-loss";
+import { handlesDeadLetters } from "./dead-letters";
 import { edits } from "./editing";
 import { isHealthyAlone } from "./health/single-node";
 import { logsIn, type SecuredRabbit } from "./login";
@@ -54,6 +55,7 @@ for (const version of [undefined, "4.2.5"]) {
     describe("when it is browsed", () => browses(() => server));
     describe("when it is edited", () => edits(() => server));
     describe("when an edit could lose messages", () => losesNoMessages(() => server));
+    describe("with dead letters", () => handlesDeadLetters(() => server));
     // Only one version, since this waits twice for the statistics.
     if (!version) describe("when it is marked", () => comparesWithMark(() => server));
     describe("with TLS and a login", () => logsIn(() => server));

@@ -28,6 +28,10 @@ async function answering<T>(answer: RequestListener, use: (port: number) => Prom
   }
 }
 
+/** Without `amqp`, a live count would try the default port of this machine. */
+const openToEdit = (port: number) =>
+  openSystem(rabbitmq, "rabbitmq", { url: `http://127.0.0.1:${port}`, amqp: `127.0.0.1:${port}` }, { access: "edit" });
+
 describe("a connection to RabbitMQ", () => {
   it("takes a host, a URL below a path, and an AMQP port where it differs", () => {
     const [url] = rabbitmq.fields;
@@ -147,6 +151,7 @@ describe("a management API that", () => {
             };
             await askEverything(session, addresses, asks);
             await asks(session.lag?.sample({ describe: "all" }, NEVER));
+            for (const address of addresses) await asks(session.queues?.read(address, NEVER));
             await asks(session.health?.sample(NEVER));
             await asks(session.suggest?.("goToQueue", "a\ud800", NEVER));
           }),
@@ -178,9 +183,7 @@ describe("a management API that", () => {
     await answering(
       ({ url = "" }, response) => response.end(url.includes("overview") ? OVERVIEW : JSON.stringify(queue)),
       async (port) => {
-        // Without `amqp`, the live count would try the default port of this machine.
-        const values = { url: `http://127.0.0.1:${port}`, amqp: `127.0.0.1:${port}` };
-        const editor = new SessionEditor(await openSystem(rabbitmq, "rabbitmq", values, { access: "edit" }));
+        const editor = new SessionEditor(await openToEdit(port));
         for (const id of ["purge", "deleteQueue"])
           assert.match(
             planned(await editor.plan(id, queueAt("a"), { to: "b" })),
@@ -197,7 +200,7 @@ describe("a management API that", () => {
       ({ url = "", method }, response) =>
         response.writeHead(method === "GET" ? 200 : 504).end(url.includes("overview") ? OVERVIEW : "{}"),
       (port) =>
-        using(opened({ port }, { access: "edit" }), async (session) => {
+        using(openToEdit(port), async (session) => {
           const { done, failed } = await new SessionEditor(session).do("purge", queueAt("a"));
           assert.deepEqual([done, failed[0]?.unconfirmed], [[], true]);
         }),
@@ -224,7 +227,7 @@ describe("a management API that", () => {
       response.end(url?.endsWith("overview") ? OVERVIEW : JSON.stringify(queue));
     };
     await answering(answer, async (port) => {
-      const editor = new SessionEditor(await opened({ port }, { access: "edit" }));
+      const editor = new SessionEditor(await openToEdit(port));
       const plans = await Promise.all(["purge", "deleteQueue"].map((id) => editor.plan(id, queueAt("a"))));
       assert.deepEqual(
         asked.filter((request) => !request.startsWith("GET ")),

@@ -15,6 +15,7 @@ import { facts, NEVER, openSystem, say, using } from "../../support/session";
 import { Broker } from "./broker";
 import { connected } from "./connected";
 import { allRows, document, opened, queueAt, rowText, TOP } from "./opened";
+import { listCells, readList, readPage } from "./queue-pages";
 
 const PASSWORD = "secret";
 const CONNECTIONS = child(TOP, "/", "connections");
@@ -86,6 +87,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
       const named = (one: LagSample) => notes(one).map((note) => /host ([^\s:]+)/.exec(note)?.[1]);
       const visible = (await allRows(session, TOP)).map(({ label }) => label);
       assert.deepEqual([first.groups, named(first).sort()], [[], visible.filter((name) => name !== "empty").sort()]);
+      assert.equal((await readList(session, TOP)).list.missing.length, first.missing.length);
       await permit("watcher", "closed");
       const second = await read();
       assert.deepEqual([second.groups.length, named(second).includes("closed")], [2, false]);
@@ -151,6 +153,12 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
           ]);
           const { Ready, Unacknowledged, Consumers } = facts(await session.describe(queueAt("held"), NEVER));
           assert.deepEqual([Ready, Unacknowledged, Consumers], ["2", "1", "unknown"]);
+          assert.ok(
+            listCells((await readList(session, TOP)).list, "name", "ready", "consumers").includes("held | 2 | unknown"),
+          );
+          const { consumers } = (await readPage(session, "held")).tabs;
+          assert.deepEqual([consumers.count, consumers.empty], [undefined, undefined]);
+          assert.match(say(consumers.missing[0]?.why), /statistics are turned off/);
           assert.equal(JSON.parse(await document(session, queueAt("quorum", "closed"))).messages_ready, 2);
           const [connection = assert.fail()] = await eventually(
             "the connection",

@@ -1,6 +1,7 @@
 import { Failure } from "../../../core/failure";
 import { closingQuotes, halfWidth } from "../../../core/input/punctuation";
 import { type Message, text } from "../../../core/text";
+import { InputError } from "../../../decoders/encode/problems";
 import { wrongValue } from "./accepted-forms";
 import { RELATIVE_TIME, relativeTime } from "./dates";
 import { type BsonValue, readElements, TYPE } from "./elements";
@@ -291,7 +292,7 @@ class Parser {
     const before = this.written.slice(0, at).split("\n");
     const column = (before.at(-1)?.length ?? 0) + 1;
     const what = text("Line {0}, column {1}: {2}.", before.length, column, why);
-    return new Failure({ code: "invalid", what });
+    return new Failure({ code: "invalid", what, cause: new InputError({ offset: at, length: 1 }, why) });
   }
 }
 

@@ -8,8 +8,15 @@ import { formatJson } from "../bson/json";
 import { newObjectId } from "../bson/types";
 import { joinElements, stringValue } from "../bson/write";
 import { idText } from "../documents/id";
-import { type CollectionTarget, fullName, isCollection, parseTarget } from "../tree/target";
-import { type MongodbEditContext, type MongodbEditKind, shownId } from "./changes";
+import {
+  type CollectionTarget,
+  type DocumentTarget,
+  fullName,
+  isCollection,
+  isDocument,
+  parseTarget,
+} from "../tree/target";
+import { findUnique, type MongodbEditContext, type MongodbEditKind, shownId } from "./changes";
 import { compareWithNeighbors, readNeighbors } from "./conventions";
 import { keepTypes } from "./keep-types";
 import { type CollectionInfo, collectionInfo, evictionLoss, expiryEffects, orDenied } from "./retention";
@@ -30,12 +37,14 @@ export const insertion: MongodbEditKind = {
   },
 
   async draft(context, targets, answers) {
-    const { target, address } = requireCollection(targets);
+    const { target, address, original } = requireCollection(targets);
     const content = requiredContent(answers, "document");
     const parsed = parseContent(content);
     const neighbors = await readNeighbors(context, target);
-    const typed =
-      neighbors.documents.length < MIN_NEIGHBORS ? parsed.document : keepTypes(neighbors.documents, parsed).after;
+    // A clone keeps the types of its original, even where the other documents have another one.
+    const usual = neighbors.documents.length < MIN_NEIGHBORS ? [] : neighbors.documents;
+    const models = original ? [await findUnique(context, original)].filter((one) => one !== undefined) : usual;
+    const typed = models.length ? keepTypes(models, parsed).after : parsed.document;
     const document = withId(typed);
     const id = valueAt(document, "_id");
     if (!id) throw missing("_id");
@@ -86,9 +95,18 @@ async function assertIdUnused(
     throw invalid(text("Another document has the same value in a unique index, such as _id."));
 }
 
-function requireCollection([address, other]: readonly Address[]): { target: CollectionTarget; address: Address } {
+interface Destination {
+  readonly target: CollectionTarget;
+  readonly address: Address;
+  /** The document that is cloned. */
+  readonly original?: DocumentTarget;
+}
+
+export function requireCollection([address, other]: readonly Address[]): Destination {
   const target = address && !other ? parseTarget(address) : undefined;
   if (address && isCollection(target)) return { target, address: { ...address, part: undefined } };
+  if (address && isDocument(target))
+    return { ...requireCollection([{ ...address, path: address.path.slice(0, -1) }]), original: target };
   throw invalid(text("Choose one collection."));
 }
 

@@ -1,14 +1,26 @@
+import { shownPath } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
 
+const IN_DRAFT: Omit<Edit, "id" | "title" | "on"> = {
+  inEditor: true,
+  extendsJson: true,
+  labelDraft: (connection, { path }) =>
+    text(
+      "Insert into {0} › {1}…",
+      connection,
+      path
+        .slice(0, 2)
+        .map((name) => shownPath([name]))
+        .join("."),
+    ),
+  group: "create",
+  goTo: "goToDocument",
+};
+
 export const EDITS_OF_MONGODB: readonly Edit[] = [
-  {
-    id: "insertDocument",
-    title: text("New Document…"),
-    on: ["mongodb.collection"],
-    group: "create",
-    goTo: "goToDocument",
-  },
+  { ...IN_DRAFT, id: "insertDocument", title: text("New Document…"), on: ["mongodb.collection"] },
+  { ...IN_DRAFT, id: "cloneDocument", title: text("Clone Document…"), on: ["mongodb.document"] },
   {
     id: "deleteDocument",
     title: text("Delete…"),

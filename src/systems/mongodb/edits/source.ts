@@ -8,12 +8,17 @@ import { Client, type ClientOptions } from "../client/client";
 import { Queries } from "../client/queries";
 import type { MongodbEditContext, MongodbEditKind } from "./changes";
 import { deletion } from "./delete";
+import { documentEditor } from "./draft";
 import { insertion } from "./insert";
 import { EDITS_OF_MONGODB } from "./list";
 import { savePlan } from "./save";
 import { parseWriteConcern } from "./write-concern";
 
-const KINDS: Readonly<Record<string, MongodbEditKind>> = { insertDocument: insertion, deleteDocument: deletion };
+const KINDS: Readonly<Record<string, MongodbEditKind>> = {
+  insertDocument: insertion,
+  cloneDocument: insertion,
+  deleteDocument: deletion,
+};
 
 /** Planning uses the session's own connections. Applying opens another one, to the primary, which alone may send changes. */
 export function mongodbEdits(
@@ -42,6 +47,7 @@ export function mongodbEdits(
         client.close();
       }
     },
+    editor: documentEditor,
     save: savePlan,
     import: async (context, ...input) =>
       (await import("../transfer/import-documents")).draftImport(atPrimary(context), ...input),

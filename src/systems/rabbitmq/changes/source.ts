@@ -5,12 +5,14 @@ import type { ItemName, ItemPage, ItemSource, ScannedItem } from "../../../core/
 import type { Gap } from "../../../core/contract/coverage";
 import { gap, placeGap } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
+import { orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { encodeMetadata, toMetadataDocument } from "../../kit/metadata-value";
 import { type Api, countIn, type Fields, textIn } from "../client/api";
+import { POLICY, type Queue, queueIn } from "../client/queues";
 import type { Visibility } from "../client/visibility";
+import { findDeadLetterSources, toQueueId } from "../dead-letters/sources";
 import { describeChange, keepsCounters, listColumns, QUEUE_COUNTERS, readCounters, VHOST_COUNTERS } from "./counters";
-import { findDeadLetterOrigins, POLICY } from "./dead-letter-routes";
 import { LENGTHS, LIVE, listScope, type Scope, toKey, toScope } from "./scope";
 
 /** How long a message may be missing from the counters: by default, the server collects them every 5 seconds. */
@@ -50,11 +52,8 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       scope.list ? [] : api.list("GET /api/vhosts", [], signal, ["name", ...listColumns(VHOST_COUNTERS)].join(",")),
     ]);
     const counted = new Map(statistics?.map((row) => [toKey(row), row]));
-    const origins = await findDeadLetterOrigins(
-      api,
-      (queues ?? []).map((row) => ({ ...counted.get(toKey(row)), ...row })),
-      signal,
-    );
+    const parsed = (queues ?? []).map((row) => queueIn({ ...counted.get(toKey(row)), ...row }));
+    const origins = await findRejectingSources(api, parsed, signal);
     const items: ScannedItem[] = [];
     const gaps: Gap[] = [];
     let silent = 0;
@@ -69,7 +68,7 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       const isBehind = (name: string) => (countIn(row, name) ?? countIn(own, name) ?? 0) !== (countIn(own, name) ?? 0);
       if (mayLag && LENGTHS.some(isBehind)) gaps.push(queueInUse(address, textIn(row, "name")));
       const value = ready === undefined ? undefined : encodeMetadata({ ...counters, ready, unacknowledged });
-      items.push({ address, type: "queue", value, deadLettersFrom: origins.get(toKey(row)) });
+      items.push({ address, type: "queue", value, deadLettersFrom: origins.get(toQueueId(queueIn(row))) });
     }
     for (const row of exchanges ?? []) {
       if (scope.name === undefined && isBuiltIn(textIn(row, "name"))) continue;
@@ -113,6 +112,18 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
     nameItem,
     describeChange,
   };
+}
+
+/**
+ * The names of the queues whose rejected messages may reach a queue, by its ID. Delays and retries are left out: a
+ * source that has never delivered a message, and a target that passes its messages on.
+ */
+async function findRejectingSources(api: Api, queues: readonly Queue[], signal: AbortSignal) {
+  const delivering = queues.filter(({ delivered }) => delivered);
+  // The routes are only a hint, so their failure is not that of the scan.
+  const sources = new Map(await findDeadLetterSources(api, delivering, signal).catch(orUnknown));
+  for (const queue of queues) if (queue.deadLetterRoute) sources.delete(toQueueId(queue));
+  return sources;
 }
 
 /** These exchanges come and go with their virtual host. */

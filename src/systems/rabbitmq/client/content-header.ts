@@ -69,6 +69,11 @@ export class ContentHeader {
     return asUnsigned(findValue(this.headers, DELIVERY_COUNT)) ?? 0n;
   }
 
+  /** The queue that dead-lettered it last. The entries of x-death are ordered by recency. */
+  get deadLetteredBy(): string | undefined {
+    return asString(findValue(asTable(asArray(findValue(this.headers, "x-death"))[0]), "queue"));
+  }
+
   /** How the message had reached this queue before the queue dead-lettered it. */
   originalRoute(queue: string): Route | undefined {
     const deaths = asArray(findValue(this.headers, "x-death")).map(asTable);
@@ -79,7 +84,11 @@ export class ContentHeader {
   }
 
   /** Encodes it for another publish. CC and BCC are renamed, because the server would route copies by them. */
-  forRepublish(changes: { readonly renameUserId: boolean; readonly dropDeliveryCount: boolean }): Buffer {
+  forRepublish(changes: {
+    readonly renameUserId: boolean;
+    readonly dropDeliveryCount: boolean;
+    readonly bcc?: string;
+  }): Buffer {
     const properties = [...this.properties];
     const headers = this.headers
       .filter(({ name }) => !(changes.dropDeliveryCount && `${name}` === DELIVERY_COUNT))
@@ -88,6 +97,10 @@ export class ContentHeader {
     if (changes.renameUserId && userId) {
       headers.push({ name: this.backupName("user-id"), value: Buffer.concat([Buffer.from("S"), long(userId)]) });
       properties[USER_ID] = undefined;
+    }
+    if (changes.bcc !== undefined) {
+      const keys = long(Buffer.concat([Buffer.from("S"), long(changes.bcc)]));
+      headers.push({ name: Buffer.from("BCC"), value: Buffer.concat([Buffer.from("A"), keys]) });
     }
     if (properties[HEADERS] || headers.length) properties[HEADERS] = encodeTable(headers);
     const flags = Buffer.alloc(2);

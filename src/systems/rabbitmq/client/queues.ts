@@ -4,7 +4,7 @@ import type { PageRequest } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { advise, text } from "../../../core/text";
-import { type Api, countIn, type Fields, isDots, numberIn, textIn } from "./api";
+import { type Api, countIn, type Fields, fieldsIn, isDots, numberIn, settingIn, textIn } from "./api";
 
 /** What is known of a queue without its messages; figures are absent where the server does not tell. */
 export interface Queue {
@@ -24,7 +24,19 @@ export interface Queue {
   readonly consumed?: number;
   /** milliseconds since 1970 at which the publisher wrote the oldest waiting message */
   readonly oldestAt?: number;
+  /** Counters since the queue or its node was started. Dead letters do not count as published. */
+  readonly published?: number;
+  readonly delivered?: number;
+  /** The time after which its messages expire. */
+  readonly ttlMs?: number;
+  /** Without a key, dead letters keep their own. */
+  readonly deadLetterRoute?: { readonly exchange: string; readonly key?: string };
 }
+
+/** The column with the settings from policies. In a list, only the statistics have it. */
+export const POLICY = "effective_policy_definition";
+const PUBLISHED = "message_stats.publish";
+const DELIVERED = "message_stats.deliver_get";
 
 const CONSUMED = ["ack", "deliver_no_ack", "get_no_ack"].map((name) => `message_stats.${name}`);
 const OUT = CONSUMED.map((counter) => `${counter}_details.rate`);
@@ -32,7 +44,7 @@ const IN = "message_stats.publish_details.rate";
 
 const COLUMNS = [
   ...["vhost", "name", "type", "state", "messages_ready", "messages_unacknowledged", "consumers"],
-  ...["arguments", "head_message_timestamp", IN, ...OUT, ...CONSUMED],
+  ...["arguments", POLICY, PUBLISHED, DELIVERED, "head_message_timestamp", IN, ...OUT, ...CONSUMED],
 ].join(",");
 
 /** Makes a server without statistics ask each queue for its counts. A server with statistics ignores it. */
@@ -55,7 +67,19 @@ export function queueIn(fields: Fields): Queue {
     out: sumIn(fields, OUT),
     consumed: sumIn(fields, CONSUMED),
     oldestAt: oldest !== undefined && oldest < MAX_SECONDS ? oldest * 1_000 : undefined,
+    published: countIn(fields, PUBLISHED),
+    delivered: countIn(fields, DELIVERED),
+    ttlMs: settingIn(fields, "message-ttl"),
+    deadLetterRoute: deadLetterRouteIn(fields),
   };
+}
+
+/** An argument overrides the policy. */
+export function deadLetterRouteIn(queue: Fields): Queue["deadLetterRoute"] {
+  const [exchange, key] = ["dead-letter-exchange", "dead-letter-routing-key"].map((name) =>
+    [fieldsIn(queue.arguments)[`x-${name}`], fieldsIn(queue[POLICY])[name]].find((value) => typeof value === "string"),
+  );
+  return exchange === undefined ? undefined : { exchange, key };
 }
 
 /** Undefined if the server reports none of the figures. */
@@ -67,6 +91,9 @@ function sumIn(fields: Fields, paths: readonly string[]): number | undefined {
 /** Every queue that the user may see, of all virtual hosts. */
 export const allQueues = async (api: Api, signal: AbortSignal): Promise<readonly Queue[]> =>
   (await api.list("GET /api/queues", [], signal, COLUMNS, WITH_TOTALS)).map(queueIn);
+
+export const queuesOfVhost = async (api: Api, vhost: string, signal: AbortSignal): Promise<readonly Queue[]> =>
+  (await api.list("GET /api/queues/{vhost}", [vhost], signal, COLUMNS, WITH_TOTALS)).map(queueIn);
 
 /** The fields of a queue; undefined if there is none. */
 export async function findQueue(

@@ -1,5 +1,5 @@
 import { hasCode } from "../../../core/failure";
-import { type Api, fieldsIn, textIn } from "./api";
+import { type Api, type Fields, fieldsIn, textIn } from "./api";
 import { findQueue } from "./queues";
 
 export interface Route {
@@ -14,31 +14,54 @@ export interface Destinations {
   readonly isExact: boolean;
 }
 
-/**
- * Follows bindings and alternate exchanges. A binding that cannot be evaluated (headers, plugins) counts as a match.
- * @param route without a key: any key
- */
-export async function findDestinations(
+/** A route whose key may be unknown. It then matches the topic pattern `pattern`, or is any key. */
+export interface PossibleRoute {
+  readonly exchange: string;
+  readonly key?: string;
+  readonly pattern?: string;
+}
+
+/** What routing needs to know of a virtual host. */
+export interface Topology {
+  hasQueue(name: string): Promise<boolean>;
+  /** Bindings that cannot match the route may be left out. */
+  readExchange(
+    name: string,
+    route: PossibleRoute,
+  ): Promise<{ readonly exchange: Fields; readonly bindings: readonly Fields[] }>;
+}
+
+/** Asks the server where a message would go now. */
+export const findDestinations = (
   api: Api,
   vhost: string,
-  route: { readonly exchange: string; readonly key?: string },
+  route: PossibleRoute,
   signal: AbortSignal,
-): Promise<Destinations> {
+): Promise<Destinations> =>
+  followRoute(route, {
+    hasQueue: async (name) => (await findQueue(api, vhost, name, signal)) !== undefined,
+    readExchange: async (name) => ({
+      exchange: await api.object("GET /api/exchanges/{vhost}/{exchange}", [vhost, name], signal),
+      bindings: await api.list("GET /api/exchanges/{vhost}/{exchange}/bindings/source", [vhost, name], signal),
+    }),
+  });
+
+/** Follows bindings and alternate exchanges. A binding that cannot be evaluated (headers, plugins) counts as a match. */
+export async function followRoute(route: PossibleRoute, topology: Topology): Promise<Destinations> {
   const { key } = route;
   const queues = new Set<string>();
   const exchanges = new Set([route.exchange]);
   let isExact = true;
   for (const name of exchanges) {
     if (name === "") {
-      if (key && (await findQueue(api, vhost, key, signal))) queues.add(key);
+      if (key && (await topology.hasQueue(key))) queues.add(key);
       continue;
     }
     try {
-      const exchange = await api.object("GET /api/exchanges/{vhost}/{exchange}", [vhost, name], signal);
-      const bindings = await api.list("GET /api/exchanges/{vhost}/{exchange}/bindings/source", [vhost, name], signal);
+      const { exchange, bindings } = await topology.readExchange(name, route);
       let isRouted = false;
       for (const binding of bindings) {
-        const match = matches(textIn(exchange, "type"), textIn(binding, "routing_key"), key);
+        const match = matches(textIn(exchange, "type"), textIn(binding, "routing_key"), route);
         if (match === false) continue;
         if (match) isRouted = true;
         else isExact = false;
@@ -57,14 +80,25 @@ export async function findDestinations(
   return { queues: [...queues], isExact };
 }
 
-function matches(type: string, pattern: string, key: string | undefined): boolean | undefined {
-  if (type === "fanout" || (type === "topic" && pattern === "#")) return true;
-  if (key === undefined) return undefined;
-  if (type === "direct") return pattern === key;
-  return type === "topic" ? matchesTopic(pattern, key) : undefined;
+function matches(type: string, bound: string, { key, pattern = "#" }: PossibleRoute): boolean | undefined {
+  if (type === "fanout" || (type === "topic" && bound === "#")) return true;
+  if (type !== "direct" && type !== "topic") return undefined;
+  if (key !== undefined) return type === "direct" ? bound === key : matchesTopic(bound, key);
+  return (type === "direct" ? matchesTopic(pattern, bound) : mayOverlap(pattern, bound)) ? undefined : false;
 }
 
-const splitWords = (key: string): readonly string[] => (key === "" ? [] : key.split("."));
+/** False only if no key matches both patterns: they differ in a word before the first `#`, or after the last. */
+function mayOverlap(one: string, other: string): boolean {
+  const startAlike = ([first, ...rest]: readonly string[], [second, ...others]: readonly string[]): boolean => {
+    if (first === "#" || second === "#") return true;
+    if (first === undefined || second === undefined) return first === second;
+    return (first === second || first === "*" || second === "*") && startAlike(rest, others);
+  };
+  const [mine, theirs] = [splitWords(one), splitWords(other)];
+  return startAlike(mine, theirs) && startAlike(mine.toReversed(), theirs.toReversed());
+}
+
+export const splitWords = (key: string): readonly string[] => (key === "" ? [] : key.split("."));
 
 /** Tracks which prefixes of the key match so far: backtracking would take exponential time with many `#`. */
 export function matchesTopic(pattern: string, key: string): boolean {

@@ -1,5 +1,8 @@
 // What consumers expect of a message. Reading a queue leaves a trace, so only messages that the user has peeked count.
+
+import { BoundedMap } from "../../../core/bounded-map";
 import { isReadable, utf8 } from "../../../core/bytes";
+import type { Peek } from "../../../core/contract/queues";
 import { isValidJson } from "../../../core/json-layout";
 import { type Text, text } from "../../../core/text";
 import type { Pair } from "../../kit/pairs";
@@ -13,13 +16,26 @@ export interface MessageContent {
 }
 
 const MAX_QUEUES = 10;
+/** A whole peek may have many megabytes. */
+const MAX_PEEKS = 5;
 const PEEK_TTL_MS = 3_600_000;
 
-/** The first messages of the latest peek of each queue. */
+/** The latest peek of each queue for its page, and its first messages for comparisons. */
 export class PeekedMessages {
   private readonly queues = new RecentCache<readonly MessageContent[]>(PEEK_TTL_MS, MAX_QUEUES);
+  private readonly peeks = new BoundedMap<string, Peek>(MAX_PEEKS);
 
-  remember(vhost: string, queue: string, messages: readonly MessageContent[]): void {
+  getPeek(vhost: string, queue: string): Peek | undefined {
+    return this.peeks.get(JSON.stringify([vhost, queue]));
+  }
+
+  /** Called when an edit has removed messages, so that the page no longer shows them. */
+  forgetPeek(vhost: string, queue: string): void {
+    this.peeks.delete(JSON.stringify([vhost, queue]));
+  }
+
+  remember(vhost: string, queue: string, messages: readonly MessageContent[], peek: Peek): void {
+    this.peeks.set(JSON.stringify([vhost, queue]), peek);
     const kept = messages
       .slice(0, MAX_NEIGHBORS)
       .map((message) => ({ ...message, payload: Buffer.from(message.payload.subarray(0, MAX_COMPARED_BYTES + 1)) }));

@@ -17,11 +17,8 @@ export interface QueueLimits extends Queue {
   readonly readyBytes?: number;
   /** what happens at the length limit; absent without one */
   readonly overflow?: "drop-head" | "reject-publish" | "reject-publish-dlx";
-  readonly ttlMs?: number;
   /** how often a message may be requeued before it is dropped or dead-lettered */
   readonly deliveryLimit?: number;
-  readonly deadLetterExchange?: string;
-  readonly deadLetterKey?: string;
   /** a stream that deletes old segments */
   readonly hasRetention: boolean;
   /** the server deletes the queue by itself */
@@ -68,7 +65,13 @@ function parseLimits(fields: Fields): QueueLimits {
       fields.exclusive === true ||
       settingIn(fields, "expires") !== undefined,
   };
-  if (queue.type === "stream") return { ...common, hasRetention: (maxBytes ?? setting("max-age")) !== undefined };
+  if (queue.type === "stream")
+    return {
+      ...common,
+      ttlMs: undefined,
+      deadLetterRoute: undefined,
+      hasRetention: (maxBytes ?? setting("max-age")) !== undefined,
+    };
   const isQuorum = queue.type === "quorum";
   // In a quorum queue the policy wins, and reject-publish-dlx falls back to drop-head (rabbit_quorum_queue.erl).
   const mode = (isQuorum ? policy.overflow : undefined) ?? setting("overflow");
@@ -85,10 +88,7 @@ function parseLimits(fields: Fields): QueueLimits {
     maxBytes,
     readyBytes: countIn(fields, "message_bytes_ready"),
     overflow: (maxLength ?? maxBytes) === undefined ? undefined : overflow,
-    ttlMs: settingIn(fields, "message-ttl"),
     deliveryLimit: isQuorum && deliveryLimits.length ? Math.min(...deliveryLimits) : undefined,
-    deadLetterExchange: setting("dead-letter-exchange"),
-    deadLetterKey: setting("dead-letter-routing-key"),
     hasRetention: false,
   };
 }
@@ -146,9 +146,9 @@ export async function deadLetterQueues(
   queue: QueueLimits,
   key?: string,
 ): Promise<Destinations> {
-  const { vhost, deadLetterExchange: exchange, deadLetterKey = key } = queue;
-  if (exchange === undefined) return { queues: [], isExact: true };
-  const { queues, isExact } = await findDestinations(api, vhost, { exchange, key: deadLetterKey }, signal);
+  const { vhost, deadLetterRoute: route } = queue;
+  if (!route) return { queues: [], isExact: true };
+  const { queues, isExact } = await findDestinations(api, vhost, { ...route, key: route.key ?? key }, signal);
   return { queues: queues.filter((name) => name !== queue.name), isExact };
 }
 

@@ -29,9 +29,16 @@ export interface Move extends MoveOptions {
 
 /** Reads both queues, and rejects a target that confirms messages without keeping them. */
 export async function checkMove(context: RabbitEditContext, queue: Queue, options: MoveOptions): Promise<Move> {
+  return checkTarget(context, await readSource(context, queue), options);
+}
+
+export async function checkTarget(
+  context: RabbitEditContext,
+  source: QueueLimits,
+  options: MoveOptions,
+): Promise<Move> {
   const { to, useOriginalRoute, renameUserId } = options;
-  const source = await readSource(context, queue);
-  const target = await readLimits(context, { vhost: queue.vhost, name: to });
+  const target = await readLimits(context, { vhost: source.vhost, name: to });
   assertPolicyKnown(target);
   const { shownName } = target;
   const { queues, isExact } = await deadLetterQueues(context, target, useOriginalRoute ? undefined : to);
@@ -41,7 +48,7 @@ export async function checkMove(context: RabbitEditContext, queue: Queue, option
   if (why) throw invalid(mayDrop(shownName), why);
   const sideEffects = [
     !useOriginalRoute && text("The routing key becomes {0}, and the exchange becomes the default exchange.", to),
-    target.deadLetterExchange !== undefined &&
+    target.deadLetterRoute !== undefined &&
       !keepsDeadLetters &&
       text(
         "No binding of the dead-letter exchange of {0} is known to match: messages that are rejected there can be lost.",
@@ -55,7 +62,7 @@ export async function checkMove(context: RabbitEditContext, queue: Queue, option
     target.overflow === "reject-publish-dlx" &&
       text("{0} has a limit: when it is full, it dead-letters a copy of each message that it refuses.", shownName),
   ].filter((effect) => effect !== false);
-  return { ...options, source, target, destroys: possibleLoss(source, target), sideEffects };
+  return { ...options, source, target, destroys: possibleLoss(source, [target]), sideEffects };
 }
 
 function refusalReason(
@@ -73,7 +80,7 @@ function refusalReason(
   return undefined;
 }
 
-function possibleLoss({ deliveryLimit, shownName }: QueueLimits, target: QueueLimits): Loss {
+export function possibleLoss({ deliveryLimit, shownName }: QueueLimits, targets: readonly QueueLimits[]): Loss {
   const risks = [
     deliveryLimit !== undefined &&
       text(
@@ -81,9 +88,11 @@ function possibleLoss({ deliveryLimit, shownName }: QueueLimits, target: QueueLi
         shownName,
         count(deliveryLimit),
       ),
-    target.overflow === "drop-head" &&
-      text("{0} has a limit: when it is full, it drops its oldest messages.", target.shownName),
-    ...expiryNotes(target),
+    ...targets.flatMap((target) => [
+      target.overflow === "drop-head" &&
+        text("{0} has a limit: when it is full, it drops its oldest messages.", target.shownName),
+      ...expiryNotes(target),
+    ]),
   ].filter((risk) => risk !== false);
   // A delivery limit alone puts at most one message at risk.
   if (risks.length === (deliveryLimit === undefined ? 0 : 1)) return knownLoss(...risks);

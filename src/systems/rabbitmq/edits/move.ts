@@ -16,6 +16,7 @@ import { assertRoom, readSource } from "./limits";
 import { checkMove, type Move } from "./move-checks";
 import { MoveRoutes } from "./move-routes";
 import { Mover } from "./mover";
+import { Republisher } from "./republisher";
 
 const TARGET: EditInput = {
   name: "to",
@@ -39,15 +40,17 @@ const ROUTE: EditInput = {
   ],
 };
 
-const USER_ID: EditInput = {
+export const USER_ID: EditInput = {
   name: "userId",
   type: "choice",
   label: text("Another User's user_id"),
+  optional: true,
+  isAdvanced: true,
   options: [
     {
       value: "keep",
       label: text("Keep the Property"),
-      detail: text("The move stops at such a message unless you have the tag “impersonator”."),
+      detail: text("Such a message is not moved unless you have the tag “impersonator”."),
     },
     {
       value: "header",
@@ -57,7 +60,7 @@ const USER_ID: EditInput = {
   ],
 };
 
-/** Moves all messages that wait to another queue, for example dead letters back to where they came from. */
+/** Moves all messages that wait to another queue. */
 export const moving: RabbitEditKind = {
   async form(context, addresses) {
     await readSource(context, await queueAt(context, addresses));
@@ -113,10 +116,15 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
       const { api, openAmqp, signal, top } = context;
       const move = await checkMove(context, queue, planned);
       if (!isDeepStrictEqual([move.destroys, move.sideEffects], [destroys, sideEffects])) throw settingsChanged();
-      const routes = new MoveRoutes(context, move, await api.object("GET /api/whoami", [], signal));
-      const mover = new Mover(new Channel(await openAmqp(vhost)), move, routes);
+      const publisher = new Republisher(
+        move.source,
+        await api.object("GET /api/whoami", [], signal),
+        move.renameUserId,
+      );
+      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, new MoveRoutes(context, move));
       const message = text("{0} to {1}", shownName, target);
       const { moved, left = 0, failed } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
+      if (moved) context.peeked.forgetPeek(vhost, queue.name);
       if (moved) await recounted(context, queue, left, progress);
       return {
         done:

@@ -1,14 +1,42 @@
+import { nameSources } from "../../../core/dead-letter-text";
 import { Failure, isFailure } from "../../../core/failure";
 import { plural, text } from "../../../core/text";
 import type { Channel, Delivery } from "../client/channel";
-import { assertRoom } from "./limits";
-import type { Move } from "./move-checks";
-import type { MoveRoutes } from "./move-routes";
+import type { ContentHeader } from "../client/content-header";
+import type { Route } from "../client/routing";
+import type { QueueLimits } from "./limits";
+import type { Republisher } from "./republisher";
 
 const MAX_BATCH_MESSAGES = 100;
 const MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
+/** Skipped messages stay unacknowledged until the move ends, which takes memory on the server. */
+const MAX_SKIPPED = 1_000;
+
+export interface TargetRoute extends Route {
+  readonly target: QueueLimits;
+  /** A further routing key, which the server removes from the message. */
+  readonly bcc?: string;
+}
+
+/** Decides where each message of a move goes. */
+export interface Router {
+  readonly targets: readonly QueueLimits[];
+  readonly usesDefaultExchange: boolean;
+  /** True: a message without a route stays in the source, and the move continues behind it. */
+  readonly skips?: boolean;
+  /** Gets the current length of each target that has a limit, before each batch. It throws to end the move. */
+  checkRoom(target: QueueLimits, ready: number, incoming: number): void;
+  /** The route of a message, or why it must stay. @param isAtRisk one more requeue would drop it */
+  find(header: ContentHeader, isAtRisk: boolean): Promise<TargetRoute | Failure>;
+}
+
+export const queueFull = ({ shownName }: QueueLimits): Failure =>
+  new Failure({ code: "unavailable", what: text("The queue {0} accepts no more messages.", shownName) });
+
 export interface MoveResult {
+  /** The moved messages by their target. */
+  readonly arrived: ReadonlyMap<QueueLimits, number>;
   /** confirmed by the target and acknowledged in the source */
   readonly moved: number;
   /** messages that were there at the start and were not moved; absent if unknown */
@@ -19,6 +47,9 @@ export interface MoveResult {
 /** Runs one move. A message is acknowledged in the source only after the target has confirmed it. */
 export class Mover {
   private moved = 0;
+  private readonly arrived = new Map<QueueLimits, number>();
+  /** The reason for each message that was skipped. */
+  private readonly skipped: Failure[] = [];
   /** Fixed at the start, so that the move ends although new messages arrive. */
   private total: number | undefined;
   /** published messages of the current batch */
@@ -29,29 +60,34 @@ export class Mover {
 
   constructor(
     private readonly channel: Channel,
-    private readonly move: Move,
-    private readonly routes: MoveRoutes,
+    private readonly publisher: Republisher,
+    private readonly routes: Router,
+    private readonly limit = Number.POSITIVE_INFINITY,
   ) {}
+
+  private get handled(): number {
+    return this.moved + this.skipped.length;
+  }
 
   /** An abort takes effect between two batches, so that the result is known. */
   async run(signal: AbortSignal, progress: (fraction: number) => void): Promise<MoveResult> {
     const { connection } = this.channel;
-    const { source, target } = this.move;
+    const { source } = this.publisher;
     const hasDeliveryLimit = source.deliveryLimit !== undefined;
     // In a batch, each requeue would count as a delivery, and a later message could overtake a rejected one.
-    const isSerial = hasDeliveryLimit || target.overflow?.startsWith("reject");
+    const isSerial = hasDeliveryLimit || this.routes.targets.some(({ overflow }) => overflow?.startsWith("reject"));
     try {
-      if (hasDeliveryLimit && !this.move.useOriginalRoute) await this.channel.assertMayPublish();
+      if (hasDeliveryLimit && this.routes.usesDefaultExchange) await this.channel.assertMayPublish();
       let size = 1;
-      while (this.moved < (this.total ?? 1) && !signal.aborted && !this.failed.length) {
+      while (this.handled < (this.total ?? 1) && !signal.aborted && !this.failed.length) {
         await this.checkRoom();
         const bytes = await connection.request(`basic.get ×${size}, basic.publish, basic.ack`, () =>
           this.moveBatch(size),
         );
         const total = this.total ?? 0;
-        progress(this.moved / Math.max(1, total));
+        progress(this.handled / Math.max(1, total));
         const fitting = Math.floor((MAX_BATCH_BYTES * size) / Math.max(1, bytes));
-        if (!isSerial) size = Math.max(1, Math.min(MAX_BATCH_MESSAGES, fitting, total - this.moved));
+        if (!isSerial) size = Math.max(1, Math.min(MAX_BATCH_MESSAGES, fitting, total - this.handled));
       }
     } catch (error) {
       if (!isFailure(error)) throw error;
@@ -59,27 +95,28 @@ export class Mover {
     } finally {
       await connection.close();
     }
-    const { moved, total, failed } = this;
+    const { moved, arrived, total } = this;
+    const failed = [...new Map([...this.failed, ...this.skipped].map((one) => [one.message, one])).values()];
     const isUnknown = total === undefined || failed.some(({ unconfirmed }) => unconfirmed);
-    return { moved, failed, left: isUnknown ? undefined : total - moved };
+    return { moved, arrived, failed, left: isUnknown ? undefined : total - moved };
   }
 
   private async checkRoom(): Promise<void> {
-    const { source, target } = this.move;
-    if (target.maxLength === undefined) return;
-    this.total ??= await this.channel.countReady(source.name);
-    const ready = await this.channel.countReady(target.name);
-    assertRoom(target, this.total - this.moved, ready);
-    if (ready >= target.maxLength) throw this.targetFull();
+    for (const target of this.routes.targets) {
+      if (target.maxLength === undefined) continue;
+      this.total ??= Math.min(this.limit, await this.channel.countReady(this.publisher.source.name));
+      this.routes.checkRoom(target, await this.channel.countReady(target.name), this.total - this.handled);
+    }
   }
 
   /** Resolves to the size of the bodies in bytes. */
   private async moveBatch(size: number): Promise<number> {
-    const { channel, routes } = this;
-    const { source, target } = this.move;
-    /** delivery tags by publish sequence number */
-    const pending = new Map<bigint, Buffer>();
-    let [responses, acked, bytes, isReturned] = [0, 0, 0, false];
+    const { channel, routes, publisher } = this;
+    const { source } = publisher;
+    /** The published messages that await their confirm, by sequence number. */
+    const pending = new Map<bigint, { readonly tag: Buffer; readonly target: QueueLimits }>();
+    const acked: QueueLimits[] = [];
+    let [responses, accepted, returned, bytes] = [0, 0, 0, 0];
     let last: Delivery | undefined;
     let refusal: Failure | undefined;
     this.isAtRisk = source.deliveryLimit !== undefined;
@@ -90,46 +127,53 @@ export class Mover {
         responses++;
         last = event.delivery;
         const { header, body, tag, remaining } = last;
-        this.total ??= remaining + 1;
+        this.total ??= Math.min(this.limit, remaining + 1);
         this.isAtRisk = source.deliveryLimit !== undefined && header.deliveryCount >= source.deliveryLimit;
-        const route = refusal ?? (await routes.find(header).catch(asRefusal));
-        if (isFailure(route)) refusal = route;
-        else {
+        bytes += header.bodyBytes;
+        const route = refusal ?? publisher.check(header) ?? (await routes.find(header, this.isAtRisk).catch(asRefusal));
+        if (!isFailure(route)) {
           this.inTransit++;
-          bytes += header.bodyBytes;
-          pending.set(await channel.publish(route, routes.encode(header), body), tag);
-        }
+          const sequence = await channel.publish(route, publisher.encode(header, route.bcc), body);
+          pending.set(sequence, { tag, target: route.target });
+        } else if (routes.skips && !refusal && !this.isAtRisk && this.skipped.length < MAX_SKIPPED)
+          this.skipped.push(route);
+        else refusal = route;
       } else if (event.kind === "confirm") {
-        if (!event.accepted) refusal ??= this.targetFull();
-        for (const [sequence, tag] of pending) {
+        for (const [sequence, { tag, target }] of pending) {
           if (event.multiple ? sequence > event.sequence : sequence !== event.sequence) continue;
           pending.delete(sequence);
-          if (!event.accepted || isReturned) continue;
+          if (event.accepted) accepted++;
+          else refusal ??= queueFull(target);
+          if (!event.accepted || returned) continue;
           channel.ack(tag);
-          acked++;
+          acked.push(target);
         }
       } else if (event.kind === "returned") {
         // A positive confirm follows, although no queue has the message.
-        isReturned = true;
-        refusal ??= new Failure({ code: "notFound", what: text("The queue {0} no longer exists.", target.shownName) });
+        returned++;
+        const names = nameSources([...new Set([...pending.values()].map(({ target }) => target.shownName))]);
+        refusal ??= new Failure({ code: "notFound", what: text("The queue {0} no longer exists.", names) });
       } else responses++;
     }
-    if (refusal) this.failed.push(refusal);
+    // A return does not say which message it is about, so others that have arrived were not acknowledged either.
+    const doubtful = accepted - acked.length;
+    if (refusal) this.failed.push(doubtful > returned ? this.interrupted(refusal, doubtful) : refusal);
     if (refusal && last && this.isAtRisk) await this.republishToSource(last);
     this.isAtRisk = false;
     await channel.flush();
     this.inTransit = 0;
-    this.moved += acked;
+    this.moved += acked.length;
+    for (const target of acked) this.arrived.set(target, (this.arrived.get(target) ?? 0) + 1);
     // Consumers have taken the others.
-    if (!refusal && !last?.remaining) this.total = this.moved;
+    if (!refusal && !last?.remaining) this.total = this.handled;
     return bytes;
   }
 
   /** Saves a message that one more requeue would drop. */
   private async republishToSource({ header, body, tag }: Delivery): Promise<void> {
-    const { name, shownName } = this.move.source;
-    if (!(await this.channel.publishConfirmed({ exchange: "", key: name }, this.routes.encode(header), body)))
-      throw new Failure({ code: "unavailable", what: text("The queue {0} accepts no more messages.", shownName) });
+    const { name, shownName } = this.publisher.source;
+    if (!(await this.channel.publishConfirmed({ exchange: "", key: name }, this.publisher.encode(header), body)))
+      throw queueFull(this.publisher.source);
     this.channel.ack(tag);
     const what = text(
       "One message had reached the delivery limit. To keep it, it was moved to the end of {0}.",
@@ -138,25 +182,18 @@ export class Mover {
     this.failed.push(new Failure({ code: "changed", what }));
   }
 
-  private targetFull(): Failure {
-    return new Failure({
-      code: "unavailable",
-      what: text("The queue {0} accepts no more messages.", this.move.target.shownName),
-    });
-  }
-
-  private interrupted(failure: Failure): Failure {
+  private interrupted(failure: Failure, inTransit = this.inTransit): Failure {
     const { code, what, why } = failure;
     // A permission error on the only message proves that it was not published.
-    const isKnown = this.inTransit === 0 || (this.inTransit === 1 && code === "denied");
+    const isKnown = inTransit === 0 || (inTransit === 1 && code === "denied");
     if (isKnown && !this.isAtRisk) return failure;
     const fix = this.isAtRisk
       ? text(
           "One message may have reached the delivery limit of {0} and been dropped or dead-lettered. Check both queues.",
-          this.move.source.shownName,
+          this.publisher.source.shownName,
         )
       : plural(
-          this.inTransit,
+          inTransit,
           "1 message is unconfirmed. It is in the source, the target or both.",
           "{0} messages are unconfirmed. Each is in the source, the target or both.",
         );

@@ -1,4 +1,5 @@
 import type { Answers, EditInput } from "../../../core/contract/edit";
+import type { PeekedMessage } from "../../../core/contract/queues";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson } from "../../../core/decoded-json";
 import { NO_LOSS, unknownLoss } from "../../../core/edit-plan";
@@ -6,6 +7,7 @@ import { Failure, hasCode } from "../../../core/failure";
 import { count, plural, text } from "../../../core/text";
 import { DocumentDecoder, formatText, UNDECODED } from "../../kit/decoded-value";
 import { checked, invalid } from "../../kit/edits";
+import { parseDeath } from "../dead-letters/reasons";
 import {
   changeFailure,
   type QueueTarget,
@@ -62,7 +64,8 @@ export const peeking: RabbitEditKind = {
     const { vhost, name, shownName, address } = queue;
     const wanted = Number(checked(answers, [COUNT], "count"));
     return {
-      question: text("Get messages from {0} and requeue them?", shownName),
+      question: plural(wanted, "Peek at 1 message in {1}?", "Peek at up to {0} messages in {1}?", shownName),
+      summary: text("A queue cannot be read without a change: its messages are taken out and put back."),
       destroys:
         deliveryLimit === undefined
           ? NO_LOSS
@@ -75,7 +78,7 @@ export const peeking: RabbitEditKind = {
             ),
       sideEffects: [text("RabbitMQ marks them as redelivered, and consumers may receive them in a different order.")],
       writes: [],
-      detail: [plural(wanted, "Gets 1 message.", "Gets up to {0} messages.")],
+      detail: [],
       button: text("Peek"),
       async run(now) {
         if ((await checkDeliveryLimit(now, queue, answers)) !== deliveryLimit) throw settingsChanged();
@@ -86,12 +89,14 @@ export const peeking: RabbitEditKind = {
             throw hasCode(error, "tooLarge") ? tooLarge(deliveryLimit !== undefined) : changeFailure(error, shownName);
           });
         const list = Array.isArray(messages) ? messages : [];
-        now.peeked.remember(vhost, name, list.map(parseContent));
         const ended = endedBy(deliveryLimit, list);
         const decoder = new DocumentDecoder(now.decoder ?? UNDECODED, now.signal);
         const shown = await Promise.all(list.map((message: Decoded) => decodeMessage(message, name, decoder)));
+        // Each message has the number of those behind it.
+        const total = list.length + Number(asMap(list.at(-1)).get("message_count") ?? 0);
+        now.peeked.remember(vhost, name, list.map(parseContent), { takenAt: Date.now(), messages: shown, total });
         return {
-          done: [plural(list.length - ended, "Requeued 1 message in {1}.", "Requeued {0} messages in {1}.", shownName)],
+          done: [plural(list.length, "Peeked at 1 message in {1}.", "Peeked at {0} messages in {1}.", shownName)],
           warnings: ended
             ? [
                 plural(
@@ -104,8 +109,15 @@ export const peeking: RabbitEditKind = {
           failed: [],
           left: [],
           changed: [address],
-          ...(shown.length
-            ? { result: { title: text("{0}: messages.json", shownName), text: `${decodedJson(shown)}\n` } }
+          peeked: address,
+          // This may be the last copy of a dropped message, which the next peek must not replace unseen.
+          ...(ended
+            ? {
+                result: {
+                  title: text("{0}: messages.json", shownName),
+                  text: `${decodedJson(shown.map(({ document }) => document))}\n`,
+                },
+              }
             : {}),
         };
       },
@@ -170,13 +182,22 @@ function parseContent(message: Decoded): MessageContent {
 }
 
 /** The message with its payload decoded, and without what only counts for the API. */
-async function decodeMessage(message: Decoded, queue: string, decoder: DocumentDecoder): Promise<Decoded> {
-  if (!(message instanceof Map)) return message;
-  const fields: ReadonlyMap<Decoded, Decoded> = message;
+async function decodeMessage(message: Decoded, queue: string, decoder: DocumentDecoder): Promise<PeekedMessage> {
+  const fields = asMap(message);
   const decoding = await decoder.decode(parseContent(message).payload, { name: queue, role: "value" });
   const kept = ["exchange", "routing_key", "redelivered", "properties"].map((name): [Decoded, Decoded] => [
     name,
     fields.get(name) ?? null,
   ]);
-  return new Map<Decoded, Decoded>([...kept, ["format", formatText(decoding)], ["payload", decoding.value]]);
+  const [format, properties] = [formatText(decoding), asMap(fields.get("properties"))];
+  return {
+    payload: decoding.value,
+    format,
+    exchange: String(fields.get("exchange") ?? ""),
+    routingKey: String(fields.get("routing_key") ?? ""),
+    isRedelivered: fields.get("redelivered") === true,
+    properties,
+    death: parseDeath(asMap(properties.get("headers")).get("x-death")),
+    document: new Map<Decoded, Decoded>([["payload", decoding.value], ["format", format], ...kept]),
+  };
 }

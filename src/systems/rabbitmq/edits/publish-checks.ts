@@ -48,7 +48,7 @@ export async function checkPublish(
 }
 
 function assertKeeps(queue: QueueLimits, bytes: number): void {
-  const { shownName, overflow, maxBytes, readyBytes = 0, ttlMs, consumers, deadLetterExchange } = queue;
+  const { shownName, overflow, maxBytes, readyBytes = 0, ttlMs, consumers, deadLetterRoute } = queue;
   assertRoom(queue, 1);
   if (overflow === "drop-head" && maxBytes !== undefined && readyBytes + bytes > maxBytes)
     throw invalid(
@@ -59,7 +59,7 @@ function assertKeeps(queue: QueueLimits, bytes: number): void {
         size(maxBytes),
       ),
     );
-  if (ttlMs === 0 && !consumers && deadLetterExchange === undefined)
+  if (ttlMs === 0 && !consumers && !deadLetterRoute)
     throw invalid(
       mayDrop(shownName),
       text("Its message TTL is 0: messages expire unless a consumer takes them immediately."),

@@ -44,7 +44,7 @@ const MAX_EXPIRATION_MS = 315_360_000_000;
 const isIntegerUpTo = (value: string, max: number): boolean => /^\d+$/.test(value) && Number(value) <= max;
 
 /** An expiration in milliseconds, as RabbitMQ takes it. A number without a unit, and invalid text, stay as they are. */
-function convertExpiration(value: string): string {
+export function convertExpiration(value: string): string {
   const ms = /\p{L}/u.test(value) ? parseDuration(value) : undefined;
   return typeof ms === "number" ? String(ms) : value;
 }
@@ -60,7 +60,7 @@ function checkPairs(answer: string, validatePair: (pair: Pair) => Text | undefin
   return repeated ? text("“{0}” is given more than once", repeated.name) : pairs.map(validatePair).find(Boolean);
 }
 
-function propertyProblem({ name, value }: Pair): Text | undefined {
+export function propertyProblem({ name, value }: Pair): Text | undefined {
   if (!Object.hasOwn(PROPERTIES, name))
     return text("“{0}” is not one of the properties: {1}", name, Object.keys(PROPERTIES).join(", "));
   if (name === "delivery_mode" && !/^[12]$/.test(value))
@@ -73,9 +73,9 @@ function propertyProblem({ name, value }: Pair): Text | undefined {
   return lengthProblem(name, value);
 }
 
-const headerProblem = ({ name }: Pair): Text | undefined =>
+export const headerProblem = ({ name }: Pick<Pair, "name">): Text | undefined =>
   /^B?CC$/.test(name)
-    ? text("“{0}” must be an array, but headers are sent as strings", name)
+    ? text("“{0}” must be an array, which cannot be sent as a header", name)
     : lengthProblem(name, name);
 
 export const parseProperties = (typed: string): readonly Pair[] =>

@@ -73,6 +73,7 @@ const removal = (kind: Removal): RabbitEditKind => ({
           async (queue) => {
             const { vhost, name, address } = queue;
             await api.send(kind.request, [vhost, name], signal, { query: kind.query?.(queue) });
+            context.peeked.forgetPeek(vhost, name);
             tally.change(...(kind.endsRows ? [toParentAddress(address) ?? address] : [address]));
           },
           (error, { shownName }) => changeFailure(error, shownName),

@@ -3,15 +3,18 @@ import type { EditSource } from "../../../core/contract/edit";
 import type { Access } from "../../../core/contract/system";
 import { editSource } from "../../kit/edits";
 import type { RabbitEditContext, RabbitEditKind } from "./context";
-import { PeekedMessages } from "./conventions";
 import { EDITS_OF_RABBITMQ } from "./list";
 import { moving } from "./move";
 import { peeking } from "./peek";
 import { publishing } from "./publish";
+import { messageEditor, publishingDraft } from "./publish-draft";
 import { deletion, purging } from "./remove";
+import { sendingBack } from "./send-back";
 
 const KINDS: Readonly<Record<string, RabbitEditKind>> = {
   publish: publishing,
+  publishInEditor: publishingDraft,
+  sendBack: sendingBack,
   peek: peeking,
   move: moving,
   purge: purging,
@@ -22,17 +25,17 @@ const KINDS: Readonly<Record<string, RabbitEditKind>> = {
 export function rabbitEdits(
   access: Access,
   decoder: ValueDecoder | undefined,
-  openContext: (step: "plan" | "apply", signal: AbortSignal) => Omit<RabbitEditContext, "peeked">,
+  openContext: (step: "plan" | "apply", signal: AbortSignal) => RabbitEditContext,
 ): EditSource {
-  const peeked = new PeekedMessages();
   return editSource({
     system: "RabbitMQ",
     access,
     decoder,
     edits: EDITS_OF_RABBITMQ,
     kinds: KINDS,
+    editor: messageEditor,
     async withContext({ step }, signal, run) {
-      const context = { ...openContext(step, signal), peeked };
+      const context = openContext(step, signal);
       try {
         return await run(context);
       } finally {

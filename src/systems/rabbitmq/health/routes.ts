@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { Route, RouteEnd } from "../../../core/contract/overview";
-import { hasDeadLetterExchange, POLICY, toDeadLetterRoute } from "../changes/dead-letter-routes";
 import { type Api, type Fields, textIn } from "../client/api";
+import { deadLetterRouteIn, POLICY } from "../client/queues";
 import { nameIn } from "../tree/target";
 
 /** The bindings and dead-letter routes of all virtual hosts, without the default exchange, which leads to every queue. */
@@ -17,8 +17,7 @@ export async function readRoutes(api: Api, top: Address, signal: AbortSignal): P
     return [{ from: locate("exchange", binding, source), to: locate(kind, binding, textIn(binding, "destination")) }];
   };
   const parseQueue = (queue: Fields): Route[] => {
-    if (!hasDeadLetterExchange(queue)) return [];
-    const { exchange, key } = toDeadLetterRoute(queue);
+    const { exchange, key } = deadLetterRouteIn(queue) ?? {};
     const to = exchange ? locate("exchange", queue, exchange) : key && locate("queue", queue, key);
     return to ? [{ from: locate("queue", queue, textIn(queue, "name")), to, isDeadLetter: true }] : [];
   };

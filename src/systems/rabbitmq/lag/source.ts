@@ -8,6 +8,7 @@ import { listScope } from "../changes/scope";
 import { type Api, type Fields, fieldsIn, textIn } from "../client/api";
 import { allQueues, type Queue } from "../client/queues";
 import type { HiddenVhost, Visibility } from "../client/visibility";
+import type { DeadLetterFinder } from "../dead-letters/finder";
 import { connectionLabel } from "../tree/nodes";
 import { nameIn, readName } from "../tree/target";
 import { readTraffic } from "./traffic";
@@ -17,18 +18,23 @@ const CONSUMER_COLUMNS =
 const CONNECTION_COLUMNS = "name,user_provided_name,client_properties.connection_name";
 
 /** Each queue is a group with one partition, whose lag is its backlog. The server counts messages itself. */
-export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSource => ({
+export const rabbitLag = (api: Api, visibility: Visibility, finder: DeadLetterFinder, top: Address): LagSource => ({
   async sample({ groups, describe }, signal) {
     const takenAt = Date.now();
     const [queues, seesOtherUsers] = await Promise.all([allQueues(api, signal), visibility.seesOtherUsers(signal)]);
     const isDescribed = describe === "all" || describe.size > 0;
-    const [consumers, hidden] = await Promise.all([
+    const [consumers, hidden, dead] = await Promise.all([
       isDescribed ? consumersByQueue(api, signal).catch(orFailure(signal)) : undefined,
       visibility.hiddenVhosts(new Set(queues.map(({ vhost }) => vhost)), signal).catch(orFailure(signal)),
+      finder.findAmong(queues, signal),
     ]);
     const known = isFailure(consumers) ? undefined : consumers;
     const missing: Missing[] = isFailure(consumers) ? [{ what: text("The consumers"), why: consumers.what }] : [];
     const ofCelery = await findCeleryQueues(api, queues, signal);
+    const bySource = groupBy(
+      [...dead].flatMap(([id, letters]) => letters.sources.map((source) => ({ id, letters, source }))),
+      ({ id, source }) => nameIn(readName(id).vhost, source),
+    );
     let hasOtherUsers = false;
     const samples = queues.map((queue) => {
       const id = nameIn(queue.vhost, queue.name);
@@ -37,12 +43,14 @@ export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSo
       // The count includes consumers that the list lacks: those of other users, and for some seconds new ones.
       const isPartial = members !== undefined && members.length < (queue.consumers ?? 0);
       hasOtherUsers ||= isPartial && !seesOtherUsers;
-      return buildGroupSample(
+      const sample = buildGroupSample(
         id,
         queue,
         ofCelery.has(queue),
         isPartial && !(seesOtherUsers && members.length) ? undefined : members,
       );
+      const [deadLetters, deadLetterQueues] = [dead.get(id), bySource.get(id)];
+      return { ...sample, ...(deadLetters && { deadLetters }), ...(deadLetterQueues && { deadLetterQueues }) };
     });
     if (hasOtherUsers)
       missing.push({ what: text("The consumers of other users"), why: text("The user needs the tag “monitoring”.") });
@@ -65,7 +73,7 @@ export const rabbitLag = (api: Api, visibility: Visibility, top: Address): LagSo
 /** Virtual hosts that get a line of their own. */
 const MAX_NAMED_VHOSTS = 20;
 
-function listHiddenQueues(hidden: readonly HiddenVhost[] | Failure): readonly Missing[] {
+export function listHiddenQueues(hidden: readonly HiddenVhost[] | Failure): readonly Missing[] {
   if (isFailure(hidden)) return [{ what: text("The queues of some virtual hosts"), why: hidden.what }];
   const why = text("The user needs permissions for it (even empty ones), or the tag “administrator”.");
   const sorted = hidden.toSorted((one, other) => (other.messages ?? 0) - (one.messages ?? 0));

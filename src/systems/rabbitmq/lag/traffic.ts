@@ -5,9 +5,9 @@ import { orUnknown } from "../../../core/failure";
 import { countBy, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { keepsCounters, VHOST_COUNTERS } from "../changes/counters";
-import { hasDeadLetterExchange, POLICY } from "../changes/dead-letter-routes";
 import { LENGTHS, LIVE, listScope, toKey, toScope } from "../changes/scope";
 import { type Api, countIn, type Fields, fieldsIn, textIn } from "../client/api";
+import { deadLetterRouteIn, POLICY } from "../client/queues";
 import type { Visibility } from "../client/visibility";
 
 /** Exchanges whose bindings are read, with one request each. */
@@ -62,7 +62,7 @@ export async function readTraffic(
       ready,
       unacknowledged,
       consumers: consumers ? (consumers.get(toKey(row)) ?? 0) : countIn(row, "consumers"),
-      hasDeadLetterExchange: hasDeadLetterExchange(row),
+      hasDeadLetterExchange: deadLetterRouteIn(row) !== undefined,
       counters: {
         published: sum(row, "publish"),
         delivered: sum(row, "deliver", "get"),

@@ -47,7 +47,7 @@ function waitingBriefly(ready: number | undefined, unacknowledged: number | unde
 }
 
 const LISTS = {
-  queues: { label: "Queues", title: text("Queues"), icon: "inbox", role: text("list of queues") },
+  queues: { label: "Queues", title: text("Queues"), icon: "inbox", role: text("list of queues"), opensQueues: true },
   exchanges: {
     label: "Exchanges",
     title: text("Exchanges"),
@@ -94,12 +94,13 @@ export function queueNode(list: Address, queue: Queue): Node {
     ...(tone ? { tone } : {}),
     expandable: false,
     readable: true,
+    opensQueues: true,
     role: text("queue"),
   };
 }
 
 /** A stream keeps its messages, whether or not somebody reads them. */
-function chooseTone({ type, state, ready, unacknowledged, consumers }: Queue): Tone | undefined {
+export function chooseTone({ type, state, ready, unacknowledged, consumers }: Queue): Tone | undefined {
   if (!WORKING.test(state)) return "error";
   if (ready && consumers === 0 && type !== "stream") return "warning";
   return ready === 0 && !unacknowledged ? "muted" : undefined;

@@ -1,5 +1,7 @@
 import { type Address, child, segmentText } from "../../../core/address";
+import { shown } from "../../../core/bytes";
 import type { LagTarget } from "../../../core/contract/lag";
+import type { QueuePlace } from "../../../core/contract/queues";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 
@@ -65,6 +67,15 @@ export const parseTyped =
     if (name === "") return text("Type a name, or {0} in another virtual host", "mail (shop)");
     return child(root, vhost, list, name);
   };
+
+export function parseQueuePlace(address: Address): QueuePlace {
+  const target = parseTarget(address);
+  if (!target || target.is === "root") return {};
+  return {
+    ...(target.is === "queue" && { queue: shown(target.name) }),
+    ...(target.vhost !== DEFAULT && { vhost: shown(target.vhost) }),
+  };
+}
 
 /** A queue stands for the consumers that read it. */
 export function parseLagTarget(address: Address): LagTarget {

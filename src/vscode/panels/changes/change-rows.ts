@@ -161,6 +161,10 @@ const buildSourceRow = (id: string, consumed: readonly Consumption[], write: Tab
   actions: ["exclude"],
 });
 
+/** The value of such an item has only counters, which its note already states. */
+const isOfBroker = ({ before, after }: Change): boolean =>
+  ["queue", "exchange", "vhost"].includes((after ?? before)?.type ?? "");
+
 function buildGroupRow(
   { id, group, counts }: SelectedGroup,
   consumed: readonly Consumption[] | undefined,
@@ -174,7 +178,11 @@ function buildGroupRow(
     id,
     cells: {
       name: { ...write.cell(verbatim(name), { tone, title }), suffix: formatCounts(counts, write) },
-      preview: summary ?? write.muted(group.name ? verbatim(scope) : text("names without a prefix")),
+      preview:
+        summary ??
+        write.muted(
+          group.name ? verbatim(scope) : isOfBroker(group.first) ? verbatim("") : text("names without a prefix"),
+        ),
     },
     actions: listGroupActions(group),
   };
@@ -212,7 +220,7 @@ function buildChangeRow(
 /** Adds what was decoded to a row, after its note. */
 export function addPreview(row: Row, change: Change, preview: Text, write: TableWriter): Row {
   const isValue = "verbatim" in preview;
-  if (change.isExpired || (change.note && !isValue)) return row;
+  if (change.isExpired || (change.note && (!isValue || isOfBroker(change)))) return row;
   const line = [change.note, preview].map((part) => part && write.say(part)).filter(Boolean);
   const isFaint = !isValue || change.kind === "deleted";
   return { ...row, cells: { ...row.cells, preview: { text: line.join(" · "), ...(isFaint && { tone: "muted" }) } } };

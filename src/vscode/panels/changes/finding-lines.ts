@@ -126,7 +126,10 @@ function buildCards(
     return {
       id,
       rule,
-      text: write.say(finding.text),
+      // The letters were new in that run, and not in this one.
+      text: write.say(
+        rule === "dead-letter" && earlier === finding ? text("An earlier run found: {0}", finding.text) : finding.text,
+      ),
       ...(status && { tag: write.say(STATUS_WORDS[status]) }),
       tone: grouped.findings.has(id) ? severity : "muted",
       note: help.flatMap((line) => (line ? write.say(line) : [])).join(" "),

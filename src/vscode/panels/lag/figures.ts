@@ -1,5 +1,6 @@
 import type { GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
 import { count, duration, plural, type Text, text } from "../../../core/text";
+import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { isMemberless } from "../../../features/lag/facts";
 import { countFailedJobs } from "../../../features/lag/job-rows";
 import {
@@ -102,7 +103,9 @@ export function rowTone(group: GroupLag): Tone {
 }
 
 /** The verdict with a halted connector or the failed jobs: "Stopped · 5 failed". Beside failures, "OK" would mislead. */
-export function rowWords({ verdict, sample }: GroupLag): Text {
+export function rowWords(group: GroupLag): Text {
+  const { verdict, sample } = group;
+  if (getDeadLetters(group)) return text("Dead letters");
   if (sample.connector?.halt) return text("{0} · {1}", text("Paused"), stateWord(verdict).word);
   const failed = countFailedJobs(sample);
   if (!failed) return verdictWords(verdict);

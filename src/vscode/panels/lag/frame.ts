@@ -2,6 +2,7 @@ import type { Connection } from "../../../core/contract/system";
 import { type LocaleContext, text, verbatim } from "../../../core/text";
 import type { LagSnapshot } from "../../../features/lag/snapshot";
 import type { FrameParts } from "../kind";
+import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
 import { TableWriter } from "../table-writer";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { lagHeading } from "./heading";
@@ -50,6 +51,7 @@ export function lagFrame(
         label: write.say(action.label),
         isDefault: action === PARTITION_ACTIONS.open,
       })),
+      ...DEAD_LETTER_EDITS.map((action) => ({ ...action, label: write.say(action.label), hasLabel: true })),
       ...CONNECTOR_ACTIONS.map((action) => ({ ...action, label: write.say(action.label) })),
     ],
     noRows: write.say(join("noRows")),

@@ -3,6 +3,7 @@
 import { formatAddress } from "../../../core/address";
 import type { LagKind } from "../../../core/contract/lag";
 import { plural, type Text, text } from "../../../core/text";
+import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { listHeldUp } from "../../../features/lag/held-up";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
 import { isStanding } from "../../../features/lag/malformed-records";
@@ -10,6 +11,7 @@ import { type GroupLag, streamFigures, type VerdictState } from "../../../featur
 import { listLagRules } from "../../../features/rules/catalog";
 import { OPEN_LINK } from "../failure-link";
 import type { Cause, NextStep } from "../monitors/cause";
+import { QUEUE_EDITS } from "../queues/queue-edits";
 import { linkRules } from "../rule-links";
 import { findMalformed, type GetRecord } from "./blocking-record";
 import { groupTone } from "./figures";
@@ -61,7 +63,17 @@ const STEPS: Partial<Record<LagKind, (group: GroupLag, getRecord?: GetRecord) =>
   group: chooseGroupStep,
   stream: chooseStreamStep,
   jobs: chooseJobStep,
+  queue: chooseQueueStep,
 };
+
+function chooseQueueStep(group: GroupLag): NextStep {
+  const letters = getDeadLetters(group);
+  if (!letters) return {};
+  const advice = letters.reasons
+    ? text("Fix the cause, then send them back.")
+    : text("Peek to see their reasons. Fix the cause, then send them back.");
+  return { advice, button: QUEUE_EDITS.sendBack };
+}
 
 function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   const { sample, verdict } = group;

@@ -1,3 +1,5 @@
+import { shown } from "../../../core/bytes";
+import { explainDeadLetters } from "../../../core/dead-letter-text";
 import { groupBy } from "../../../core/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
@@ -11,7 +13,7 @@ import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
 import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
 import { explainFailedJobs, explainVerdict } from "./group-cause";
-import { listFixes } from "./group-fixes";
+import { GROUP_ACTIONS, listFixes } from "./group-fixes";
 import { isStoppedGroup } from "./group-rows";
 import type { Extras } from "./kind-view";
 import { KIND_VIEWS } from "./kinds";
@@ -78,6 +80,13 @@ function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): read
       line(first?.text, VERDICT[state].tone, first),
     ),
     ...line([verdict, ...verdicts].find(({ warning }) => warning)?.warning, "error"),
+    ...(sample.deadLetterQueues ?? []).map(
+      ({ id, letters }): Sentence => ({
+        text: write.say(text("{0}: {1}", shown(id), explainDeadLetters(letters))),
+        tone: "warning",
+        link: { label: write.say(GROUP_ACTIONS.queue.label), action: GROUP_ACTIONS.queue.id, row: id },
+      }),
+    ),
     ...line(verdict.caveat, "muted"),
     // Without partitions, the verdict itself gives the reason.
     ...line(partitions.length ? sample.problem?.why : undefined, "warning"),

@@ -8,6 +8,7 @@ import { hasEditableOffsets, PARTITION_ACTIONS } from "./partition-table";
 export const GROUP_ACTIONS = {
   unread: { id: "unread", label: text("Search Unread Records"), icon: "search" },
   jobs: { id: "jobs", label: text("Show Jobs"), icon: "checklist", isDefault: true },
+  queue: { id: "queue", label: text("Show Queue"), icon: "inbox", isDefault: true },
   pending: { id: "pending", label: text("Show Pending Entries"), icon: "checklist" },
   setPosition: { id: "setPosition", label: text("Set Position…"), icon: "history" },
 } as const;

@@ -1,6 +1,8 @@
 import { shown } from "../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
+import { explainDeadLetters } from "../../../core/dead-letter-text";
 import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../core/text";
+import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { isMemberless } from "../../../features/lag/facts";
 import { groupRank } from "../../../features/lag/judge";
 import { LAG_KINDS } from "../../../features/lag/kinds";
@@ -95,6 +97,8 @@ export const isStoppedGroup = (group: GroupLag): boolean =>
 
 /** The verdict of a group, after its reason if that is a halted connector. */
 export function headline(group: GroupLag): Text {
+  const letters = getDeadLetters(group);
+  if (letters) return explainDeadLetters(letters);
   const { halt, name = "" } = group.sample.connector ?? {};
   if (!halt) return formatVerdict(group);
   const reason =

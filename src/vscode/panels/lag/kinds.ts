@@ -3,6 +3,7 @@ import { shown } from "../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, streamFigures } from "../../../features/lag/snapshot";
+import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
 import type { TableWriter } from "../table-writer";
 import { blockingRecords } from "./blocking-record";
 import { membersCell, problemWord, rate } from "./figures";
@@ -58,7 +59,7 @@ const QUEUE: KindView = {
   },
   unit: text("messages"),
   facets: [TYPE],
-  actions: () => ["reveal"],
+  actions: ({ deadLetters }) => ["queue", ...(deadLetters ? DEAD_LETTER_EDITS.map(({ id }) => id) : []), "reveal"],
   summarize: (all) => plural(all, "1 queue", "{0} queues"),
   formatName: (id) => (id === "" ? '""' : shown(id)),
   columns: (write) => [

@@ -8,6 +8,7 @@ import { getOrCreate, indexBy } from "../../../core/group-by";
 import { Listeners } from "../../../core/listeners";
 import { plural, text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
+import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { jobFigures } from "../../../features/lag/job-rows";
 import {
   type GroupLag,
@@ -19,6 +20,7 @@ import {
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import { systems } from "../../../systems/index";
+import { openRow } from "../../documents/uris";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";
@@ -28,6 +30,8 @@ import type { ShowList } from "../jobs/list-panels";
 import type { PanelKind } from "../kind";
 import { activatePending } from "../pending/pending";
 import { SET_POSITION } from "../pending/pending-frame";
+import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
+import { findEdit } from "../search/place-offer";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE } from "../table-writer";
 import type { Watches } from "../watches";
@@ -38,6 +42,7 @@ import { groupDetails } from "./group-details";
 import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
 import { groupName, KIND_VIEWS, listViews } from "./kinds";
 import { NextRecords } from "./next-records";
+import { describeQueueRow } from "./queue-detail";
 
 const groupsById = indexBy(
   ({ groups }: LagSnapshot) => groups,
@@ -120,7 +125,11 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
     const snapshot = service.current(address);
     return { id: group, row: snapshot && groupsById(snapshot).get(group) };
   },
-  detail: (lag) => [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), rowWords(lag)],
+  detail: (lag) =>
+    lag.sample.kind === "queue"
+      ? (describeQueueRow(lag) ?? [])
+      : [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), rowWords(lag)],
+  replacesDetail: (lag) => describeQueueRow(lag) !== undefined,
   icon: (lag) => {
     const tone = groupTone(lag);
     return isTrouble(tone) ? tone : undefined;
@@ -157,6 +166,15 @@ function lagPanel(
 
   const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
+
+  const showQueue = async (connection: Address, queue: string) =>
+    openRow({ address: await readGroupAddress(connection, queue), opensQueues: true });
+
+  async function editQueue(id: string, connection: Address, queue: string): Promise<void> {
+    const edit = findEdit(services.observer, connection, id);
+    if (edit) await context.editor.run(edit, [await readGroupAddress(connection, queue)]);
+    service.refresh(connection);
+  }
 
   const actions = (connection: Address) => (sample: GroupSample) => [
     ...KIND_VIEWS[sample.kind].actions(sample),
@@ -197,6 +215,8 @@ function lagPanel(
       else if (action === "unwatch") await watches.stop(connection, group);
       else if (action === "reveal") await reveal(queue?.address ?? (await readGroupAddress(connection, group)));
       else if (action === "unread") search(await readGroupAddress(connection, group));
+      else if (action === "queue") await showQueue(connection, group);
+      else if (DEAD_LETTER_EDITS.some(({ id }) => id === action)) await editQueue(action, connection, group);
       else if (action === "jobs") showJobs(connection, group);
       else if (JOB_STATES.some((state) => state === action)) showJobs(connection, group, action);
       else if (action === "pending") showPending(connection, group);
@@ -216,7 +236,7 @@ function lagPanel(
 }
 
 const treeFacts = (lag: GroupLag): readonly Fact[] => [
-  { label: stateWord(lag.verdict).word, value: headline(lag) },
+  { label: getDeadLetters(lag) ? rowWords(lag) : stateWord(lag.verdict).word, value: headline(lag) },
   { label: text("Lag"), value: groupLag(lag) },
   ...(lag.timeLag ? [{ label: text("Time lag"), value: timeLag(lag.timeLag) }] : []),
   ...(lag.rates.in === undefined ? [] : [{ label: text("Produced"), value: rate(lag.rates.in) }]),

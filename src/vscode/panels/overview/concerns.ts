@@ -1,7 +1,5 @@
 // What the monitors have found in one connection, each as a sentence with a button. No rule is added here.
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import { clip, shown } from "../../../core/bytes";
-import type { Route, RouteEnd } from "../../../core/contract/overview";
 import type { Connection } from "../../../core/contract/system";
 import { formatReason } from "../../../core/failure";
 import { joinSentences, plural, type Text, text } from "../../../core/text";
@@ -94,7 +92,7 @@ function listLagConcerns(overview: ConnectionOverview): Concern[] {
 function describeGroup(
   group: GroupLag,
   { id, state, amount = 1 }: TroubleFinding,
-  { connection, jobErrors, metrics }: ConnectionOverview,
+  { connection, jobErrors }: ConnectionOverview,
 ): Description {
   const { sample } = group;
   const subject = clip(groupName(sample), MAX_NAME_LENGTH);
@@ -107,31 +105,19 @@ function describeGroup(
   }
   if (sample.kind === "jobs")
     return { subject, sentence: headline(group), button: text("Show Jobs"), ...locate("jobs", connection, id) };
-  const sentence = explainLag(group, metrics?.snapshot?.routes ?? []);
+  const sentence = explainLag(group);
+  if (state === "deadLetters")
+    return { subject, sentence, button: text("Show Queue"), ...locate("queue", connection, id) };
   return { subject, sentence, button: text("Show Lag"), ...locate("lag", connection, id) };
 }
 
 /** The verdict, with its likely cause if one is known. */
-function explainLag(group: GroupLag, routes: readonly Route[]): Text {
-  const { malformed, sample, verdict } = group;
+function explainLag(group: GroupLag): Text {
+  const { malformed } = group;
   if (malformed && isStanding(group))
     return text("Does not get past the record {0}, which is malformed. {1}", malformed.name, malformed.fault);
   if (malformed) return joinSentences(headline(group), text("The next record, {0}, is malformed.", malformed.name));
-  const sources = verdict.state === "STOPPED" ? listDeadLetterSources(sample.id, routes) : [];
-  if (!sources.length) return headline(group);
-  const binding = text(
-    "It is bound to the dead-letter exchange of {0}.",
-    abbreviateNames(sources.map((name) => shown(name))),
-  );
-  return joinSentences(headline(group), binding);
-}
-
-function listDeadLetterSources(queue: string, routes: readonly Route[]): string[] {
-  const isQueue = ({ kind, name }: RouteEnd) => kind === "queue" && name === queue;
-  const exchanges = new Set(routes.filter((one) => !one.isDeadLetter && isQueue(one.to)).map(({ from }) => from.name));
-  return routes
-    .filter(({ to, isDeadLetter }) => isDeadLetter && (to.kind === "exchange" ? exchanges.has(to.name) : isQueue(to)))
-    .map(({ from }) => from.name);
+  return headline(group);
 }
 
 function listLockConcerns(connection: Connection, snapshot: LockSnapshot): Concern[] {

@@ -14,6 +14,7 @@ export type OverviewAction =
   | "server"
   | "topic"
   | "topics"
+  | "queue"
   | "stream"
   | "reveal"
   | "test"

@@ -98,7 +98,7 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
 
 function createLinks(
   { services: { observer }, reveal }: FeatureContext,
-  { trouble }: Monitors,
+  { trouble, lag }: Monitors,
   troubles: TroublePanels,
 ): Record<OverviewAction, (address: Address) => unknown> {
   const showRow =
@@ -119,6 +119,10 @@ function createLinks(
     topics: runOnConnection("showListTable"),
     test: runOnConnection("testConnection"),
     topic: (address) => run("search", toUri(address)),
+    async queue(address) {
+      const id = segmentText(address.path[0] ?? "") ?? "";
+      await run("showQueues", toUri(await lag.groupAddress(address, id, new AbortController().signal)));
+    },
     stream: (address) => run("showEntries", toUri(address)),
     reveal,
     check: (address) => trouble.allowTrace(address),

@@ -73,20 +73,15 @@ describe("the Overview", () => {
     assert.equal(remarks[0]?.text, "97 more findings about lag in Kafka.");
   });
 
-  it("names the queues whose dead letters may be those that nobody reads", () => {
-    const [queue, exchange] = [
-      { kind: "queue", address: TOP },
-      { kind: "exchange", address: TOP },
-    ] as const;
-    const routes = [
-      { from: { ...queue, name: "refunds" }, to: { ...exchange, name: "dlx" }, isDeadLetter: true },
-      { from: { ...exchange, name: "dlx" }, to: { ...queue, name: "dead" } },
-    ];
-    const { cards } = show([reader("dead", "t", "STOPPED"), reader("dlx", "t", "STOPPED")], { routes });
-    assert.deepEqual(
-      cards.map(({ text }) => text.endsWith("dead-letter exchange of refunds.")),
-      [true, false],
-    );
+  it("names dead letters instead of the missing consumer, and leads to their queue", () => {
+    const stopped = reader("dead", "t", "STOPPED");
+    const describe = (sources: string[], isUpperBound = false) => {
+      const deadLetters = { count: 3, sources, isUpperBound };
+      const [card] = show([{ ...stopped, sample: { ...stopped.sample, deadLetters } }]).cards;
+      return `${card?.text} ${card?.buttons?.[0]?.label}`;
+    };
+    assert.equal(describe(["refunds"]), "3 dead letters from refunds. Show Queue");
+    assert.equal(describe(["refunds", "mail"], true), "Up to 3 dead letters from refunds or mail. Show Queue");
   });
 
   it("leads to a group whatever its name", () => {

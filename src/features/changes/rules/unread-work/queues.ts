@@ -16,8 +16,7 @@ export function describeQueueRun(run: QueueRun, isExact: boolean): Consumption |
   const { queue, consumed, rejected, taken } = run;
   const available = consumed + rejected + countMessages(queue);
   if (!available || (!consumed && !run.delivered) || (isExact && !run.isBalanced)) return undefined;
-  const show = (amount: Text) => (isExact ? amount : text("up to {0}", amount));
-  const [done, all] = [show(count(consumed)), show(quantity(available, "messages"))];
+  const [done, all] = [count(consumed), quantity(available, "messages")];
   const sentence = taken
     ? text("Consumers took {0} of {1} of {2}", done, all, queue.name)
     : text("Consumers acknowledged {0} of {1} of {2}", done, all, queue.name);
@@ -27,7 +26,7 @@ export function describeQueueRun(run: QueueRun, isExact: boolean): Consumption |
     consumed: BigInt(consumed),
     available: BigInt(available),
     isExact,
-    text: sentence,
+    text: isExact ? sentence : text("{0} (may include messages from just before the run)", sentence),
   };
 }
 

@@ -87,7 +87,7 @@ function buildRow(write: TableWriter, row: TabRow, columns: readonly TabColumn[]
     if (!cell) continue;
     cells[id] = content
       ? write.cell(cell.text, { tone: cell.isMuted ? "muted" : undefined, title: cell.note })
-      : write.figure(cell.text, cell.value?.toString(), cell.note);
+      : write.figure(cell.text, typeof cell.value === "bigint" ? cell.value.toString() : cell.value, cell.note);
   }
   if (row.problem) cells.problem = write.state({ word: row.problem.text, tone: row.problem.severity });
   return { id: row.id, cells, actions: listActions(row, edits) };

@@ -1,0 +1,71 @@
+// The table of a broker's queues, and the page of one queue.
+import type { Address } from "../address";
+import type { Decoded } from "../decoded";
+import type { Text } from "../text";
+import type { DeadLetters } from "./lag";
+import type { PageFact, TabTable } from "./place-page";
+
+export interface QueueSource {
+  /** Reads the queue at an address, or else the queues below it. A visible page repeats this, so it takes no message. */
+  read(address: Address, signal: AbortSignal): Promise<QueueList | QueuePage>;
+}
+
+/** What an address means, as far as that is known without a request. Both names are safe to show. */
+export interface QueuePlace {
+  readonly queue?: string;
+  /** Absent for the default virtual host. */
+  readonly vhost?: string;
+}
+
+export interface QueueList {
+  readonly facts: readonly PageFact[];
+  readonly list: TabTable;
+}
+
+export type QueueTab = "consumers" | "bindings" | "configuration";
+
+export interface QueuePage {
+  readonly facts: readonly PageFact[];
+  /** What it is: "Quorum queue". */
+  readonly kind: Text;
+  readonly tabs: Readonly<Record<QueueTab, QueueTable>>;
+  /** Why its messages cannot be peeked or moved, if that is so. */
+  readonly unreadable?: Text;
+  readonly deadLetters?: DeadLetters;
+  readonly peek?: Peek;
+}
+
+export interface QueueTable extends TabTable {
+  /** The number on its tab, which includes rows that the user may not see. */
+  readonly count?: number;
+}
+
+/** The messages that were at the head of a queue when the user last peeked. */
+export interface Peek {
+  readonly takenAt: number;
+  readonly messages: readonly PeekedMessage[];
+  /** The number of ready messages at that time, including these. */
+  readonly total: number;
+}
+
+export interface PeekedMessage {
+  readonly payload: Decoded;
+  readonly format: string;
+  readonly exchange: string;
+  readonly routingKey: string;
+  /** Whether it had been delivered before this peek. */
+  readonly isRedelivered: boolean;
+  /** Includes the headers. */
+  readonly properties: ReadonlyMap<Decoded, Decoded>;
+  /** The latest time that it was dead-lettered. */
+  readonly death?: Death;
+  /** All of it, as it is exported. */
+  readonly document: Decoded;
+}
+
+export interface Death {
+  readonly queue: string;
+  /** A word or two: "rejected". */
+  readonly reason: Text;
+  readonly explanation: Text;
+}

@@ -1,0 +1,129 @@
+// The first tab of a queue: the peeked messages, or why there are none to see.
+import { shown } from "../../../core/bytes";
+import type { Peek, PeekedMessage, QueuePage } from "../../../core/contract/queues";
+import { coverageOf, gap } from "../../../core/coverage";
+import type { Decoded } from "../../../core/decoded";
+import { decodedJson, decodedLine } from "../../../core/decoded-json";
+import { chosenBy } from "../../../core/group-by";
+import { count, type Text, text, time, verbatim } from "../../../core/text";
+import type { ExportedRows } from "../../../observer/exports/exported-rows";
+import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
+import type { Details, FrameParts, RowView, Table } from "../kind";
+import { type Cause, writeCause } from "../monitors/cause";
+import { MAX_CODE_LENGTH, TableWriter, writeRows } from "../table-writer";
+import { QUEUE_EDITS } from "./queue-edits";
+
+export const COPY_PAYLOAD = "copyPayload";
+
+/** Characters of a message that the filter searches. */
+const MAX_FILTERED_LENGTH = 10_000;
+const UNLIMITED = Number.POSITIVE_INFINITY;
+
+/** The ID has the time of the peek, so that an open row does not turn into another message after the next one. */
+const listRows = (peek: Peek | undefined) =>
+  peek?.messages.map((message, at) => ({ ...message, id: `${peek.takenAt} ${at}`, position: at + 1 })) ?? [];
+
+export const findMessage = (peek: Peek | undefined, id: string) => listRows(peek).find((row) => row.id === id);
+
+export const formatPayload = ({ payload }: PeekedMessage, maxLength = UNLIMITED): string =>
+  typeof payload === "string" ? payload : decodedJson(payload, { maxLength });
+
+export const messageFrame = (write: TableWriter): Omit<FrameParts, "heading"> => ({
+  columns: [
+    write.column("payload", text("Payload"), { grow: 8, minWidth: 200, essential: true, holdsFields: true }),
+    write.column("reason", text("Reason"), { minWidth: 150, optional: true, essential: true }),
+    write.column("origin", text("From Queue"), { minWidth: 120, optional: true, priority: 1 }),
+    write.column("routingKey", text("Routing Key"), { minWidth: 130 }),
+    write.column("exchange", text("Exchange"), { minWidth: 100, optional: true }),
+  ],
+  actions: [{ id: COPY_PAYLOAD, label: write.say(text("Copy Payload")), icon: "copy" }],
+  noRows: write.say(text("The queue had no ready messages.")),
+});
+
+const describeExtent = ({ messages, total, takenAt }: Peek): Text =>
+  text("{0} of {1} peeked on {2}", count(messages.length), count(total), time(takenAt));
+
+export async function messageTable(
+  page: QueuePage,
+  { reader, choices, fieldColumns = new FieldColumns() }: RowView,
+): Promise<Table> {
+  const write = new TableWriter(reader);
+  const { peek, deadLetters } = page;
+  const empty = { rows: [], facets: [], summary: "", missing: [] };
+  if (!peek) return { ...empty, sections: [writeCause(explainPeek(page), "", write)] };
+  const messages = listRows(peek).map((message) => ({ ...message, own: listFields(message.payload) }));
+  const fields = fieldColumns.select(
+    messages.map(({ own }) => own),
+    choices.fields,
+  );
+  const rows = await writeRows(messages, ({ id, own, payload, death, routingKey, exchange, document }) => ({
+    id,
+    cells: {
+      payload: buildFieldCell(payload),
+      ...buildFieldCells(own, fields),
+      ...(death && { reason: write.cell(death.reason, { title: death.explanation }), origin: shown(death.queue) }),
+      routingKey: shown(routingKey),
+      ...(exchange && { exchange: shown(exchange) }),
+    },
+    search: decodedLine(document, MAX_FILTERED_LENGTH),
+    actions: [COPY_PAYLOAD],
+  }));
+  const summary = write.say(deadLetters?.reasons ?? describeExtent(peek));
+  const link = { label: write.say(text("Peek Again…")), action: QUEUE_EDITS.peek.id, row: "" };
+  return { ...empty, rows, fields, summary, extent: { text: summary, link }, isPartial: peek.total > rows.length };
+}
+
+function explainPeek({ unreadable, deadLetters }: QueuePage): Cause {
+  if (unreadable) return { tone: "info", finding: unreadable };
+  return {
+    tone: "info",
+    finding: deadLetters ? text("Peek to see the dead letters and their reasons.") : text("Peek to see the messages."),
+    advice: text(
+      "Peeking is an edit: RabbitMQ can show a message only by delivering it. The message is put back, and is then marked as redelivered.",
+    ),
+    button: QUEUE_EDITS.peek,
+  };
+}
+
+export function messageDetails(write: TableWriter, peek: Peek | undefined, id: string): Details | undefined {
+  const message = findMessage(peek, id);
+  if (!message) return undefined;
+  const { position, format, death, exchange, routingKey, isRedelivered, properties } = message;
+  const headers = properties.get("headers");
+  return {
+    title: write.say(text("Message {0}", count(position))),
+    actions: [COPY_PAYLOAD],
+    sections: [
+      { ...write.code("payload", text("Payload"), formatPayload(message, MAX_CODE_LENGTH)), note: format },
+      write.sentences("reason", text("Reason"), death ? [{ text: write.say(death.explanation) }] : []),
+      {
+        title: write.say(text("Properties")),
+        ...write.facts("properties", [
+          [text("Exchange"), exchange ? verbatim(shown(exchange)) : text("default")],
+          [text("Routing Key"), verbatim(shown(routingKey) || '""')],
+          [text("Delivered before"), isRedelivered ? text("yes") : text("no")],
+          ...[...properties]
+            .filter(([name]) => name !== "headers")
+            .map(([name, value]) => [verbatim(formatCell(name)), verbatim(formatCell(value))] as const),
+        ]),
+      },
+      ...(headers instanceof Map && headers.size ? [write.code("headers", text("Headers"), decodedJson(headers))] : []),
+    ],
+  };
+}
+
+export function exportMessages(peek: Peek | undefined, ids: readonly string[]): ExportedRows {
+  const chosen = chosenBy(ids, listRows(peek), ({ id }) => id);
+  const toLine = (value: Decoded) => (typeof value === "string" ? value : decodedLine(value, UNLIMITED));
+  return {
+    header: ["payload", "format", "exchange", "routing_key", "redelivered", "properties"],
+    lines: chosen.map((one) =>
+      [one.payload, one.format, one.exchange, one.routingKey, one.isRedelivered, one.properties].map(toLine),
+    ),
+    jsonLines: () => chosen.map(({ document }) => `${toLine(document)}\n`).join(""),
+    coverage: coverageOf(
+      chosen.length,
+      peek && peek.total > peek.messages.length ? gap(describeExtent(peek)) : undefined,
+    ),
+  };
+}
