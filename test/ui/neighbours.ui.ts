@@ -41,7 +41,12 @@ describe("other systems in the workbench", () => {
         return { system: neighbour.id, ...neighbour.connection(server.port) };
       }),
     );
-    const settings = { "clusterObserver.profiles": [{ name: "shop", color: "green", access: "edit", connections }] };
+    const office = {
+      name: "office",
+      access: "edit",
+      connections: connections.filter(({ system }) => system === "rabbitmq"),
+    };
+    const settings = { "clusterObserver.profiles": [{ name: "shop", color: "green", connections }, office] };
     workbench = await useSharedWindow({ settings });
   });
 
@@ -158,15 +163,15 @@ describe("other systems in the workbench", () => {
     await broker.reject("invoices", 3, "invoices.dlq");
     await workbench.runCommand("View: Close All Editors");
     const view = await workbench.view("RabbitMQ", { alone: true });
-    await view.expand("shop", "/");
-    await (await view.row("shop", "/", "Queues")).click();
+    await view.expand("office", "/");
+    await (await view.row("office", "/", "Queues")).click();
     const frame = workbench.panelFrame();
     await frame.getByText("3 dead letters from invoices").waitFor();
     await assertAccessible(frame);
 
     await workbench.runCommand("View: Close All Editors");
-    await view.expand("shop", "/", "Queues");
-    await (await view.row("shop", "/", "Queues", "invoices.dlq")).click();
+    await view.expand("office", "/", "Queues");
+    await (await view.row("office", "/", "Queues", "invoices.dlq")).click();
     await frame.getByRole("button", { name: "Peek Messages…" }).click();
     await workbench.quickInput.asks("Peek Messages: Messages");
     await workbench.quickInput.answer("10");
@@ -183,7 +188,7 @@ describe("other systems in the workbench", () => {
     await frame.getByRole("button", { name: "Peek Messages…" }).waitFor();
     assert.deepEqual(await broker.drainNumbers("invoices"), [0, 1]);
 
-    await view.menu(["shop", "/", "Queues", "invoices"], "Publish Message…");
+    await view.menu(["office", "/", "Queues", "invoices"], "Publish Message…");
     await workbench.editorText('"payload"');
     await workbench.runCommand("Cluster Observer: Send This Draft…");
     await workbench.dialog("Publish");

@@ -204,7 +204,10 @@ export class TableWriter {
   }
 
   /** Labels with values, for the details of a row. Those without a value are left out. */
-  facts(id: string, facts: readonly (readonly [label: Text, value: Text | undefined])[]): Section {
+  facts(
+    id: string,
+    facts: readonly (readonly [label: Text, value: Text | undefined])[],
+  ): Extract<Section, { kind: "facts" }> {
     const known = facts.flatMap(([label, value]) =>
       value ? [{ label: this.say(label), value: this.say(value) }] : [],
     );
