@@ -1,5 +1,6 @@
 import type { AllowedRequests } from "../../core/contract/system";
 import { notAllowed } from "../kit/allowed";
+import { isKeyword, splitCql } from "./cql-tokens";
 
 /**
  * The allowed messages of the native protocol, with their opcodes. PREPARE is omitted on purpose: it leaves an entry in
@@ -26,17 +27,30 @@ export const FLAGS = { values: 0x01, skipMetadata: 0x02, pageSize: 0x04, pagingS
 
 const NAME = '"(?:[^"]|"")+"';
 const SELECTED = `(?:${NAME}|(?:TTL|WRITETIME)\\(${NAME}\\))`;
+const RELATION = `${NAME} (?:[<>]?= \\?|IN \\(\\?(?:, \\?)*\\))`;
 
 /**
- * The allowed statements. Names are quoted and values are bound, so that no text from outside becomes part of a
+ * The statements that the product builds. Names are quoted and values are bound, so that no text from outside becomes part of a
  * statement.
  */
 const STATEMENTS: Readonly<Record<string, RegExp>> = {
   "QUERY SELECT": new RegExp(
-    `^SELECT (?:DISTINCT )?${SELECTED}(?:, ${SELECTED})* FROM ${NAME}\\.${NAME}(?: WHERE ${NAME} = \\?(?: AND ${NAME} = \\?)*)?$`,
+    `^SELECT (?:DISTINCT )?${SELECTED}(?:, ${SELECTED})* FROM ${NAME}\\.${NAME}(?: WHERE ${RELATION}(?: AND ${RELATION})*)?(?: ORDER BY ${NAME} (?:ASC|DESC))?$`,
   ),
   "QUERY DESCRIBE": new RegExp(`^DESCRIBE (?:KEYSPACE ${NAME}|(?:TABLE|MATERIALIZED VIEW) ${NAME}\\.${NAME})$`),
 };
+
+/**
+ * Whether the user's own statement only reads. CQL's grammar chooses the kind of a statement by its first word, a SELECT
+ * contains no other statement, and a function has no access to tables. The server, too, takes only one statement.
+ */
+function isOneSelect(query: string): boolean {
+  const tokens = splitCql(query);
+  return (
+    isKeyword(tokens[0], "SELECT") &&
+    !tokens.some(({ is, written }) => is === "comment" || is === "unclosed" || written === ";")
+  );
+}
 
 export const allowed: readonly AllowedRequests[] = [
   { names: ["STARTUP", "AUTH_RESPONSE", ...Object.keys(STATEMENTS)] },
@@ -58,6 +72,9 @@ export function requireAllowedOperation(frame: Buffer): string {
   const consistency = frame.readUInt16BE(end);
   const hasLimit = ((frame[end + 2] ?? 0) & FLAGS.pageSize) !== 0;
   if (hasLimit && consistency === ALL && query === COUNT_REPLICAS) return "QUERY SELECT";
+  // Only the user's own statement asks for the columns of its result.
+  const isTyped = ((frame[end + 2] ?? 0) & FLAGS.skipMetadata) === 0;
+  if (hasLimit && isTyped && consistency === ONE && isOneSelect(query)) return "QUERY SELECT";
   const isLimited = hasLimit && (consistency === ONE || (consistency === LOCAL_QUORUM && query.startsWith("SELECT ")));
   const found = Object.keys(STATEMENTS).find((known) => isLimited && STATEMENTS[known]?.test(query));
   if (found === undefined) throw notAllowed("Cassandra", `QUERY ${query.split(/\s/, 1)[0]}`);

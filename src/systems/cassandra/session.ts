@@ -14,7 +14,8 @@ import { declaredServers, serverNames } from "./fields";
 import { readMetrics } from "./health/metrics";
 import { CassandraHealth } from "./health/source";
 import { cassandraLocks } from "./locks/source";
-import { createSearch } from "./search";
+import { createPages } from "./page/source";
+import { createSearch } from "./search/source";
 import { clusterFacts, findNode, nodeFacts, nodePage } from "./tree/nodes";
 import { cassandraProbe } from "./tree/probe";
 import { findRow, requireColumns, rowPage, timeFacts } from "./tree/rows";
@@ -45,6 +46,7 @@ export async function openSession(connection: Connection, context: SessionContex
     overview: { sample: (signal) => readMetrics(client, signal) },
     changes: cassandraChanges(view, decoder),
     locks: cassandraLocks(view, values),
+    pages: createPages(view),
     probe: cassandraProbe(client, serverNames(values)),
     async children(parent, request, signal) {
       const target = requireTarget(parent);

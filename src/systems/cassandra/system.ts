@@ -6,6 +6,7 @@ import { declareListedNames } from "../kit/names/code-names";
 import { allowed } from "./allowed";
 import { connectionSchema } from "./fields";
 import { lockRows } from "./locks/offer";
+import { describePlace } from "./page/offer";
 import { parsePartition } from "./tree/target";
 
 export const cassandra: System = {
@@ -18,6 +19,7 @@ export const cassandra: System = {
     locks: lockRows,
     search: {
       unit: "rows",
+      placeAt: describePlace,
       menu: ["cassandra.keyspace", "cassandra.table", "cassandra.partition"],
       shortcuts: [{ id: "search", title: text("Search Tables…") }],
     },

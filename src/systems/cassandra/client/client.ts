@@ -41,7 +41,7 @@ export interface ClientOptions {
 
 /** Sends queries to a coordinator. */
 export interface Querier {
-  /** @param columns that the statement selects */
+  /** @param columns that the statement selects, unless it `isTyped` */
   query(query: Query, columns: number, signal: AbortSignal): Promise<Rows>;
 }
 
@@ -90,7 +90,7 @@ export class Client implements Querier {
     try {
       return await link.send(queryFrame(query), signal, ({ opcode, body }) => {
         if (opcode !== RESPONSES.result) throw unexpectedResponse(link.dialled);
-        return rowsIn(body, columns);
+        return rowsIn(body, query.isTyped ? undefined : columns);
       });
     } catch (error) {
       // Its other connections would be as silent, and each would cost a call.

@@ -9,7 +9,7 @@ import { stringIn } from "./frames";
 export const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** The server lacks the statement, or a table or column that it names. */
-class UnknownStatement extends Failure {}
+export class UnknownStatement extends Failure {}
 
 /** The coordinator sent the request to no replica, because its failure detector has marked too many of them as down. */
 export class TooFewReplicas extends Failure {

@@ -1,5 +1,6 @@
 import { Reader } from "../../../decoders/reader";
 import { FLAGS, ONE, OPCODES } from "../allowed";
+import { type ResultColumns, readResultColumns } from "./result-columns";
 
 /** The version of the native protocol that everything from Cassandra 2.2 on speaks. Its frames are not nested in others. */
 const VERSION = 4;
@@ -20,6 +21,8 @@ export interface Query {
   readonly consistency?: number;
   /** true: every coordinator gives the same rows, so that `balance` may choose one */
   readonly isBalanced?: boolean;
+  /** True: the user wrote it, so the server is asked for the columns of its result. */
+  readonly isTyped?: boolean;
 }
 
 /** A column of a row, as the server keeps it. */
@@ -31,6 +34,8 @@ export interface Rows {
   readonly next?: Uint8Array;
   /** of all cells */
   readonly bytes: number;
+  /** Present if the query `isTyped`. */
+  readonly columns?: ResultColumns;
 }
 
 function frame(opcode: number, ...body: readonly Uint8Array[]): Buffer {
@@ -61,9 +66,12 @@ export const startup = (): Buffer =>
 export const login = (user: string, password: string): Buffer =>
   frame(OPCODES.AUTH_RESPONSE, ...longBytes(Buffer.from(`\0${user}\0${password}`)));
 
-export function queryFrame({ statement, values = [], limit, after, consistency = ONE }: Query): Buffer {
+export function queryFrame({ statement, values = [], limit, after, consistency = ONE, isTyped }: Query): Buffer {
   const flags =
-    FLAGS.skipMetadata | FLAGS.pageSize | (values.length ? FLAGS.values : 0) | (after ? FLAGS.pagingState : 0);
+    (isTyped ? 0 : FLAGS.skipMetadata) |
+    FLAGS.pageSize |
+    (values.length ? FLAGS.values : 0) |
+    (after ? FLAGS.pagingState : 0);
   return frame(
     OPCODES.QUERY,
     ...longBytes(Buffer.from(statement)),
@@ -93,20 +101,23 @@ export function extractContent(flags: number, body: Uint8Array): Uint8Array {
 }
 
 const ROWS = 2;
-const [HAS_MORE, NO_METADATA] = [0x02, 0x04];
+const [ONE_TABLE, HAS_MORE, NO_METADATA] = [0x01, 0x02, 0x04];
 
 /**
  * The rows in the body of a RESULT. Throws a `DecodeError` where they are damaged, and a `LimitError` where they have so
  * many cells, which may take four bytes each, that they would fill the memory.
- * @param columns that were asked for
+ * @param expected the number of columns that were asked for; undefined if the server describes them
  */
-export function rowsIn(body: Uint8Array, columns: number): Rows {
+export function rowsIn(body: Uint8Array, expected: number | undefined): Rows {
   const reader = new Reader(body);
   if (reader.int32() !== ROWS) throw reader.error(0);
   const flags = reader.int32();
+  const columns = reader.int32();
+  const isDescribed = (flags & NO_METADATA) === 0;
   // A server cannot claim more rows than it sends, since each has at least the lengths of its cells.
-  if ((flags & NO_METADATA) === 0 || reader.int32() !== columns || columns === 0) throw reader.error(4);
+  if (expected !== (isDescribed ? undefined : columns) || columns <= 0) throw reader.error(4);
   const next = flags & HAS_MORE ? (bytesIn(reader) ?? undefined) : undefined;
+  const described = isDescribed && { columns: readResultColumns(reader, columns, (flags & ONE_TABLE) !== 0) };
   const rows: Cell[][] = [];
   const begin = reader.at + 4;
   const count = reader.int32();
@@ -116,7 +127,7 @@ export function rowsIn(body: Uint8Array, columns: number): Rows {
     for (let column = 0; column < columns; column++) row.push(bytesIn(reader));
     rows.push(row);
   }
-  return { rows, next, bytes: reader.at - begin };
+  return { rows, next, bytes: reader.at - begin, ...described };
 }
 
 /** Bytes after their length; null where it is negative. */

@@ -42,7 +42,7 @@ const plain = (value: Decoded): string | undefined =>
 /** Cassandra takes some bytes for text that are not UTF-8, such as half of a pair of surrogates. */
 const NO_TEXT = "\ufffd";
 const HEX = /^0x([\da-f]{2})*$/i;
-const isText = (type: string): boolean => type === "text" || type === "varchar" || type === "ascii";
+export const isText = (type: string): boolean => type === "text" || type === "varchar" || type === "ascii";
 
 const LENGTHS: Readonly<Record<string, number>> = { tinyint: 1, smallint: 2, int: 4, bigint: 8, counter: 8 };
 
@@ -81,7 +81,7 @@ function parseTimestamp(text: string): number {
 }
 
 /** A whole number in two's complement. @param length absent: as few bytes as it takes */
-function integerBytes(text: string, length?: number): Buffer | undefined {
+export function integerBytes(text: string, length?: number): Buffer | undefined {
   if (!/^-?\d{1,1000}$/.test(text)) return undefined;
   const value = BigInt(text);
   let bytes = length ?? 1;

@@ -2,6 +2,13 @@ import { hasCode } from "../../../core/failure";
 import type { Querier } from "./client";
 import type { Rows } from "./frames";
 
+export interface Relation {
+  readonly column: string;
+  readonly operator: "=" | "<=" | ">=" | "IN";
+  /** Only IN has more than one. */
+  readonly values: readonly Uint8Array[];
+}
+
 export interface Select {
   readonly keyspace: string;
   readonly table: string;
@@ -9,6 +16,9 @@ export interface Select {
   readonly columns: readonly string[];
   /** the columns that have these values */
   readonly where?: readonly (readonly [column: string, value: Uint8Array])[];
+  /** Further restrictions, which follow those of `where`. */
+  readonly relations?: readonly Relation[];
+  readonly order?: { readonly column: string; readonly isDescending: boolean };
   /** true: one row for each partition */
   readonly isDistinct?: boolean;
   /** true: `balance` does not apply, so that repeated reads come from one coordinator */
@@ -27,7 +37,13 @@ export interface ReadLimits {
   readonly bytes: number;
 }
 
+/** The limits of a page when many are read. Cassandra's drivers ask for as many rows. */
+export const BULK_ROWS: ReadLimits = { rows: 5_000, bytes: 4 * 1024 * 1024 };
+
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+const formatRelation = ({ column, operator, values }: Relation): string =>
+  `${quoted(column)} ${operator} ${operator === "IN" ? `(${values.map(() => "?").join(", ")})` : "?"}`;
 
 /** rows of the first answer, whose size decides how many the next one may have */
 const FIRST = 50;
@@ -39,15 +55,18 @@ const FIRST = 50;
  */
 export async function select(
   client: Querier,
-  { keyspace, table, columns, where = [], isDistinct, isPinned }: Select,
+  { keyspace, table, columns, where = [], relations = [], order, isDistinct, isPinned }: Select,
   limits: ReadLimits,
   signal: AbortSignal,
   after?: Uint8Array,
 ): Promise<Rows> {
   const what = `${isDistinct ? "DISTINCT " : ""}${columns.join(", ")}`;
-  const conditions = where.map(([column]) => `${quoted(column)} = ?`).join(" AND ");
-  const statement = `SELECT ${what} FROM ${quoted(keyspace)}.${quoted(table)}${conditions && ` WHERE ${conditions}`}`;
-  const values = where.map(([, value]) => value);
+  const conditions = [...where.map(([column]) => `${quoted(column)} = ?`), ...relations.map(formatRelation)].join(
+    " AND ",
+  );
+  const ordering = order ? ` ORDER BY ${quoted(order.column)} ${order.isDescending ? "DESC" : "ASC"}` : "";
+  const statement = `SELECT ${what} FROM ${quoted(keyspace)}.${quoted(table)}${conditions && ` WHERE ${conditions}`}${ordering}`;
+  const values = [...where.map(([, value]) => value), ...relations.flatMap((relation) => relation.values)];
   const isBalanced = !isPinned && !isInternal(keyspace);
   const rows: Rows["rows"][number][] = [];
   let bytes = 0;

@@ -11,6 +11,7 @@ import { DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { partOfBytes, readPiece } from "../../kit/document-part";
 import { MAX_RESPONSE_BYTES, orUnsupported, tooLarge } from "../client/failures";
 import type { Cell } from "../client/frames";
+import type { ResultColumns } from "../client/result-columns";
 import type { Column, Columns } from "../client/schema";
 import { quoted, select } from "../client/select";
 import { decodeCell } from "../client/values";
@@ -73,8 +74,6 @@ async function describe(
 interface RowsTarget extends InTable {
   readonly partition: string;
   readonly row?: string;
-  /** true: the partition is known to be a single row */
-  readonly isRow?: boolean;
 }
 
 /** A row as JSON, or the rows of a partition in pieces, in their order. */
@@ -91,7 +90,7 @@ export async function readRows(
   const all = listColumns(columns);
   const where = buildWhere(columns, partition, row);
   const selected = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
-  const isRow = target.isRow || row !== undefined || !columns.clustering.length;
+  const isRow = row !== undefined || !columns.clustering.length;
   const blobs = range.decoded && decoder ? new DocumentDecoder(decoder, signal) : undefined;
   let hasBytes = false;
   let length: Text | undefined;
@@ -130,15 +129,23 @@ export const listColumns = ({ partition, clustering, fixed, regular }: Columns):
 ];
 
 /** @param blobs if given, a blob with a known format is decoded, and marked with that format */
-export async function decodeRow(
-  { keyspace, table }: InTable,
+export const decodeRow = (
+  table: InTable,
   columns: Columns,
+  cells: readonly Cell[],
+  blobs: DocumentDecoder | undefined,
+): Promise<Decoded> => decodeCells(table, { all: listColumns(columns), own: columns.own }, cells, blobs);
+
+/** Like `decodeRow`, for any selection of columns. */
+export async function decodeCells(
+  { keyspace, table }: InTable,
+  { all, own }: ResultColumns,
   cells: readonly Cell[],
   blobs: DocumentDecoder | undefined,
 ): Promise<Decoded> {
   const row = new Map<Decoded, Decoded>();
-  for (const [index, { name, type }] of listColumns(columns).entries()) {
-    const value = decodeCell(cells[index] ?? null, type, columns.own);
+  for (const [index, { name, type }] of all.entries()) {
+    const value = decodeCell(cells[index] ?? null, type, own);
     const isBlob = type.name === "blob" && value instanceof Uint8Array;
     const decoding = isBlob && (await blobs?.decode(value, { name: `${keyspace}.${table}.${name}`, role: "value" }));
     row.set(name, (decoding && decodedField(decoding)) || value);

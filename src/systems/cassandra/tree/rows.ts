@@ -1,4 +1,4 @@
-import { type Address, child } from "../../../core/address";
+import { child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
@@ -12,7 +12,7 @@ import type { Column, Columns } from "../client/schema";
 import { quoted, type Select, select } from "../client/select";
 import { decodeCell, isShort, numberIn } from "../client/values";
 import { noTable } from "./tables";
-import type { InTable } from "./target";
+import type { InTable, RowSet } from "./target";
 import type { View } from "./view";
 
 /** columns that a row shows beside its key, and characters of each */
@@ -74,16 +74,12 @@ function parseKeyConditions(key: readonly Column[], written: string) {
   });
 }
 
-/**
- * The rows of a partition, or without one the partitions of the table.
- * @param staticRow if given, a partition that has only static columns is listed as a row with this address
- */
+/** The rows of a partition, or without one the partitions of the table. */
 export async function rowPage(
   view: View,
-  target: InTable & { readonly partition?: string },
+  target: RowSet,
   { cursor, limit }: PageRequest,
   signal: AbortSignal,
-  staticRow?: Address,
 ): Promise<Page> {
   const level = await readLevel(view, target, target.partition, signal);
   const where = level.partition === undefined ? [] : buildWhere(level.columns, level.partition);
@@ -99,17 +95,6 @@ export async function rowPage(
   // A row without any key stands for the static columns of an empty partition.
   const partial = rows.filter(([first]) => first !== null).length - nodes.length;
   const skipped = partial ? gap(PARTIAL_KEY, { count: partial, unit: "rows" }) : undefined;
-  if (staticRow && rows[0]?.[0] === null) {
-    const label = target.partition ?? "";
-    nodes.push({
-      address: staticRow,
-      kind: "cassandra.row",
-      label,
-      icon: "symbol-field",
-      expandable: false,
-      readable: true,
-    });
-  }
   return { nodes, ...(next ? { next } : {}), coverage: coverageOf(nodes.length, skipped) };
 }
 
@@ -157,6 +142,7 @@ function buildNodes({ top }: View, level: Level, cells: readonly Cell[]): readon
       }),
       icon: isRow ? "symbol-field" : "list-ordered",
       expandable: !isRow,
+      ...(!isRow && { opensSearch: true }),
       readable: true,
       copyable: true,
       role: isRow ? text("row") : text("partition"),

@@ -109,6 +109,7 @@ function tableNode({ top }: View, { keyspace, name, comment, base, isVirtual }: 
     ...(isSystem(keyspace) ? { tone: "muted" } : {}),
     expandable: true,
     readable: true,
+    opensSearch: true,
     role: base === undefined ? text("table") : text("materialized view"),
   };
 }
@@ -125,27 +126,35 @@ export async function keyspaceFacts(view: View, name: string, signal: AbortSigna
   ];
 }
 
+/** The partitions of a table on the node that is asked. */
+export async function estimatePartitions({ client }: View, keyspace: string, table: string, signal: AbortSignal) {
+  const where = { keyspace_name: keyspace, table_name: table };
+  const ranges = await readSystem(client, "system.size_estimates", { partitions_count: "bigint" }, signal, where);
+  const partitions = ranges.reduce((sum, [found]) => sum + Number(found), 0);
+  // Of each range of tokens, up to 128 partitions too many are counted: one partition would be “about 128”.
+  return { partitions, isKnown: partitions > 10 * 128 * ranges.length };
+}
+
 export async function tableFacts(view: View, keyspace: string, table: string, signal: AbortSignal) {
   const columns = await view.schema.columns(keyspace, table, signal);
   if (!columns) throw noTable(keyspace, table);
   const where = { keyspace_name: keyspace, table_name: table };
-  const read = (name: `${string}.${string}`, column: string) =>
-    readSystem(view.client, name, { [column]: "bigint" }, signal, where).catch(orUnknown);
-  const estimates = await read("system.size_estimates", "partitions_count");
-  const disk = await read("system_views.disk_usage", "mebibytes");
-  const partitions = estimates?.reduce((sum, [found]) => sum + Number(found), 0) ?? 0;
-  // Of each range of tokens, up to 128 partitions too many are counted: one partition would be “about 128”.
-  const isKnown = partitions > 10 * 128 * (estimates?.length ?? 0);
+  const estimate = await estimatePartitions(view, keyspace, table, signal).catch(orUnknown);
+  const disk = await readSystem(view.client, "system_views.disk_usage", { mebibytes: "bigint" }, signal, where).catch(
+    orUnknown,
+  );
   const [[mebibytes] = []] = disk ?? [];
   const names = (of: Columns["partition"]): Text => verbatim(of.map(({ name }) => name).join(", "));
   return [
     { label: text("Partition key"), value: names(columns.partition) },
     ...(columns.clustering.length ? [{ label: text("Sorted by"), value: names(columns.clustering) }] : []),
-    ...(isKnown ? [{ label: text("Partitions on this node"), value: text("about {0}", count(partitions)) }] : []),
+    ...(estimate?.isKnown
+      ? [{ label: text("Partitions on this node"), value: text("about {0}", count(estimate.partitions)) }]
+      : []),
     ...(!mebibytes
       ? []
       : [{ label: text("Disk space on this node"), value: text("at most {0}", size(Number(mebibytes) * 1_048_576)) }]),
-    ...(estimates && disk
+    ...(estimate && disk
       ? []
       : [{ label: text("Missing details"), value: text("the size could not be read"), isMissing: true }]),
   ];

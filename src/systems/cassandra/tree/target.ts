@@ -17,6 +17,17 @@ export interface InTable {
   readonly table: string;
 }
 
+/** The rows of a table, or of one of its partitions. */
+export interface RowSet extends InTable {
+  readonly partition?: string;
+}
+
+/** Undefined unless the address is a table or a partition. */
+export function parseRowSet(address: Address): RowSet | undefined {
+  const target = parseTarget(address);
+  return target?.is === "table" || target?.is === "partition" ? target : undefined;
+}
+
 /** the segment of the nodes beside the keyspaces, whose names cannot have a hyphen */
 export const NODES = "token-ring";
 

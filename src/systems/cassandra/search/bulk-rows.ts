@@ -2,34 +2,31 @@ import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { DocumentDecoder } from "../../kit/decoded-value";
-import { BULK_PAGE, type BulkItem, type BulkPage, type ReadBulkPage } from "../../kit/search/bulk-count";
+import type { BulkItem, BulkPage, ReadBulkPage } from "../../kit/search/bulk-count";
 import { parseGeneratedJson } from "../../kit/search/read-value";
+import type { BulkRequest } from "../../kit/search/walk-options";
 import type { Cell } from "../client/frames";
 import { keyText } from "../client/keys";
-import { quoted, select } from "../client/select";
+import { BULK_ROWS } from "../client/select";
 import { decodeCell } from "../client/values";
-import { buildWhere, requireColumns } from "../tree/rows";
-import type { InTable } from "../tree/target";
+import { decodeRow, listColumns, MAX_JSON_LENGTH } from "../documents/document";
+import type { RowSet } from "../tree/target";
 import type { View } from "../tree/view";
-import { decodeRow, listColumns, MAX_JSON_LENGTH } from "./document";
+import { narrowRows } from "./narrowed-rows";
+import type { ReadRowPage } from "./planned-rows";
 
 const NO_BYTES = new Uint8Array();
-/** Rows of one request, as in Cassandra's drivers. */
-export const BULK_ROWS = { rows: 5_000, bytes: BULK_PAGE.bytes };
 
-/** Reads all rows of a table or partition for a count, with one paged query. */
+/** Reads the rows and columns that a count needs. */
 export function readBulkRows(
   view: View,
-  target: InTable & { readonly partition?: string },
+  target: RowSet,
+  request: BulkRequest,
   decoder: ValueDecoder | undefined,
 ): ReadBulkPage {
-  const { keyspace, table, partition } = target;
-
   return async (signal) => {
-    const columns = await requireColumns(view, target, signal);
+    const { columns, read: readFirst } = await narrowRows(view, target, request, BULK_ROWS, signal);
     const all = listColumns(columns);
-    const where = partition === undefined ? [] : buildWhere(columns, partition);
-    const query = { keyspace, table, columns: all.map(({ name }) => quoted(name)), where };
 
     function pick(cells: readonly Cell[], names: ReadonlySet<string>): Decoded | undefined {
       const fields = new Map<Decoded, Decoded>();
@@ -65,8 +62,8 @@ export function readBulkRows(
       };
     }
 
-    async function readPage(after: Uint8Array | undefined, inner: AbortSignal): Promise<BulkPage> {
-      const { rows, bytes, next } = await select(view.client, query, BULK_ROWS, inner, after);
+    async function readPage(read: ReadRowPage, inner: AbortSignal): Promise<BulkPage> {
+      const { rows, bytes, next } = await read(inner);
       return {
         length: rows.length,
         bytes,
@@ -75,6 +72,6 @@ export function readBulkRows(
       };
     }
 
-    return readPage(undefined, signal);
+    return readPage(readFirst, signal);
   };
 }

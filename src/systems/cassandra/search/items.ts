@@ -1,0 +1,104 @@
+// Turns rows that have been read into the items of a search.
+import { type Address, child } from "../../../core/address";
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { DocumentPart } from "../../../core/contract/document";
+import type { Node } from "../../../core/contract/system";
+import { decodedJson } from "../../../core/decoded-json";
+import { DocumentDecoder } from "../../kit/decoded-value";
+import type { PrefetchedCollection } from "../../kit/search/reading";
+import type { ItemPage, ItemRequest, ReadItems } from "../../kit/search/walk-options";
+import type { Cell } from "../client/frames";
+import { keyText } from "../client/keys";
+import type { ResultColumns } from "../client/result-columns";
+import type { Columns } from "../client/schema";
+import { decodeCells, MAX_JSON_LENGTH } from "../documents/document";
+import type { RowSet } from "../tree/target";
+import type { View } from "../tree/view";
+
+export interface SearchedPlace {
+  readonly view: View;
+  readonly target: RowSet;
+  readonly decoder: ValueDecoder | undefined;
+}
+
+export interface ChainedPage extends Omit<ItemPage, "next" | "ruledOut"> {
+  /** Absent at the end. It can be called again after a rejection. */
+  readonly readNext?: (signal: AbortSignal) => Promise<ChainedPage>;
+}
+
+/** The walk asks for each page once, unless that fails, so a cursor only says that there is another one. */
+export function chainPages(readFirst: (request: ItemRequest, signal: AbortSignal) => Promise<ChainedPage>): ReadItems {
+  let following: ChainedPage["readNext"];
+  return async (request, signal) => {
+    const { readNext, ...page } = await (request.cursor && following ? following(signal) : readFirst(request, signal));
+    following = readNext;
+    return { ...page, next: readNext && "more", ruledOut: { count: 0, bytes: 0 } };
+  };
+}
+
+/** What the walk needs of a tree's row. It is not expandable, since the rows of a partition are listed with it. */
+export const buildNode = (address: Address, kind: Node["kind"], label: string): Node => ({
+  address,
+  kind,
+  label,
+  icon: "symbol-field",
+  expandable: false,
+  readable: true,
+});
+
+export interface RowNodes {
+  /** The same object for consecutive rows of one partition. */
+  readonly partition: Node;
+  /** Absent if the clustering key is incomplete, which COMPACT STORAGE allows. */
+  readonly row?: Node;
+}
+
+/** Returns a function that finds the address of a row, whose cells begin with the primary key. */
+export function createRowLocator(
+  { view, target }: SearchedPlace,
+  columns: Columns,
+): (cells: readonly Cell[]) => RowNodes {
+  const table = child(view.top, target.keyspace, target.table);
+  const { length } = columns.partition;
+  let last: { readonly key: readonly Uint8Array[]; readonly partition: Node } | undefined;
+  return (cells) => {
+    if (!last?.key.every((cell, at) => Buffer.compare(cell, cells[at] ?? new Uint8Array()) === 0)) {
+      const key = cells.slice(0, length).map((cell) => cell ?? new Uint8Array());
+      // Rows stay below the searched address, however that spells its key.
+      const name = (columns.clustering.length ? target.partition : undefined) ?? keyText(columns.partition, key);
+      last = { key, partition: buildNode(child(table, name), "cassandra.partition", name) };
+    }
+    const { partition } = last;
+    const values = cells.slice(length, length + columns.clustering.length).filter((cell) => cell !== null);
+    if (!values.length) return { partition, row: buildNode(partition.address, "cassandra.row", partition.label) };
+    if (values.length < columns.clustering.length) return { partition };
+    const name = keyText(columns.clustering, values);
+    return { partition, row: buildNode(child(partition.address, name), "cassandra.row", name) };
+  };
+}
+
+/** The only column of the result of SELECT JSON. */
+const JSON_COLUMN = "[json]";
+
+/** A row that is decoded only when it is searched. */
+export class FetchedRow implements PrefetchedCollection {
+  constructor(
+    private readonly place: SearchedPlace,
+    private readonly columns: ResultColumns,
+    private readonly cells: readonly Cell[],
+  ) {}
+
+  readPlain(): undefined {}
+
+  async read(signal: AbortSignal): Promise<DocumentPart> {
+    const { place, columns, cells } = this;
+    const json = cells.length === 1 && columns.all[0]?.name === JSON_COLUMN && cells[0];
+    if (json) return { bytes: Buffer.from(json), total: json.length, language: "json" };
+    const blobs = place.decoder && new DocumentDecoder(place.decoder, signal);
+    const row = await decodeCells(place.target, columns, cells, blobs);
+    const bytes = Buffer.from(`${decodedJson(row, { maxLength: MAX_JSON_LENGTH })}\n`);
+    return { bytes, total: bytes.length, language: "json" };
+  }
+
+  async readEntries(): Promise<undefined> {}
+}

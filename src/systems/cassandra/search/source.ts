@@ -1,0 +1,70 @@
+import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { SearchSource } from "../../../core/contract/search";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import type { SearchedSession } from "../../kit/search/reading";
+import { withRespelling } from "../../kit/search/respell";
+import { WalkSearch } from "../../kit/search/walk-search";
+import { parseRowSet } from "../tree/target";
+import type { View } from "../tree/view";
+import { readBulkRows } from "./bulk-rows";
+import { buildNode, chainPages } from "./items";
+import { readSearchedRows } from "./searched-rows";
+import { readStatementRows } from "./statement-rows";
+
+/**
+ * Searches the rows that `SELECT *` returns. They include one for each partition that has only static columns, which
+ * has the address of its partition.
+ */
+export function createSearch(session: SearchedSession, view: View, decoder: ValueDecoder | undefined): SearchSource {
+  const searched: SearchedSession = {
+    ...session,
+    // The walk only asks whether the place exists. The columns tell that of a table, and are needed anyway.
+    async find(address, signal) {
+      const target = parseRowSet(address);
+      if (!target) return session.find(address, signal);
+      const found =
+        target.partition === undefined
+          ? (await view.schema.columns(target.keyspace, target.table, signal)) &&
+            buildNode(address, "cassandra.table", target.table)
+          : await session.find(address, signal);
+      // A partition that is a single row is listed, too, so that a statement applies to it.
+      return found && { ...found, expandable: true };
+    },
+  };
+  const walk = new WalkSearch(searched, {
+    together: 4,
+    counted: "cassandra.row",
+    items(folder) {
+      const target = parseRowSet(folder);
+      if (!target) return undefined;
+      return chainPages((request, signal) =>
+        request.statement
+          ? readStatementRows({ view, target, decoder }, request.statement, signal)
+          : readSearchedRows({ view, target, decoder }, request, signal),
+      );
+    },
+    bulk(folder, request) {
+      const target = parseRowSet(folder);
+      return target && readBulkRows(view, target, request, decoder);
+    },
+    repeats: ({ kind }) => kind === "cassandra.partition",
+  });
+  return {
+    async search(address, request, signal) {
+      if (request.statement && !parseRowSet(address))
+        throw new Failure({ code: "invalid", what: text("A CQL query needs the address of a table.") });
+      const { text: wanted = "" } = request.filter;
+      const filter = /^-?\d+(?:\.\d{1,4})?$/.test(wanted)
+        ? withRespelling(request.filter, (json) => respellRounded(json, wanted))
+        : request.filter;
+      return walk.search(address, { ...request, filter }, signal);
+    },
+  };
+}
+
+const LONG_FRACTION = /(?<=[ ,[])-?\d+\.\d{6,}(?=[\s,\]}])/g;
+
+/** cqlsh prints 0.7999999999999999 as 0.8. The filter itself expects rounding only in a text with many decimals. */
+const respellRounded = (json: string, wanted: string): string =>
+  json.replace(LONG_FRACTION, (digits) => (Number(Number(digits).toFixed(5)) === Number(wanted) ? wanted : digits));
