@@ -20,6 +20,8 @@ export interface Source {
   /** the number of items that were written; absent for a file that another program wrote */
   readonly items?: number;
   readonly hasEntries?: boolean;
+  /** True: a search also finds the names of folders, such as partitions, which a count leaves out. */
+  readonly hasFolders?: boolean;
   readonly canExport?: boolean;
   /** true: all its items have a known format, so that even the gaps must be the same */
   readonly isWellFormed?: boolean;
@@ -61,15 +63,18 @@ class Judge {
     const hits = all.lines.map((line): Hit => JSON.parse(line));
     const conditions = drawConditions(hits, new Random(SEED), ROUNDS);
     assert.ok(conditions.length >= KIND_COUNT / 2, "The items suit too few kinds of conditions.");
-    for (const condition of conditions) await this.judgeCondition(condition);
+    for (const condition of conditions) await this.judgeCondition(condition, new Set(hits.map(identify)));
     // Only the random orders have the values that these ask for.
     if (this.source.items) for (const flags of RESPELLED_CONDITIONS) await this.runBothWays("search", flags);
   }
 
-  private async judgeCondition({ flags, synonym, witness, by }: Condition): Promise<void> {
+  private async judgeCondition(
+    { flags, synonym, witness, by }: Condition,
+    itemIds: ReadonlySet<string>,
+  ): Promise<void> {
     const what = `${flags.join(" ")} in ${this.source.path}, seed ${SEED}`;
     const found = await this.runBothWays("search", flags);
-    const ids = listIds(found);
+    const ids = listIds(found).filter((id) => !this.source.hasFolders || itemIds.has(id));
     if (witness) assert.ok(ids.includes(identify(witness)), `${what} misses ${JSON.stringify(witness)}`);
     if (synonym) assertSame(listIds(await this.run("search", synonym)), ids, `${synonym.join(" ")} and ${what}`);
 

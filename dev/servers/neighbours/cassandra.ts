@@ -172,14 +172,18 @@ const LOGGING = `<configuration>
 </configuration>
 `;
 
-/** Connects as any program would, with the login that a new server has. */
-export async function withCql<T>(port: number, use: (client: Client) => Promise<T>): Promise<T> {
-  const client = new Client({
+/** A client as any program would have it, with the login that a new server has. It connects at its first query. */
+export const createCqlClient = (port: number): Client =>
+  new Client({
     contactPoints: [`127.0.0.1:${port}`],
     localDataCenter: "datacenter1",
     credentials: { username: "cassandra", password: "cassandra" },
     socketOptions: { readTimeout: 60_000, connectTimeout: 60_000 },
   });
+
+/** Connects for one task. */
+export async function withCql<T>(port: number, use: (client: Client) => Promise<T>): Promise<T> {
+  const client = createCqlClient(port);
   try {
     await client.connect();
     return await use(client);

@@ -35,6 +35,8 @@ import { Random } from "../../support/random";
 import { facts, NEVER, openSystem, readForEditor, type SessionOptions, say, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { describeChanges } from "./changes";
+import { describeKeyTypes } from "./key-types";
+import { describeQueries } from "./queries";
 import { fillZoo, KEYS, ROWS } from "./zoo";
 
 const ROOT = root("p", "cassandra");
@@ -457,5 +459,13 @@ describe("a real Cassandra", () => {
     });
   });
 
+  describeQueries(
+    () => server.port,
+    () => session,
+  );
+  describeKeyTypes(
+    () => server.port,
+    () => session,
+  );
   describeChanges(() => server.port);
 });

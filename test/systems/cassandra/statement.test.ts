@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { child, root } from "../../../src/core/address";
+import { LOCAL_QUORUM, requireAllowedOperation } from "../../../src/systems/cassandra/allowed";
+import { queryFrame } from "../../../src/systems/cassandra/client/frames";
+import { describePlace } from "../../../src/systems/cassandra/page/offer";
+import { parseStatement } from "../../../src/systems/cassandra/search/statement";
+
+const ORDERS = { keyspace: "shop", table: "orders" };
+const REFUSED = [
+  "INSERT INTO orders (id) VALUES (1)",
+  "update shop.orders set n = 1 where id = 1",
+  "DELETE FROM orders WHERE id = 1",
+  "DELETE n FROM orders WHERE id = 1",
+  "TRUNCATE orders",
+  "DROP TABLE orders",
+  "BEGIN UNLOGGED BATCH DELETE FROM orders WHERE id = 1 APPLY BATCH",
+  "/* SELECT */ TRUNCATE orders;",
+  "-- SELECT\rTRUNCATE orders",
+  "SELECT * FROM orders; TRUNCATE orders",
+  "SELECT * FROM orders WHERE a = 'it''s'; TRUNCATE orders",
+  "SELECT * FROM orders WHERE a = 'open",
+  "USE shop;",
+  "DESCRIBE TABLE orders",
+  "COPY orders TO 'orders.csv'",
+];
+
+describe("a CQL statement", () => {
+  const isQuery = (typed: string) =>
+    describePlace(child(root("p", "c"), "shop", "orders"))?.language?.start.test(typed);
+  const send = (statement: string, consistency?: number) =>
+    requireAllowedOperation(queryFrame({ statement, limit: 1, isTyped: true, consistency }));
+
+  it("loses its prompt, comments and semicolon, and gets its keyspace", () => {
+    const typed = `cqlsh:shop> /* from */ select "from" FROM Orders // why\n WHERE a>=-1.5e-3 AND b = ';  --' ; -- end`;
+    const { cql } = parseStatement(typed, ORDERS);
+    assert.equal(cql, `SELECT "from" FROM "shop"."orders" WHERE a>=-1.5e-3 AND b = ';  --'`);
+    assert.deepEqual([isQuery(typed), send(cql)], [true, "QUERY SELECT"]);
+    assert.throws(() => send(cql, LOCAL_QUORUM), { code: "forbidden" });
+  });
+
+  it("is recognized and refused unless it is one SELECT, and cannot reach the socket either", () => {
+    for (const typed of REFUSED) {
+      assert.ok(isQuery(typed), typed);
+      assert.throws(() => parseStatement(typed, ORDERS), { code: "invalid" }, typed);
+      assert.throws(() => send(typed), { code: "forbidden" }, typed);
+    }
+  });
+
+  it("has to read the table and the partition of its address", () => {
+    for (const table of ["users", "other.orders", '"Orders"'])
+      assert.throws(() => parseStatement(`SELECT * FROM ${table}`, ORDERS), /but this is the table shop\.orders/);
+    for (const typed of ["SELECT * FORM orders", "SELECT * FROM", "SELECT * FROM shop."])
+      assert.throws(() => parseStatement(typed, ORDERS), /names no table/);
+    assert.throws(() => parseStatement("SELECT * FROM orders WHERE id = 2", ORDERS, ["id"]), /within one partition/);
+  });
+
+  it("is not seen in a text or a condition", () => {
+    for (const typed of ["selected", "select", "update failed", "delete = true", "use case", "desc = tea", "drop off"])
+      assert.equal(isQuery(typed), false, typed);
+  });
+});
