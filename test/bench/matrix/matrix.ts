@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { median } from "../figures";
 import type { BenchOptions } from "../options";
 import { buildObserver } from "../processes";
+import { listCassandraCells } from "./cassandra/cells";
 import type { Family, MatrixContext } from "./cell";
 import { listChangeCells } from "./changes/cells";
 import { listFileCells } from "./files/cells";
@@ -20,6 +21,7 @@ const FAMILIES: readonly Family[] = [
   listFileCells,
   listHdfsCells,
   listMongodbCells,
+  listCassandraCells,
   listChangeCells,
 ];
 

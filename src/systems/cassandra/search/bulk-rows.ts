@@ -63,10 +63,11 @@ export function readBulkRows(
     }
 
     async function readPage(read: ReadRowPage, inner: AbortSignal): Promise<BulkPage> {
-      const { rows, bytes, next } = await read(inner);
+      const { rows, bytes, isNarrowed, next } = await read(inner);
       return {
         length: rows.length,
         bytes,
+        isNarrowed,
         item: (index) => toItem(rows[index] ?? []),
         next: next && ((later) => readPage(next, later)),
       };

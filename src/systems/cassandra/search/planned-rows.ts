@@ -5,12 +5,14 @@ import type { Cell, Rows } from "../client/frames";
 import type { Columns } from "../client/schema";
 import { BULK_ROWS, quoted, type ReadLimits, type Relation, select } from "../client/select";
 import { listColumns } from "../documents/document";
-import type { InTable } from "../tree/target";
+import type { RowSet } from "../tree/target";
 import type { View } from "../tree/view";
 import { identifyKey, type PartitionKey, type ReadPlan } from "./plan";
 
 export interface RowPage extends Pick<Rows, "rows" | "bytes"> {
   readonly way: "lookup" | "keyScan" | "tableScan";
+  /** See `Coverage.isNarrowed`. */
+  readonly isNarrowed?: boolean;
   /** Absent at the end. */
   readonly next?: ReadRowPage;
 }
@@ -24,7 +26,7 @@ const MANY_MATCHES = { count: 50, share: 0.05 };
 /** @param columns those to select, which include the primary key */
 export function readPlannedRows(
   { client }: View,
-  { keyspace, table }: InTable,
+  { keyspace, table, partition }: RowSet,
   columns: Columns,
   { keys, isExhaustive, admits, slice, order }: ReadPlan,
   limits: ReadLimits,
@@ -39,14 +41,15 @@ export function readPlannedRows(
     (wanted: readonly PartitionKey[], then: ReadRowPage | undefined, after?: Uint8Array): ReadRowPage =>
     async (signal) => {
       const way = isExhaustive ? "lookup" : "keyScan";
+      const isNarrowed = partition === undefined || slice.length > 0;
       const [key, ...others] = wanted;
-      if (!key) return { rows: [], bytes: 0, way, next: then };
+      if (!key) return { rows: [], bytes: 0, way, isNarrowed, next: then };
       const equal = columns.partition.map(
         ({ name }, at): Relation => ({ column: name, operator: "=", values: key.slice(at, at + 1) }),
       );
       const read = await select(client, { ...query, relations: [...equal, ...slice], order }, limits, signal, after);
       const later = others.length ? lookUp(others, then) : then;
-      return { ...read, way, next: read.next ? lookUp(wanted, then, read.next) : later };
+      return { ...read, way, isNarrowed, next: read.next ? lookUp(wanted, then, read.next) : later };
     };
 
   const scanTable =

@@ -29,7 +29,7 @@ export async function readSearchedRows(
   let lastPartition: Node | undefined;
 
   async function readPage(read: ReadRowPage, inner: AbortSignal): Promise<ChainedPage> {
-    const { rows, way, next } = await read(inner);
+    const { rows, way, isNarrowed, next } = await read(inner);
     const nodes: Node[] = [];
     const contents: FetchedRow[] = [];
     let partial = 0;
@@ -48,7 +48,7 @@ export async function readSearchedRows(
       nodes,
       contents,
       coverage: coverageOf(nodes.length, partial ? gap(PARTIAL_KEY, { count: partial, unit: "rows" }) : undefined),
-      isNarrowed: isTable ? way !== "tableScan" : plan.slice.length > 0,
+      isNarrowed,
       table: table && { facts, sortable: plan.sortable, isSorted: plan.order !== undefined },
       readNext: next && ((later) => readPage(next, later)),
     };
