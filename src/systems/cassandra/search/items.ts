@@ -21,18 +21,18 @@ export interface SearchedPlace {
   readonly decoder: ValueDecoder | undefined;
 }
 
-export interface ChainedPage extends Omit<ItemPage, "next" | "ruledOut"> {
+export interface ChainedPage extends Omit<ItemPage, "next"> {
   /** Absent at the end. It can be called again after a rejection. */
-  readonly readNext?: (signal: AbortSignal) => Promise<ChainedPage>;
+  readonly readNext?: (request: ItemRequest, signal: AbortSignal) => Promise<ChainedPage>;
 }
 
 /** The walk asks for each page once, unless that fails, so a cursor only says that there is another one. */
 export function chainPages(readFirst: (request: ItemRequest, signal: AbortSignal) => Promise<ChainedPage>): ReadItems {
   let following: ChainedPage["readNext"];
   return async (request, signal) => {
-    const { readNext, ...page } = await (request.cursor && following ? following(signal) : readFirst(request, signal));
+    const { readNext, ...page } = await (request.cursor && following ? following : readFirst)(request, signal);
     following = readNext;
-    return { ...page, next: readNext && "more", ruledOut: { count: 0, bytes: 0 } };
+    return { ...page, next: readNext && "more" };
   };
 }
 
@@ -46,35 +46,43 @@ export const buildNode = (address: Address, kind: Node["kind"], label: string): 
   readable: true,
 });
 
-export interface RowNodes {
-  /** The same object for consecutive rows of one partition. */
-  readonly partition: Node;
-  /** Absent if the clustering key is incomplete, which COMPACT STORAGE allows. */
-  readonly row?: Node;
-}
+/** Finds the addresses of rows, whose cells begin with the primary key. */
+export class RowLocator {
+  private last: { readonly key: readonly Uint8Array[]; readonly partition: Node } | undefined;
 
-/** Returns a function that finds the address of a row, whose cells begin with the primary key. */
-export function createRowLocator(
-  { view, target }: SearchedPlace,
-  columns: Columns,
-): (cells: readonly Cell[]) => RowNodes {
-  const table = child(view.top, target.keyspace, target.table);
-  const { length } = columns.partition;
-  let last: { readonly key: readonly Uint8Array[]; readonly partition: Node } | undefined;
-  return (cells) => {
-    if (!last?.key.every((cell, at) => Buffer.compare(cell, cells[at] ?? new Uint8Array()) === 0)) {
-      const key = cells.slice(0, length).map((cell) => cell ?? new Uint8Array());
-      // Rows stay below the searched address, however that spells its key.
-      const name = (columns.clustering.length ? target.partition : undefined) ?? keyText(columns.partition, key);
-      last = { key, partition: buildNode(child(table, name), "cassandra.partition", name) };
-    }
-    const { partition } = last;
-    const values = cells.slice(length, length + columns.clustering.length).filter((cell) => cell !== null);
-    if (!values.length) return { partition, row: buildNode(partition.address, "cassandra.row", partition.label) };
-    if (values.length < columns.clustering.length) return { partition };
-    const name = keyText(columns.clustering, values);
-    return { partition, row: buildNode(child(partition.address, name), "cassandra.row", name) };
-  };
+  constructor(
+    private readonly place: SearchedPlace,
+    private readonly columns: Columns,
+  ) {}
+
+  /** The same object for consecutive rows of one partition. */
+  findPartition(cells: readonly Cell[]): Node {
+    const {
+      last,
+      place: { view, target },
+      columns,
+    } = this;
+    if (last?.key.every((cell, at) => Buffer.compare(cell, cells[at] ?? new Uint8Array()) === 0)) return last.partition;
+    const key = columns.partition.map((_, at) => cells[at] ?? new Uint8Array());
+    // Rows stay below the searched address, however that spells its key.
+    const name = (columns.clustering.length ? target.partition : undefined) ?? keyText(columns.partition, key);
+    this.last = {
+      key,
+      partition: buildNode(child(view.top, target.keyspace, target.table, name), "cassandra.partition", name),
+    };
+    return this.last.partition;
+  }
+
+  /** Undefined if the clustering key is incomplete, which COMPACT STORAGE allows. */
+  findRow(cells: readonly Cell[]): Node | undefined {
+    const { partition, clustering } = this.columns;
+    const { address, label } = this.findPartition(cells);
+    const values = cells.slice(partition.length, partition.length + clustering.length).filter((cell) => cell !== null);
+    if (!values.length) return buildNode(address, "cassandra.row", label);
+    if (values.length < clustering.length) return undefined;
+    const name = keyText(clustering, values);
+    return buildNode(child(address, name), "cassandra.row", name);
+  }
 }
 
 /** The only column of the result of SELECT JSON. */

@@ -7,8 +7,9 @@ import type { Columns } from "../client/schema";
 import { BULK_ROWS } from "../client/select";
 import { listColumns } from "../documents/document";
 import { PARTIAL_KEY } from "../tree/rows";
-import { type ChainedPage, createRowLocator, FetchedRow, type SearchedPlace } from "./items";
+import { type ChainedPage, FetchedRow, RowLocator, type SearchedPlace } from "./items";
 import { narrowRows } from "./narrowed-rows";
+import { compileExclusion } from "./picked-fields";
 import type { ReadPlan } from "./plan";
 import type { ReadRowPage, RowPage } from "./planned-rows";
 
@@ -17,28 +18,41 @@ const PAGES = { names: BULK_ROWS, contents: { ...BULK_ROWS, rows: 1_000 } };
 
 export async function readSearchedRows(
   place: SearchedPlace,
-  { constraint, pass, table }: ItemRequest,
+  first: ItemRequest,
   signal: AbortSignal,
 ): Promise<ChainedPage> {
   const { view, target } = place;
+  const { constraint, pass, table } = first;
   const request = { constraint, names: pass === "names" ? new Set<string>() : undefined, sort: table?.sort };
   const { columns, plan, read: readFirst } = await narrowRows(view, target, request, PAGES[pass], signal);
   const selected = { all: listColumns(columns), own: columns.own };
-  const locate = createRowLocator(place, columns);
-  const isTable = target.partition === undefined;
+  const locator = new RowLocator(place, columns);
+  // The name of a partition can be a hit of its own.
+  const listsPartitions = pass === "names" && target.partition === undefined && columns.clustering.length > 0;
+  const keyLength = columns.partition.length + columns.clustering.length;
   let lastPartition: Node | undefined;
 
-  async function readPage(read: ReadRowPage, inner: AbortSignal): Promise<ChainedPage> {
-    const { rows, way, isNarrowed, next } = await read(inner);
+  async function readPage(read: ReadRowPage, { filter }: ItemRequest, inner: AbortSignal): Promise<ChainedPage> {
+    const { rows, bytes, way, isNarrowed, next } = await read(inner);
     const nodes: Node[] = [];
     const contents: FetchedRow[] = [];
     let partial = 0;
+    let ruledOut = 0;
+    const cannotMatch =
+      pass === "names"
+        ? () => filter && !filter.matchesName
+        : filter?.projection && compileExclusion(selected, filter.projection);
     for (const cells of rows) {
-      const { partition, row } = locate(cells);
-      // The name of a partition can be a hit of its own.
-      if (pass === "names" && isTable && partition !== lastPartition && partition.address !== row?.address)
-        nodes.push(partition);
-      lastPartition = partition;
+      if (listsPartitions && cells[columns.partition.length] !== null) {
+        const partition = locator.findPartition(cells);
+        if (partition !== lastPartition) nodes.push(partition);
+        lastPartition = partition;
+      }
+      if (cells[keyLength - 1] !== null && cannotMatch?.(cells)) {
+        ruledOut++;
+        continue;
+      }
+      const row = locator.findRow(cells);
       if (row) nodes.push(row);
       else partial++;
       if (row && pass === "contents") contents.push(new FetchedRow(place, selected, cells));
@@ -47,14 +61,15 @@ export async function readSearchedRows(
     return {
       nodes,
       contents,
+      ruledOut: { count: ruledOut, bytes: ruledOut && Math.round((bytes * ruledOut) / rows.length) },
       coverage: coverageOf(nodes.length, partial ? gap(PARTIAL_KEY, { count: partial, unit: "rows" }) : undefined),
       isNarrowed,
       table: table && { facts, sortable: plan.sortable, isSorted: plan.order !== undefined },
-      readNext: next && ((later) => readPage(next, later)),
+      readNext: next && ((...later) => readPage(next, ...later)),
     };
   }
 
-  return readPage(readFirst, signal);
+  return readPage(readFirst, first, signal);
 }
 
 /** Says how the rows were found, and how to find them faster. */

@@ -46,7 +46,7 @@ export function createSearch(session: SearchedSession, view: View, decoder: Valu
     },
     bulk(folder, request) {
       const target = parseRowSet(folder);
-      return target && readBulkRows(view, target, request, decoder);
+      return target && readBulkRows({ view, target, decoder }, request);
     },
     repeats: ({ kind }) => kind === "cassandra.partition",
   });

@@ -10,7 +10,7 @@ import type { Query, Rows } from "../client/frames";
 import type { ResultColumns } from "../client/result-columns";
 import { BULK_ROWS, isInternal } from "../client/select";
 import { buildWhere, requireColumns } from "../tree/rows";
-import { buildNode, type ChainedPage, createRowLocator, FetchedRow, type SearchedPlace } from "./items";
+import { buildNode, type ChainedPage, FetchedRow, RowLocator, type SearchedPlace } from "./items";
 import { parseStatement } from "./statement";
 
 /** The rows of the first page, as in cqlsh, and of the largest one. */
@@ -33,7 +33,7 @@ export async function readStatementRows(
   );
   const values = pinned.map(([, value]) => value);
   const query = { statement: cql, values, isTyped: true, isBalanced: !isInternal(target.keyspace) };
-  const locate = createRowLocator(place, stored);
+  const locator = new RowLocator(place, stored);
   const facts: readonly Text[] = [
     text("Consistency ONE"),
     ...(pinned.length ? [text("Only this partition")] : []),
@@ -63,18 +63,17 @@ export async function readStatementRows(
     const hasKey = !hasAggregate && !keyAt.includes(-1);
     return {
       nodes: rows.map(
-        (cells, index) => (hasKey && locate(keyAt.map((at) => cells[at] ?? null)).row) || numberRow(before + index + 1),
+        (cells, index) =>
+          (hasKey && locator.findRow(keyAt.map((at) => cells[at] ?? null))) || numberRow(before + index + 1),
       ),
       contents: rows.map((cells) => new FetchedRow(place, columns, cells)),
       coverage: coverageOf(rows.length),
+      ruledOut: { count: 0, bytes: 0 },
       isNarrowed: true,
       table: { facts, sortable: [], isComputed: selected !== "all" },
-      readNext: next && continueAt({ limit, after: next }, before + rows.length),
+      readNext: next && ((_, later) => readPage({ limit, after: next }, before + rows.length, later)),
     };
   }
-
-  const continueAt = (page: Pick<Query, "limit" | "after">, before: number) => (inner: AbortSignal) =>
-    readPage(page, before, inner);
 
   // The coordinator reads the rows of an aggregate in pages of the requested size.
   return readPage({ limit: hasAggregate ? BULK_ROWS.rows : FIRST_ROWS }, 0, signal);
