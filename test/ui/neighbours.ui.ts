@@ -140,6 +140,21 @@ describe("other systems in the workbench", () => {
     await workbench.picture("cassandra");
   });
 
+  it("open a table of Cassandra as a page that runs a SELECT", async function () {
+    if (!SHOWN.includes(cassandra)) this.skip(); // Cassandra itself does not run on this Java.
+    const view = await workbench.view("Cassandra", { alone: true });
+    await view.expand("shop", "shop");
+    await (await view.row("shop", "shop", "leases")).click();
+    const panel = new SearchPanel(workbench);
+    await panel.has("a cell for each column", (rows) => rows.some((cells) => cells.includes("worker-2")));
+    const box = panel.frame.getByRole("textbox", { name: /SELECT/ });
+    await box.fill("SELECT count(*) FROM leases;");
+    await box.press("Enter");
+    await panel.has("the count", (rows) => rows.flat().join("") === "2");
+    await panel.frame.getByRole("tab", { name: "Definition" }).click();
+    await panel.frame.getByText("CREATE TABLE shop.leases").waitFor();
+  });
+
   it("show queues in Consumer Lag, the worst first", async () => {
     const queues = await workbench.view("RabbitMQ", { alone: true });
     await queues.menu("shop", "Consumer Lag");

@@ -7,10 +7,10 @@ export interface CqlToken {
   readonly at: number;
 }
 
-/** In the order of the groups of `TOKEN`. */
+/** In the order of the groups of `TOKEN`. The `...` with which cqlsh prompts for a further line counts as a comment. */
 const KINDS = ["comment", "string", "name", "unclosed", "word", "symbol"] as const;
 const TOKEN =
-  /((?:--|\/\/)[^\r\n]*|\/\*.*?\*\/)|((?:'[^']*')+|\$\$.*?\$\$)|((?:"[^"]*")+)|((?:['"]|\$\$|\/\*).*)|(\w+)|(\S)/gs;
+  /((?:--|\/\/)[^\r\n]*|\/\*.*?\*\/|(?<=\s)\.{3}(?=\s))|((?:'[^']*')+|\$\$.*?\$\$)|((?:"[^"]*")+)|((?:['"]|\$\$|\/\*).*)|(\w+)|(\S)/gs;
 
 export const splitCql = (cql: string): readonly CqlToken[] =>
   Array.from(cql.matchAll(TOKEN), (match) => ({

@@ -123,7 +123,7 @@ export async function openSession(connection: Connection, context: SessionContex
       health.close();
     },
   } satisfies Session;
-  const search = createSearch(session, view, decoder);
+  const search = createSearch(session, view, decoder, context.timeout);
   return verified({ ...session, search }, session.check(opening));
 }
 

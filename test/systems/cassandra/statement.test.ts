@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import { child, root } from "../../../src/core/address";
 import { LOCAL_QUORUM, requireAllowedOperation } from "../../../src/systems/cassandra/allowed";
+import type { Querier } from "../../../src/systems/cassandra/client/client";
 import { queryFrame } from "../../../src/systems/cassandra/client/frames";
+import { Schema } from "../../../src/systems/cassandra/client/schema";
 import { describePlace } from "../../../src/systems/cassandra/page/offer";
 import { parseStatement } from "../../../src/systems/cassandra/search/statement";
+import { readStatementRows } from "../../../src/systems/cassandra/search/statement-rows";
+import { NEVER } from "../../support/session";
 
 const ORDERS = { keyspace: "shop", table: "orders" };
 const REFUSED = [
@@ -19,6 +24,8 @@ const REFUSED = [
   "SELECT * FROM orders; TRUNCATE orders",
   "SELECT * FROM orders WHERE a = 'it''s'; TRUNCATE orders",
   "SELECT * FROM orders WHERE a = 'open",
+  "SELECT * FROM orders -- pasted into one line WHERE id = 1;",
+  "-- pasted into one line SELECT * FROM orders;",
   "USE shop;",
   "DESCRIBE TABLE orders",
   "COPY orders TO 'orders.csv'",
@@ -31,7 +38,7 @@ describe("a CQL statement", () => {
     requireAllowedOperation(queryFrame({ statement, limit: 1, isTyped: true, consistency }));
 
   it("loses its prompt, comments and semicolon, and gets its keyspace", () => {
-    const typed = `cqlsh:shop> /* from */ select "from" FROM Orders // why\n WHERE a>=-1.5e-3 AND b = ';  --' ; -- end`;
+    const typed = `cqlsh:shop> /* from */ select "from" FROM Orders // why\n   ... WHERE a>=-1.5e-3 AND b = ';  --' ; -- end`;
     const { cql } = parseStatement(typed, ORDERS);
     assert.equal(cql, `SELECT "from" FROM "shop"."orders" WHERE a>=-1.5e-3 AND b = ';  --'`);
     assert.deepEqual([isQuery(typed), send(cql)], [true, "QUERY SELECT"]);
@@ -52,6 +59,19 @@ describe("a CQL statement", () => {
     for (const typed of ["SELECT * FORM orders", "SELECT * FROM", "SELECT * FROM shop."])
       assert.throws(() => parseStatement(typed, ORDERS), /names no table/);
     assert.throws(() => parseStatement("SELECT * FROM orders WHERE id = 2", ORDERS, ["id"]), /within one partition/);
+  });
+
+  it("ends at its time limit, without blaming the connection", async () => {
+    const silent: Querier = {
+      query: (_query, _columns, signal) => setTimeout(600_000, { rows: [], bytes: 0 }, { signal }),
+    };
+    const schema = new Schema(silent);
+    schema.columns = async () => ({ partition: [], clustering: [], fixed: [], regular: [], own: new Map() });
+    const place = { view: { top: root("p", "c"), client: silent, schema }, target: ORDERS, decoder: undefined };
+    await assert.rejects(
+      readStatementRows(place, "SELECT count(*) FROM orders", () => 10, NEVER),
+      /no result within/,
+    );
   });
 
   it("is not seen in a text or a condition", () => {

@@ -9,6 +9,7 @@ import { parseRowSet } from "../tree/target";
 /** Other statements than SELECT count as queries so that they are refused, and not searched for as text. */
 const STATEMENTS = [
   /select(?:\s*\*|\s+\S)/,
+  /(?:--|\/\/).*\sselect\s/,
   /insert\s+into\s/,
   /update\s+[\w."]+\s+(?:set|using)\s/,
   /delete\s+(?:from\s|\S[^;]*\sfrom\s+[\w."]+\s+(?:where|using)\s)/,

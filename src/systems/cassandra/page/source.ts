@@ -73,7 +73,7 @@ function buildColumnTable(table: Address, { partition, clustering, fixed, regula
   return {
     columns: [
       { id: "name", label: text("Name"), content: "text" },
-      { id: "type", label: text("Type"), content: "text", minWidth: 240 },
+      { id: "type", label: text("Type"), content: "text", minWidth: 320 },
       { id: "kind", label: text("Kind"), content: "prose" },
     ],
     rows: [

@@ -16,7 +16,12 @@ import { readStatementRows } from "./statement-rows";
  * Searches the rows that `SELECT *` returns. They include one for each partition that has only static columns, which
  * has the address of its partition.
  */
-export function createSearch(session: SearchedSession, view: View, decoder: ValueDecoder | undefined): SearchSource {
+export function createSearch(
+  session: SearchedSession,
+  view: View,
+  decoder: ValueDecoder | undefined,
+  timeout: () => number,
+): SearchSource {
   const searched: SearchedSession = {
     ...session,
     // The walk only asks whether the place exists. The columns tell that of a table, and are needed anyway.
@@ -40,7 +45,7 @@ export function createSearch(session: SearchedSession, view: View, decoder: Valu
       if (!target) return undefined;
       return chainPages((request, signal) =>
         request.statement
-          ? readStatementRows({ view, target, decoder }, request.statement, signal)
+          ? readStatementRows({ view, target, decoder }, request.statement, timeout, signal)
           : readSearchedRows({ view, target, decoder }, request, signal),
       );
     },

@@ -3,7 +3,7 @@
 import { child } from "../../../core/address";
 import { coverageOf } from "../../../core/coverage";
 import { Failure, hasCode } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { duration, type Text, text } from "../../../core/text";
 import type { Querier } from "../client/client";
 import { ReplicaTimeout, UnknownStatement } from "../client/failures";
 import type { Query, Rows } from "../client/frames";
@@ -17,10 +17,15 @@ import { parseStatement } from "./statement";
 const [FIRST_ROWS, MAX_ROWS] = [100, 1_600];
 /** A page that took longer is not followed by a larger one: with ALLOW FILTERING, the server scans until it is full. */
 const QUICK_MS = 250;
+/** A page gets this share of the call's timeout, whose own message would blame the server for a slow query. */
+const TIME_SHARE = 0.8;
+
+const NARROW_IT = text("Restrict it to a partition. A search or a count with conditions can read a table of any size.");
 
 export async function readStatementRows(
   place: SearchedPlace,
   typed: string,
+  timeout: () => number,
   signal: AbortSignal,
 ): Promise<ChainedPage> {
   const { view, target } = place;
@@ -53,7 +58,12 @@ export async function readStatementRows(
     inner: AbortSignal,
   ): Promise<ChainedPage> {
     const begin = performance.now();
-    const { rows, bytes, next, columns: described } = await send(view.client, { ...query, ...page }, inner);
+    const {
+      rows,
+      bytes,
+      next,
+      columns: described,
+    } = await sendInTime(view.client, { ...query, ...page }, timeout() * TIME_SHARE, inner);
     const wanted =
       performance.now() - begin < QUICK_MS ? Math.max(page.limit, Math.min(page.limit * 2, MAX_ROWS)) : page.limit;
     const limit = bytes ? Math.min(wanted, Math.ceil((BULK_ROWS.bytes * rows.length) / bytes)) : wanted;
@@ -79,6 +89,20 @@ export async function readStatementRows(
   return readPage({ limit: hasAggregate ? BULK_ROWS.rows : FIRST_ROWS }, 0, signal);
 }
 
+async function sendInTime(client: Querier, query: Query, limitMs: number, signal: AbortSignal): Promise<Rows> {
+  const deadline = AbortSignal.timeout(Math.ceil(limitMs));
+  try {
+    return await send(client, query, AbortSignal.any([signal, deadline]));
+  } catch (error) {
+    if (signal.aborted || !deadline.aborted) throw error;
+    throw new Failure({
+      code: "unavailable",
+      what: text("The query had no result within {0}.", duration(limitMs)),
+      fix: NARROW_IT,
+    });
+  }
+}
+
 async function send(client: Querier, query: Query, signal: AbortSignal): Promise<Rows> {
   try {
     return await client.query(query, 0, signal);
@@ -92,7 +116,7 @@ async function send(client: Querier, query: Query, signal: AbortSignal): Promise
       code: error.code,
       what: text("The query exceeded Cassandra's time limit."),
       why: error.why,
-      fix: text("Restrict it to a partition. A search or a count with conditions can read a table of any size."),
+      fix: NARROW_IT,
     });
   }
 }

@@ -52,7 +52,14 @@ export function parseStatement(typed: string, { keyspace, table }: InTable, pinn
 
 /** The tokens without comments and final semicolons. */
 function requireOneSelect(typed: string): readonly CqlToken[] {
-  const tokens = splitCql(typed.replace(/^\s*(?:\w+@)?cqlsh(?::\w+)?>/, "")).filter(({ is }) => is !== "comment");
+  const all = splitCql(typed.replace(/^\s*(?:\w+@)?cqlsh(?::\w+)?>/, ""));
+  const tokens = all.filter(({ is }) => is !== "comment");
+  // An input box joins pasted lines. A comment would then swallow the WHERE, and the query would return other rows.
+  if (/^(?:--|\/\/)/.test(all.at(-1)?.written ?? "") && tokens.at(-1)?.written !== ";" && !/[\r\n]/.test(typed))
+    throw refuse(
+      text("The query is one line, so its comment hides all that follows."),
+      text("Remove the comment, or write it as /* … */."),
+    );
   while (tokens.at(-1)?.written === ";") tokens.pop();
   const [first] = tokens;
   if (!isKeyword(first, "SELECT")) throw refuse(text("Only a SELECT can be run here."), suggestAlternative(first));
