@@ -123,6 +123,8 @@ describe("other systems in the workbench", () => {
     await beginsWith("499,999.50,1970-01-01T00:00:00.000Z");
     await assertAccessible(panel.frame);
     await workbench.picture("collection");
+    await panel.search("{}.sort({ n: 1 })");
+    await beginsWith("0,500.50,1970-01-01T00:00:00.000Z");
     await panel.search("{ n: { $gtt: 100 } }");
     await panel.frame.getByText("unknown operator: $gtt").waitFor();
     await panel.has("no rows", ({ length }) => length === 0);

@@ -104,6 +104,8 @@ export interface TableResult {
   readonly isSorted?: boolean;
   /** True: the rows are not whole stored items, as after a projection or a grouping. */
   readonly isComputed?: boolean;
+  /** True: the edits of the place do not apply, as in a view. */
+  readonly isReadOnly?: boolean;
 }
 
 /** Prints records in the order of the search. They count towards the limit of a step. */

@@ -25,6 +25,7 @@ import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
 import { isInLayout, withoutLayout } from "./members";
 import { trackRemarks } from "./remarks";
+import { trackShadowedFields } from "./shadowed-fields";
 import { AROUND, excerpt, type FindWords, looseText, wordsFinder } from "./words";
 
 /** One of several conditions that all have to hold. */
@@ -89,7 +90,8 @@ export function compileQuery(
   };
   const fields = [...(expression?.fields ?? []), ...parts.flatMap(({ field }) => field ?? []), ...(counted ?? [])];
   const readsKeyFacts = fields.some(({ name = "" }) => KEY_FACTS.includes(name));
-  return { filter: trackRemarks(trackAbsentFields({ ...filter, readsKeyFacts }, fields), fields), fields };
+  const tracked = trackShadowedFields(trackAbsentFields({ ...filter, readsKeyFacts }, fields), necessary.fields);
+  return { filter: trackRemarks(tracked, fields), fields };
 }
 
 /** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */

@@ -8,24 +8,37 @@ import { unwrap } from "./unwrap";
 const MAX_DEPTH = 8;
 
 /** A value in which a date is its ISO 8601 text, a decimal a number, and an ID its digits. */
-export function toPlainValue(value: Decoded, depth = 0): Decoded {
-  if (typeof value !== "object" || depth >= MAX_DEPTH) return value;
-  if (Array.isArray(value)) return value.map((item) => toPlainValue(item, depth + 1));
-  const plain = readWrapper(value);
-  if (plain !== undefined || !(value instanceof Map)) return plain ?? value;
-  return new Map([...value].map(([name, member]) => [name, toPlainValue(member, depth + 1)]));
+export function toPlainValue(whole: Decoded): Decoded {
+  // In a document of MongoDB, `base64` is a field like any other.
+  const hasBlobs = !(whole instanceof Map && whole.has("_id"));
+  const simplify = (value: Decoded, depth: number): Decoded => {
+    if (typeof value !== "object" || depth >= MAX_DEPTH) return value;
+    if (Array.isArray(value)) return value.map((item) => simplify(item, depth + 1));
+    const plain = readWrapper(value) ?? (hasBlobs && depth > 0 ? readBlob(value) : undefined);
+    if (plain !== undefined || !(value instanceof Map)) return plain ?? value;
+    return new Map([...value].map(([name, member]) => [name, simplify(member, depth + 1)]));
+  };
+  return simplify(whole, 0);
+}
+
+/** The blob of a row as cqlsh writes it; undefined for any other value. */
+function readBlob(value: Decoded): string | undefined {
+  const base64 = value instanceof Map && value.size === 1 ? value.get("base64") : undefined;
+  const bytes = typeof base64 === "string" ? Buffer.from(base64, "base64") : undefined;
+  return bytes && bytes.toString("base64") === base64 ? `0x${bytes.toString("hex")}` : undefined;
 }
 
 /** Undefined unless the value is one of MongoDB's types. The rare ones are written as its shell writes them. */
 function readWrapper(value: Decoded): Decoded | undefined {
   const [name] =
     value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
-  if (typeof name !== "string") return undefined;
+  if (typeof name !== "string" || !name.startsWith("$")) return undefined;
   const inner = unwrap(value);
   if (typeof inner === "string") {
     if (/^\$number(?:Decimal|Long|Double)$/.test(name))
       return /^-?\d[\d.E+-]*$/.test(inner) ? new Decimal(inner) : inner;
-    return /^\$(?:oid|uuid|date)$/.test(name) ? inner : undefined;
+    // Any other wrapper, such as that of a decoded blob, is one value and no object with a field.
+    return /^\$(?:oid|uuid|date)$/.test(name) ? inner : new Tagged(name.slice(1), inner);
   }
   if (!(inner instanceof Map)) return undefined;
   if (name === "$timestamp") return `Timestamp({ t: ${inner.get("t")}, i: ${inner.get("i")} })`;

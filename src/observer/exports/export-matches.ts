@@ -1,5 +1,6 @@
 // All matches in a collection or table as CSV, with a column for each field.
 import type { Gap } from "../../core/contract/coverage";
+import type { FieldSort } from "../../core/contract/search";
 import { coverageOf, coverageWarning } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
@@ -16,7 +17,7 @@ const MAX_COLUMNS = 2_000;
 
 export async function exportMatches(
   observer: Observer,
-  { places, search }: Selection,
+  { places, search, sort }: Selection & { readonly sort?: FieldSort },
   path: string,
   signal: AbortSignal,
   progress: (rows: number) => void,
@@ -32,7 +33,7 @@ export async function exportMatches(
     for await (const hits of findHits(
       observer,
       places,
-      { filter: compileFilter({}), ...search, values: true },
+      { filter: compileFilter({}), ...search, values: true, table: sort && { sort } },
       gaps,
       signal,
     )) {

@@ -17,7 +17,7 @@ export interface Selection extends ExportRequest {
   /** If set, the items are all matches of this search in `places`. */
   readonly search?: Pick<
     SearchRequest,
-    "filter" | "from" | "to" | "partitions" | "keys" | "format" | "statement" | "values"
+    "filter" | "from" | "to" | "partitions" | "keys" | "format" | "statement" | "values" | "table"
   >;
   /** true: the user has accepted what `findTrace` says */
   readonly allowTrace?: boolean;

@@ -15,7 +15,7 @@ const MAX_OFFERED = 300;
 const MAX_AUTOMATIC = 12;
 /** The number of values from which columns are chosen. */
 const SAMPLES = 200;
-/** Pixels of an average character, of one in an ID, of a cell's padding, and of the widest column. */
+/** Pixels of an average character, of a digit, of a cell's padding, and of the widest column. */
 const LETTER = 7.6;
 const DIGIT = 8.6;
 const PADDING = 24;
@@ -79,10 +79,10 @@ function buildColumn(name: string, label: string, samples: readonly RowFields[])
   const values = samples.map((fields) => fields.get(name)?.value ?? null).filter((value) => value !== null);
   const isNumeric = values.length > 0 && values.every((value) => toDigits(value) !== undefined);
   // The header also has the arrow of a sort.
-  const length = Math.max(label.length + 2, ...values.map((value) => formatField(value).length));
-  // ObjectIds differ only at their ends, so they must not be cut off.
+  const length = Math.max(label.length + 3, ...values.map((value) => formatField(value).length));
+  // Numbers and ObjectIds may differ only at their ends, so they must not be cut off.
   const areIds = values.some((value) => typeof value === "string" && /^[\da-f]{24}$/.test(value));
-  const wanted = Math.ceil(length * (areIds ? DIGIT : LETTER) + PADDING);
+  const wanted = Math.ceil(length * (areIds || isNumeric ? DIGIT : LETTER) + PADDING);
   return {
     id: FIELD + name,
     label,

@@ -202,6 +202,9 @@ export class PanelModel {
   /** Begins a new search, also if nothing has changed: then for what is new. */
   search(search: SearchChoices = this.state.choices.search ?? EVERYTHING): void {
     const { choices, frame, status } = this.state;
+    // A query brings its own order and columns, which the sort of an earlier header must not override.
+    const isOtherQuery = (search.isStatement || choices.search?.isStatement) && search.text !== choices.search?.text;
+    if (isOtherQuery && choices.sort) this.choose({ sort: undefined });
     const isStopped = frame?.profiler && choices.search?.live && (choices.paused || status.state === "failed");
     if (isStopped) {
       // Whoever filters or sums up what a stopped profiler has received does not ask to start it again.

@@ -162,6 +162,15 @@ describeMongodb("queries that MongoDB answers", () => {
       assert.equal((await runJson("search", `${url}/rare`, "--where", "error=E2")).stderr, "");
     });
 
+    it("say how to name a field that is called `key` or `value`", async () => {
+      await db.collection("pairs").insertOne({ key: "k", value: 150 });
+      for (const [name, test] of Object.entries({ key: "= k", value: "> 100" }))
+        assert.match(
+          (await runJson("search", `${url}/pairs`, "--expression", `${name} ${test}`)).stderr,
+          new RegExp(`write “value.${name}”`),
+        );
+    });
+
     for (const [what, code, max] of [
       ["takes too long", 50, COUNT / 4],
       ["is rejected", 2, COUNT + 10],

@@ -61,7 +61,7 @@ export async function readSamples(
     return (await queries.find(name, query, signal).catch(orUnknown))?.documents ?? [];
   };
   const paths = [...new Set(listPaths(constraint))];
-  const samples = paths.length ? [...(await find({}, SAMPLES))] : [];
+  const samples = [...(await find({}, SAMPLES))];
   const unseen = paths.filter((path) => !samples.some((sample) => valueAt(sample, ...path.split("."))));
   for (const [found] of await Promise.all(unseen.map((path) => find({ [path]: { $exists: true } }, 1))))
     if (found && !samples.some((sample) => sample.equals(found))) samples.push(found);

@@ -194,7 +194,7 @@ function checkMethod(method: string, known: readonly string[]): void {
     code: "invalid",
     what: text("{0} cannot be used here.", method),
     fix: text(
-      "A query only reads, with these methods: {0}.",
+      "Use these methods: {0}.",
       "find, findOne, aggregate, countDocuments; sort, project, skip, limit, hint, collation",
     ),
   });

@@ -70,7 +70,7 @@ export class Scan {
     else if (this.rangesLeft > 0) batch = await this.readRange(filter, read, signal);
     else batch = await read(filter, Math.ceil(queries.time() / 2)).catch((error: unknown) => this.fallBack(error));
     const { next, gap } = batch;
-    const isEmpty = !next && !this.hasFound && !batch.entries.length;
+    const isEmpty = !next && !this.hasFound && !batch.entries.length && !request.needsOnlyIds;
     const samples =
       isEmpty && filter && request.constraint ? await readSamples(collection, request.constraint, signal) : [];
     const entries = [

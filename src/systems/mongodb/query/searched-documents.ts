@@ -84,7 +84,7 @@ export class SearchedDocuments {
       contents: kept.map(({ document }) => new FetchedDocument(document, collection, decoder)),
       ruledOut: { count: entries.length - kept.length, bytes: countBytes(entries) - countBytes(candidates) },
       isNarrowed,
-      table,
+      table: table && { ...table, isReadOnly: layout.isView },
     };
   }
 

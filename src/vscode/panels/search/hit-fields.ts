@@ -6,6 +6,7 @@ import type { Decoded } from "../../../core/decoded";
 import { getOrCreate } from "../../../core/group-by";
 import { parseField } from "../../../features/search/fields";
 import { toPlainValue } from "../../../features/search/plain-value";
+import { isDatabaseItem } from "../../../features/search/shadowed-fields";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { type Cell, FIELD, type Fields } from "../../../webview/panel/protocol/table";
@@ -87,9 +88,8 @@ const removePrefix = (name: string): string => (name.startsWith(PREFIX) ? name.s
 
 /** The fields of an item's value, and those of `paths` that lead through a list, or into its key or headers. */
 export async function readFields(item: SearchedItem, paths: readonly string[]): Promise<RowFields> {
-  // Only documents and rows have no class. Any other value is shown as it was written.
-  const simplify = (value: Decoded) =>
-    item.address && !item.shape && !item.classify?.("value") ? toPlainValue(value) : value;
+  // A value that a program has written as JSON is shown as it is.
+  const simplify = (value: Decoded) => (isDatabaseItem(item) ? toPlainValue(value) : value);
   const fields = new Map(listFields(simplify((await readParts(item)).value), PREFIX));
   for (const path of paths) {
     if (fields.has(path)) continue;

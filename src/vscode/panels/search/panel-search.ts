@@ -50,6 +50,8 @@ export interface PlacesSnapshot {
   readonly unit?: SearchUnit;
   /** True: the hits are the rows of one collection or table. */
   readonly isTable?: boolean;
+  /** The sort of a header, which the server has applied if its `table` says so. */
+  readonly sort?: FieldSort;
   /** When Live found a hit, in milliseconds since 1970. */
   readonly arrivals?: WeakMap<SearchHit, number>;
   readonly order?: Query["order"];
@@ -413,7 +415,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const snapshot = {
       takenAt: this.readAt,
       hits,
-      ...(isTable && { isTable }),
+      ...(isTable && { isTable, sort: this.sort }),
       unit: findUnit(
         this.sessions,
         places.map(({ address }) => address),

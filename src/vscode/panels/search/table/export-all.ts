@@ -6,9 +6,12 @@ import { saveTable } from "../../../save-table";
 import type { PlacesSnapshot } from "../panel-search";
 
 /** Saves all matches of a page as CSV, also those that are not loaded. */
-export async function exportAll(observer: Observer, { places: [place], selectMatches }: PlacesSnapshot): Promise<void> {
+export async function exportAll(
+  observer: Observer,
+  { places: [place], selectMatches, sort }: PlacesSnapshot,
+): Promise<void> {
   if (!place || !selectMatches) return;
   await saveTable(`${fileName(shownPath(place.address.path))}.csv`, (...output) =>
-    exportMatches(observer, selectMatches(place.address), ...output),
+    exportMatches(observer, { ...selectMatches(place.address), sort }, ...output),
   );
 }

@@ -2,9 +2,10 @@
 import { TimeSlice } from "../../../../core/deadline";
 import { getOrCreate } from "../../../../core/group-by";
 import { hitId } from "../../../../features/search/kept-hits";
+import { typeOf } from "../../../../features/search/unwrap";
 import { getParts } from "../../../../observer/search/hit-parts";
 import { FIELD, type Fields } from "../../../../webview/panel/protocol/table";
-import { buildFieldCells, FieldColumns, formatCell, type RowFields } from "../../field-columns";
+import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, type RowFields } from "../../field-columns";
 import type { RowView, Table } from "../../kind";
 import { TableWriter, writeRows } from "../../table-writer";
 import { getChosenFields, listSearchedFields, PREFIX, readFields } from "../hit-fields";
@@ -40,8 +41,16 @@ export async function writeTableRows(
   const fields =
     (!hits.length && state === "searching" && lastFields.get(panel)) || selectColumns(snapshot, values, chosen);
   lastFields.set(panel, fields);
+  const numeric = fields.columns.filter(({ field = "" }) =>
+    values.some((own) => typeOf(own.get(field)?.value ?? null) === "number"),
+  );
   const rows = await writeRows([...hits.entries()], ([at, hit]) => {
     const cells = buildFieldCells(values[at] ?? new Map(), fields);
+    // A text among numbers is often the bug that is looked for, so it has quotes.
+    for (const { id, field = "" } of numeric) {
+      const value = values[at]?.get(field)?.value;
+      if (typeof value === "string" && /^-?\d/.test(value)) cells[id] = buildFieldCell(`"${value}"`);
+    }
     return {
       id: hitId(hit),
       actions,
@@ -70,8 +79,15 @@ function selectColumns(
 ): Fields {
   const { wanted, places } = snapshot;
   const present = new Set<string>();
-  for (const fields of values) for (const name of fields.keys()) present.add(name);
-  const all = [...present];
+  const filled = new Set<string>();
+  for (const fields of values)
+    for (const [name, { value }] of fields) {
+      present.add(name);
+      if (value !== null) filled.add(name);
+    }
+  // An object that is null in some rows needs no column beside those of its fields.
+  const parents = new Set([...present].map((name) => name.slice(0, name.lastIndexOf("."))));
+  const all = [...present].filter((name) => filled.has(name) || !parents.has(name));
   const searched = wanted ? listSearchedFields(values.slice(0, 1), wanted) : [];
   const ordered = new Set([...all.slice(0, 1), ...searched.filter((name) => all.indexOf(name) >= IN_SIGHT), ...all]);
   // The user has chosen among the stored fields, which the result of a pipeline may lack.

@@ -1,9 +1,10 @@
 // The Search panel at one collection or table, whose rows have only fields: no key, time or place.
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
+import type { QueryLanguage } from "../../../../core/contract/place-page";
 import { decodedJson } from "../../../../core/decoded-json";
 import { chosenBy } from "../../../../core/group-by";
-import { type Text, text } from "../../../../core/text";
+import { joinSentences, type Text, text } from "../../../../core/text";
 import { hitId } from "../../../../features/search/kept-hits";
 import { toPlainValue } from "../../../../features/search/plain-value";
 import { exportedFields } from "../../../../observer/exports/hit-export";
@@ -33,7 +34,12 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
   const listActions = ({ places: [place] }: PlacesSnapshot): readonly string[] =>
     !place || place.table?.isComputed
       ? []
-      : ["open", ...listRowEdits(place.address).map(({ id }) => id), "compare", "copyAddress"];
+      : [
+          "open",
+          ...(place.table?.isReadOnly ? [] : listRowEdits(place.address)).map(({ id }) => id),
+          "compare",
+          "copyAddress",
+        ];
 
   return {
     ...search,
@@ -43,11 +49,14 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
       if (!language || !isOnlyPlace(address, choices?.search)) return frame;
       const write = new TableWriter(reader);
       const exportAll = { id: EXPORT_ALL, label: write.say(text("Export All Matches as CSV…")), icon: "table" };
-      const noRows = snapshot && explainNoRows(snapshot);
+      const noRows = snapshot && explainNoRows(snapshot, language);
+      const [place] = snapshot?.places ?? [];
+      const isEmpty = !place?.hits.length && place?.state !== "searching";
       return {
         ...frame,
         language: { ...language, start: language.start.source },
-        columns: frame.columns.filter(({ holdsFields }) => holdsFields),
+        heading: place?.table?.isReadOnly ? { ...frame.heading, primary: undefined } : frame.heading,
+        columns: isEmpty ? [] : frame.columns.filter(({ holdsFields }) => holdsFields),
         actions: [...frame.actions, ...listEditActions(write, sessions, address, listRowEdits(address))],
         allActions: [...(snapshot?.selectMatches ? [exportAll] : []), ...(frame.allActions ?? [])],
         noRows: noRows ? write.say(noRows) : "",
@@ -99,7 +108,16 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
 }
 
 /** Undefined after a failure, which has a message of its own. */
-function explainNoRows({ places: [place], unit }: PlacesSnapshot): Text | undefined {
+function explainNoRows(
+  { places: [place], unit, wanted }: PlacesSnapshot,
+  { example }: QueryLanguage,
+): Text | undefined {
   if (!place || place.failure) return undefined;
-  return place.state === "searching" ? text("No result yet.") : getUnitWords(unit).noMatch;
+  if (place.state === "searching") return text("No result yet.");
+  const { noMatch } = getUnitWords(unit);
+  if (!wanted?.text) return noMatch;
+  return joinSentences(
+    noMatch,
+    text("This was searched for as text. A condition looks like {0}, and a query like {1}", "total > 100", example),
+  );
 }
