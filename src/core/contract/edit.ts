@@ -212,6 +212,6 @@ export interface EditOutcome {
   readonly reveal?: Address;
   /** The queue whose page shows what the edit has read. */
   readonly peeked?: Address;
-  /** data that the edit has read, to be shown as a document; the file extension of its title selects the language */
-  readonly result?: { readonly title: Text; readonly text: string };
+  /** JSON of data that the server may no longer have. It opens as an unsaved document, which survives a reload. */
+  readonly lastCopy?: string;
 }

@@ -68,4 +68,9 @@ export interface Death {
   /** A word or two: "rejected". */
   readonly reason: Text;
   readonly explanation: Text;
+  /** How often it has left that queue for this reason, and the first time in milliseconds since 1970. */
+  readonly count?: number;
+  readonly time?: number;
+  /** The key with which it had reached that queue. */
+  readonly routingKey?: string;
 }

@@ -1,4 +1,4 @@
-import { l10n } from "vscode";
+import { l10n, window, workspace } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
 import type {
   Answers,
@@ -212,12 +212,15 @@ export class EditRunner {
   ): Promise<T> {
     const title = formatTitle(edit);
     const outcome = await this.running.track(title, at, () => showSteps(title, apply));
-    const { done, failed, left, result } = outcome;
+    const { done, failed, left, lastCopy } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
     this.refreshViews(outcome);
     if (outcome.peeked) await this.showPeek(outcome.peeked);
-    if (result) await this.reports.show(localize(result.title), result.text);
+    if (lastCopy)
+      await window.showTextDocument(await workspace.openTextDocument({ language: "json", content: lastCopy }), {
+        preview: false,
+      });
     return outcome;
   }
 

@@ -236,10 +236,13 @@ export function edits(server: () => OwnNeighbour): void {
     assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
       "Peeked at 1 message in once-again.",
     ]);
-    assert.deepEqual(told(await editor.do("peek", queueAt("once-again"), { count: "9" })), [
+    const last = await editor.do("peek", queueAt("once-again"), { count: "9" });
+    assert.deepEqual(told(last), [
       "Peeked at 1 message in once-again.",
       "1 message was then dropped or dead-lettered.",
+      "Save the document that has opened, which may be the only copy.",
     ]);
+    assert.equal(JSON.parse(last.lastCopy ?? "")[0].payload, "x");
     assert.deepEqual(await messagesOf("once-again"), []);
   });
 

@@ -12,7 +12,16 @@ export function parseDeath(header: Decoded | undefined): Death | undefined {
   const [queue, code] = [latest.get("queue"), latest.get("reason")];
   if (typeof queue !== "string" || typeof code !== "string") return undefined;
   const [reason, explanation] = explain(code, shown(queue));
-  return { queue, reason, explanation };
+  const [times, seconds, keys] = ["count", "time", "routing-keys"].map((name) => latest.get(name));
+  return {
+    queue,
+    reason,
+    explanation,
+    count: typeof times === "number" ? times : undefined,
+    // A publisher can write any number into the header.
+    time: typeof seconds === "number" && seconds > 0 && seconds < 2 ** 32 ? seconds * 1_000 : undefined,
+    routingKey: Array.isArray(keys) && typeof keys[0] === "string" ? keys[0] : undefined,
+  };
 }
 
 function explain(code: string, queue: string): readonly [reason: Text, explanation: Text] {

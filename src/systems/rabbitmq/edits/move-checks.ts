@@ -54,7 +54,9 @@ export async function checkTarget(
         "No binding of the dead-letter exchange of {0} is known to match: messages that are rejected there can be lost.",
         shownName,
       ),
-    text("A CC header is renamed to x-original-CC. Per-message TTLs and delivery counts restart."),
+    text(
+      "A CC header is renamed to x-original-CC. Delivery counts restart, and so does a per-message TTL unless dead-lettering has removed it.",
+    ),
     renameUserId && text("Another user's user_id becomes the header x-original-user-id."),
     target.type === "stream" && text("A stream may not preserve headers that are tables or arrays, such as x-death."),
     target.isTemporary &&
@@ -90,7 +92,10 @@ export function possibleLoss({ deliveryLimit, shownName }: QueueLimits, targets:
       ),
     ...targets.flatMap((target) => [
       target.overflow === "drop-head" &&
-        text("{0} has a limit: when it is full, it drops its oldest messages.", target.shownName),
+        text(
+          "{0} gets no more than its limit allows, but drops its oldest messages if others publish meanwhile.",
+          target.shownName,
+        ),
       ...expiryNotes(target),
     ]),
   ].filter((risk) => risk !== false);

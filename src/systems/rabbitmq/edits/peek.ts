@@ -104,21 +104,19 @@ export const peeking: RabbitEditKind = {
                   "1 message was then dropped or dead-lettered.",
                   "{0} messages were then dropped or dead-lettered.",
                 ),
+                text("Save the document that has opened, which may be the only copy."),
               ]
             : [],
           failed: [],
           left: [],
           changed: [address],
           peeked: address,
-          // This may be the last copy of a dropped message, which the next peek must not replace unseen.
-          ...(ended
-            ? {
-                result: {
-                  title: text("{0}: messages.json", shownName),
-                  text: `${decodedJson(shown.map(({ document }) => document))}\n`,
-                },
-              }
-            : {}),
+          ...(ended > 0 && {
+            lastCopy: `${decodedJson(
+              shown.map(({ document }) => document),
+              { maxLength: Number.POSITIVE_INFINITY },
+            )}\n`,
+          }),
         };
       },
     };

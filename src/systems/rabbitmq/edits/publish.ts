@@ -1,3 +1,4 @@
+import { abbreviateNames } from "../../../core/abbreviate-names";
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
@@ -127,6 +128,9 @@ export async function planPublish(
     warnings: [
       ...(expiration === undefined ? [] : [text("The message expires after {0}.", duration(Number(expiration)))]),
       ...(is === "queue" ? [] : [text("Routing key: {0}.", key || '""')]),
+      ...(is === "exchange" && queues.length && destroys.kind === "nothing"
+        ? [text("It reaches {0}.", abbreviateNames(queues.map((queue) => queue.shownName)))]
+        : []),
       ...(headers.length && headers.every(({ value }) => typeof value === "string")
         ? [plural(headers.length, "Sends 1 header as a string.", "Sends {0} headers as strings.")]
         : []),

@@ -3,7 +3,7 @@ import { child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { EditInput } from "../../../core/contract/edit";
 import { nameSources } from "../../../core/dead-letter-text";
-import { type Failure, isFailure, orFailure } from "../../../core/failure";
+import { Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
 import { count, inEnglish, plural, text } from "../../../core/text";
 import { type CheckedDraft, checked, endsAll, invalid, typed } from "../../kit/edits";
 import { Channel } from "../client/channel";
@@ -116,6 +116,7 @@ function plan(
       ...[...planned.origins].flatMap(([origin, refusal]) =>
         isFailure(refusal) ? text("The messages from {0} stay: {1}", shown(origin), refusal.why ?? refusal.what) : [],
       ),
+      text("A message stays if its queue is full, gone or unknown."),
       text("If the connection breaks, some may be in both queues."),
     ],
     detail: [
@@ -123,7 +124,6 @@ function plan(
         "A message takes its original exchange if that leads to no other queue, and otherwise the default exchange.",
       ),
       text("It keeps its routing key, unless that would send it to another queue of that name."),
-      text("A message that cannot go back stays, and is marked as redelivered."),
     ],
     button: text("Send Back"),
     async run(context, progress) {
@@ -148,7 +148,8 @@ function plan(
       );
       return {
         done: moved || left || failed.length ? done : [text("No message was sent back.")],
-        failed,
+        failed:
+          moved && left ? failed.map((failure, at) => (at ? failure : leadWithCount(failure, moved, left))) : failed,
         left:
           left > 0
             ? [
@@ -166,3 +167,12 @@ function plan(
     },
   };
 }
+
+/** A report begins with its first failure, which alone would hide that other messages have gone back. */
+const leadWithCount = (failure: Failure, moved: number, left: number): Failure =>
+  new Failure({
+    code: failure.code,
+    what: text("Only {0} of {1} messages went back.", count(moved), count(moved + left)),
+    why: formatReason(failure),
+    fix: failure.fix,
+  });

@@ -1,12 +1,13 @@
 // The first tab of a queue: the peeked messages, or why there are none to see.
 import { shown } from "../../../core/bytes";
-import type { Peek, PeekedMessage, QueuePage } from "../../../core/contract/queues";
+import type { Death, Peek, PeekedMessage, QueuePage } from "../../../core/contract/queues";
 import { coverageOf, gap } from "../../../core/coverage";
 import type { Decoded } from "../../../core/decoded";
 import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { chosenBy } from "../../../core/group-by";
 import { count, type Text, text, time, verbatim } from "../../../core/text";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
+import type { Cell } from "../../../webview/panel/protocol/table";
 import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
 import type { Details, FrameParts, RowView, Table } from "../kind";
 import { type Cause, writeCause } from "../monitors/cause";
@@ -15,7 +16,7 @@ import { QUEUE_EDITS } from "./queue-edits";
 
 export const COPY_PAYLOAD = "copyPayload";
 
-/** Characters of a message that the filter searches. */
+/** Characters of a payload that the filter searches. */
 const MAX_FILTERED_LENGTH = 10_000;
 const UNLIMITED = Number.POSITIVE_INFINITY;
 
@@ -33,6 +34,8 @@ export const messageFrame = (write: TableWriter): Omit<FrameParts, "heading"> =>
     write.column("payload", text("Payload"), { grow: 8, minWidth: 200, essential: true, holdsFields: true }),
     write.column("reason", text("Reason"), { minWidth: 150, optional: true, essential: true }),
     write.column("origin", text("From Queue"), { minWidth: 120, optional: true, priority: 1 }),
+    write.column("died", text("First Dead-Lettered"), { minWidth: 190, optional: true }),
+    write.column("originalKey", text("Original Key"), { minWidth: 130, optional: true }),
     write.column("routingKey", text("Routing Key"), { minWidth: 130 }),
     write.column("exchange", text("Exchange"), { minWidth: 100, optional: true }),
   ],
@@ -51,26 +54,52 @@ export async function messageTable(
   const { peek, deadLetters } = page;
   const empty = { rows: [], facets: [], summary: "", missing: [] };
   if (!peek) return { ...empty, sections: [writeCause(explainPeek(page), "", write)] };
-  const messages = listRows(peek).map((message) => ({ ...message, own: listFields(message.payload) }));
+  const messages = listRows(peek).map((message) => ({
+    ...message,
+    own: listFields(message.payload),
+    searched: decodedLine(message.payload, MAX_FILTERED_LENGTH + 1),
+  }));
   const fields = fieldColumns.select(
     messages.map(({ own }) => own),
     choices.fields,
   );
-  const rows = await writeRows(messages, ({ id, own, payload, death, routingKey, exchange, document }) => ({
+  const rows = await writeRows(messages, ({ id, own, payload, death, routingKey, exchange, properties, searched }) => ({
     id,
     cells: {
       payload: buildFieldCell(payload),
       ...buildFieldCells(own, fields),
-      ...(death && { reason: write.cell(death.reason, { title: death.explanation }), origin: shown(death.queue) }),
+      ...(death && buildDeathCells(write, death, routingKey)),
       routingKey: shown(routingKey),
       ...(exchange && { exchange: shown(exchange) }),
     },
-    search: decodedLine(document, MAX_FILTERED_LENGTH),
+    search: `${decodedLine(properties)}\n${searched}`,
     actions: [COPY_PAYLOAD],
   }));
   const summary = write.say(deadLetters?.reasons ?? describeExtent(peek));
   const link = { label: write.say(text("Peek Again…")), action: QUEUE_EDITS.peek.id, row: "" };
-  return { ...empty, rows, fields, summary, extent: { text: summary, link }, isPartial: peek.total > rows.length };
+  const cut = text("The filter sees only the first {0} characters of a payload.", count(MAX_FILTERED_LENGTH));
+  const missing = messages.some(({ searched }) => searched.length >= MAX_FILTERED_LENGTH)
+    ? [{ text: write.say(cut) }]
+    : [];
+  return {
+    ...empty,
+    missing,
+    rows,
+    fields,
+    summary,
+    extent: { text: summary, link },
+    isPartial: peek.total > rows.length,
+  };
+}
+
+function buildDeathCells(write: TableWriter, death: Death, currentKey: string): Record<string, Cell> {
+  const { reason, explanation, queue, count: times = 1, time: at, routingKey = currentKey } = death;
+  return {
+    reason: write.cell(times > 1 ? text("{0} ({1} times)", reason, count(times)) : reason, { title: explanation }),
+    origin: shown(queue),
+    ...(at !== undefined && { died: write.time(at) }),
+    ...(routingKey !== currentKey && { originalKey: shown(routingKey) }),
+  };
 }
 
 function explainPeek({ unreadable, deadLetters }: QueuePage): Cause {
