@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import manifest from "../package.json";
-import { getOrCreate } from "../src/core/group-by";
+import { getOrCreate } from "../src/core/collections/group-by";
 import { systems } from "../src/systems/index";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";
 import { filesEnding } from "./support/files";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { gap, gapText } from "../src/core/coverage";
-import { portion } from "../src/core/quantity";
 import { inEnglish, verbatim } from "../src/core/text";
+import { portion } from "../src/core/wording/quantity";
 
 describe("the wording", () => {
   it("names the whole only if the part is smaller", () => {

@@ -1,7 +1,7 @@
 // The text of an answer: our own lines first, then a block with everything that comes from servers or settings.
 
 import { randomBytes } from "node:crypto";
-import { escapeUnits } from "../core/json-escapes";
+import { escapeUnits } from "../core/json/json-escapes";
 import { exactJson } from "../observer/operations/exact-json";
 
 /** Limit of an answer as a JSON string, which is never shorter than its UTF-8. Codex cuts results at 10 KB or 256 lines. */

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatAddress, SCHEME, splitUri } from "../core/address";
+import { getOrCreate } from "../core/collections/group-by";
+import { isRecord } from "../core/collections/is-record";
 import { errorMessage, type FailureCode, isFailure } from "../core/failure";
-import { getOrCreate } from "../core/group-by";
-import { isRecord } from "../core/is-record";
-import { withoutSecrets } from "../core/known-secrets";
+import { withoutSecrets } from "../core/secrets/known-secrets";
 import type { Observer } from "../observer/observer";
 import { admitAgent } from "../observer/operations/agent-gate";
 import type { FrontEnd } from "../observer/operations/call";

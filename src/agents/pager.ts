@@ -1,7 +1,7 @@
 // Cuts reports into answers. A report is kept until it has been read, since running it again would give other lines.
 
 import { randomBytes } from "node:crypto";
-import { BoundedMap } from "../core/bounded-map";
+import { BoundedMap } from "../core/collections/bounded-map";
 import { findPageEnd, formatAnswer, roomAfter } from "./answer";
 import type { Report } from "./reports";
 

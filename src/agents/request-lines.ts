@@ -1,6 +1,6 @@
 import { Transform } from "node:stream";
 import { deserializeMessage } from "@modelcontextprotocol/server";
-import { isRecord } from "../core/is-record";
+import { isRecord } from "../core/collections/is-record";
 
 const MAX_LINE_BYTES = 4 * 1024 * 1024;
 const PARSE_ERROR = -32700;

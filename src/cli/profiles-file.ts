@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type ParseError, parse, printParseErrorCode } from "jsonc-parser";
 import { expandHome } from "../connections/expand-home";
-import { isRecord } from "../core/is-record";
+import { isRecord } from "../core/collections/is-record";
 import type { StandaloneOptions } from "../standalone";
 import { decodeFileText, describeReadProblem } from "./read-file";
 import { UsageError } from "./usage-error";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseAddress } from "../core/address";
 import { errorMessage, hasCode, isFailure } from "../core/failure";
-import { withoutSecrets } from "../core/known-secrets";
+import { withoutSecrets } from "../core/secrets/known-secrets";
 import type { Observer } from "../observer/observer";
 import { InvalidOption } from "../observer/operations/input";
 import { createPlainObserver } from "../observer/plain-host";

@@ -1,4 +1,4 @@
-import { toWildcard } from "../core/name-patterns";
+import { toWildcard } from "../core/names/name-patterns";
 import { verbatim } from "../core/text";
 import { checkRules, type DecodeRules } from "../decoders/rule";
 import type { Problem, Source } from "./profile";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { shown } from "../core/bytes";
+import { isRecord } from "../core/collections/is-record";
 import type { Access, Connection, System } from "../core/contract/system";
-import { isRecord } from "../core/is-record";
 import { type Text, text, verbatim } from "../core/text";
 import { ROUTE_FIELDS } from "../systems/kit/connection/route-fields";
 import {

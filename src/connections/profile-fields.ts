@@ -1,8 +1,8 @@
 // The fields of a profile, other than its name, route and connections. The `Profile` type, the check of the settings, the
 // wizard and the manifest (`npm run manifest`) follow from these declarations.
 
+import { isRecord } from "../core/collections/is-record";
 import type { Access, Connection } from "../core/contract/system";
-import { isRecord } from "../core/is-record";
 import { type Text, text } from "../core/text";
 import { FORMAT_NAMES } from "../decoders/format-names";
 import { checkRules, type DecodeRules } from "../decoders/rule";

@@ -1,8 +1,8 @@
 import type { Address } from "../core/address";
+import { groupBy } from "../core/collections/group-by";
+import { isRecord } from "../core/collections/is-record";
 import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
-import { groupBy } from "../core/group-by";
-import { isRecord } from "../core/is-record";
 import { type Text, text } from "../core/text";
 import type { ProfileValues } from "./profile-fields";
 

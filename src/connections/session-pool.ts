@@ -1,13 +1,13 @@
 import type { Address } from "../core/address";
+import { getOrCreate } from "../core/collections/group-by";
+import { Listeners } from "../core/collections/listeners";
+import { same } from "../core/collections/same";
 import type { SchemaRegistry, ValueDecoder } from "../core/contract/decoding";
 import { SentLog } from "../core/contract/sent";
 import type { Connection, Session, SessionContext, System } from "../core/contract/system";
 import { endable, timedOut } from "../core/deadline";
 import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from "../core/failure";
-import { getOrCreate } from "../core/group-by";
-import { remembered, withoutSecrets } from "../core/known-secrets";
-import { Listeners } from "../core/listeners";
-import { same } from "../core/same";
+import { remembered, withoutSecrets } from "../core/secrets/known-secrets";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
 import { blamePasswordCommand } from "./credentials/blame-command";

@@ -1,8 +1,8 @@
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { INCREASE_TIMEOUT } from "./advice";
 import { Failure, isFailure } from "./failure";
 import { duration, type Text, text } from "./text";
+import { INCREASE_TIMEOUT } from "./wording/advice";
 
 /**
  * Runs one call to a server with a deadline. It ends with its result, with a failure "timeout" after `ms`, or with a

@@ -1,5 +1,5 @@
 import { type Address, formatAddress } from "./address";
-import { textWithoutSecrets } from "./known-secrets";
+import { textWithoutSecrets } from "./secrets/known-secrets";
 import {
   type Argument,
   advise,

@@ -1,5 +1,5 @@
 import { shown } from "./bytes";
-import { getOrCreate } from "./group-by";
+import { getOrCreate } from "./collections/group-by";
 
 /**
  * Text as data. The core, the systems and the features contain no translated sentences: they return a `Text`,

@@ -1,11 +1,12 @@
 // Says from a few bytes whether a value needs the decoder. Every shortcut of a search, a count or a view asks here.
 // It may call a plain value serialized or encoded, which only costs time. The reverse would lose matches, so a new format
 // that looks like text needs an entry in `TEXT_FORMATS`. classify.test.ts compares the classes with the decoder's results.
+
+import { withoutCutCharacter } from "../core/binary/utf8-character";
 import { isReadable } from "../core/bytes";
 import type { ValueClass, ValueDecoder, ValueSource } from "../core/contract/decoding";
 import { beginsLikeKombuMessage, mayBeKombuMessage } from "../core/frameworks/kombu";
 import { usesShortcuts } from "../core/shortcuts";
-import { withoutCutCharacter } from "../core/utf8-character";
 import { isBase64Gzip, mayBeKryoNumber } from "./frameworks/location";
 import { isFlaggedFormat } from "./frameworks/memcached-flags";
 import { namedSchema } from "./schemas/wire-format";

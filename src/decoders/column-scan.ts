@@ -1,5 +1,5 @@
 import type { Gap } from "../core/contract/coverage";
-import type { Decoded } from "../core/decoded";
+import type { Decoded } from "../core/values/decoded";
 import type { Arrays } from "./scratch";
 
 /**

@@ -1,10 +1,10 @@
 import { encodeUtf8, isReadable, utf8 } from "../core/bytes";
 import type { DecodingProblem, SchemaText } from "../core/contract/decoding";
-import { type Decoded, Pairs } from "../core/decoded";
-import { decodedJson } from "../core/decoded-json";
 import { isFailure, isUnanswered, quote } from "../core/failure";
-import { detectUtf16 } from "../core/stored-forms";
+import { detectUtf16 } from "../core/names/stored-forms";
 import { text } from "../core/text";
+import { type Decoded, Pairs } from "../core/values/decoded";
+import { decodedJson } from "../core/values/decoded-json";
 import { type Budget, DecodeError, isDamage, LimitError } from "./budget";
 import { detectHadoopCodec } from "./compression/hadoop-codec";
 import { decompressAvailable } from "./compression/truncated";

@@ -1,5 +1,5 @@
 import type { DecodingProblem } from "../core/contract/decoding";
-import type { Decoded } from "../core/decoded";
+import type { Decoded } from "../core/values/decoded";
 import type { Budget } from "./budget";
 
 /**

@@ -1,5 +1,5 @@
 import { utf8 } from "../core/bytes";
-import { isJsonText } from "../core/json-layout";
+import { isJsonText } from "../core/json/json-layout";
 import { count, type Text, text } from "../core/text";
 import { isDamage } from "./budget";
 import { parseJson } from "./values/json";

@@ -1,6 +1,6 @@
 // Paths of a scan that lead through lists, such as `.sku` in a list of structs, or that end at a list of scalars.
 
-import type { Decoded } from "../core/decoded";
+import type { Decoded } from "../core/values/decoded";
 import { type LeafVector, type ListItems, NULL_SLOT, readCell, type Values } from "./column-scan";
 import { ENTRY_NAMES, findMember } from "./struct-paths";
 

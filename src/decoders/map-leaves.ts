@@ -1,4 +1,4 @@
-import type { Decoded } from "../core/decoded";
+import type { Decoded } from "../core/values/decoded";
 import { type ItemVector, type LeafVector, NULL_SLOT, readCell } from "./column-scan";
 import { findMember } from "./struct-paths";
 

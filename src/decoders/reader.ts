@@ -1,5 +1,5 @@
 import { utf8 } from "../core/bytes";
-import { exactInteger } from "../core/decoded";
+import { exactInteger } from "../core/values/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "./budget";
 import { shortFloat } from "./short-float";
 

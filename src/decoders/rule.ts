@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "../core/bytes";
+import { isRecord } from "../core/collections/is-record";
 import type { ValueSource } from "../core/contract/decoding";
-import { isRecord } from "../core/is-record";
-import { globber } from "../core/matcher";
+import { globber } from "../core/names/matcher";
 import { type Text, text } from "../core/text";
 import { DecodeError } from "./budget";
 import { COMPRESSION_NAMES, type Compression, FORMAT_NAMES, isCompression, SCHEMA_FORMATS } from "./format-names";

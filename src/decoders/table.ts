@@ -2,8 +2,8 @@ import type { Coverage, Gap } from "../core/contract/coverage";
 import type { TableRemark, ValueShape } from "../core/contract/search";
 import type { Fact } from "../core/contract/system";
 import { coverageOf } from "../core/coverage";
-import type { Decoded } from "../core/decoded";
-import type { DecimalMark } from "../core/number-format";
+import type { Decoded } from "../core/values/decoded";
+import type { DecimalMark } from "../core/values/number-format";
 import type { Batch, ScanRequest } from "./column-scan";
 
 /** Bytes that can be read from anywhere: a file of HDFS, of this machine, or what is in memory. */

@@ -1,4 +1,4 @@
-import { Decimal } from "../core/decoded";
+import { Decimal } from "../core/values/decoded";
 
 /** Dates and times as text by ISO 8601, exact to the nanosecond. Beyond the years that JavaScript knows: the number itself. */
 

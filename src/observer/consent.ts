@@ -8,9 +8,9 @@ import {
   type Question,
 } from "../connections/consent";
 import type { Profile } from "../connections/profile";
+import { Listeners } from "../core/collections/listeners";
 import type { Connection, Field } from "../core/contract/system";
 import { Failure } from "../core/failure";
-import { Listeners } from "../core/listeners";
 import { advise, text, verbatim } from "../core/text";
 import { findSystem } from "../systems/index";
 import type { ConsentHost } from "./host";

@@ -7,7 +7,7 @@ import type { CodeNames } from "../core/contract/names";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { Connection, Node, Page, PageRequest, System } from "../core/contract/system";
 import { errorMessage } from "../core/failure";
-import { withoutSecrets } from "../core/known-secrets";
+import { withoutSecrets } from "../core/secrets/known-secrets";
 import { systems as allSystems } from "../systems/index";
 import { Consent } from "./consent";
 import { RuledDecoder } from "./decoding/ruled-decoder";

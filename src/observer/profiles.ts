@@ -2,9 +2,9 @@ import { checkSharedRules, type SharedRules } from "../connections/decode-rules"
 import type { Checked, Profile } from "../connections/profile";
 import { checkProfiles } from "../connections/profile-check";
 import type { SessionPool } from "../connections/session-pool";
+import { getOrCreate } from "../core/collections/group-by";
+import { Listeners } from "../core/collections/listeners";
 import type { System } from "../core/contract/system";
-import { getOrCreate } from "../core/group-by";
-import { Listeners } from "../core/listeners";
 import type { DecodeRules } from "../decoders/rule";
 import type { ObserverHost } from "./host";
 import { LOCAL_FILES } from "./local-files/addresses";

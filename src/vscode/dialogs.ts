@@ -1,7 +1,7 @@
 /** Confirmations and reports that show what matters first, and the rest after “Show Details”. */
 import { l10n, window } from "vscode";
-import { inlineBriefDetails, type MessageLayout } from "../core/message-layout";
 import type { Text } from "../core/text";
+import { inlineBriefDetails, type MessageLayout } from "../core/wording/message-layout";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
 import type { Action } from "./notifications";

@@ -1,6 +1,6 @@
 import type { Uri } from "vscode";
 import type { ClusterObserverApi } from "../api";
-import { isRecord } from "../core/is-record";
+import { isRecord } from "../core/collections/is-record";
 import { createApi } from "../observer/create-api";
 import type { Observer } from "../observer/observer";
 import { toUri } from "./documents/uris";

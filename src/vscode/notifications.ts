@@ -9,7 +9,7 @@ import {
 } from "vscode";
 import { shown } from "../core/bytes";
 import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
-import { withoutSecrets } from "../core/known-secrets";
+import { withoutSecrets } from "../core/secrets/known-secrets";
 import { openDocument, toUri } from "./documents/uris";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";

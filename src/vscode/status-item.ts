@@ -1,7 +1,7 @@
 // Status bar items and context keys that are set often. VS Code sends each call to the window, even if it changes nothing.
 // The window answers all of them before it draws a file that the user opens, and each update closes the item's tooltip.
 import { commands, type Disposable, StatusBarAlignment, type StatusBarItem, ThemeColor, window } from "vscode";
-import { same } from "../core/same";
+import { same } from "../core/collections/same";
 import { SECTION } from "./settings";
 
 interface StatusContent extends Pick<StatusBarItem, "text" | "command"> {

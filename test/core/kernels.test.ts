@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { compileKernels } from "../../src/core/wasm/kernel";
-import "../../src/core/crc32";
+import "../../src/core/binary/crc32";
 import "../../src/decoders/compression/lz4-kernel";
 import "../../src/decoders/compression/snappy-kernel";
 import "../../src/decoders/json/kernel";

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "../../src/core/decoded";
+import { Decimal, type Decoded, Tagged } from "../../src/core/values/decoded";
 
 /** A decoded value as vectors/canonical.py writes one: JSON without spaces, with every digit, bytes in hex. */
 export function canonical(value: Decoded): string {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { isJsonText } from "../../src/core/json-layout";
+import { isJsonText } from "../../src/core/json/json-layout";
 import { english, render } from "../../src/core/text";
 import { findJsonError } from "../../src/decoders/json-error";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import { exactInteger } from "../../src/core/decoded";
+import { exactInteger } from "../../src/core/values/decoded";
 import { Reader } from "../../src/decoders/reader";
 
 describe("the reader of bytes", () => {

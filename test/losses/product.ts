@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type Address, child, root } from "../../src/core/address";
 import type { EditOutcome, EditPlan, EditStep } from "../../src/core/contract/edit";
 import { gapText } from "../../src/core/coverage";
-import { NO_OUTCOME } from "../../src/core/edit-plan";
+import { NO_OUTCOME } from "../../src/core/edits/edit-plan";
 import { isFailure } from "../../src/core/failure";
 import { inEnglish } from "../../src/core/text";
 import { applyRestore } from "../../src/observer/checkpoints/apply-restore";

@@ -1,5 +1,5 @@
 // For each option, a value that must change the result on the data of `world.ts`.
-import { isRecord } from "../../src/core/is-record";
+import { isRecord } from "../../src/core/collections/is-record";
 import type { OperationName, Results } from "../../src/observer/operations/operations";
 
 export type Options = Readonly<Record<string, unknown>>;

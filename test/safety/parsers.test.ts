@@ -4,7 +4,7 @@ import { checkProfiles } from "../../src/connections/profile-check";
 import { root } from "../../src/core/address";
 import { hexdump } from "../../src/core/bytes";
 import { isFailure } from "../../src/core/failure";
-import { globber, matcher } from "../../src/core/matcher";
+import { globber, matcher } from "../../src/core/names/matcher";
 import { parseEndpoint as parseNameNode } from "../../src/systems/hdfs/client/endpoint";
 import { parseJson } from "../../src/systems/hdfs/client/path";
 import { readRedirect } from "../../src/systems/hdfs/client/redirect";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import { checkProfiles } from "../../src/connections/profile-check";
 import type { Field } from "../../src/core/contract/system";
-import { LOCK_CONVENTIONS } from "../../src/core/lock-settings";
+import { LOCK_CONVENTIONS } from "../../src/core/input/lock-settings";
 import { systems } from "../../src/systems/index";
 
 const CANARY = "canary-7f3a91";

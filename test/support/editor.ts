@@ -1,7 +1,7 @@
 import type { Address } from "../../src/core/address";
 import type { Answers, EditInput, EditOutcome, EditPlan, EditSource, EditStep } from "../../src/core/contract/edit";
 import type { Session } from "../../src/core/contract/system";
-import { planLines } from "../../src/core/edit-plan";
+import { planLines } from "../../src/core/edits/edit-plan";
 import { NEVER, say } from "./session";
 
 /** Runs the edits of a session as the editor does: form, plan, apply. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { EditPlan, RestorePlan } from "../../src/core/contract/edit";
 import type { ImportInput } from "../../src/core/contract/transfer";
-import { RestoreGroups } from "../../src/core/restore-groups";
+import { RestoreGroups } from "../../src/core/edits/restore-groups";
 import type { Observer } from "../../src/observer/observer";
 import { exportToFile } from "../../src/observer/transfer/export-file";
 import type { Selection } from "../../src/observer/transfer/export-items";

@@ -2,7 +2,7 @@ import type { Redis } from "ioredis";
 import { Uri } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
-import { isRecord } from "../../src/core/is-record";
+import { isRecord } from "../../src/core/collections/is-record";
 import { CHANGES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
 import { toStable } from "./stable-value";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../src/core/is-record";
+import { isRecord } from "../../src/core/collections/is-record";
 
 /** Like `deepEqual`, but objects may have gained properties. */
 export function assertExtends(actual: unknown, released: unknown, path: string): void {

@@ -1,6 +1,6 @@
 // @needs own:redis kafka hdfs
 
-import { groupBy } from "../../src/core/group-by";
+import { groupBy } from "../../src/core/collections/group-by";
 import { runMain } from "../cli/run-main";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { assertExtends } from "./assert-extends";

@@ -2,8 +2,8 @@ import type manifest from "../../package.json";
 import { TOOLS } from "../../src/agents/tools";
 import { listFlags, toFlag } from "../../src/cli/arguments";
 import { COMMANDS, isCommand } from "../../src/cli/commands";
+import { isRecord } from "../../src/core/collections/is-record";
 import type { System } from "../../src/core/contract/system";
-import { isRecord } from "../../src/core/is-record";
 
 /** The names that users have in their settings, keybindings and scripts, with the types and defaults of values. */
 export function publicNames(

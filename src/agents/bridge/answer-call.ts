@@ -1,8 +1,8 @@
 // What a window adds to `callTool`: the log of sent requests, and answers for calls that would wait for the user.
 import { addressFromUriParts, SCHEME, splitUri } from "../../core/address";
+import { isRecord } from "../../core/collections/is-record";
 import type { Connection } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
-import { isRecord } from "../../core/is-record";
 import type { Observer } from "../../observer/observer";
 import { callTool } from "../call-tool";
 import { isToolName } from "../tools";

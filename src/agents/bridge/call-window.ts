@@ -3,8 +3,8 @@ import { connect, type Socket } from "node:net";
 import { dirname, isAbsolute } from "node:path";
 import type { Environment } from "../../connections/profile";
 import type { StoredWindow } from "../../connections/stored";
+import { isRecord } from "../../core/collections/is-record";
 import { errorMessage } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { rankWindows } from "./choose-window";
 import {
   IDLE_TIMEOUT_MS,

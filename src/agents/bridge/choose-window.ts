@@ -1,7 +1,7 @@
 import { realpath } from "node:fs/promises";
 import { isAbsolute, relative, sep } from "node:path";
 import type { StoredWindow } from "../../connections/stored";
-import { groupBy } from "../../core/group-by";
+import { groupBy } from "../../core/collections/group-by";
 
 /**
  * The windows that may serve an agent, in groups of equal rank, best first. A window of an unrelated folder is in

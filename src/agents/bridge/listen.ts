@@ -7,7 +7,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import type { StoredWindow } from "../../connections/stored";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import {
   IDLE_TIMEOUT_MS,
   isSameSecret,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { findAccountHome } from "../../connections/expand-home";
 import type { Environment } from "../../connections/profile";
 import { type StoredWindow, WINDOWS_FOLDER } from "../../connections/stored";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import { parseMessage } from "./protocol";
 
 /** Replaces the folder of the window files. The window and the MCP server need the same value. */

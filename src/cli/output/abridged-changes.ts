@@ -1,7 +1,7 @@
 // The text of a report that is too long to read: its findings, and its groups with a few examples.
 import type { ApiChangeGroup } from "../../api";
 import { shown } from "../../core/bytes";
-import { countBy } from "../../core/group-by";
+import { countBy } from "../../core/collections/group-by";
 import { LISTED_KINDS } from "../../features/changes/groups";
 import type { AbridgedChanges, ChangesSummary } from "../../observer/operations/call";
 import { formatChange, formatFinding, formatRemarks, type Layout, listFindings } from "./changes";

@@ -1,6 +1,6 @@
 import type { ApiDifference } from "../../api";
 import { shown } from "../../core/bytes";
-import { groupBy } from "../../core/group-by";
+import { groupBy } from "../../core/collections/group-by";
 import type { Channel } from "./terminal";
 
 /** Limits of a diff, unless all rows are asked for. */

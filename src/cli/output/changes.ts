@@ -7,7 +7,7 @@ import type {
   ApiPreviousFinding,
 } from "../../api";
 import { shown } from "../../core/bytes";
-import { chunks } from "../../core/chunks";
+import { chunks } from "../../core/collections/chunks";
 import { duration, english, render } from "../../core/text";
 import type { FieldChange } from "../../features/changes/fields";
 import { diffValues } from "../../features/changes/fields";

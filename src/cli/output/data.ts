@@ -1,9 +1,9 @@
 import type { ApiContent, ApiCount, ApiCountGroup, ApiDecoded, ApiHit, ApiPage, ApiSearch } from "../../api";
 import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
-import { decodedJson } from "../../core/decoded-json";
-import { withIsoDates } from "../../core/extended-dates";
 import { timestamp } from "../../core/text";
-import { flattenFields } from "../../features/search/plain-value";
+import { decodedJson } from "../../core/values/decoded-json";
+import { withIsoDates } from "../../core/values/extended-dates";
+import { flattenFields } from "../../features/search/readable-fields";
 import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
 import { escapeJson, printNote } from "./messages";

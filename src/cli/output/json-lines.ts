@@ -1,6 +1,6 @@
 import type { ApiDecoded } from "../../api";
-import { JsonWriter } from "../../core/json-writer";
-import { jsonValue } from "../../core/plain-value";
+import { JsonWriter } from "../../core/json/json-writer";
+import { jsonValue } from "../../core/values/plain-value";
 import { type Batch, NULL_SLOT, type Vector } from "../../decoders/column-scan";
 import type { Column } from "../../decoders/table";
 import type { LineOutput } from "../../observer/operations/record-lines";

@@ -1,5 +1,5 @@
 import { shown } from "../../core/bytes";
-import { escapeUnits } from "../../core/json-escapes";
+import { escapeUnits } from "../../core/json/json-escapes";
 import { formatLabeled, formatParagraph } from "./table";
 import type { Terminal } from "./terminal";
 

@@ -1,7 +1,7 @@
 import type { Server, TlsSettings } from "../../core/contract/server";
 import type { Fact, System, Values } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
-import { remembered } from "../../core/known-secrets";
+import { remembered } from "../../core/secrets/known-secrets";
 import { english, render, text, time, verbatim } from "../../core/text";
 import { fieldList } from "../../systems/kit/fields";
 import type { Route } from "../dialer/route";

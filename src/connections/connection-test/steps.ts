@@ -1,7 +1,7 @@
 import type { Fact } from "../../core/contract/system";
 import { endable, withDeadline } from "../../core/deadline";
 import { asFailure, type FailureParts } from "../../core/failure";
-import { textWithoutSecrets } from "../../core/known-secrets";
+import { textWithoutSecrets } from "../../core/secrets/known-secrets";
 import type { Text } from "../../core/text";
 import type { ConnectionAccess } from "../access";
 

@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../core/collections/group-by";
 import type { MachineCredentials } from "../../core/contract/credentials";
 import type { Connection, SessionContext } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { fieldList } from "../../systems/kit/fields";
 import { runCommand } from "./run-command";

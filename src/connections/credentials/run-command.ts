@@ -1,8 +1,8 @@
 import type { ChildProcess } from "node:child_process";
 import { homedir } from "node:os";
-import { INCREASE_TIMEOUT } from "../../core/advice";
 import { Failure } from "../../core/failure";
 import { size, type Text, text } from "../../core/text";
+import { INCREASE_TIMEOUT } from "../../core/wording/advice";
 import { errorCode, serverWords } from "../../systems/kit/network-failure";
 import { expandHome } from "../expand-home";
 import { BATCH_LINE_BREAK, killWindowsTree, spawnProgram } from "../spawn-program";

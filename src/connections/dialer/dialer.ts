@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Destination, Dial } from "../../core/contract/server";
 import type { SessionContext, Values } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { checkRoute, parseProxy } from "../../systems/kit/connection/route-fields";
 import { fieldText, formatHostPort } from "../../systems/kit/fields";

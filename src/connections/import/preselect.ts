@@ -1,5 +1,5 @@
+import { groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
-import { groupBy } from "../../core/group-by";
 import { type Candidate, isSameAs } from "./candidate";
 import { isLocal, localUses } from "./describe";
 

@@ -1,8 +1,8 @@
 import { basename, dirname } from "node:path";
+import { getOrCreate, groupBy } from "../../core/collections/group-by";
 import type { System } from "../../core/contract/system";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
-import { getOrCreate, groupBy } from "../../core/group-by";
 import { count, type Text, text } from "../../core/text";
 import type { Environment } from "../profile";
 import { buildCandidate, type Candidate, mergeDuplicates, unique } from "./candidate";

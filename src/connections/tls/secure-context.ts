@@ -5,10 +5,10 @@ import {
   type SecureContext,
   type SecureContextOptions,
 } from "node:tls";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { TlsSettings } from "../../core/contract/server";
 import type { SessionContext } from "../../core/contract/system";
 import { isFailure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { systemWords } from "../../systems/kit/network-failure";
 import { adaptToBoringSsl, IS_BORINGSSL } from "./boringssl";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../decoded";
 import type { Text } from "../text";
+import type { Decoded } from "../values/decoded";
 
 /**
  * How the format was chosen: by a user's rule, by a schema ID in the value, by the content, by "Decode As…", or by a

@@ -1,5 +1,5 @@
 import type { Address } from "../address";
-import type { Decoded } from "../decoded";
+import type { Decoded } from "../values/decoded";
 import type { EditPlan } from "./edit";
 import type { Missing, Problem } from "./lag";
 

@@ -1,6 +1,6 @@
 // The entries that a consumer of a stream has received, but not acknowledged.
 import { type Address, segmentBytes } from "../address";
-import type { Decoded } from "../decoded";
+import type { Decoded } from "../values/decoded";
 
 /**
  * The values that select pending entries: all, or those of the consumer whose ID follows. The edits `acknowledge` and

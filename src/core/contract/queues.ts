@@ -1,7 +1,7 @@
 // The table of a broker's queues, and the page of one queue.
 import type { Address } from "../address";
-import type { Decoded } from "../decoded";
 import type { Text } from "../text";
+import type { Decoded } from "../values/decoded";
 import type { DeadLetters } from "./lag";
 import type { PageFact, TabTable } from "./place-page";
 

@@ -1,5 +1,5 @@
 import type { Address } from "../address";
-import type { Differences, RestoreGroups } from "../restore-groups";
+import type { Differences, RestoreGroups } from "../edits/restore-groups";
 import type { Text } from "../text";
 import type { ImportInput } from "./transfer";
 

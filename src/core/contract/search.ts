@@ -1,8 +1,8 @@
 import type { Address } from "../address";
-import type { Decoded } from "../decoded";
 import type { FailureLink } from "../failure";
-import type { PathSelection } from "../path-pattern";
+import type { PathSelection } from "../names/path-pattern";
 import type { Text } from "../text";
+import type { Decoded } from "../values/decoded";
 import type { Constraint } from "./constraint";
 import type { Coverage } from "./coverage";
 import type { ValueClass } from "./decoding";

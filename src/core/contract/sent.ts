@@ -1,4 +1,4 @@
-import { withoutSecrets } from "../known-secrets";
+import { withoutSecrets } from "../secrets/known-secrets";
 import { clockFormat, type LocaleContext, render, size, type Text, text } from "../text";
 
 /** How a call ended: with a successful response, with an error response, or without a response. */

@@ -1,5 +1,5 @@
 import { snappyUncompress } from "hysnappy";
-import { crc32c } from "../../core/crc32";
+import { crc32c } from "../../core/binary/crc32";
 import { type Budget, checksumMismatch, doesNotFit, endsEarly } from "../budget";
 import { Reader } from "../reader";
 import { addStored, decompressFrames, type Framing, type Input, unframed } from "./framing";

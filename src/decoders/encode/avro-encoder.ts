@@ -1,6 +1,6 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { encodeUtf8 } from "../../core/bytes";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import { text } from "../../core/text";
 import type { Budget } from "../budget";
 import { type AvroDefinition, listFields as avroFields } from "../schemas/avro-names";

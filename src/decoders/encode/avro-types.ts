@@ -1,7 +1,7 @@
 import { clip } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
 import type { RegisteredSchema } from "../../core/contract/decoding";
-import { getOrCreate } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
 import { DecodeError, nestedTooDeeply } from "../budget";
 import {

@@ -1,5 +1,5 @@
 import { shown } from "../../core/bytes";
-import { quoteForEditor } from "../../core/json-escapes";
+import { quoteForEditor } from "../../core/json/json-escapes";
 import { Budget } from "../budget";
 
 /** A value to start from, with hints about its type. */

@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
 import type { RegisteredSchema } from "../../core/contract/decoding";
-import { getOrCreate } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
 import { parseSchemaJson } from "../schemas/schema-json";
 import { type Example, ExampleLimit, UUID_EXAMPLE } from "./example";
 import { nameList } from "./input-values";

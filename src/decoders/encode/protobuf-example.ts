@@ -1,4 +1,4 @@
-import { decodedJson } from "../../core/decoded-json";
+import { decodedJson } from "../../core/values/decoded-json";
 import { WRAPPERS } from "../schemas/proto-known";
 import { type Field, isMessage, type Message, type ProtoTypes } from "../schemas/proto-types";
 import { BYTES_EXAMPLE, type Example, ExampleLimit } from "./example";

@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { RegisteredSchema } from "../../core/contract/decoding";
-import { getOrCreate } from "../../core/group-by";
 import { Budget } from "../budget";
 import { readProto } from "../schemas/proto-descriptor";
 import type { ProtoMessage } from "../schemas/proto-text";

@@ -1,6 +1,6 @@
 import type { Decoding, DecodingProblem, ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
 import { count, english, render, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { type Budget, LimitError } from "../budget";
 import { attempt, type Content, type Search } from "../detect";
 import { Reader } from "../reader";

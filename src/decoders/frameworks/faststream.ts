@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Reader } from "../reader";
 import { type Entries, withEntry } from "../values/entries";
 import { type ReadFrame, record } from "./frame";

@@ -1,5 +1,5 @@
 import type { ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Reader } from "../reader";
 
 /** What a framework writes around the bytes of another serializer. */

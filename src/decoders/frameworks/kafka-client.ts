@@ -1,7 +1,7 @@
+import { formatUuid } from "../../core/binary/uuid";
 import { isReadable, toDataView, utf8 } from "../../core/bytes";
 import type { ValueSource } from "../../core/contract/decoding";
-import { type Decoded, exactInteger } from "../../core/decoded";
-import { formatUuid } from "../../core/uuid";
+import { type Decoded, exactInteger } from "../../core/values/decoded";
 import type { Content } from "../detect";
 import type { Reader } from "../reader";
 import { shortFloat } from "../short-float";

@@ -1,7 +1,7 @@
 import { toDataView, utf8 } from "../../core/bytes";
 import type { ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
 import { isChangelog, isOuterJoinStore, isRepartition } from "../../core/frameworks/kafka-streams";
+import type { Decoded } from "../../core/values/decoded";
 import { isoTime } from "../times";
 import { type Frame, type ReadFrame, record, repeat, sizedBytes } from "./frame";
 import { guessScalar } from "./kafka-client";

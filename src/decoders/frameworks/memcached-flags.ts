@@ -1,5 +1,5 @@
 import { isReadable } from "../../core/bytes";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Reader } from "../reader";
 
 /**

@@ -1,6 +1,6 @@
 // Fields that job queues store as Base64. Programs read them as they are, so their content is added beside them.
 import type { Decoding, ValueSource } from "../../core/contract/decoding";
-import { DECODED_MEMBER, type Decoded, NAMELESS_FORMATS } from "../../core/decoded";
+import { DECODED_MEMBER, type Decoded, NAMELESS_FORMATS } from "../../core/values/decoded";
 
 type DecodePart = (bytes: Uint8Array) => Promise<Decoding>;
 

@@ -1,7 +1,7 @@
+import { formatUuid } from "../../core/binary/uuid";
 import { isReadable } from "../../core/bytes";
-import { exactInteger } from "../../core/decoded";
 import { SPRING_NUMBER_HEADER } from "../../core/frameworks/spring-kafka";
-import { formatUuid } from "../../core/uuid";
+import { exactInteger } from "../../core/values/decoded";
 import type { Content } from "../detect";
 import { isoTime, signedInteger } from "../times";
 import { type Entries, withEntry } from "../values/entries";

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { KIND } from "./layout";
 import { compilePlan, JsonMember, type JsonPlan } from "./plan";
 import { getJsonScanner, type JsonScanner, readJsonCell } from "./scanner";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import { ANY_KIND, AT, ENTRY, HASH_FACTOR, MAX_CELLS, MAX_PLAN_BYTES, ROOT } from "./layout";
 
 /** Names that make a path read their object in another way: as a reference or as Protobuf's `Any`. */

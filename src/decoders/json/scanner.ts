@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Kernel } from "../../core/wasm/kernel";
 import { parseNonFiniteJson } from "../values/json";
 import { getJsonKernel } from "./kernel";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import { avroNames, definedName, listFields, MAX_SCHEMA_DEPTH, parseNamespace, qualified } from "./avro-names";
 
 /**

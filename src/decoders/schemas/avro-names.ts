@@ -1,4 +1,4 @@
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 
 export type AvroDefinition = Readonly<Record<string, unknown>>;
 

@@ -1,6 +1,6 @@
-import { Tagged } from "../../core/decoded";
-import { groupBy } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
+import { groupBy } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
+import { Tagged } from "../../core/values/decoded";
 import { convertAvro, type ReadAvro, withLayout } from "./avro-layout";
 
 export interface Branch {

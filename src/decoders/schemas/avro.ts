@@ -1,9 +1,9 @@
+import { formatUuid } from "../../core/binary/uuid";
 import { clip } from "../../core/bytes";
-import type { Decoded } from "../../core/decoded";
-import { getOrCreate } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
+import { getOrCreate } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
 import { text } from "../../core/text";
-import { formatUuid } from "../../core/uuid";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError, nestedTooDeeply } from "../budget";
 import type { Reader } from "../reader";
 import { decimalOfBytes, type TimeType, timeText } from "../times";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { decimalDigits, decimalOfBytes, isoTime } from "../times";
 import { type ProtoFile, parseProto } from "./proto-text";
 

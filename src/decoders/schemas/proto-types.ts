@@ -1,5 +1,5 @@
-import { type Decoded, exactInteger } from "../../core/decoded";
 import { text } from "../../core/text";
+import { type Decoded, exactInteger } from "../../core/values/decoded";
 import { DecodeError } from "../budget";
 import type { Reader } from "../reader";
 import { builtIn } from "./proto-known";

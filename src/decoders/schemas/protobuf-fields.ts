@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import { type Decoded, NumberLiteral } from "../../core/decoded";
+import { type Decoded, NumberLiteral } from "../../core/values/decoded";
 import { Budget, DecodeError, LimitError } from "../budget";
 import { Reader } from "../reader";
 

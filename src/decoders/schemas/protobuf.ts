@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError, LimitError } from "../budget";
 import { Reader } from "../reader";
 import { MEANINGS } from "./proto-known";

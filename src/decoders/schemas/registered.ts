@@ -1,9 +1,9 @@
 import { clip } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
 import type { DecodingProblem, RegisteredSchema, SchemaText, ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
-import { getOrCreate } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
 import { size, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
 import { decodeJson } from "../values/json";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
 import { hasCode } from "../../core/failure";
 import { defaultSubject, originTopic, type SubjectFit, sourceTopics, subjectFit } from "./subjects";

@@ -1,8 +1,8 @@
 import type { Decoding, RegisteredSchema, SchemaRegistry, ValueSource } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
 import { hasCode } from "../../core/failure";
 import { isMirrorMakerRecord } from "../../core/frameworks/mirror-maker";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { type Budget, DecodeError, LimitError } from "../budget";
 import { isRecordPart } from "../frameworks/location";
 import { decodeJson } from "../values/json";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { RegisteredSchema } from "../../core/contract/decoding";
 import { text } from "../../core/text";
 import { DecodeError } from "../budget";

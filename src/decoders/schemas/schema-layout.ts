@@ -1,5 +1,5 @@
 import type { RegisteredSchema } from "../../core/contract/decoding";
-import { decodedJson } from "../../core/decoded-json";
+import { decodedJson } from "../../core/values/decoded-json";
 import { parseJson } from "../values/json";
 import { isDescriptor, readProto } from "./proto-descriptor";
 import { writeProto } from "./proto-writer";

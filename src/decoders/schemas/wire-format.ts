@@ -1,6 +1,6 @@
+import { formatUuid } from "../../core/binary/uuid";
 import { utf8 } from "../../core/bytes";
 import type { ValueSource } from "../../core/contract/decoding";
-import { formatUuid } from "../../core/uuid";
 import type { Budget } from "../budget";
 import { inflate } from "../compression/zlib";
 import { Reader } from "../reader";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { RegisteredSchema } from "../../core/contract/decoding";
 import { TimeSlice } from "../../core/deadline";
-import { getOrCreate } from "../../core/group-by";
 import { DecodeError } from "../budget";
 import { avroNames } from "./avro-names";
 import { type ProtoFile, parseProto } from "./proto-text";

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import { text, verbatim } from "../../core/text";
 import { type Budget, checksumMismatch, DecodeError, metadataTooLarge, TruncatedError } from "../budget";
 import { bunzip2 } from "../compression/bzip2";

@@ -1,6 +1,6 @@
 import { gap } from "../../core/coverage";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError, endsEarly } from "../budget";
 import type { ByteSource, Rows } from "../table";
 import { rowPage } from "../table";

@@ -1,10 +1,10 @@
 import { isUtf8 } from "node:buffer";
-import { readAs } from "../../core/advice";
 import { utf8 } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
 import { usesShortcuts } from "../../core/shortcuts";
 import { type Text, text } from "../../core/text";
+import { readAs } from "../../core/wording/advice";
 import { type ByteSource, type Column, rowPage, type Table, type TextOptions } from "../table";
 import { suggestCsv } from "../text-options";
 import type { Row } from "./blocks";

@@ -1,9 +1,9 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Gap } from "../../core/contract/coverage";
 import type { TableRemark } from "../../core/contract/search";
 import type { Fact } from "../../core/contract/system";
 import { coverageOf, coverageWarning, mergeGaps } from "../../core/coverage";
-import type { PathSelection } from "../../core/path-pattern";
+import type { PathSelection } from "../../core/names/path-pattern";
 import { count, type Text, text, verbatim } from "../../core/text";
 import { DecodeError } from "../budget";
 import type { Batch, ScanRequest } from "../column-scan";

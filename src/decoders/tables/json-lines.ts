@@ -1,6 +1,6 @@
 import { gap } from "../../core/coverage";
-import { isNotJson } from "../../core/not-json";
 import { text } from "../../core/text";
+import { isNotJson } from "../../core/values/not-json";
 import { type ByteSource, rowPage, type Table, type TextOptions } from "../table";
 import type { Row } from "./blocks";
 import { JsonColumns } from "./text/json-columns";

@@ -1,7 +1,7 @@
 import type { Amount, Gap } from "../../core/contract/coverage";
 import { gap, mergeGaps } from "../../core/coverage";
-import type { Decoded } from "../../core/decoded";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { explainExclusion, isAuxiliary, layoutWarning, parsePartitionFolder } from "./directory/conventions";
 import { type FileEntry, type Files, skipReason } from "./directory/files";
 import { joinPath } from "./directory/paths";

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { rowTooLarge } from "../budget";
 import type { Rows } from "../table";
 

@@ -1,5 +1,5 @@
-import { type Decoded, exactInteger } from "../../core/decoded";
 import { text, verbatim } from "../../core/text";
+import { type Decoded, exactInteger } from "../../core/values/decoded";
 import { Budget, blockTooLarge, DecodeError, metadataTooLarge, TruncatedError } from "../budget";
 import { bunzip2 } from "../compression/bzip2";
 import { unlz4 } from "../compression/lz4";

@@ -1,6 +1,6 @@
 import type { DecodingProblem } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
 import { count, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 
 /** A bitmap of 16 MB has up to 134 million set bits. */

@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
-import { formatUuid } from "../../core/uuid";
+import { formatUuid } from "../../core/binary/uuid";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
 import { decimalDigits, isoTime } from "../times";

@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, exactInteger, Tagged } from "../../core/decoded";
-import { formatUuid } from "../../core/uuid";
+import { formatUuid } from "../../core/binary/uuid";
+import { Decimal, type Decoded, exactInteger, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { float16 } from "../float16";
 import { Reader } from "../reader";

@@ -1,4 +1,4 @@
-import { type Decoded, Pairs } from "../../core/decoded";
+import { type Decoded, Pairs } from "../../core/values/decoded";
 
 const toPair = (key: Decoded, value: Decoded): ReadonlyMap<Decoded, Decoded> =>
   new Map([

@@ -1,6 +1,7 @@
 // The HyperLogLog strings of Redis. The estimate is computed here, because PFCOUNT writes its result back to the key.
-import type { Decoded } from "../../core/decoded";
+
 import { text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError } from "../budget";
 
 const HEADER_BYTES = 16;

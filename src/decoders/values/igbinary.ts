@@ -1,4 +1,4 @@
-import { type Decoded, exactInteger, Tagged } from "../../core/decoded";
+import { type Decoded, exactInteger, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
 import { isArrayKey, propertyName } from "./php";

@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, exactInteger } from "../../core/decoded";
-import { formatUuid } from "../../core/uuid";
+import { formatUuid } from "../../core/binary/uuid";
+import { Decimal, type Decoded, exactInteger } from "../../core/values/decoded";
 import { Reader } from "../reader";
 import { decimalDigits, isoTime, signedInteger } from "../times";
 import { type Entries, withEntry } from "./entries";

@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import { type Decoded, exactInteger, NumberLiteral } from "../../core/decoded";
+import { type Decoded, exactInteger, NumberLiteral } from "../../core/values/decoded";
 import { Budget, type DecodeError, doesNotFit, endsEarly } from "../budget";
 import { type Entries, withEntry } from "./entries";
 

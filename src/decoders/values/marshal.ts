@@ -1,5 +1,5 @@
 import { utf8 } from "../../core/bytes";
-import { type Decoded, exactInteger, Tagged } from "../../core/decoded";
+import { type Decoded, exactInteger, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { inflate } from "../compression/zlib";
 import { Reader } from "../reader";

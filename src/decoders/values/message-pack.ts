@@ -1,4 +1,4 @@
-import { type Decoded, Tagged } from "../../core/decoded";
+import { type Decoded, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { Reader } from "../reader";
 import { isoTime } from "../times";

@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
-import { formatUuid } from "../../core/uuid";
+import { formatUuid } from "../../core/binary/uuid";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 
 /** Subclasses of `dict` that are no more than that to a reader. */
 export const MAPS: ReadonlySet<string> = new Set([

@@ -1,5 +1,5 @@
-import { type Decimal, exactInteger } from "../../core/decoded";
 import { count, text } from "../../core/text";
+import { type Decimal, exactInteger } from "../../core/values/decoded";
 import { type Budget, type DecodeError, doesNotFit, LimitError } from "../budget";
 import { Reader } from "../reader";
 import { signedInteger } from "../times";

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import type { Budget } from "../budget";
 import { KNOWN, MAPS, uuidFromState } from "./pickle-known";
 import { Global, type Pickled, PickledMap, PickledObject, type PickledSet, runPickle } from "./pickle-machine";

@@ -1,5 +1,5 @@
-import { type Decoded, NumberLiteral } from "../../core/decoded";
-import { formatUuid, type UuidOrder } from "../../core/uuid";
+import { formatUuid, type UuidOrder } from "../../core/binary/uuid";
+import { type Decoded, NumberLiteral } from "../../core/values/decoded";
 import { Reader } from "../reader";
 
 /** Reads a value that is exactly as long as its type. */

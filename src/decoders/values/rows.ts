@@ -1,6 +1,6 @@
 import { coverageWarning } from "../../core/coverage";
-import { type Decoded, Tagged } from "../../core/decoded";
 import { english, render } from "../../core/text";
+import { type Decoded, Tagged } from "../../core/values/decoded";
 import { openTable } from "../open-table";
 import { bytesSource, type TextOptions } from "../table";
 

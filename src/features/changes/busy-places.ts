@@ -1,6 +1,6 @@
 // Finds what keeps changing while no run is going on, so that the user can exclude it.
 import { type Address, containsAddress, formatAddress } from "../../core/address";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Change } from "./change";
 import { findGroupPlace } from "./exclusion";
 import { findGroupName, toPattern } from "./names";

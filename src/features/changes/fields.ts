@@ -1,8 +1,8 @@
 // Decoded values as short lines of text: their fields, and the fields that differ.
 import { clip, shown } from "../../core/bytes";
-import { type Decoded, Tagged } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
-import { countBy } from "../../core/group-by";
+import { countBy } from "../../core/collections/group-by";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 
 /** A value may contain itself, or share its parts many times. */
 const MAX_DEPTH = 12;

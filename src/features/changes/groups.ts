@@ -1,5 +1,5 @@
 import type { Address } from "../../core/address";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Change, ChangeKind } from "./change";
 import { isChange } from "./finding";
 import type { JudgedFinding, JudgedReport } from "./judge";

@@ -1,5 +1,5 @@
 import type { ItemName } from "../../core/contract/changes";
-import { generalizePart, isIdentifier } from "../../core/name-patterns";
+import { generalizePart, isIdentifier } from "../../core/names/name-patterns";
 
 /** The levels of a name. Rules call this for millions of names, and `split` takes several times as long. */
 export function splitName({ path, delimiter, member }: ItemName): string[] {

@@ -1,6 +1,6 @@
 // The few items of a group that differ from the rest. Unlike a finding, an outlier is no claim that something is wrong.
 
-import { getOrCreate, groupBy, largestGroup } from "../../core/group-by";
+import { getOrCreate, groupBy, largestGroup } from "../../core/collections/group-by";
 import { type Text, text, verbatim } from "../../core/text";
 import { describeContrast, type FieldType, TYPE_TITLES } from "./field-types";
 import type { Field } from "./fields";

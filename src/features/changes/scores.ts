@@ -1,6 +1,6 @@
 // The difference between two states of a sorted set. A new score moves its member, so positions say nothing.
 import { clip } from "../../core/bytes";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Change } from "./change";
 import { diffFields, type FieldChange, formatValue, mapSides } from "./fields";
 

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded } from "../../core/decoded";
+import { Decimal, type Decoded } from "../../core/values/decoded";
 import { unwrap } from "../search/unwrap";
 
 const NUMBER = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,4}))?$/i;

@@ -7,9 +7,9 @@ import {
   type SearchSink,
   type Undecided,
 } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
-import { type DecimalMark, findDecimalMark } from "../../core/number-format";
 import { usesShortcuts } from "../../core/shortcuts";
+import type { Decoded } from "../../core/values/decoded";
+import { type DecimalMark, findDecimalMark } from "../../core/values/number-format";
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { joinHints } from "../search/remarks";

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
-import { Decimal, type Decoded, exactInteger, NumberLiteral, Tagged } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
+import { Decimal, type Decoded, exactInteger, NumberLiteral, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { isNumberObject } from "../search/unwrap";
 import { parseAmount } from "./amount";
 

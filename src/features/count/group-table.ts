@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
+import { hashBytes } from "../../core/binary/hash-bytes";
 import { toDataView } from "../../core/bytes";
-import { hashBytes } from "../../core/hash-bytes";
 
 /** A group's position: the index of its chunk in the high bits, and its offset in the low ones. Never 0. */
 export type GroupHandle = number;

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../core/decoded";
+import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../core/values/decoded";
 import type { GroupHandle } from "./group-table";
 
 /** Memory for the groups of one count, after which only groups with a higher count are kept. */

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded } from "../../core/decoded";
+import { Decimal, type Decoded } from "../../core/values/decoded";
 import { unwrap } from "../search/unwrap";
 import { Amount, parseAmount } from "./amount";
 import type { GroupHandle, GroupTable } from "./group-table";

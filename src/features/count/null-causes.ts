@@ -1,6 +1,6 @@
 import type { SearchedItem } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import type { Field } from "../search/fields";
 import { isRespelled } from "../search/remarks";
 

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
 import { readTime } from "../../core/input/time";
+import type { Decoded } from "../../core/values/decoded";
 import { unwrap } from "../search/unwrap";
 import type { GroupHandle } from "./group-table";
 

@@ -1,10 +1,10 @@
 import { type Address, child, shownPath } from "../../core/address";
-import { INCREASE_TIMEOUT } from "../../core/advice";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DiskEntry, DiskPage, DiskTotals, DiskUsageSource } from "../../core/contract/disk-usage";
 import { gap, IN_PROGRESS, mergeGaps } from "../../core/coverage";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
+import { INCREASE_TIMEOUT } from "../../core/wording/advice";
 
 /** Max concurrent requests. Each may occupy a handler thread of the NameNode for seconds, and it has 10 by default. */
 export const MAX_REQUESTS = 4;

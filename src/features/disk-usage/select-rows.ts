@@ -1,6 +1,6 @@
 import type { DiskTotals } from "../../core/contract/disk-usage";
 import { TimeSlice } from "../../core/deadline";
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import { Heap } from "../heap";
 import type { DiskRow } from "./measurement";
 

@@ -1,3 +1,4 @@
+import { same } from "../../core/collections/same";
 import {
   type Entry,
   type EntryPage,
@@ -7,7 +8,6 @@ import {
 } from "../../core/contract/entries";
 import type { SearchFilter } from "../../core/contract/search";
 import { asFailure, Failure, hasCode } from "../../core/failure";
-import { same } from "../../core/same";
 import { type Text, text } from "../../core/text";
 import { compileFilter } from "../search/filter";
 import type { MonitorState, Subscription } from "../subscription";

@@ -1,5 +1,5 @@
+import { countBy } from "../../core/collections/group-by";
 import type { CollectionType, Entry } from "../../core/contract/entries";
-import { countBy } from "../../core/group-by";
 
 export interface ListedEntry extends Entry {
   /** Stays with an element when its list shifts, so that a selection or an edit never passes to another one. */

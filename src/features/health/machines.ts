@@ -1,5 +1,5 @@
+import { groupBy } from "../../core/collections/group-by";
 import type { Finding, NodeSample } from "../../core/contract/health";
-import { groupBy } from "../../core/group-by";
 import { count, type Text, text } from "../../core/text";
 import type { FailureUnit } from "./snapshot";
 import type { Tolerance } from "./tolerance";

@@ -1,5 +1,5 @@
+import { countBy, getOrCreate } from "../../core/collections/group-by";
 import type { Requirement } from "../../core/contract/health";
-import { countBy, getOrCreate } from "../../core/group-by";
 import type { Text } from "../../core/text";
 
 /** How many failures all requirements together tolerate. Nodes of unknown state make it a range. */

@@ -1,4 +1,4 @@
-import { groupBy } from "../../core/group-by";
+import { groupBy } from "../../core/collections/group-by";
 import { LIMITS } from "./facts";
 import type { GroupLag, PartitionLag, VerdictState } from "./snapshot";
 

@@ -8,8 +8,8 @@ import {
   type JobRequest,
   type JobState,
 } from "../../core/contract/job-queues";
-import { decodedLine } from "../../core/decoded-json";
 import { JOB_CHANGERS } from "../../core/frameworks/job-queues/changes/changers";
+import { decodedLine } from "../../core/values/decoded-json";
 import { countFailedJobs } from "./job-rows";
 import { type ListRequest, MAX_LIST_BYTES, type RowList } from "./list-feed";
 import type { GroupLag, LagSnapshot } from "./snapshot";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { PartitionSource } from "../../core/contract/lag";
 import { nextReadableOffset } from "./facts";
 import { listHeldUp } from "./held-up";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { JobQueuesSample } from "../../core/contract/job-queues";
 import type { GroupSample, LagSample, LagSource, Missing, Retention } from "../../core/contract/lag";
 import { inSlices, withDeadline } from "../../core/deadline";

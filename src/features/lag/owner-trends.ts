@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../core/collections/group-by";
 import type { PartitionSample } from "../../core/contract/lag";
-import { getOrCreate } from "../../core/group-by";
 import { type Decline, type GroupFacts, isShare } from "./facts";
 import { at, type GroupHistory } from "./history";
 

@@ -10,7 +10,7 @@ import type {
 import { gap, isComplete } from "../../core/coverage";
 import { type Clock, systemClock } from "../../core/deadline";
 import { errorMessage, isFailure } from "../../core/failure";
-import { isGlob, listGlobs } from "../../core/lock-settings";
+import { isGlob, listGlobs } from "../../core/input/lock-settings";
 import { joinSentences, text, verbatim } from "../../core/text";
 import { binary } from "./convention";
 import { identifyLock } from "./conventions";

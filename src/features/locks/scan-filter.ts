@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "../../core/bytes";
 import type { ScanFilter, ScannedKey } from "../../core/contract/locks";
 import { mentionsLeader, mentionsLockOrLease } from "../../core/frameworks/lock-names";
-import { globber } from "../../core/matcher";
+import { globber } from "../../core/names/matcher";
 import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";

@@ -1,7 +1,7 @@
 import { segment } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
 import type { Entry, LockName, LockReads, LockSettings } from "../../core/contract/locks";
-import { globber } from "../../core/matcher";
+import { globber } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import { binary, bytesOfBinary, type Convention, decimal, type Reads } from "./convention";
 import { CONVENTIONS, fallback, identifyLock, ownConventions, recogniseAmong } from "./conventions";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { LockStatus } from "./snapshot";
 
 /** The locks whose samples are kept. That is several screens of rows, while a snapshot may have 20,000. */

@@ -1,7 +1,7 @@
 // Decides whether a run of Base64, hex or the like must be withheld. It knows no format: the decoder of stored values does.
 import { isReadable } from "../../core/bytes";
 import type { Decoding } from "../../core/contract/decoding";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { looseText } from "../search/words";
 import { lacksNames } from "./nameless";
 import { type ByteNotation, MIN_RUN_BYTES } from "./notations";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
+import type { Decoded } from "../../core/values/decoded";
 import { hidesRun, type RunReader } from "./encoded-run";
 import type { Mask } from "./mask";
 import type { ByteNotation } from "./notations";

@@ -1,11 +1,11 @@
 import type { Address } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { SearchedItem, SearchFilter, SearchMask, SearchQuery, Undecided } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
 import { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { type Field, isNumbered, parseField } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { looseText } from "../search/words";

@@ -1,9 +1,9 @@
 import { encodeUtf8, isReadable, utf8 } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding } from "../../core/contract/decoding";
-import { DECODED_MEMBER, Decimal, type Decoded, Tagged } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
-import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
+import { DECODED_MEMBER, Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { hasMaskedStatement, PARAMETERS_MEMBER } from "./bound-parameters";
 import { Inspection } from "./inspection";
 import { MASKED, type Mask, WITHHELD } from "./mask";

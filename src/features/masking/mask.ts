@@ -1,7 +1,7 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding } from "../../core/contract/decoding";
-import { getOrCreate } from "../../core/group-by";
-import { isSecretName } from "../../core/secret-names";
+import { isSecretName } from "../../core/secrets/secret-names";
 
 /** Stands for the value of a masked field. */
 export const MASKED = "[masked]";

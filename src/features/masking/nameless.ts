@@ -1,4 +1,4 @@
-import { type Decoded, NAMELESS_FORMATS } from "../../core/decoded";
+import { type Decoded, NAMELESS_FORMATS } from "../../core/values/decoded";
 
 const NAMELESS = new RegExp(`(?:^|> )(?:${NAMELESS_FORMATS.join("|")})(?: |$)|\\(not fully decoded\\)`);
 

@@ -1,6 +1,6 @@
 // How a text can hold other text or bytes: every stored form that a search finds, and a few that only readers undo.
 import { isReadable } from "../../core/bytes";
-import { decodePercent, type Form } from "../../core/stored-forms";
+import { decodePercent, type Form } from "../../core/names/stored-forms";
 import { BASE64_LETTER } from "../search/forms/base64";
 import { unescaped } from "../search/words";
 

@@ -1,5 +1,5 @@
 // Secrets that are known by their shape, and values that error messages quote.
-import { PRIVATE_KEY_START } from "../../core/secret-names";
+import { PRIVATE_KEY_START } from "../../core/secrets/secret-names";
 import type { Mask } from "./mask";
 import { listMatches, maskSpan, type Span, withholdSpan } from "./spans";
 

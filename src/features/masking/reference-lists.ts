@@ -1,5 +1,5 @@
 // flatted and devalue write a value as one list, in which a field has only the index of its value: `[{"card":"1"},"4111"]`.
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Mask } from "./mask";
 import { listMatches } from "./spans";
 import { findBracketEnd } from "./value-end";

@@ -1,7 +1,7 @@
 // The setting `clusterObserver.findings`: the user's levels of rules, and the findings that they have accepted.
-import { isRecord } from "../../core/is-record";
-import { textGlobber } from "../../core/matcher";
-import { findNearestName } from "../../core/nearest-name";
+import { isRecord } from "../../core/collections/is-record";
+import { textGlobber } from "../../core/names/matcher";
+import { findNearestName } from "../../core/names/nearest-name";
 import { type Text, text } from "../../core/text";
 import { RULE_IDS } from "./catalog";
 import { RULE_LEVELS, type RuleLevel, type Severity } from "./level";

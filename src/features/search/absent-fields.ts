@@ -1,5 +1,5 @@
 import type { SearchedItem, SearchFilter, SearchLiteral } from "../../core/contract/search";
-import { findNearestName } from "../../core/nearest-name";
+import { findNearestName } from "../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../core/text";
 import type { Field } from "./fields";
 import { compileLiteral } from "./literal";

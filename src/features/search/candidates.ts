@@ -2,8 +2,8 @@
 // test/shortcuts/mongodb-filters.ts checks that it leaves out nothing that they accept.
 import type { Candidates, Interval, Spellings } from "../../core/contract/constraint";
 import { DAY_MS } from "../../core/input/time";
-import { escapePattern } from "../../core/matcher";
-import { listIdEncodings, listWholeEncodings, splitAtUuid } from "../../core/stored-forms";
+import { escapePattern } from "../../core/names/matcher";
+import { listIdEncodings, listWholeEncodings, splitAtUuid } from "../../core/names/stored-forms";
 import { isNumber, normalizeNumber } from "./compare-numbers";
 import type { TimeOperand } from "./compare-times";
 

@@ -1,7 +1,7 @@
 import type { SearchedItem } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
 import { halfWidth } from "../../core/input/punctuation";
-import { type DecimalMark, findDecimalMark, isAmbiguousNumber, toPlainNumber } from "../../core/number-format";
+import type { Decoded } from "../../core/values/decoded";
+import { type DecimalMark, findDecimalMark, isAmbiguousNumber, toPlainNumber } from "../../core/values/number-format";
 import { isNumber } from "./compare-numbers";
 import type { Field, FieldValues } from "./fields";
 import { isInLayout, withoutLayout, withoutTag } from "./members";

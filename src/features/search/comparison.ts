@@ -1,6 +1,6 @@
-import type { Decoded } from "../../core/decoded";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
+import type { Decoded } from "../../core/values/decoded";
 import { listOrderedCandidates } from "./candidates";
 import { compareDurations, readDuration } from "./compare-durations";
 import { compareNumbers, compareTexts, isNumber } from "./compare-numbers";

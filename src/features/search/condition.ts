@@ -1,6 +1,6 @@
 import type { Candidates } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Field, FieldValues } from "./fields";
 import { isSerialized } from "./serialized-scalar";
 

@@ -2,12 +2,12 @@
 import { shown } from "../../core/bytes";
 import type { Candidates } from "../../core/contract/constraint";
 import type { MatchResult, SearchLiteral, Undecided } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
 import { halfWidth } from "../../core/input/punctuation";
 import type { TimeZone } from "../../core/input/time";
-import { splitAtUuid } from "../../core/stored-forms";
+import { splitAtUuid } from "../../core/names/stored-forms";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { listEqualCandidates } from "./candidates";
 import { isWithin, readDuration } from "./compare-durations";
 import { compareNumbers, isNumber, listSpellings } from "./compare-numbers";

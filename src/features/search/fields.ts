@@ -1,4 +1,3 @@
-import { readAs } from "../../core/advice";
 import { utf8 } from "../../core/bytes";
 import {
   ENTRY_FACTS,
@@ -7,10 +6,11 @@ import {
   type SearchLiteral,
   type Undecided,
 } from "../../core/contract/search";
-import { type Decoded, Tagged } from "../../core/decoded";
-import { isNotJsonRow } from "../../core/not-json";
-import { isTextRow } from "../../core/number-format";
 import { advise, count, type Text, text } from "../../core/text";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { isNotJsonRow } from "../../core/values/not-json";
+import { isTextRow } from "../../core/values/number-format";
+import { readAs } from "../../core/wording/advice";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
 import { unwrap, type ValueType } from "./unwrap";
 import { looseText, writtenValue } from "./words";

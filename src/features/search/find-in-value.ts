@@ -1,8 +1,8 @@
 import { decodeBytes, utf8 } from "../../core/bytes";
 import type { MatchResult, Undecided } from "../../core/contract/search";
-import { type Decoded, Tagged } from "../../core/decoded";
-import { lineWithoutPairNames } from "../../core/decoded-json";
 import { count, text } from "../../core/text";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { lineWithoutPairNames } from "../../core/values/decoded-json";
 import type { TextForms } from "./forms/text-forms";
 import { type FindWords, looseText, writtenValue } from "./words";
 

@@ -1,7 +1,8 @@
 // A hole is a match that lies between two rows of a search, and is no row itself. It would look like a record that was
 // never written, so the panel names each reason for one, and marks its time in the chart.
+
+import { groupBy } from "../../core/collections/group-by";
 import type { SearchedRange, SearchHit, SearchStep, TimeSpan } from "../../core/contract/search";
-import { groupBy } from "../../core/group-by";
 import { count, type Text, text } from "../../core/text";
 
 /** What one direction of a search has read. */

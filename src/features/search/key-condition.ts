@@ -1,8 +1,8 @@
 import { encodeUtf8, shown } from "../../core/bytes";
 import type { Constraint } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral } from "../../core/contract/search";
-import { decodedLine } from "../../core/decoded-json";
-import { globber } from "../../core/matcher";
+import { globber } from "../../core/names/matcher";
+import { decodedLine } from "../../core/values/decoded-json";
 import { listEqualCandidates } from "./candidates";
 import type { Truth } from "./condition";
 import { requireAny } from "./constraint";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
 import { DAY_MS, MONTHS, readTime, type WrittenTime } from "../../core/input/time";
+import type { Decoded } from "../../core/values/decoded";
 import { timeIn } from "./compare-times";
 import { writtenValue } from "./words";
 

@@ -1,4 +1,4 @@
-import { type Decoded, Tagged } from "../../core/decoded";
+import { type Decoded, Tagged } from "../../core/values/decoded";
 
 /**
  * The content of each item of a collection's document: the member of a sorted set without its score, and the fields

@@ -1,6 +1,6 @@
 import type { SearchFilter, TableRemark } from "../../core/contract/search";
-import { type DecimalMark, findDecimalMark, isAmbiguousNumber } from "../../core/number-format";
 import { english, joinSentences, render, type Text, text } from "../../core/text";
+import { type DecimalMark, findDecimalMark, isAmbiguousNumber } from "../../core/values/number-format";
 import type { Field } from "./fields";
 
 const MAX_SENTENCES = 6;

@@ -1,7 +1,7 @@
+import { same } from "../../core/collections/same";
 import type { SearchedRange, SearchHit, SearchRequest, SearchStep, TimeSpan } from "../../core/contract/search";
 import { type Clock, systemClock, TimeSlice } from "../../core/deadline";
 import { asFailure, type Failure } from "../../core/failure";
-import { same } from "../../core/same";
 import { count, joinSentences, type Text, text } from "../../core/text";
 import { addTimes, findHoles, type ReadPart } from "./holes";
 import { hitId, KeptHits, MAX_HITS } from "./kept-hits";

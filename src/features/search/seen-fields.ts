@@ -1,6 +1,6 @@
 import { ENTRY_FACTS, type SearchedItem } from "../../core/contract/search";
-import { type Decoded, Tagged } from "../../core/decoded";
-import { isTextRow } from "../../core/number-format";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { isTextRow } from "../../core/values/number-format";
 import { readList } from "./members";
 import { looseText } from "./words";
 

@@ -1,5 +1,5 @@
 // A whole value, a header or a member of a collection may be a scalar in JSON or PHP. Conditions also test its content.
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { unescaped } from "./words";
 
 /** A string or a number from PHP's `serialize`: `s:4:"paid";`, `i:42;`. */

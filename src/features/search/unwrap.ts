@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
-import { formatLongDate } from "../../core/extended-dates";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { formatLongDate } from "../../core/values/extended-dates";
 
 /** wrappers around a scalar, such as `{ "$date": { "$numberLong": … } }` */
 const MAX_WRAPPERS = 3;

@@ -1,6 +1,6 @@
 import { shown } from "../../core/bytes";
-import { Decimal, type Decoded, Tagged } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
+import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 
 /** Characters of context before and after a match. */
 export const AROUND = 40;

@@ -1,4 +1,4 @@
-import { groupBy } from "../../core/group-by";
+import { groupBy } from "../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../core/text";
 import { isProblem, RULE_LEVELS, type Severity } from "../rules/level";
 import type { TroubleFinding, TroubleState } from "./findings";

@@ -1,5 +1,5 @@
-import { getOrCreate } from "../../core/group-by";
-import { toWildcard } from "../../core/name-patterns";
+import { getOrCreate } from "../../core/collections/group-by";
+import { toWildcard } from "../../core/names/name-patterns";
 import { addSum, emptySum, type UsageSum } from "./usage-sum";
 
 /** Max patterns that are counted separately, and max levels in all of them, which bounds the memory. */

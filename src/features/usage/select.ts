@@ -1,5 +1,5 @@
 import { TimeSlice } from "../../core/deadline";
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import { Heap } from "../heap";
 import { findExpiryBucket, LONGEST_TTL, type Measure, type UsageTable } from "./usage-table";
 

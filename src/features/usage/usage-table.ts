@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../core/collections/group-by";
 import type { UsageEntry } from "../../core/contract/usage";
-import { getOrCreate } from "../../core/group-by";
 import { PatternTree } from "./pattern-tree";
 import { addSum, emptySum, toSum, type UsageSum } from "./usage-sum";
 

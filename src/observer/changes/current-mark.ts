@@ -1,8 +1,8 @@
 import type { Address } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
+import { same } from "../../core/collections/same";
 import type { Gap } from "../../core/contract/coverage";
 import { asFailure, type Failure, hasCode } from "../../core/failure";
-import { Listeners } from "../../core/listeners";
-import { same } from "../../core/same";
 import { type ExcludedCounts, Exclusion } from "../../features/changes/exclusion";
 import { type JudgedReport, judgeReport } from "../../features/changes/judge";
 import type { CompareOptions, Mark } from "./mark";

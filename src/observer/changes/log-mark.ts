@@ -1,6 +1,6 @@
 import { type Address, child } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
-import { chunks } from "../../core/chunks";
+import { chunks } from "../../core/collections/chunks";
 import type { ItemState } from "../../core/contract/changes";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import type { Address } from "../../core/address";
+import { same } from "../../core/collections/same";
 import type { Coverage } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import { coverageOf, uniteGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
 import { errorMessage, isFailure, orFailure } from "../../core/failure";
-import { same } from "../../core/same";
 import { text } from "../../core/text";
 import type { Change, Side } from "../../features/changes/change";
 import { MAX_CHANGES } from "../../features/changes/copy";

@@ -1,9 +1,9 @@
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Gap } from "../../core/contract/coverage";
 import type { LogOffsets, LogRange, LogSource, TransactionEnd } from "../../core/contract/log-changes";
 import { mergeGaps, placeGap } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import type { Change } from "../../features/changes/change";
 import { RecordChange, type RecordOrigin } from "../../features/changes/packed/record-change";
 import { TOO_MANY_CHANGES } from "./copy-mark";

@@ -3,8 +3,8 @@
 import { hash } from "node:crypto";
 import * as v from "valibot";
 import { type Address, containsAddress } from "../../core/address";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { ItemState } from "../../core/contract/changes";
-import { getOrCreate } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
 import { hashValue } from "../../features/changes/copy";
 import type { Finding, RuleId } from "../../features/changes/finding";

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import * as v from "valibot";
 import { type Address, formatAddress } from "../../core/address";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import { readPlain, toPlain } from "../../features/changes/baseline/plain";
 import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Baseline } from "../../features/changes/baseline/shape";

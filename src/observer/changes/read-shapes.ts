@@ -3,9 +3,9 @@
 // 3. The new values of each pattern pass through its builder, one at a time.
 
 import { type Address, containsAddress } from "../../core/address";
+import { getOrCreate, groupBy } from "../../core/collections/group-by";
 import { inSlices, TimeSlice } from "../../core/deadline";
 import { isFailure, orFailure } from "../../core/failure";
-import { getOrCreate, groupBy } from "../../core/group-by";
 import { FormerNames } from "../../features/changes/baseline/hidden-names";
 import {
   derivePattern,

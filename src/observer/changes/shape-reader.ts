@@ -1,6 +1,6 @@
 // Passes what a change has written to the shape of its pattern.
 
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { ANY, exactly } from "../../features/changes/baseline/shape";
 import type { ShapeBuilder } from "../../features/changes/baseline/shape-builder";
 import type { Change } from "../../features/changes/change";

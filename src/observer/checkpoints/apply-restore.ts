@@ -5,9 +5,9 @@
 // 4. It reads the servers once more, and names what still differs.
 import type { EditOutcome, RestorePlan } from "../../core/contract/edit";
 import type { RestoreWarning } from "../../core/contract/restore";
-import { joinOutcomes, NO_OUTCOME } from "../../core/edit-plan";
+import { joinOutcomes, NO_OUTCOME } from "../../core/edits/edit-plan";
+import type { Difference, Differences } from "../../core/edits/restore-groups";
 import { asFailure, Failure, formatReason } from "../../core/failure";
-import type { Difference, Differences } from "../../core/restore-groups";
 import { plural, type Text, text, time } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
 import { type Checkpoint, type CheckpointPart, refuseProduction } from "./checkpoint";

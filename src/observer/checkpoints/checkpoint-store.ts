@@ -3,10 +3,10 @@ import { access, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs
 import { join } from "node:path";
 import * as v from "valibot";
 import { type Address, formatAddress } from "../../core/address";
+import { groupBy } from "../../core/collections/group-by";
+import { isRecord } from "../../core/collections/is-record";
+import { joinChoices, type RestoreChoices } from "../../core/edits/restore-groups";
 import { errorMessage, Failure } from "../../core/failure";
-import { groupBy } from "../../core/group-by";
-import { isRecord } from "../../core/is-record";
-import { joinChoices, type RestoreChoices } from "../../core/restore-groups";
 import { text, verbatim } from "../../core/text";
 import { tryParse } from "../../systems/kit/transfer/lines";
 import { removeLeftovers, withTemporaryFolder } from "../transfer/temporary-folder";

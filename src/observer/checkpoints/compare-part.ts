@@ -1,8 +1,8 @@
 import type { RestorePlan } from "../../core/contract/edit";
 import type { RestoreComparison, RestoreInput } from "../../core/contract/restore";
 import type { ImportInput } from "../../core/contract/transfer";
+import type { RestoreGroups } from "../../core/edits/restore-groups";
 import { Failure, formatReason, hasCode, isFailure } from "../../core/failure";
-import type { RestoreGroups } from "../../core/restore-groups";
 import { text } from "../../core/text";
 import { serverChanged } from "../../systems/kit/edits";
 import { guardApply, requireEditable } from "../edits/plan-edit";

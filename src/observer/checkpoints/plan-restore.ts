@@ -1,8 +1,8 @@
 // A restore compares the servers with the checkpoint three times: for the confirmation (here), for the writes, and to
 // check the result (both in `apply-restore.ts`).
 import { type Address, findCommonPlace } from "../../core/address";
+import { RestoreGroups } from "../../core/edits/restore-groups";
 import { Failure } from "../../core/failure";
-import { RestoreGroups } from "../../core/restore-groups";
 import { type Text, text } from "../../core/text";
 import { formatPlaces } from "../changes/place-names";
 import { requireEditable } from "../edits/plan-edit";

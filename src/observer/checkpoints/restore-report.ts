@@ -1,7 +1,7 @@
 // What the user reads after a restore: its outcome, the cause, and what is not restored. The counts are details.
 import { Failure, formatReason, isFailure, paragraph } from "../../core/failure";
-import type { MessageLayout } from "../../core/message-layout";
 import { count, type RenderText, type Text, text, verbatim } from "../../core/text";
+import type { MessageLayout } from "../../core/wording/message-layout";
 import { type OutcomeSummary, summarizeOutcome } from "../edits/outcome";
 import type { RestoreOutcome } from "./apply-restore";
 

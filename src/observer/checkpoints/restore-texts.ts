@@ -1,10 +1,10 @@
 import { clip } from "../../core/bytes";
+import { groupBy } from "../../core/collections/group-by";
 import type { RestoreWarning } from "../../core/contract/restore";
-import { toWarnings } from "../../core/edit-plan";
-import { groupBy } from "../../core/group-by";
-import { quantity } from "../../core/quantity";
-import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/restore-groups";
+import { toWarnings } from "../../core/edits/edit-plan";
+import { type Difference, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
 import { count, joinSentences, joinWithComma, type Text, text, time, verbatim } from "../../core/text";
+import { quantity } from "../../core/wording/quantity";
 import { formatPlaces } from "../changes/place-names";
 import type { Checkpoint, CheckpointContent } from "./checkpoint";
 import type { PlannedRestore } from "./plan-restore";

@@ -1,9 +1,9 @@
 import { stat } from "node:fs/promises";
 import { type Address, formatAddress, root } from "../../core/address";
+import { groupBy } from "../../core/collections/group-by";
 import type { EditStep, RestoreSource } from "../../core/contract/edit";
 import { gapText } from "../../core/coverage";
 import { Failure, formatReason, hasCode, orFailure } from "../../core/failure";
-import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text } from "../../core/text";
 import { withoutNested } from "../changes/marked-places";
 import type { Observer } from "../observer";

@@ -1,5 +1,5 @@
 // Small numbers for the values of counted columns, which a `Tally` uses as indexes.
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { type LeafVector, type ListItems, NULL_SLOT, type Values } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { TextMemo } from "../tables/columns/text-memo";

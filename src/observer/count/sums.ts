@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
-import type { DecimalMark } from "../../core/number-format";
+import type { Decoded } from "../../core/values/decoded";
+import type { DecimalMark } from "../../core/values/number-format";
 import { type ListItems, NULL_SLOT, type Vector } from "../../decoders/column-scan";
 import { estimateMemory } from "../../decoders/tables/row-budget";
 import { Amount } from "../../features/count/amount";

@@ -1,5 +1,5 @@
 import { inSlices, TimeSlice } from "../../core/deadline";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { NULL_SLOT, readCell, type TextRanges, type Vector } from "../../decoders/column-scan";
 import { MAX_RANGES } from "../../features/count/group-table";
 import type { Groups } from "../../features/count/groups";

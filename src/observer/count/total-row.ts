@@ -1,5 +1,5 @@
-import { toPlainNumber } from "../../core/number-format";
 import { type Text, text } from "../../core/text";
+import { toPlainNumber } from "../../core/values/number-format";
 import type { Table } from "../../decoders/table";
 import { isTotalLabel } from "../../decoders/tables/text/cell-types";
 import { Amount, parseAmount } from "../../features/count/amount";

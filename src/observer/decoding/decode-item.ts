@@ -1,8 +1,8 @@
 import { utf8 } from "../../core/bytes";
 import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
-import type { Decoded } from "../../core/decoded";
 import type { Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { MASKED, type Mask, WITHHELD } from "../../features/masking/mask";
 import { IN_PARTS, maskDecoding, maskValue, readName } from "../../features/masking/mask-value";
 

@@ -2,7 +2,7 @@ import { type Address, uriPath } from "../../core/address";
 import type { Decoding, ValueDecoder } from "../../core/contract/decoding";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Range } from "../../core/contract/system";
-import { layOutJson } from "../../core/json-layout";
+import { layOutJson } from "../../core/json/json-layout";
 import { size, type Text, text } from "../../core/text";
 import { decodeHead, detectFileCompression } from "../../decoders/file-kind";
 import { openClusterFile } from "../../systems/kit/cluster-files";

@@ -1,7 +1,7 @@
 import { encodeUtf8, hexdump } from "../../core/bytes";
 import type { Decoding } from "../../core/contract/decoding";
-import { decodedJson } from "../../core/decoded-json";
 import type { Text } from "../../core/text";
+import { decodedJson } from "../../core/values/decoded-json";
 import { problemText } from "../../decoders/decoding-text";
 
 /** The text that an editor shows for a decoded value. */

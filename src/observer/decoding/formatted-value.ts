@@ -1,11 +1,11 @@
 // A stored value in the layout that the editor shows, and the way back. Formatting adds only white space, so both
 // directions work on tokens: numbers, escapes and repeated names stay as they are written.
 import { shown, utf8 } from "../../core/bytes";
+import { groupBy } from "../../core/collections/group-by";
 import type { DocumentPart } from "../../core/contract/document";
 import { Failure } from "../../core/failure";
-import { groupBy } from "../../core/group-by";
-import { isJsonText, isValidJson, layOutJson } from "../../core/json-layout";
-import { isClosing, isOpening, type JsonToken, splitJson } from "../../core/json-tokens";
+import { isJsonText, isValidJson, layOutJson } from "../../core/json/json-layout";
+import { isClosing, isOpening, type JsonToken, splitJson } from "../../core/json/json-tokens";
 import { text } from "../../core/text";
 import { isCompactJson } from "./json-value";
 

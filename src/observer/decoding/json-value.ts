@@ -1,6 +1,6 @@
 import { utf8 } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/document";
-import { isJsonText } from "../../core/json-layout";
+import { isJsonText } from "../../core/json/json-layout";
 import type { Text } from "../../core/text";
 import { findJsonError } from "../../decoders/json-error";
 

@@ -1,7 +1,7 @@
 import type { Address } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { Listeners } from "../../core/collections/listeners";
 import type { Edit, EditSource } from "../../core/contract/edit";
-import { Listeners } from "../../core/listeners";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type LockService, lockKey } from "../monitors/lock-service";
 import { createLockEdit, type LockChange, type LockEditId } from "./lock-edits";

@@ -3,7 +3,7 @@ import type { Edit, EditInput, EditOutcome, EditSource } from "../../core/contra
 import type { ActionResult, LockActions } from "../../core/contract/lock-actions";
 import type { LockSource } from "../../core/contract/locks";
 import type { Access } from "../../core/contract/system";
-import { knownLoss, NO_LOSS } from "../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../core/edits/edit-plan";
 import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";

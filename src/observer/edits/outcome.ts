@@ -1,7 +1,7 @@
 import type { EditOutcome } from "../../core/contract/edit";
 import { endSentence, paragraph } from "../../core/failure";
-import { isBrief } from "../../core/message-layout";
 import { plural, type Text, text, verbatim } from "../../core/text";
+import { isBrief } from "../../core/wording/message-layout";
 
 type Words = (part: Text) => string;
 

@@ -1,5 +1,5 @@
-import { Decimal } from "../../core/decoded";
 import { count, type Text, text } from "../../core/text";
+import { Decimal } from "../../core/values/decoded";
 
 /** undefined and null: an empty field */
 export type Field = string | number | bigint | Decimal | boolean | null | undefined;

@@ -6,7 +6,7 @@ import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
 import { count, text } from "../../core/text";
 import { compileFilter } from "../../features/search/filter";
-import { type FlatField, flattenFields } from "../../features/search/plain-value";
+import { type FlatField, flattenFields } from "../../features/search/readable-fields";
 import type { Observer } from "../observer";
 import { findHits, type Selection } from "../transfer/export-items";
 import { BYTE_ORDER_MARK, csv } from "./csv";

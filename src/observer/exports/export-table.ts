@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { addCoverage, coverageOf, coverageWarning } from "../../core/coverage";
-import { Decimal, type Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
+import { Decimal, type Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { DecodeError } from "../../decoders/budget";
 import { rowPage, type Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";

@@ -1,8 +1,8 @@
 import { formatAddress } from "../../core/address";
 import type { SearchHit } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
-import { flattenFields } from "../../features/search/plain-value";
+import type { Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
+import { flattenFields } from "../../features/search/readable-fields";
 import { exportedMatch } from "../operations/export-hit";
 import { getParts } from "../search/hit-parts";
 import type { ExportedRows } from "./exported-rows";

@@ -1,5 +1,5 @@
 import type { ApiJobQueue } from "../../api";
-import { chosenBy } from "../../core/group-by";
+import { chosenBy } from "../../core/collections/group-by";
 import type { GroupLag, LagSnapshot } from "../../features/lag/snapshot";
 import { apiJobQueue, apiLag } from "../operations/lag";
 import type { Field } from "./csv";

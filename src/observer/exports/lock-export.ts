@@ -1,5 +1,5 @@
 import { shown } from "../../core/bytes";
-import { chosenBy } from "../../core/group-by";
+import { chosenBy } from "../../core/collections/group-by";
 import { english, render } from "../../core/text";
 import { listHolders } from "../../features/locks/labels";
 import type { LockSnapshot, LockStatus } from "../../features/locks/snapshot";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
 import { text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { DecodeError } from "../../decoders/budget";
 import type { Table } from "../../decoders/table";
 import { isFreeText, lacksHeader, listMaskedColumns } from "../../decoders/tables/masked-columns";

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, root } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
-import { Listeners } from "../../core/listeners";
 import { advise, type Text, text, verbatim } from "../../core/text";
 import type { Monitor, MonitorParts } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";

@@ -1,7 +1,7 @@
 import { connectionKey } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
 import type { LockName } from "../../core/contract/locks";
-import { Listeners } from "../../core/listeners";
 import type { LockStatus } from "../../features/locks/snapshot";
 import { type LockService, lockKey } from "./lock-service";
 

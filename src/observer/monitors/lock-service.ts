@@ -1,8 +1,8 @@
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import type { Address } from "../../core/address";
+import { getOrCreate, indexBy } from "../../core/collections/group-by";
 import type { LockName } from "../../core/contract/locks";
 import type { Scope } from "../../core/contract/search";
-import { getOrCreate, indexBy } from "../../core/group-by";
 import { type Text, text } from "../../core/text";
 import { WARN_AFTER } from "../../features/features";
 import { LockMonitor } from "../../features/locks/monitor";

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { StoredHold } from "../../connections/stored";
-import { getOrCreate } from "../../core/group-by";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { ExpiringHold, HoldMemory, RememberedHold } from "../../features/locks/hold-memory";
 import type { HoldStore } from "../host";
 

@@ -1,8 +1,8 @@
 import { connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, connectionAddress } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
 import type { Connection, MonitoredFeature } from "../../core/contract/system";
 import { asFailure, type Failure } from "../../core/failure";
-import { Listeners } from "../../core/listeners";
 import { type Text, text } from "../../core/text";
 import type { Subscription } from "../../features/subscription";
 import { type Findings, findInGroups, findInJobs, findInLocks } from "../../features/trouble/findings";

@@ -1,9 +1,9 @@
 import type { Address } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { ItemState } from "../../core/contract/changes";
 import type { CodeName, CodeNames } from "../../core/contract/names";
 import type { Connection, Node, Page, PageRequest } from "../../core/contract/system";
-import { getOrCreate } from "../../core/group-by";
 import { type Text, verbatim } from "../../core/text";
 import type { Change, MarkedItem } from "../../features/changes/change";
 

@@ -3,7 +3,7 @@ import type { CodeName } from "../../core/contract/names";
 import type { Connection } from "../../core/contract/system";
 import { throwIfAborted } from "../../core/deadline";
 import { formatReason, hasCode, isFailure, orFailure } from "../../core/failure";
-import { findNearestName } from "../../core/nearest-name";
+import { findNearestName } from "../../core/names/nearest-name";
 import { type Text, text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import type { Observer } from "../observer";

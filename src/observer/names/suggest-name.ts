@@ -1,7 +1,7 @@
 import { type Address, segmentText } from "../../core/address";
 import { shown } from "../../core/bytes";
 import { hasCode, orUnknown } from "../../core/failure";
-import { findNearestName } from "../../core/nearest-name";
+import { findNearestName } from "../../core/names/nearest-name";
 import { type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
 import { findKey } from "../search/scope";

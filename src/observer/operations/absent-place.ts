@@ -1,5 +1,5 @@
+import { isRecord } from "../../core/collections/is-record";
 import { Failure, isFailure, nothingAt, orUnknown } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { joinSentences, type Text, text } from "../../core/text";
 import { findSystem } from "../../systems/index";
 import { suggestGroup, suggestName } from "../names/suggest-name";

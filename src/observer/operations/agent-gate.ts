@@ -1,6 +1,6 @@
 import { type Problem, type Profile, profileId } from "../../connections/profile";
+import { getOrCreate } from "../../core/collections/group-by";
 import { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { english, render, text } from "../../core/text";
 import { compileMask, type Mask } from "../../features/masking/mask";
 import { decodeEmbedded } from "../masking/decode-embedded";

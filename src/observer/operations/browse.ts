@@ -3,7 +3,7 @@ import type { Address } from "../../core/address";
 import type { Fact, Node, PageRequest, Range } from "../../core/contract/system";
 import { gap, missingGap } from "../../core/coverage";
 import { Failure } from "../../core/failure";
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import { listScreened, screenFacts } from "../masking/screen-rows";
 import type { Observer } from "../observer";

@@ -2,9 +2,9 @@ import type { ApiChange, ApiChangeGroup, ApiChanges, ApiCount } from "../../api"
 import type { Address, UriParts } from "../../core/address";
 import type { Scope } from "../../core/contract/search";
 import type { TakeBytes } from "../../core/contract/system";
-import type { Decoded } from "../../core/decoded";
-import { jsonValue, plainValue } from "../../core/plain-value";
 import type { Audience, RenderText, Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import { jsonValue, plainValue } from "../../core/values/plain-value";
 import type { RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Mask } from "../../features/masking/mask";

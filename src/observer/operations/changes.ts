@@ -1,12 +1,12 @@
 import type { ApiChange, ApiChanges, ApiMark, ChangesOptions } from "../../api";
 import { type Address, containsAddress, formatAddress, parseAddress, root } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { ItemState } from "../../core/contract/changes";
 import type { Gap } from "../../core/contract/coverage";
 import { coverageOf, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import { text } from "../../core/text";
 import { MAX_CHANGES } from "../../features/changes/copy";
 import { isLong } from "../../features/changes/examples";

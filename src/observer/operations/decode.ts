@@ -1,9 +1,9 @@
 import type { ApiDecoded } from "../../api";
 import { formatAddress } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, nothingAt } from "../../core/failure";
 import { advise, text, verbatim } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { DecodeError } from "../../decoders/budget";
 import { binaryTable, decodeHead, HEAD, isUnicodeText, TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Chain } from "../../decoders/rule";

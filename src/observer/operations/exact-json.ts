@@ -1,5 +1,5 @@
-import { Decimal, type Decoded } from "../../core/decoded";
-import { JsonWriter } from "../../core/json-writer";
+import { JsonWriter } from "../../core/json/json-writer";
+import { Decimal, type Decoded } from "../../core/values/decoded";
 
 /**
  * A result as one line of JSON, in the form of the views' documents: a `bigint` keeps every digit, bytes are

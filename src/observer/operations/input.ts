@@ -1,7 +1,7 @@
 // Validation of the options of operations. The message of each schema completes the sentence "limit must be …".
 import * as v from "valibot";
+import { isRecord } from "../../core/collections/is-record";
 import type { FailureCode } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 
 /** An invalid option. It is a `RangeError` and not a `Failure`, because the API was released with that class. */
 export class InvalidOption extends RangeError {

@@ -1,6 +1,6 @@
 import type { ApiLock, ApiLocks } from "../../api";
 import { encodeUtf8, shown } from "../../core/bytes";
-import { globber } from "../../core/matcher";
+import { globber } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import type { Call } from "./call";
 import { addHints } from "./completeness";

@@ -1,7 +1,7 @@
 import { type Address, child } from "../../core/address";
 import { showBeginning, utf8 } from "../../core/bytes";
 import type { PrintRecord, RecordPrinter, StoredRecord } from "../../core/contract/search";
-import type { JsonWriter } from "../../core/json-writer";
+import type { JsonWriter } from "../../core/json/json-writer";
 import { classifyText, IN_RECORD } from "../../decoders/classify";
 import { AROUND, excerpt } from "../../features/search/words";
 import { toStoredJson } from "../../systems/kit/stored-json";

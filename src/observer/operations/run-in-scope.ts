@@ -1,10 +1,10 @@
 import type { Address } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import type { Scope } from "../../core/contract/search";
 import { Failure, isFailure } from "../../core/failure";
-import { hasWildcard } from "../../core/matcher";
-import type { PathSelection } from "../../core/path-pattern";
+import { hasWildcard } from "../../core/names/matcher";
+import type { PathSelection } from "../../core/names/path-pattern";
 import { advise, joinSentences, type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import type { Observer } from "../observer";
 import { findKey, findLevels, resolveScope } from "../search/scope";
 import type { Call } from "./call";

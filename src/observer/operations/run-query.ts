@@ -2,12 +2,12 @@
 
 import type { ApiCompleteness } from "../../api";
 import type { Address } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import { encodeUtf8 } from "../../core/bytes";
 import type { SearchQuery } from "../../core/contract/search";
 import type { Node } from "../../core/contract/system";
-import { globber, hasWildcard } from "../../core/matcher";
+import { globber, hasWildcard } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { compileFilter } from "../../features/search/filter";
 import { explainWildcards } from "../../features/search/wildcards";
 import { listPlaces } from "../search/profile-places";

@@ -1,7 +1,7 @@
 import { type Address, addressFromUriParts, root, SCHEME } from "../../core/address";
+import { isRecord } from "../../core/collections/is-record";
 import { cancelled } from "../../core/deadline";
 import { Failure, isFailure, notAnAddress, renderFailure, unexpected } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { createRenderer, inEnglish, text, verbatim } from "../../core/text";
 import type { Mask } from "../../features/masking/mask";
 import { isLocalAddress } from "../local-files/addresses";

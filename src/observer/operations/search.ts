@@ -1,5 +1,4 @@
 import type { ApiSearch, ApiSearched } from "../../api";
-import { nameOption } from "../../core/advice";
 import type { Gap } from "../../core/contract/coverage";
 import { hasConditions, type SearchedRange, type SearchFilter, type SearchHit } from "../../core/contract/search";
 import { mergeGaps } from "../../core/coverage";
@@ -7,6 +6,7 @@ import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
 import { usesShortcuts } from "../../core/shortcuts";
 import { type RenderText, type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { MaskedSearch } from "../../features/masking/mask-search";
 import { compileFilter } from "../../features/search/filter";
 import { isLocalAddress } from "../local-files/addresses";

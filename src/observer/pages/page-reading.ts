@@ -1,10 +1,10 @@
 // Reads what a page shows around its search. The facts, each tab and the consumers are read apart from each other, so
 // that a slow schema registry or coordinator delays only its own tab.
 import type { Address } from "../../core/address";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { PageOffer, PageSummary, TabContent } from "../../core/contract/place-page";
 import { type Clock, systemClock } from "../../core/deadline";
 import type { Failure } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { selectReaders, type TopicReaders } from "../../features/lag/topic-readers";
 import { Monitor } from "../../features/monitor";

@@ -1,9 +1,9 @@
 // No server says who wrote what. But what still changes when the program has ended is not written by it, and reading
 // then delays no launch. So the marked places are read a few more times after a run.
 import { containsAddress } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
 import { inSlices } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
-import { Listeners } from "../../core/listeners";
 import { type BusyPlace, findBusyPlaces } from "../../features/changes/busy-places";
 import type { Change } from "../../features/changes/change";
 import type { Mark } from "../changes/mark";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 
 /** What a message of the Debug Adapter Protocol says about its session; the names are methods of `DebugRuns`. */
 export type SessionEvent = "paused" | "resumed" | "restarting" | "failed";

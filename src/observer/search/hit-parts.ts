@@ -1,7 +1,7 @@
 import { shown } from "../../core/bytes";
 import type { SearchedItem, SearchHit } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
 import type { Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import { findJsonError } from "../../decoders/json-error";
 
 /** The decoded content of a hit. It is cached, so that rows, details and exports decode it once. */

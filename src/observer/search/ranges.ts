@@ -1,9 +1,9 @@
 import type { Address } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import type { SearchRequest } from "../../core/contract/search";
 import type { Connection } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { joinSentences, type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { findSystem } from "../../systems/index";
 import { LOCAL_FILES } from "../local-files/addresses";
 import type { Sessions } from "../sessions";

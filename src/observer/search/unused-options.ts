@@ -1,9 +1,9 @@
 // The hints for options of a query that cannot change its result. They are no errors, since that result is still right.
 
 import type { Address } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import type { SearchQuery } from "../../core/contract/search";
 import { type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { findSystem } from "../../systems/index";
 import { isLocalAddress } from "../local-files/addresses";
 import type { Observer } from "../observer";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../core/decoded";
 import { halfWidth } from "../../core/input/punctuation";
+import type { Decoded } from "../../core/values/decoded";
 import type { Table } from "../../decoders/table";
 import { type Field, parseField } from "../../features/search/fields";
 import { toNamedRow } from "./rows";

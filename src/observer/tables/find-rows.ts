@@ -6,11 +6,12 @@
 // 2. columns/ decides most rows by a double or by bytes. Values in doubt go through the same tests and sort keys as rows
 //    do, and by-column.test.ts compares both ways on random tables.
 // 3. The other columns are read for the result only, in one pass in file order.
+
+import { sortInSteps } from "../../core/collections/sort-in-steps";
 import type { Gap } from "../../core/contract/coverage";
 import { inSlices, TimeSlice } from "../../core/deadline";
-import type { Decoded } from "../../core/decoded";
-import { sortInSteps } from "../../core/sort-in-steps";
 import type { Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { BatchSorter } from "./columns/batch-sorter";

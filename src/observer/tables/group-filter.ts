@@ -1,4 +1,4 @@
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import type { Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import { readValues } from "../../features/count/counter";

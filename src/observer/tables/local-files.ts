@@ -1,7 +1,7 @@
 import { type FileHandle, open, readdir, realpath, stat } from "node:fs/promises";
 import { resolve, sep } from "node:path";
+import { isRecord } from "../../core/collections/is-record";
 import { errorMessage } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
 import type { ByteSource } from "../../decoders/table";

@@ -1,7 +1,7 @@
 import { open, stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type Address, segment } from "../../core/address";
-import type { PathSelection } from "../../core/path-pattern";
+import type { PathSelection } from "../../core/names/path-pattern";
 import { openTable } from "../../decoders/open-table";
 import type { Chain, DecodeRules } from "../../decoders/rule";
 import type { ByteSource, Table } from "../../decoders/table";

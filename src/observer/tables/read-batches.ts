@@ -1,9 +1,9 @@
 import type { Gap } from "../../core/contract/coverage";
 import { TimeSlice, throwIfAborted } from "../../core/deadline";
-import type { Decoded } from "../../core/decoded";
-import { isNotJson } from "../../core/not-json";
 import { usesShortcuts } from "../../core/shortcuts";
 import { type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import { isNotJson } from "../../core/values/not-json";
 import { type Batch, type LeafVector, readCell, type ScanRequest, type Vector } from "../../decoders/column-scan";
 import type { Rows, Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";

@@ -1,12 +1,12 @@
 import type { SearchedItem } from "../../core/contract/search";
-import type { Decoded } from "../../core/decoded";
 import { Failure, isFailure } from "../../core/failure";
 import { halfWidth } from "../../core/input/punctuation";
-import { matcher } from "../../core/matcher";
-import { findNearestName } from "../../core/nearest-name";
-import { isNotJsonRow } from "../../core/not-json";
-import { findDecimalMark } from "../../core/number-format";
+import { matcher } from "../../core/names/matcher";
+import { findNearestName } from "../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
+import { isNotJsonRow } from "../../core/values/not-json";
+import { findDecimalMark } from "../../core/values/number-format";
 import { findRowShape, type Table } from "../../decoders/table";
 import type { Row } from "../../decoders/tables/blocks";
 import type { Condition, Truth } from "../../features/search/condition";

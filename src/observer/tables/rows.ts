@@ -1,6 +1,6 @@
 import { gap } from "../../core/coverage";
-import { Decimal, type Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
+import { Decimal, type Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { DecodeError } from "../../decoders/budget";
 import { type Column, type Rows, rowPage, type Table } from "../../decoders/table";
 

@@ -1,6 +1,6 @@
-import { Decimal, type Decoded } from "../../core/decoded";
 import { DAY_MS, readTime } from "../../core/input/time";
-import { toPlainNumber } from "../../core/number-format";
+import { Decimal, type Decoded } from "../../core/values/decoded";
+import { toPlainNumber } from "../../core/values/number-format";
 import type { Table } from "../../decoders/table";
 import { NUMBER } from "../../decoders/tables/text/cell-types";
 import { approximateDuration } from "../../features/search/compare-durations";

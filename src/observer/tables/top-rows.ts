@@ -1,4 +1,4 @@
-import { mergeInSteps, sortInSteps } from "../../core/sort-in-steps";
+import { mergeInSteps, sortInSteps } from "../../core/collections/sort-in-steps";
 import { compareKeys, type SortKey } from "./sort-key";
 
 export interface RowOrder {

@@ -1,8 +1,8 @@
 // The first and the last line of an export.
 import * as v from "valibot";
+import { isRecord } from "../../core/collections/is-record";
 import type { ExportSummary } from "../../core/contract/transfer";
 import { Failure } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { type Text, text } from "../../core/text";
 import { tryParse } from "../../systems/kit/transfer/lines";
 

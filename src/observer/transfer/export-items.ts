@@ -6,7 +6,7 @@ import type { ExportRequest } from "../../core/contract/transfer";
 import { addCoverage, coverageOf, gapText, mergeGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
 import { Failure } from "../../core/failure";
-import { JsonWriter } from "../../core/json-writer";
+import { JsonWriter } from "../../core/json/json-writer";
 import { inEnglish, plural, type Text, text } from "../../core/text";
 import type { Observer } from "../observer";
 import { buildHeader, buildTrailer, STOPPED_TRAILER } from "./envelope";

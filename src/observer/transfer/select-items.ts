@@ -1,6 +1,6 @@
 import type { Address } from "../../core/address";
-import { nameOption } from "../../core/advice";
 import { type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
 import { compileFilter } from "../../features/search/filter";
 import { explainWildcards } from "../../features/search/wildcards";
 import type { Observer } from "../observer";

@@ -3,8 +3,8 @@ import { lstat, mkdtemp, readdir, rm } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { isRecord } from "../../core/collections/is-record";
 import { errorMessage, Failure } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { text, verbatim } from "../../core/text";
 
 const PREFIX = "cluster-observer-copy";

@@ -1,5 +1,5 @@
 import type { ConnectionSchema, Values } from "../../core/contract/system";
-import { LOCK_CONVENTIONS, lockSettingsProblem } from "../../core/lock-settings";
+import { LOCK_CONVENTIONS, lockSettingsProblem } from "../../core/input/lock-settings";
 import { text } from "../../core/text";
 import { BALANCE_FIELDS, checkBalance, readWeights } from "../kit/connection/balance-fields";
 import { declareServers, serverList } from "../kit/connection/declare-servers";

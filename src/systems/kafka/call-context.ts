@@ -1,5 +1,5 @@
 import { type Address, child, root } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Connection, SessionContext } from "../../core/contract/system";
 import { withDeadline } from "../../core/deadline";
 import type { Text } from "../../core/text";

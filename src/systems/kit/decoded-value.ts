@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { utf8 } from "../../core/bytes";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { Decoding, DecodingProblem, ValueClass, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import { TimeSlice } from "../../core/deadline";
-import { type Decoded, Tagged } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
-import { getOrCreate } from "../../core/group-by";
 import { english, render, type Text } from "../../core/text";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import { classifyValue, isPlain } from "../../decoders/classify";
 import { problemText, schemaTitle } from "../../decoders/decoding-text";
 import { findJsonError } from "../../decoders/json-error";

@@ -1,9 +1,9 @@
+import { withoutCutCharacter } from "../../core/binary/utf8-character";
 import { encodeUtf8, isContinuation, looksBinary } from "../../core/bytes";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Range } from "../../core/contract/system";
 import { Failure } from "../../core/failure";
 import { count, type Text, text } from "../../core/text";
-import { withoutCutCharacter } from "../../core/utf8-character";
 
 /** size of a part in bytes, if the range does not ask for whole lines */
 const PART = 1024 * 1024;

@@ -16,7 +16,7 @@ import type { RestoreComparison, RestoreInput } from "../../core/contract/restor
 import type { Access } from "../../core/contract/system";
 import type { ImportInput, ImportOptions } from "../../core/contract/transfer";
 import { TimeSlice } from "../../core/deadline";
-import { reviewChanges } from "../../core/edit-plan";
+import { reviewChanges } from "../../core/edits/edit-plan";
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../core/failure";
 import { type Argument, count, type Text, text } from "../../core/text";
 import { UNDECODED } from "./decoded-value";

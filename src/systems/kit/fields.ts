@@ -1,6 +1,6 @@
 import type { Server } from "../../core/contract/server";
 import type { Value, Values } from "../../core/contract/system";
-import { withoutLogin } from "../../core/known-secrets";
+import { withoutLogin } from "../../core/secrets/known-secrets";
 import { type Text, text } from "../../core/text";
 
 export interface HostPort {

@@ -1,9 +1,9 @@
-import { nameField } from "../../core/advice";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
-import { withoutSecrets } from "../../core/known-secrets";
+import { withoutSecrets } from "../../core/secrets/known-secrets";
 import { advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
+import { nameField } from "../../core/wording/advice";
 import { isLoopback, parseHostPort } from "./fields";
 
 /**

@@ -1,5 +1,5 @@
 import type { Loss } from "../../core/contract/edit";
-import { knownLoss, NO_LOSS, unknownLoss } from "../../core/edit-plan";
+import { knownLoss, NO_LOSS, unknownLoss } from "../../core/edits/edit-plan";
 import { size, type Text, text } from "../../core/text";
 
 /** The size of a smaller value says nothing about what is lost. */

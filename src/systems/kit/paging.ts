@@ -1,7 +1,7 @@
 import type { Node, Page, PageRequest } from "../../core/contract/system";
 import { coverageOf } from "../../core/coverage";
 import { Failure } from "../../core/failure";
-import { nameMatcher } from "../../core/stored-forms";
+import { nameMatcher } from "../../core/names/stored-forms";
 import { advise, text } from "../../core/text";
 import { selectPage } from "./tree-order";
 

@@ -1,5 +1,5 @@
 import { formatAddress } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { LevelSignal, ShownLevel } from "../../core/contract/system";
 
 /** Probes whose unused budget is saved, so that one change on a quiet server reaches all levels at once. */

@@ -1,10 +1,10 @@
 import { shown, utf8 } from "../../core/bytes";
 import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import type { ValuePreview } from "../../core/contract/edit";
-import { decodedLine } from "../../core/decoded-json";
+import { listChanges } from "../../core/edits/value-changes";
 import { Failure } from "../../core/failure";
 import { size, type Text, text } from "../../core/text";
-import { listChanges } from "../../core/value-changes";
+import { decodedLine } from "../../core/values/decoded-json";
 import { problemText } from "../../decoders/decoding-text";
 import { formatText, isAsWritten, mayBeEncoded } from "./decoded-value";
 import type { ComparedBytes } from "./usual-format";

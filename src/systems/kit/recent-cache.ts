@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import { throwIfAborted } from "../../core/deadline";
 import { hasCode } from "../../core/failure";
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import { StoredJson } from "../../core/json-writer";
-import { jsonValue } from "../../core/plain-value";
+import { StoredJson } from "../../core/json/json-writer";
+import { jsonValue } from "../../core/values/plain-value";
 import { classifyText, IN_CACHE } from "../../decoders/classify";
 import { compilePlan, JsonMember } from "../../decoders/json/plan";
 import { getJsonScanner } from "../../decoders/json/scanner";

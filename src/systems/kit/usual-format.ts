@@ -1,12 +1,12 @@
 // Compares the format of a written value with that of the stored values, which is what the application reads.
 
+import { withoutCutCharacter } from "../../core/binary/utf8-character";
 import { isReadable } from "../../core/bytes";
+import { getOrCreate, largestGroup } from "../../core/collections/group-by";
 import type { Decoding, ValueDecoder, ValueSource } from "../../core/contract/decoding";
 import { TimeSlice } from "../../core/deadline";
-import { getOrCreate, largestGroup } from "../../core/group-by";
-import { isValidJson } from "../../core/json-layout";
+import { isValidJson } from "../../core/json/json-layout";
 import { plural, type Text, text, verbatim } from "../../core/text";
-import { withoutCutCharacter } from "../../core/utf8-character";
 import { formatTitle } from "../../decoders/format-names";
 
 /** Bytes that an edit will write, with the stored values whose format they should have. */

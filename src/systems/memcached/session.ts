@@ -1,9 +1,9 @@
 import { type Address, root } from "../../core/address";
-import { ONLY_KEYS } from "../../core/advice";
 import type { Connection, Fact, Page, Session, SessionContext } from "../../core/contract/system";
 import { coverageOf, gap } from "../../core/coverage";
 import { Failure, hasCode, isFailure, nothingAt } from "../../core/failure";
 import { count, type Text, text, verbatim } from "../../core/text";
+import { ONLY_KEYS } from "../../core/wording/advice";
 import { secretSource } from "../kit/connection/secret-source";
 import { readPart } from "../kit/document-part";
 import { fieldText } from "../kit/fields";

@@ -1,7 +1,7 @@
+import { formatUuid } from "../../core/binary/uuid";
 import type { SearchFilter } from "../../core/contract/search";
-import { withIsoDates } from "../../core/extended-dates";
 import { isFailure } from "../../core/failure";
-import { formatUuid } from "../../core/uuid";
+import { withIsoDates } from "../../core/values/extended-dates";
 import { type Respell, withRespelling } from "../kit/search/respell";
 import { parseIsoDate } from "./bson/dates";
 import type { BsonValue } from "./bson/elements";

@@ -4,7 +4,7 @@ import type { SearchSource } from "../../core/contract/search";
 import type { Connection, Fact, PageRequest, Session, SessionContext, Suggestion } from "../../core/contract/system";
 import { coverageOf } from "../../core/coverage";
 import { Failure, hasCode, orUnknown } from "../../core/failure";
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import { count, text } from "../../core/text";
 import { serverAt } from "../kit/connection/declare-servers";
 import { secretSource } from "../kit/connection/secret-source";

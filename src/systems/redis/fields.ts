@@ -1,5 +1,5 @@
 import type { ConnectionSchema, Field } from "../../core/contract/system";
-import { readLockSettings } from "../../core/lock-settings";
+import { readLockSettings } from "../../core/input/lock-settings";
 import { text } from "../../core/text";
 import { checkHostMapField, HOST_MAP_FIELD } from "../kit/connection/host-map";
 import { PASSWORD_COMMAND_FIELD } from "../kit/connection/login-fields";

@@ -1,6 +1,6 @@
 // The heading, the tabs and the Summary of a restore's plan.
 import type { RestoreWarning } from "../../core/contract/restore";
-import { sumCounts } from "../../core/restore-groups";
+import { sumCounts } from "../../core/edits/restore-groups";
 import { count, plural, type Text, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../../observer/changes/place-names";
 import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";

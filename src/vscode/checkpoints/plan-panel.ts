@@ -1,4 +1,4 @@
-import { Listeners } from "../../core/listeners";
+import { Listeners } from "../../core/collections/listeners";
 import { type LocaleContext, type Text, text } from "../../core/text";
 import type { MonitorState, SubscribeOptions } from "../../features/subscription";
 import { formatQuestion } from "../../observer/checkpoints/restore-texts";

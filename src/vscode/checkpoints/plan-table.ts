@@ -1,7 +1,7 @@
 // The table of a restore's plan: a row for each group, and below it the items that differ.
-import { groupBy } from "../../core/group-by";
-import { matcher } from "../../core/matcher";
-import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/restore-groups";
+import { groupBy } from "../../core/collections/group-by";
+import { RESTORE_ACTIONS, type RestoreAction, type RestoreGroup, sumCounts } from "../../core/edits/restore-groups";
+import { matcher } from "../../core/names/matcher";
 import { count, type Text, text, verbatim } from "../../core/text";
 import type { PlannedRestore } from "../../observer/checkpoints/plan-restore";
 import { type LocatedDifference, listDifferences, nameGroup } from "../../observer/checkpoints/restore-texts";

@@ -1,7 +1,7 @@
 import { commands, type Disposable, l10n, type QuickPickItem, type QuickPickOptions, window } from "vscode";
 import { type Address, connectionAddress, root } from "../../core/address";
+import { groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
-import { groupBy } from "../../core/group-by";
 import type { Text } from "../../core/text";
 import { connectionLabel, findSystem } from "../../systems/index";
 import { escapeMarkup } from "../escape-markup";

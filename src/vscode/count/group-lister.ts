@@ -1,5 +1,5 @@
 import { type Clock, inSlices, systemClock } from "../../core/deadline";
-import type { Decoded } from "../../core/decoded";
+import type { Decoded } from "../../core/values/decoded";
 import { GroupKey, identifyGroup } from "../../features/count/group-key";
 import type { Group, GroupList, Groups } from "../../features/count/groups";
 import { formatValue } from "../../observer/tables/rows";

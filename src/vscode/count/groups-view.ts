@@ -1,8 +1,8 @@
 import type { Coverage } from "../../core/contract/coverage";
 import { coverageOf, coverageWarning, gap } from "../../core/coverage";
-import { Decimal, type Decoded } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
 import { count, type LocaleContext, plural, render, type Text, text } from "../../core/text";
+import { Decimal, type Decoded } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
 import type { CountQuery } from "../../features/count/counter";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import { formatValue } from "../../observer/tables/rows";

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded } from "../../core/decoded";
+import { Decimal, type Decoded } from "../../core/values/decoded";
 import { formatValue } from "../../observer/tables/rows";
 import type { DataCell } from "../../webview/data/protocol";
 

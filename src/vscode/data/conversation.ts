@@ -1,6 +1,6 @@
-import { decodedJson } from "../../core/decoded-json";
 import { errorMessage, Failure, isFailure, paragraph } from "../../core/failure";
 import { type LocaleContext, render, type Text, text, translateAll, verbatim } from "../../core/text";
+import { decodedJson } from "../../core/values/decoded-json";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";

@@ -1,7 +1,7 @@
 import { ConfigurationTarget, l10n, window, workspace } from "vscode";
 import { patternsFor } from "../../connections/decode-rules";
 import type { Profile } from "../../connections/profile";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone } from "../notifications";
 import { readRawProfile, saveProfile } from "../profiles/profile-settings";

@@ -1,8 +1,8 @@
 import { EventEmitter, type FileChangeEvent, FileChangeType, TabInputCustom, Uri, window, workspace } from "vscode";
 import { type Address, addressFromUriParts, formatAddress, SCHEME } from "../../core/address";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { DocumentPart } from "../../core/contract/document";
 import { hasCode } from "../../core/failure";
-import { getOrCreate } from "../../core/group-by";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
 import { addressOfUri, exactUri, formattedUri, sourceUri } from "./uris";

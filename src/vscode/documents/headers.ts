@@ -1,6 +1,6 @@
 import { type Command, type Disposable, EventEmitter, l10n, type Uri, window } from "vscode";
 import { formatAddress, SCHEME } from "../../core/address";
-import { BoundedMap } from "../../core/bounded-map";
+import { BoundedMap } from "../../core/collections/bounded-map";
 import type { Edit } from "../../core/contract/edit";
 import type { Node } from "../../core/contract/system";
 import { TABLE_FORMATS } from "../../decoders/file-kind";

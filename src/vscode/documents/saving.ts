@@ -16,10 +16,10 @@ import {
 } from "vscode";
 import { type Address, SCHEME } from "../../core/address";
 import { survivesEditing } from "../../core/bytes";
+import { isRecord } from "../../core/collections/is-record";
 import type { DocumentPart } from "../../core/contract/document";
 import { ANY_VERSION } from "../../core/contract/entries";
 import { Failure, hasCode } from "../../core/failure";
-import { isRecord } from "../../core/is-record";
 import { text } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
 import type { DocumentCache } from "./document-cache";

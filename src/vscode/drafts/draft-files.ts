@@ -3,7 +3,7 @@ import { mkdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type FileStat, FileSystemError, FileType, type Uri } from "vscode";
 import { replaceFile } from "../../connections/replace-file";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import { isDraftFile } from "./draft-uri";
 
 /** The content of drafts. A draft is its template until it is saved, so merely opening one stores no data on disk. */

@@ -1,5 +1,6 @@
 import { l10n, window, workspace } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
+import { groupBy } from "../../core/collections/group-by";
 import type {
   Answers,
   AppliedEdit,
@@ -9,9 +10,8 @@ import type {
   EditPlan,
   EditSource,
 } from "../../core/contract/edit";
-import { layOutPlan } from "../../core/edit-plan";
+import { layOutPlan } from "../../core/edits/edit-plan";
 import { Failure } from "../../core/failure";
-import { groupBy } from "../../core/group-by";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";

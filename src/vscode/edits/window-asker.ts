@@ -4,7 +4,7 @@ import { SCHEME } from "../../core/address";
 import { clip, shown, utf8 } from "../../core/bytes";
 import type { EditInput } from "../../core/contract/edit";
 import { Failure } from "../../core/failure";
-import { isValidJson } from "../../core/json-layout";
+import { isValidJson } from "../../core/json/json-layout";
 import { size, text, verbatim } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
 import { type Answer, type Asker, type Step, validateInput } from "../../observer/edits/ask";

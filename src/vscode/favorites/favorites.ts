@@ -1,7 +1,7 @@
 import { type Disposable, EventEmitter, type Memento } from "vscode";
 import { FAVORITES_KEY, type StoredFavorite } from "../../connections/stored";
-import { isRecord } from "../../core/is-record";
-import { same } from "../../core/same";
+import { isRecord } from "../../core/collections/is-record";
+import { same } from "../../core/collections/same";
 
 /** The user's favorites, in the order in which they were added. All windows share them. */
 export class Favorites implements Disposable {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type CancellationToken, Hover, l10n, MarkdownString, type Position, Range, type TextDocument } from "vscode";
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
-import { escapeUnits } from "../../core/json-escapes";
+import { escapeUnits } from "../../core/json/json-escapes";
 import { age, plural, text } from "../../core/text";
 import { type RecalledName, recallNames } from "../../observer/names/recall-names";
 import type { Observer } from "../../observer/observer";

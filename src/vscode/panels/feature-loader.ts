@@ -1,7 +1,7 @@
 import { type Disposable, window } from "vscode";
 import { watchesKey } from "../../connections/stored";
+import { getOrCreate } from "../../core/collections/group-by";
 import type { FeatureId, System } from "../../core/contract/system";
-import { getOrCreate } from "../../core/group-by";
 import {
   features,
   findTreeRows,

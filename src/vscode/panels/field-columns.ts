@@ -1,9 +1,9 @@
 // Turns the fields that values share into columns: those of records, list elements, stream entries and job arguments.
 import { clip, shown } from "../../core/bytes";
-import { Decimal, type Decoded, hasOnlyNames } from "../../core/decoded";
-import { decodedLine } from "../../core/decoded-json";
-import { withIsoDates } from "../../core/extended-dates";
-import { countBy, getOrCreate } from "../../core/group-by";
+import { countBy, getOrCreate } from "../../core/collections/group-by";
+import { Decimal, type Decoded, hasOnlyNames } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
+import { withIsoDates } from "../../core/values/extended-dates";
 import { type Cell, type Column, FIELD, type Fields } from "../../webview/panel/protocol/table";
 
 /** Characters of a value in a cell. */

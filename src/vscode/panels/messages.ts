@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { same } from "../../core/same";
+import { same } from "../../core/collections/same";
 import { duration, type LocaleContext, render, translateAll } from "../../core/text";
 import type { Choices, Frame, FromPanel, ToPanel } from "../../webview/panel/protocol/messages";
 import type { SearchChoices } from "../../webview/panel/protocol/search";

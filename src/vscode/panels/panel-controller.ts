@@ -1,5 +1,5 @@
 import { type Address, formatAddress, parseAddress } from "../../core/address";
-import { same } from "../../core/same";
+import { same } from "../../core/collections/same";
 import { type LocaleContext, render } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";

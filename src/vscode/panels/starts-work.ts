@@ -1,4 +1,4 @@
-import { same } from "../../core/same";
+import { same } from "../../core/collections/same";
 import type { FromPanel } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 

@@ -1,8 +1,8 @@
 import { clip } from "../../core/bytes";
+import { countBy } from "../../core/collections/group-by";
 import type { Missing } from "../../core/contract/lag";
 import { TimeSlice } from "../../core/deadline";
-import { countBy } from "../../core/group-by";
-import { isJsonText, layOutJson } from "../../core/json-layout";
+import { isJsonText, layOutJson } from "../../core/json/json-layout";
 import { count, type LocaleContext, render, type Text, text, timestamp, verbatim } from "../../core/text";
 import { countIgnored, type Leveled } from "../../features/rules/level";
 import type { Section, Sentence } from "../../webview/panel/protocol/sections";

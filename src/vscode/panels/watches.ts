@@ -2,8 +2,8 @@ import type { Memento } from "vscode";
 import { connectionKey } from "../../connections/session-pool";
 import { type StoredWatch, upgradeWatchId } from "../../connections/stored";
 import { type Address, formatAddress, parseAddress, root } from "../../core/address";
-import { groupBy } from "../../core/group-by";
-import { Listeners } from "../../core/listeners";
+import { groupBy } from "../../core/collections/group-by";
+import { Listeners } from "../../core/collections/listeners";
 import type { Text } from "../../core/text";
 import type { MonitorState, SubscribeOptions, Subscription } from "../../features/subscription";
 

@@ -13,8 +13,8 @@ import {
 import type { Problem, Profile } from "../../connections/profile";
 import type { ConnectionState } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
+import { same } from "../../core/collections/same";
 import type { Connection } from "../../core/contract/system";
-import { same } from "../../core/same";
 import { duration } from "../../core/text";
 import { connectionLabel, findSystem } from "../../systems/index";
 import { PRESERVE_FOCUS, SHOW_SERVER } from "../documents/uris";

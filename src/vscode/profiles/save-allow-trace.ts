@@ -1,6 +1,6 @@
 import { l10n } from "vscode";
 import type { Address } from "../../core/address";
-import { isRecord } from "../../core/is-record";
+import { isRecord } from "../../core/collections/is-record";
 import type { Observer } from "../../observer/observer";
 import { confirmDone } from "../notifications";
 import { readRawProfile, saveProfile } from "./profile-settings";

@@ -1,5 +1,5 @@
+import { Listeners } from "../../core/collections/listeners";
 import type { Clock } from "../../core/deadline";
-import { Listeners } from "../../core/listeners";
 
 export const BADGE_MS = 15_000;
 

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { formatAddress } from "../../core/address";
+import { same } from "../../core/collections/same";
 import type { Node, Page, PageRequest, ShownLevel } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
 import { asFailure, isUnanswered } from "../../core/failure";
-import { same } from "../../core/same";
 import type { FollowedLevel, Freshness } from "../../observer/live/follower";
 import { listAgain } from "../../observer/live/list-again";
 import type { Sessions } from "../../observer/sessions";

@@ -7,11 +7,11 @@ import {
   TreeItemCollapsibleState,
 } from "vscode";
 import { type Address, connectionAddress, formatAddress, toParentAddress } from "../../core/address";
+import { Listeners } from "../../core/collections/listeners";
+import { same } from "../../core/collections/same";
 import type { Connection, Node, System } from "../../core/contract/system";
 import { systemClock } from "../../core/deadline";
 import { nothingAt } from "../../core/failure";
-import { Listeners } from "../../core/listeners";
-import { same } from "../../core/same";
 import type { Profiles } from "../../observer/profiles";
 import type { Sessions } from "../../observer/sessions";
 import { toAbortSignal } from "../notifications";

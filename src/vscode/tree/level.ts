@@ -1,9 +1,9 @@
 import { containsAddress, formatAddress } from "../../core/address";
+import { same } from "../../core/collections/same";
 import type { Gap } from "../../core/contract/coverage";
 import type { Node, Page } from "../../core/contract/system";
 import { coverageOf, coverageWarning, pendingGap } from "../../core/coverage";
 import type { Failure } from "../../core/failure";
-import { same } from "../../core/same";
 import { hasAllRows, type Listing } from "../../observer/live/list-again";
 import type { RowChanges } from "./row-changes";
 import { getPlaceId, keepJoined, type NodeRow, type Note, type NoteRow, type ParentRow, type Row } from "./rows";

@@ -1,8 +1,8 @@
 import { type Address, containsAddress } from "../../core/address";
+import { getOrCreate, groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
 import { isUnanswered } from "../../core/failure";
-import { getOrCreate, groupBy } from "../../core/group-by";
 import { Follower } from "../../observer/live/follower";
 import type { Sessions } from "../../observer/sessions";
 import type { Badges } from "./badges";

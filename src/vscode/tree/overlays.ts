@@ -1,5 +1,5 @@
+import { Listeners } from "../../core/collections/listeners";
 import type { Fact, Node } from "../../core/contract/system";
-import { Listeners } from "../../core/listeners";
 import type { Extra, Overlay } from "./rows";
 
 /** Combines the overlays of one tree, which are added when the features load. */

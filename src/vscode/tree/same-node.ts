@@ -1,5 +1,5 @@
+import { same } from "../../core/collections/same";
 import type { Node } from "../../core/contract/system";
-import { same } from "../../core/same";
 import { isExpiry, type Text } from "../../core/text";
 
 /** An expiry is computed from a TTL, so it moves with the time that the response took. */

@@ -10,7 +10,7 @@ import {
   window,
 } from "vscode";
 import type { Profile } from "../../connections/profile";
-import { same } from "../../core/same";
+import { same } from "../../core/collections/same";
 import { connectionLabel } from "../../systems/index";
 import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profiles-view";
 import type { Services } from "../services";

@@ -9,9 +9,9 @@ import {
   workspace,
 } from "vscode";
 import type { Profile } from "../../connections/profile";
-import { getOrCreate } from "../../core/group-by";
-import { Listeners } from "../../core/listeners";
-import { same } from "../../core/same";
+import { getOrCreate } from "../../core/collections/group-by";
+import { Listeners } from "../../core/collections/listeners";
+import { same } from "../../core/collections/same";
 import { type Text, text } from "../../core/text";
 import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summary";
 import type { TroubleBoard } from "../../observer/monitors/trouble-board";

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import { Icon } from "../shared/icons";
 import { Popover } from "../shared/popover";
 import { keyTarget, ROW_HEIGHT } from "../shared/scroll-geometry";

@@ -1,4 +1,4 @@
-import { matcher } from "../../core/matcher";
+import { matcher } from "../../core/names/matcher";
 import type { Choices } from "./protocol/messages";
 import type { Cell, Row, Sort } from "./protocol/table";
 

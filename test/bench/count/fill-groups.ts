@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { TimeSlice } from "../../../src/core/deadline";
-import type { Decoded } from "../../../src/core/decoded";
+import type { Decoded } from "../../../src/core/values/decoded";
 import { Groups, MAX_GROUPS } from "../../../src/features/count/groups";
 
 const NEVER = new AbortController().signal;

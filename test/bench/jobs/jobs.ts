@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Redis } from "ioredis";
-import { chunks } from "../../../src/core/chunks";
+import { chunks } from "../../../src/core/collections/chunks";
 import { JOB_LIBRARIES } from "../../../src/core/frameworks/job-queues/libraries";
 import { loadRecording, type RecordedKey, writeRecording } from "../../core/frameworks/job-queues/replay";
 import { ownServer, writer } from "../../systems/redis/own-server";

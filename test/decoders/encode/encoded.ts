@@ -1,5 +1,5 @@
 import type { RegisteredSchema } from "../../../src/core/contract/decoding";
-import { decodedJson } from "../../../src/core/decoded-json";
+import { decodedJson } from "../../../src/core/values/decoded-json";
 import { Budget } from "../../../src/decoders/budget";
 import { exampleLines } from "../../../src/decoders/encode/example";
 import { parseInput } from "../../../src/decoders/encode/json-input";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { decodedLine } from "../../../src/core/decoded-json";
 import { inEnglish } from "../../../src/core/text";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { createDecoder } from "../../../src/decoders/decode";
 import { NEVER } from "../../support/session";
 

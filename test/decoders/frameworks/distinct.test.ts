@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
-import { decodedLine } from "../../../src/core/decoded-json";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { Budget } from "../../../src/decoders/budget";
 import { createDecoder } from "../../../src/decoders/decode";
 import { decodeKryo } from "../../../src/decoders/values/kryo/kryo";

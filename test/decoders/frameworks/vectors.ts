@@ -1,5 +1,5 @@
 import type { ValueSource } from "../../../src/core/contract/decoding";
-import { decodedLine } from "../../../src/core/decoded-json";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { createDecoder, type DecoderOptions } from "../../../src/decoders/decode";
 import { formatText } from "../../../src/systems/kit/decoded-value";
 import written from "../vectors/frameworks.json";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Decoded } from "../../../src/core/decoded";
+import type { Decoded } from "../../../src/core/values/decoded";
 import { JsonFieldReader } from "../../../src/decoders/json/field-reader";
 import { decodeJson } from "../../../src/decoders/values/json";
 import { parseField } from "../../../src/features/search/fields";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Decoded } from "../../../src/core/decoded";
+import type { Decoded } from "../../../src/core/values/decoded";
 import type { Rows } from "../../../src/decoders/table";
 import { canonical } from "../canonical";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { Decimal, type Decoded, NumberLiteral } from "../../../src/core/decoded";
-import { decodedJson } from "../../../src/core/decoded-json";
+import { Decimal, type Decoded, NumberLiteral } from "../../../src/core/values/decoded";
+import { decodedJson } from "../../../src/core/values/decoded-json";
 import { Budget, DecodeError, LimitError } from "../../../src/decoders/budget";
 import { decodeJson, parseJson } from "../../../src/decoders/values/json";
 import { canonical } from "../canonical";

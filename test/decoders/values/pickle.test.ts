@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { decodedJson } from "../../../src/core/decoded-json";
+import { decodedJson } from "../../../src/core/values/decoded-json";
 import { Budget, LimitError } from "../../../src/decoders/budget";
 import { decodePickle } from "../../../src/decoders/values/pickle";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ordersUntil } from "../../../dev/shop/catalogue";
 import { AVRO, framed, type OrderFormat, PROTOBUF } from "../../../dev/shop/schemas";
 import type { RegisteredSchema } from "../../../src/core/contract/decoding";
-import { decodedLine } from "../../../src/core/decoded-json";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { createDecoder } from "../../../src/decoders/decode";
 import { NEVER } from "../../support/session";
 

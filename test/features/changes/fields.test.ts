@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Decoded } from "../../../src/core/decoded";
+import type { Decoded } from "../../../src/core/values/decoded";
 import { parseJson } from "../../../src/decoders/values/json";
 import { diffFields, formatField, formatFieldChange, listFields } from "../../../src/features/changes/fields";
 

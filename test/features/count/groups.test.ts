@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { Decimal, type Decoded } from "../../../src/core/decoded";
+import { Decimal, type Decoded } from "../../../src/core/values/decoded";
 import { identifyGroup } from "../../../src/features/count/group-key";
 import { Groups } from "../../../src/features/count/groups";
 import { NEVER, say } from "../../support/session";

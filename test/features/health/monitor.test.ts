@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { root } from "../../../src/core/address";
+import { getOrCreate } from "../../../src/core/collections/group-by";
+import { Listeners } from "../../../src/core/collections/listeners";
 import type { HealthSample } from "../../../src/core/contract/health";
 import type { Connection } from "../../../src/core/contract/system";
 import { Failure, type FailureCode, isFailure } from "../../../src/core/failure";
-import { getOrCreate } from "../../../src/core/group-by";
-import { Listeners } from "../../../src/core/listeners";
 import { verbatim } from "../../../src/core/text";
 import { HealthMonitor } from "../../../src/features/health/monitor";
 import { ProfileSubscription } from "../../../src/features/health/profile-subscription";

@@ -3,7 +3,7 @@ import * as zlib from "node:zlib";
 import { compress as lz4 } from "lz4js";
 import { BSON } from "mongodb";
 import { compress as snappy } from "snappyjs";
-import type { Form } from "../../../src/core/stored-forms";
+import type { Form } from "../../../src/core/names/stored-forms";
 import type { Compression } from "../../../src/decoders/format-names";
 import { choose, createRandom } from "../../observer/tables/random-parquet";
 

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { deflateRawSync, deflateSync, gzipSync } from "node:zlib";
-import type { Decoded } from "../../../src/core/decoded";
-import { decodedLine } from "../../../src/core/decoded-json";
+import type { Decoded } from "../../../src/core/values/decoded";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { parseJson } from "../../../src/decoders/values/json";
 import { compileMask } from "../../../src/features/masking/mask";
 import { maskText, maskValue } from "../../../src/features/masking/mask-value";

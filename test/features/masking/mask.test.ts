@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { type Decoded, Tagged } from "../../../src/core/decoded";
-import { plainValue } from "../../../src/core/plain-value";
+import { type Decoded, Tagged } from "../../../src/core/values/decoded";
+import { plainValue } from "../../../src/core/values/plain-value";
 import { parseJson } from "../../../src/decoders/values/json";
 import { compileMask } from "../../../src/features/masking/mask";
 import { maskText, maskValue } from "../../../src/features/masking/mask-value";

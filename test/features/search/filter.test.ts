@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import fc from "fast-check";
 import { encodeUtf8 } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
-import { layOutJson } from "../../../src/core/json-layout";
+import { layOutJson } from "../../../src/core/json/json-layout";
 import { compileFilter } from "../../../src/features/search/filter";
 import { itemOf } from "./items";
 

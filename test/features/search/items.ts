@@ -1,7 +1,7 @@
 import { encodeUtf8, isReadable, utf8 } from "../../../src/core/bytes";
 import type { SearchedItem } from "../../../src/core/contract/search";
-import type { Decoded } from "../../../src/core/decoded";
 import type { Text } from "../../../src/core/text";
+import type { Decoded } from "../../../src/core/values/decoded";
 import { classifyValue } from "../../../src/decoders/classify";
 import { createDecoder } from "../../../src/decoders/decode";
 import { NEVER } from "../../support/session";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { encodeUtf8 } from "../../../src/core/bytes";
-import { matcher } from "../../../src/core/matcher";
+import { matcher } from "../../../src/core/names/matcher";
 import { OTHER_PATTERNS, PatternTree } from "../../../src/features/usage/pattern-tree";
 import { toSum } from "../../../src/features/usage/usage-sum";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { DocumentPart } from "../../../src/core/contract/document";
-import { jsonValue } from "../../../src/core/plain-value";
+import { jsonValue } from "../../../src/core/values/plain-value";
 import { recognizeQuickly } from "../../../src/observer/changes/checks/value-format";
 import { exportStoredItem } from "../../../src/observer/changes/stored-item";
 import { decodeItem } from "../../../src/observer/decoding/decode-item";

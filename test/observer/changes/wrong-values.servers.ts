@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
 import { servers } from "../../../dev/servers/shared";
-import { chunks } from "../../../src/core/chunks";
+import { chunks } from "../../../src/core/collections/chunks";
 import { openObserver, type StandaloneObserver } from "../../../src/standalone";
 import { times } from "../../features/changes/rules/sample-changes";
 import { Tools } from "../../systems/kafka/tools";

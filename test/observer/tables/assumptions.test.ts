@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { gapText } from "../../../src/core/coverage";
-import { toPlainNumber } from "../../../src/core/number-format";
+import { toPlainNumber } from "../../../src/core/values/number-format";
 import { openTable } from "../../../src/decoders/open-table";
 import { bytesSource, type Table } from "../../../src/decoders/table";
 import { openDirectory } from "../../../src/decoders/tables/directory";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { Decimal } from "../../../src/core/decoded";
 import { english, render } from "../../../src/core/text";
+import { Decimal } from "../../../src/core/values/decoded";
 import type { Row } from "../../../src/decoders/tables/blocks";
 import { rowFilter } from "../../../src/observer/tables/row-filter";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Decimal, type Decoded } from "../../../src/core/decoded";
+import { Decimal, type Decoded } from "../../../src/core/values/decoded";
 import { isoTime } from "../../../src/decoders/times";
 import { sortKeys } from "../../../src/observer/tables/sort-key";
 import { TopRows } from "../../../src/observer/tables/top-rows";

@@ -1,5 +1,5 @@
 import type { TallyEntry } from "../../../dev/servers/tally";
-import { countBy } from "../../../src/core/group-by";
+import { countBy } from "../../../src/core/collections/group-by";
 
 const SLOWEST_FILES = 10;
 

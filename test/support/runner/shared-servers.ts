@@ -10,7 +10,7 @@ import { startKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import { startRedis } from "../../../dev/servers/redis";
 import type { Servers, SharedServer } from "../../../dev/servers/shared";
-import { getOrCreate } from "../../../src/core/group-by";
+import { getOrCreate } from "../../../src/core/collections/group-by";
 import type { Batch, ClusterName } from "./batches";
 
 const START: { readonly [Name in SharedServer]: (dir: string) => Promise<Servers[Name]> } = {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { ImportInput } from "../../../src/core/contract/transfer";
-import { RestoreGroups } from "../../../src/core/restore-groups";
+import { RestoreGroups } from "../../../src/core/edits/restore-groups";
 import { dropSharedLines } from "../../../src/systems/kit/transfer/shared-lines";
 import { NEVER } from "../../support/session";
 

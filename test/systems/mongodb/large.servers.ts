@@ -8,7 +8,7 @@ import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
-import { decodedLine } from "../../../src/core/decoded-json";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { parseJson } from "../../../src/decoders/values/json";
 import { compileFilter } from "../../../src/features/search/filter";
 import { documentsIn, numberIn, valueAt } from "../../../src/systems/mongodb/bson/elements";

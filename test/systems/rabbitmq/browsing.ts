@@ -7,7 +7,7 @@ import type { GroupSample } from "../../../src/core/contract/lag";
 import type { SearchStep } from "../../../src/core/contract/search";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
-import { matcher } from "../../../src/core/matcher";
+import { matcher } from "../../../src/core/names/matcher";
 import { LagJudge } from "../../../src/features/lag/monitor";
 import { compileFilter } from "../../../src/features/search/filter";
 import { keepsTheContract } from "../../support/contract";

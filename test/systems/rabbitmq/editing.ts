@@ -4,7 +4,7 @@ import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { amqpPort, callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { child } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
-import { decodedJson } from "../../../src/core/decoded-json";
+import { decodedJson } from "../../../src/core/values/decoded-json";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { planned, SessionEditor, told } from "../../support/editor";
 import { NEVER, openSystem, say } from "../../support/session";

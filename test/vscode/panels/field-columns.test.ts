@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Decimal, type Decoded } from "../../../src/core/decoded";
+import { Decimal, type Decoded } from "../../../src/core/values/decoded";
 import { buildFieldCells, FieldColumns, listFields } from "../../../src/vscode/panels/field-columns";
 import { KeptFields } from "../../../src/vscode/panels/kept-fields";
 import { cellText, sortRows } from "../../../src/webview/panel/lines";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { decodedLine } from "../../../src/core/decoded-json";
+import { decodedLine } from "../../../src/core/values/decoded-json";
 import { parseJson } from "../../../src/decoders/values/json";
 import type { Change } from "../../../src/features/changes/change";
 import { hasValue } from "../../../src/observer/changes/change-values";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Listeners } from "../../../src/core/listeners";
+import { Listeners } from "../../../src/core/collections/listeners";
 import { MAX_WAIT_MS, MenuRows } from "../../../src/vscode/tree/menu-rows";
 import { ManualClock } from "../../support/manual-clock";
 

@@ -1,7 +1,7 @@
 // @needs nothing
 
 import assert from "node:assert/strict";
-import type { Decoded } from "../../../src/core/decoded";
+import type { Decoded } from "../../../src/core/values/decoded";
 import { buildFieldCell, FieldColumns, listFields } from "../../../src/vscode/panels/field-columns";
 import type { Frame } from "../../../src/webview/panel/protocol/messages";
 import { FIELD, type Row } from "../../../src/webview/panel/protocol/table";

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { Destination, Dial } from "../../../core/contract/server";
 import { errorMessage, Failure, isFailure } from "../../../core/failure";
-import { remembered } from "../../../core/known-secrets";
+import { remembered } from "../../../core/secrets/known-secrets";
 import { advise, type Text, text } from "../../../core/text";
 import { withForwardProxy } from "../../../systems/kit/connection/forward-proxy";
 import type { ProxyAddress } from "../../../systems/kit/connection/route-fields";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { Listeners } from "../../../core/listeners";
+import { Listeners } from "../../../core/collections/listeners";
 import type { HostPort } from "../../../systems/kit/fields";
 
 const NOISE =

@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
-import { INCREASE_TIMEOUT } from "../../../core/advice";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Destination } from "../../../core/contract/server";
 import { endable, throwIfAborted } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
+import { INCREASE_TIMEOUT } from "../../../core/wording/advice";
 import { formatHostPort } from "../../../systems/kit/fields";
 import { socksConnect } from "../proxy/handshakes";
 import type { Route, RouteHost } from "../route";

@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { type Document, isNode, isScalar, visit } from "yaml";
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import { text } from "../../../core/text";
 import { type ImportContext, skipped } from "../context";
 import { parseYaml } from "../yaml-documents";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 
 /** `[address:]published:target[/protocol]`; a variable that is left has a colon of its own. */
 const SHORT_SYNTAX = /^(?:(.*):)?([\d-]+|\$\{env:\w+\}):(\d+(?:-\d+)?|\$\{env:\w+\})(?:\/(\w+))?$/;

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import type { Properties } from "../context";
 import { parseProperties } from "../kafka-properties";
 import { parseYaml } from "../yaml-documents";

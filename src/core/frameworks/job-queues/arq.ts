@@ -1,8 +1,8 @@
 // arq: a queue is a sorted set with any name. It has the IDs of all jobs that have not ended, scored by when they are
 // due. The keys of a job are `arq:<part>:<ID>` in every queue.
 import type { JobFigures, JobState } from "../../contract/job-queues";
-import { type Decoded, Tagged } from "../../decoded";
-import { decodedLine } from "../../decoded-json";
+import { type Decoded, Tagged } from "../../values/decoded";
+import { decodedLine } from "../../values/decoded-json";
 import type { JobLibrary, NamedKey, QueueName, StoredJob } from "./library";
 import type { Collection, JobStore, StoredEntry } from "./store";
 import { findPrefixes, gather, getField, joinArguments, joinError, toNumber, toText, toTime } from "./values";

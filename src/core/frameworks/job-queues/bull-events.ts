@@ -1,6 +1,6 @@
 // BullMQ's log of events. With `removeOnComplete` or `removeOnFail`, nothing else tells how a job ended.
 // It also has the only record of when a job was promoted or retried.
-import { groupBy } from "../../group-by";
+import { groupBy } from "../../collections/group-by";
 import { toKey } from "./bull-keys";
 import type { EndedState, QueueName, RemovedJobs, StoredJob } from "./library";
 import type { JobStore, StreamEvent } from "./store";

@@ -1,7 +1,8 @@
 // The workers of BullMQ and Bull, which register nowhere. Only their connections show them, under names that differ
 // between versions and ports.
+
+import { groupBy, largestGroup } from "../../collections/group-by";
 import type { JobWorker } from "../../contract/job-queues";
-import { groupBy, largestGroup } from "../../group-by";
 import { locate, toKey } from "./bull-keys";
 import type { QueueName } from "./library";
 import type { JobStore, RedisClient } from "./store";

@@ -1,6 +1,7 @@
 // BullMQ and its predecessor Bull, which share most of their keys.
+
+import { getOrCreate } from "../../collections/group-by";
 import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues";
-import { getOrCreate } from "../../group-by";
 import { findQueuedTime, readRemovedJobs } from "./bull-events";
 import { type BullPart, locate, toKey } from "./bull-keys";
 import { type BullVariant, isAbandoned, listWorkers } from "./bull-workers";

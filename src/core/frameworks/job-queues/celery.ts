@@ -1,8 +1,9 @@
 // Celery with Redis as its broker (through kombu) or as its result backend.
+
+import { groupBy } from "../../collections/group-by";
 import type { JobFigures, JobState } from "../../contract/job-queues";
-import type { Decoded } from "../../decoded";
-import { decodedJson } from "../../decoded-json";
-import { groupBy } from "../../group-by";
+import type { Decoded } from "../../values/decoded";
+import { decodedJson } from "../../values/decoded-json";
 import { isCeleryControlExchange } from "../celery";
 import type { JobLibrary, NamedKey, QueueName, StoredJob } from "./library";
 import type { Collection, JobStore, StoredEntry } from "./store";

@@ -1,5 +1,5 @@
 import type { JobFacts, JobFigures, JobOutput, JobState } from "../../contract/job-queues";
-import type { Decoded } from "../../decoded";
+import type { Decoded } from "../../values/decoded";
 import type { Collection, JobStore, StoredEntry } from "./store";
 
 /** What a job library keeps in Redis. It knows no server: all its reads go through a `JobStore`. */

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../group-by";
+import { getOrCreate } from "../../collections/group-by";
 
 /** The values of each field by its number. */
 export type ProtobufFields = ReadonlyMap<number, readonly (number | Buffer)[]>;

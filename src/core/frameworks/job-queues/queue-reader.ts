@@ -8,7 +8,7 @@ import type {
   JobQueue,
   JobRequest,
 } from "../../contract/job-queues";
-import type { Decoded } from "../../decoded";
+import type { Decoded } from "../../values/decoded";
 import { type JobChanger, REFUSALS, type Refusal } from "./changes/change";
 import { type ScriptCall, toScriptCall } from "./changes/script";
 import { JOB_LIBRARIES } from "./libraries";

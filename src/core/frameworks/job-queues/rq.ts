@@ -1,6 +1,6 @@
 // RQ: `<prefix>:<part>:<queue>` for a queue's list and registries, and a hash for each job.
 import type { JobFigures, JobState, JobWorker } from "../../contract/job-queues";
-import type { Decoded } from "../../decoded";
+import type { Decoded } from "../../values/decoded";
 import { type Dependency, hasFailedDependency, MAX_DEPENDENCIES, readBlocked } from "./dependencies";
 import type { JobLibrary, QueueName, StoredJob } from "./library";
 import {

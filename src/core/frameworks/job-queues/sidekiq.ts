@@ -1,7 +1,7 @@
 // Sidekiq. Its keys have common names, and a prefix only with redis-namespace.
 import { hash } from "node:crypto";
+import { countBy, groupBy } from "../../collections/group-by";
 import type { JobFigures, JobState } from "../../contract/job-queues";
-import { countBy, groupBy } from "../../group-by";
 import type { JobLibrary, QueueName, StoredJob } from "./library";
 import {
   addOverdue,

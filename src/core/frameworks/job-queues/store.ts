@@ -1,5 +1,5 @@
-import type { Decoded } from "../../decoded";
-import { getOrCreate } from "../../group-by";
+import { getOrCreate } from "../../collections/group-by";
+import type { Decoded } from "../../values/decoded";
 
 /** A read-only command on one key. */
 export type KeyRead = readonly [command: string, key: string, ...args: string[]];

@@ -1,7 +1,8 @@
 // Lenient readers of what job libraries store: a value of an unexpected type is undefined.
+
+import { isRecord } from "../../collections/is-record";
 import type { JobFacts, JobState } from "../../contract/job-queues";
-import type { Decoded } from "../../decoded";
-import { isRecord } from "../../is-record";
+import type { Decoded } from "../../values/decoded";
 import type { NamedKey } from "./library";
 
 /** Max jobs that a refresh reads from a key that all queues share. */

@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { RegisteredSchema, SchemaRegistry, ValueSource } from "../../../core/contract/decoding";
-import type { Decoded } from "../../../core/decoded";
 import { isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
+import type { Decoded } from "../../../core/values/decoded";
 import { Budget, DecodeError } from "../../budget";
 import { detectHadoopCodec } from "../../compression/hadoop-codec";
 import { JsonFieldReader } from "../../json/field-reader";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Reader } from "../../reader";
 import type { ScalarKind } from "../../value-letters";
 import { type AvroMeaning, getPlainLayout, type ReadAvro } from "../avro-layout";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../../core/decoded";
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
+import type { Decoded } from "../../../core/values/decoded";
 import type { Reader } from "../../reader";
 import { MEANINGS } from "../proto-known";
 import { type Field, isMessage, type Message, type Scalar } from "../proto-types";

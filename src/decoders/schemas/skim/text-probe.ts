@@ -1,7 +1,7 @@
+import { skipUtf8Character } from "../../../core/binary/utf8-character";
 import type { SearchLiteral } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
-import { skipUtf8Character } from "../../../core/utf8-character";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
 import type { Reader } from "../../reader";
 import { mayShow, type ScalarKind } from "../../value-letters";
 

@@ -1,7 +1,7 @@
 // Presents the values that the walker has found as the vectors of a scan.
 
 import { toDataView } from "../../../core/bytes";
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { Budget } from "../../budget";
 import { buildNumeric, DAY_MS, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
 import { BOOLEANS, NULL_SLOT, type Numbers, type TextRanges, type Values, type Vector } from "../../column-scan";

@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { TableRemark } from "../../../core/contract/search";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Table } from "../../table";
 

@@ -1,6 +1,6 @@
 import type { TableRemark } from "../../../core/contract/search";
 import type { Fact } from "../../../core/contract/system";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import type { Column, Table } from "../../table";
 import type { Part } from "../parts";
 

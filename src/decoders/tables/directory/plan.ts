@@ -1,5 +1,5 @@
 import { gap } from "../../../core/coverage";
-import type { PathSelection } from "../../../core/path-pattern";
+import type { PathSelection } from "../../../core/names/path-pattern";
 import { type Text, text } from "../../../core/text";
 import { deltaSnapshot } from "../lake/delta";
 import { icebergSnapshot } from "../lake/iceberg";

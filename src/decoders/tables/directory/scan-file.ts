@@ -1,4 +1,4 @@
-import { isNotJson } from "../../../core/not-json";
+import { isNotJson } from "../../../core/values/not-json";
 import type { Batch, ScanRequest } from "../../column-scan";
 import type { Table } from "../../table";
 

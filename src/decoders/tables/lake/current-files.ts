@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import { mergeGaps } from "../../../core/coverage";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Table } from "../../table";
 import { openSnapshotFile } from "../directory";

@@ -1,8 +1,8 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
 import { count, text, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { parseJson } from "../../values/json";
 import { type Part, skip } from "../parts";
 import { type AddedFile, replayLog } from "./delta-log";

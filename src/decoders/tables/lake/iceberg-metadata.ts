@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { decompressedSource } from "../../compression/stream";
 import { decodeJson } from "../../values/json";
 import { skipReason } from "../directory/files";

@@ -1,5 +1,5 @@
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { parseJson } from "../../values/json";
 import { parseLiteral } from "./literal";
 import { listIn, member, missing, numberIn, requireString, stringIn } from "./metadata";

@@ -1,6 +1,6 @@
 import { gap } from "../../../core/coverage";
-import type { Decoded } from "../../../core/decoded";
 import { count, type Text, text, time, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
 import { resolveInside } from "../directory/paths";
 import { type Part, skip } from "../parts";

@@ -1,4 +1,4 @@
-import { Decimal, type Decoded, exactInteger } from "../../../core/decoded";
+import { Decimal, type Decoded, exactInteger } from "../../../core/values/decoded";
 
 const TIME = /^(?:(\d{4}-\d\d-\d\d)[ T])?(\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|\+00:00)?$/;
 

@@ -1,7 +1,7 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { isRecord } from "../../../core/collections/is-record";
 import { coverageWarning } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import { isRecord } from "../../../core/is-record";
 import { size, text } from "../../../core/text";
 import { DecodeError, endsEarly, LimitError } from "../../budget";
 import { openTable } from "../../open-table";

@@ -1,6 +1,6 @@
-import type { Decoded } from "../../../core/decoded";
+import { formatUuid } from "../../../core/binary/uuid";
 import { text } from "../../../core/text";
-import { formatUuid } from "../../../core/uuid";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
 import { findMember } from "../../struct-paths";
 import type { StoredField } from "../../table";

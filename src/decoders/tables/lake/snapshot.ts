@@ -1,7 +1,7 @@
 import type { Gap } from "../../../core/contract/coverage";
 import type { Fact } from "../../../core/contract/system";
-import type { Decoded } from "../../../core/decoded";
 import { count, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { LimitError } from "../../budget";
 import type { Files } from "../directory/files";
 import { isBelow } from "../directory/paths";

@@ -1,4 +1,4 @@
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import { Budget } from "../../budget";
 import type { StoredField } from "../../table";
 import type { Fields } from "../orc/fields";

@@ -1,6 +1,6 @@
 // Reads the streams of a column in batches. Rows, picks and scans all take their cells from here.
 
-import { type Decoded, Tagged } from "../../../core/decoded";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
 import { endsEarly, nestedTooDeeply } from "../../budget";
 import { BOOLEANS, NULL_SLOT, readCell, type Vector } from "../../column-scan";
 import { type Arrays, NEW_ARRAYS } from "../../scratch";

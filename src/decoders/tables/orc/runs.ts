@@ -1,6 +1,6 @@
 // The run-length encodings of https://orc.apache.org/specification/ORCv1/
 
-import { exactInteger } from "../../../core/decoded";
+import { exactInteger } from "../../../core/values/decoded";
 import type { Reader } from "../../reader";
 import type { Arrays } from "../../scratch";
 import type { ByteStream } from "./streams";

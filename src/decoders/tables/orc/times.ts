@@ -1,5 +1,5 @@
-import { BoundedMap } from "../../../core/bounded-map";
-import { getOrCreate } from "../../../core/group-by";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { buildNumeric, DAY_MS, toTimes } from "../../column-numbers";
 import type { Values } from "../../column-scan";
 import { isoDate, isoTime } from "../../times";

@@ -2,7 +2,7 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import { isContinuation, toDataView } from "../../../core/bytes";
-import { Decimal, type Decoded } from "../../../core/decoded";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { buildNumeric, MAX_SCALE, toDecimals, toFloats } from "../../column-numbers";
 import type { TextRanges, Values } from "../../column-scan";
 import { Reader } from "../../reader";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import type { Budget } from "../../budget";
 import type { Leaf } from "./chunk";
 import type { Field } from "./schema";

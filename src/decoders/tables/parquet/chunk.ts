@@ -1,7 +1,7 @@
 import { type ColumnChunk as ChunkHead, type ColumnMetaData, readOffsetIndex } from "hyparquet";
 import { toDataView } from "../../../core/bytes";
-import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { asDecodeError, Budget, DecodeError, endsEarly, LimitError } from "../../budget";
 import { Reader } from "../../reader";
 import type { ByteSource } from "../../table";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { BOOLEANS, NULL_SLOT, type Vector } from "../../column-scan";
 import { Reader } from "../../reader";
 import { type Arrays, NEW_ARRAYS } from "../../scratch";

@@ -1,6 +1,6 @@
 import type { CompressionCodec, SchemaElement } from "hyparquet";
-import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError, endsEarly, withDecodeErrors } from "../../budget";
 import { Reader } from "../../reader";
 import { fixedWidth, plainReader, type Stored } from "./encodings";

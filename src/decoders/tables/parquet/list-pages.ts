@@ -1,5 +1,5 @@
 import type { ColumnChunk } from "hyparquet";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { doesNotFit, rowTooLarge } from "../../budget";
 import { type ItemVector, listPositions, readCell } from "../../column-scan";
 import { Reader } from "../../reader";

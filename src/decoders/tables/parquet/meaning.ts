@@ -1,7 +1,7 @@
 import type { SchemaElement } from "hyparquet";
+import { formatUuid } from "../../../core/binary/uuid";
 import { isReadable, toDataView, utf8 } from "../../../core/bytes";
-import { Decimal, type Decoded, exactInteger } from "../../../core/decoded";
-import { formatUuid } from "../../../core/uuid";
+import { Decimal, type Decoded, exactInteger } from "../../../core/values/decoded";
 import { float16 } from "../../float16";
 import { shortFloat } from "../../short-float";
 import { decimalDigits, decimalOfBytes, isoDate, isoTime, isoTimeOfDay, signedInteger } from "../../times";

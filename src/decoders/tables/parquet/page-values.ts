@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Encoding, SchemaElement } from "hyparquet";
 import { toDataView } from "../../../core/bytes";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { endsEarly } from "../../budget";
 import type { Numbers, TextRanges, Values } from "../../column-scan";
 import { Output } from "../../compression/output";

@@ -1,6 +1,6 @@
 import type { RowGroup } from "hyparquet";
-import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { Budget, DecodeError, LimitError, withDecodeErrors } from "../../budget";
 import type { ByteSource } from "../../table";
 import { estimateMemory, MAX_ROW_BYTES } from "../row-budget";

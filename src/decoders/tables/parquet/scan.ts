@@ -1,5 +1,5 @@
 import type { RowGroup } from "hyparquet";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../budget";
 import type { Batch, ScanRequest, Vector } from "../../column-scan";
 import { WHOLE_CELL } from "../../column-scan";

@@ -1,7 +1,7 @@
 import type { RowGroup, Statistics } from "hyparquet";
 import type { Fact } from "../../../core/contract/system";
-import { decodedJson } from "../../../core/decoded-json";
 import { count, size, text, verbatim } from "../../../core/text";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { interpretField } from "./meaning";
 import type { Field } from "./schema";
 

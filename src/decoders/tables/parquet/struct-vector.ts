@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { Budget } from "../../budget";
 import { type ItemVector, type LeafVector, readCell, type Vector } from "../../column-scan";
 import { findListRoute, type ListRoute } from "../../list-paths";

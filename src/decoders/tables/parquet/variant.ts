@@ -1,7 +1,8 @@
 /** Parquet's VARIANT: a binary encoding of JSON-like values, parts of which may be "shredded" into typed columns. */
-import { Decimal, type Decoded } from "../../../core/decoded";
+
+import { formatUuid } from "../../../core/binary/uuid";
 import { text } from "../../../core/text";
-import { formatUuid } from "../../../core/uuid";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { type Budget, DecodeError, doesNotFit } from "../../budget";
 import { Reader } from "../../reader";
 import { decimalDigits, isoDate, isoTime, isoTimeOfDay, signedInteger } from "../../times";

@@ -1,5 +1,5 @@
-import { toPlainNumber } from "../../../core/number-format";
 import { count, size, text } from "../../../core/text";
+import { toPlainNumber } from "../../../core/values/number-format";
 import { DecodeError } from "../../budget";
 import type { DetectedText, TextOptions } from "../../table";
 import { inferColumnType } from "./cell-types";

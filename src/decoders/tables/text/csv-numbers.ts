@@ -1,4 +1,4 @@
-import { type DecimalMark, isAmbiguousNumber, toPlainNumber } from "../../../core/number-format";
+import { type DecimalMark, isAmbiguousNumber, toPlainNumber } from "../../../core/values/number-format";
 import type { TextOptions } from "../../table";
 import { isMissing, NUMBER } from "./cell-types";
 import { HIVE_DELIMITER } from "./hive-cells";

@@ -1,6 +1,6 @@
-import { readAs } from "../../../core/advice";
 import type { TableRemark } from "../../../core/contract/search";
 import { type Text, text } from "../../../core/text";
+import { readAs } from "../../../core/wording/advice";
 import type { Column, TextOptions } from "../../table";
 import { suggestCsv } from "../../text-options";
 import type { Row } from "../blocks";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { orNull } from "./csv-records";
 
 /** Hive's text format separates cells with 01, and each deeper level of arrays, structs and maps with the next code. */

@@ -1,4 +1,4 @@
-import { type Decoded, Tagged } from "../../../core/decoded";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
 import { KIND } from "../../json/layout";
 import type { Column } from "../../table";
 import type { Row } from "../blocks";

@@ -1,5 +1,5 @@
 import { gap, mergeGaps } from "../../../core/coverage";
-import { isNotJson } from "../../../core/not-json";
+import { isNotJson } from "../../../core/values/not-json";
 import { type Batch, type ScanRequest, WHOLE_CELL } from "../../column-scan";
 import { LOOSE, MAX_INPUT_BYTES, MAX_RECORDS, UNUSUAL } from "../../json/layout";
 import { compilePlan, JsonMember, type JsonPlan } from "../../json/plan";

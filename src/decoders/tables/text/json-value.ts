@@ -1,7 +1,7 @@
 import { utf8 } from "../../../core/bytes";
-import { type Decoded, Tagged } from "../../../core/decoded";
-import { NOT_JSON } from "../../../core/not-json";
 import { type Text, text } from "../../../core/text";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
+import { NOT_JSON } from "../../../core/values/not-json";
 import { DecodeError, LimitError } from "../../budget";
 import { parseNonFiniteJson } from "../../values/json";
 

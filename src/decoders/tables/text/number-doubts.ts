@@ -1,4 +1,4 @@
-import { toPlainNumber } from "../../../core/number-format";
+import { toPlainNumber } from "../../../core/values/number-format";
 import type { TextRanges } from "../../column-scan";
 import type { Row } from "../blocks";
 import { classifyNumber, type NumberFormat } from "./csv-numbers";

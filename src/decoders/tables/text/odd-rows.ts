@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { TableRemark } from "../../../core/contract/search";
-import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text, verbatim } from "../../../core/text";
 
 const DESCRIPTIONS = {

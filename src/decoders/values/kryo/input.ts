@@ -1,4 +1,4 @@
-import { exactInteger } from "../../../core/decoded";
+import { exactInteger } from "../../../core/values/decoded";
 import { Reader } from "../../reader";
 import { modifiedUtf8 } from "../java-string";
 

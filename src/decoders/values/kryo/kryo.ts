@@ -1,6 +1,6 @@
 import type { DecodingProblem } from "../../../core/contract/decoding";
-import { type Decoded, Tagged } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
 import type { Budget } from "../../budget";
 import { type Entries, withEntry } from "../entries";
 import { isJavaStream, javaObjects } from "../java";

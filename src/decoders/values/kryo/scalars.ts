@@ -1,5 +1,5 @@
-import type { Decoded } from "../../../core/decoded";
-import { formatUuid } from "../../../core/uuid";
+import { formatUuid } from "../../../core/binary/uuid";
+import type { Decoded } from "../../../core/values/decoded";
 import { decimalOfBytes, isoTime } from "../../times";
 import { date, duration, offset, time } from "../java-time";
 import { floating } from "../plain";

@@ -1,10 +1,10 @@
 // The YAML of a baseline. An update edits the parsed document, so comments, order and spelling stay.
 
 import { type Document, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, Pair, Scalar, YAMLMap } from "yaml";
+import { getOrCreate } from "../../../core/collections/group-by";
+import { isRecord } from "../../../core/collections/is-record";
+import { same } from "../../../core/collections/same";
 import { Failure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
-import { isRecord } from "../../../core/is-record";
-import { same } from "../../../core/same";
 import { type Text, text } from "../../../core/text";
 import { alignDatabases } from "./database";
 import { type ParsedYaml, parseYaml } from "./parse-yaml";

@@ -1,5 +1,5 @@
-import { groupBy } from "../../../core/group-by";
-import { same } from "../../../core/same";
+import { groupBy } from "../../../core/collections/group-by";
+import { same } from "../../../core/collections/same";
 import { findBestMatch } from "./patterns";
 import { type FieldShape, type Shape, unite, type ValueType } from "./shape";
 

@@ -1,9 +1,9 @@
 // Compares the shape of a run with a baseline. A gap opens the upper end of a count, so a count differs only if it is
 // certainly outside its range, and matches only if it is certainly inside. Anything between is unknown.
 
-import { abbreviateNames } from "../../../core/abbreviate-names";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { Change } from "../change";
 import { allowsValueType, compareFields, type FieldDifference } from "./compare-fields";
 import { alignDatabases } from "./database";

@@ -1,8 +1,9 @@
 // The differences of a pattern in words, and as the lines of the baseline that would change.
-import { abbreviateNames } from "../../../core/abbreviate-names";
+
 import { clip } from "../../../core/bytes";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { DECIMAL_TITLE, TYPE_TITLES } from "../field-types";
 import { allowsValueType } from "./compare-fields";
 import type { Difference, PatternDifferences } from "./compare-run";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { uniteFields } from "./compare-fields";
 import { findBestMatch } from "./patterns";
 import { compileIgnored, type RunShapes } from "./run-shapes";

@@ -1,6 +1,6 @@
 // Keeps e-mail addresses and passwords out of the names in a baseline, whose file is made to be committed.
 
-import { isSecretName } from "../../../core/secret-names";
+import { isSecretName } from "../../../core/secrets/secret-names";
 import { LOGIN_PHRASES } from "../../masking/phrases";
 import { listMatches, mergeSpans, replaceSpans } from "../../masking/spans";
 

@@ -3,7 +3,7 @@
 import { segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName } from "../../../core/contract/changes";
-import { toWildcard } from "../../../core/name-patterns";
+import { toWildcard } from "../../../core/names/name-patterns";
 import type { Change } from "../change";
 import { toNamedPattern, toOwnerPattern } from "../rules/named-siblings";
 import { type FormerNames, hideAfterSecretNames, hideLogins, hideSecrets } from "./hidden-names";

@@ -1,6 +1,6 @@
 // A baseline as nested objects of strings: the content of its file, and the form in which an earlier run is stored.
-import { isRecord } from "../../../core/is-record";
-import { findNearestName } from "../../../core/nearest-name";
+import { isRecord } from "../../../core/collections/is-record";
+import { findNearestName } from "../../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../../core/text";
 import {
   formatCount,

@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
-import { groupBy } from "../../../core/group-by";
-import { textGlobber } from "../../../core/matcher";
+import { groupBy } from "../../../core/collections/group-by";
+import { textGlobber } from "../../../core/names/matcher";
 import type { Change } from "../change";
 import { findPlaceholder } from "../placeholders";
 import { MIN_NAMED_SIBLINGS } from "../rules/named-siblings";

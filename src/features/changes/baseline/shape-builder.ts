@@ -1,5 +1,5 @@
-import { getOrCreate } from "../../../core/group-by";
-import { toWildcard } from "../../../core/name-patterns";
+import { getOrCreate } from "../../../core/collections/group-by";
+import { toWildcard } from "../../../core/names/name-patterns";
 import type { Change } from "../change";
 import type { ScanTimes } from "../compare";
 import type { Consumption } from "../consumption";

@@ -1,7 +1,7 @@
 // Lines of a baseline that are well-formed, but that no run can ever break. A check must not count them as matches.
 // Some show in the file alone, which is then refused. Others show only beside a run, whose comparison is then partial.
 
-import { toWildcard } from "../../../core/name-patterns";
+import { toWildcard } from "../../../core/names/name-patterns";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import { matchesPattern } from "./patterns";

@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { hashBytes } from "../../../core/hash-bytes";
+import { hashBytes } from "../../../core/binary/hash-bytes";
 import { ByteCursor, copyInto, PackedList } from "./packed-list";
 
 export const ABSENT = -1;

@@ -1,6 +1,6 @@
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import { isConnectRecord } from "../../../core/frameworks/kafka-connect";
 import { isStreamsTopic } from "../../../core/frameworks/kafka-streams";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";

@@ -1,10 +1,10 @@
 import { encodeUtf8 } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Entry, LockName, LockReads, LockSource, MasterSample } from "../../../core/contract/locks";
 import { isJobData, isLibraryLock } from "../../../core/frameworks/library-locks";
 import { mentionsLockOrLease } from "../../../core/frameworks/lock-names";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
-import { groupBy } from "../../../core/group-by";
-import { globber } from "../../../core/matcher";
+import { globber } from "../../../core/names/matcher";
 import { count, duration, type Text, text } from "../../../core/text";
 import { binary, type HeldLock } from "../../locks/convention";
 import { CONVENTIONS, entriesFor, selectConventions } from "../../locks/conventions";

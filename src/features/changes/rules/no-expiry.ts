@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ItemName, ItemState } from "../../../core/contract/changes";
 import { expiresAfterJob } from "../../../core/frameworks/bookkeeping";
-import { getOrCreate } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import type { Change, MarkedItem } from "../change";
 import type { Finding, FindingItem } from "../finding";

@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ItemName } from "../../../core/contract/changes";
-import { getOrCreate } from "../../../core/group-by";
-import { generalizePart } from "../../../core/name-patterns";
-import { MAX_NAME_LENGTH } from "../../../core/nearest-name";
+import { generalizePart } from "../../../core/names/name-patterns";
+import { MAX_NAME_LENGTH } from "../../../core/names/nearest-name";
 import { plural } from "../../../core/text";
 import { type Change, cacheByTopic, type MarkedItem } from "../change";
 import type { Finding } from "../finding";

@@ -1,7 +1,8 @@
 // A processor of Kafka Streams may send its whole store at each punctuation, so that unchanged entries repeat by design.
 // All records of one such round have the punctuation's timestamp, and each key occurs once.
+
+import { getOrCreate } from "../../../core/collections/group-by";
 import { isChangelog } from "../../../core/frameworks/kafka-streams";
-import { getOrCreate } from "../../../core/group-by";
 import type { Change, RecordFacts } from "../change";
 
 /** The fingerprints of the records with one timestamp, by key. */

@@ -1,5 +1,5 @@
 // Tells a typing error from a different name that happens to be similar.
-import { editDistance, MAX_NAME_LENGTH } from "../../../core/nearest-name";
+import { editDistance, MAX_NAME_LENGTH } from "../../../core/names/nearest-name";
 
 /** Common words of names, many of them a letter or two from another one. Such a word is never taken for a typo. */
 const WORDS: ReadonlySet<string> = new Set(

@@ -1,7 +1,7 @@
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
 import { commitsSeldom, isThrowawayGroup, toGroupPattern } from "../../../core/frameworks/consumer-groups";
-import { getOrCreate, groupBy } from "../../../core/group-by";
-import { generalizePart } from "../../../core/name-patterns";
+import { generalizePart } from "../../../core/names/name-patterns";
 import { count, text } from "../../../core/text";
 import type { Change, RecordFacts } from "../change";
 import type { Finding } from "../finding";

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Change } from "../change";
 import type { Finding } from "../finding";

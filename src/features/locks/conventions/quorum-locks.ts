@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Entry } from "../../../core/contract/locks";
-import { groupBy } from "../../../core/group-by";
 import { text, verbatim } from "../../../core/text";
 import {
   binary,

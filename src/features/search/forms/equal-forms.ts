@@ -1,6 +1,5 @@
 import { utf8 } from "../../../core/bytes";
 import type { SearchLiteral } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
 import {
   decodeName,
   decodePercent,
@@ -9,7 +8,8 @@ import {
   listUuidSpellings,
   listWholeEncodings,
   splitAtUuid,
-} from "../../../core/stored-forms";
+} from "../../../core/names/stored-forms";
+import type { Decoded } from "../../../core/values/decoded";
 import { choosePiece, compilePatterns, listCases, toPattern } from "../literal";
 import { unescaped } from "../words";
 import { listEscapedPatterns, listReadablePatterns } from "./text-forms";

@@ -1,4 +1,4 @@
-import { FORMS, type Form } from "../../../core/stored-forms";
+import { FORMS, type Form } from "../../../core/names/stored-forms";
 
 /** Puts the form in which a match is stored before its excerpt: `[base64] …order O-1042…`. */
 export const markForm = (form: Form | undefined, found: string | undefined): string | undefined =>

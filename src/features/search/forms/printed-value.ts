@@ -1,8 +1,8 @@
 // Compares the values of documents and typed rows with a value that was copied from a shell.
 import type { MatchResult, Undecided } from "../../../core/contract/search";
-import { type Decoded, Tagged } from "../../../core/decoded";
 import { readTime } from "../../../core/input/time";
 import { text } from "../../../core/text";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
 import { isWithin, readDuration } from "../compare-durations";
 import { compareNumbers, isNumber } from "../compare-numbers";
 import { timeOperand } from "../compare-times";

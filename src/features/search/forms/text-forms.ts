@@ -1,7 +1,6 @@
 import { encodeUtf8, isReadable } from "../../../core/bytes";
 import type { SearchLiteral } from "../../../core/contract/search";
-import { withIsoDates } from "../../../core/extended-dates";
-import { escapeUnits } from "../../../core/json-escapes";
+import { escapeUnits } from "../../../core/json/json-escapes";
 import {
   decodeName,
   decodePercent,
@@ -13,7 +12,8 @@ import {
   MIN_UTF16_TEXT,
   PERCENT_ENCODERS,
   toBuffer,
-} from "../../../core/stored-forms";
+} from "../../../core/names/stored-forms";
+import { withIsoDates } from "../../../core/values/extended-dates";
 import { choosePiece, compilePatterns, listCases, type Pattern, toPattern } from "../literal";
 import { excerpt, type FindWords, looseText } from "../words";
 import { compileBase64Finder, isBytesField, listBase64Patterns, MIN_BASE64_BYTES } from "./base64";

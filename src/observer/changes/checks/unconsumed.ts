@@ -1,8 +1,8 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { GroupSample, LagSample } from "../../../core/contract/lag";
 import { gap, missingGap } from "../../../core/coverage";
 import { inSlices } from "../../../core/deadline";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import {
   type Backlog,

@@ -1,4 +1,5 @@
 import type { Address } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ItemName, ItemState } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
@@ -7,7 +8,6 @@ import { gap, mergeGaps, placeGap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { holdsDeadLetters } from "../../../core/frameworks/dead-letters";
-import { getOrCreate } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { namedSchema } from "../../../decoders/schemas/wire-format";
 import { type Change, cacheByTopic, type Side } from "../../../features/changes/change";

@@ -1,5 +1,5 @@
-import { type Decoded, Tagged } from "../../../core/decoded";
-import type { DecimalMark } from "../../../core/number-format";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
+import type { DecimalMark } from "../../../core/values/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { toComparedCell } from "../../../features/search/compared-field";
 import type { Condition, Outline, Span, Truth, ValueTest } from "../../../features/search/condition";

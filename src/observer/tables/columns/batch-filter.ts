@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { type ListItems, NULL_SLOT, type Values, type Vector } from "../../../decoders/column-scan";
 import { NEW_ARRAYS } from "../../../decoders/scratch";
 import type { TableBatch } from "../read-batches";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import type { Batch, SearchedVector, Values } from "../../../decoders/column-scan";
 import { compilePatterns, toPattern } from "../../../features/search/literal";
 import { formatValue } from "../rows";

@@ -1,4 +1,4 @@
-import type { DecimalMark } from "../../../core/number-format";
+import type { DecimalMark } from "../../../core/values/number-format";
 
 const PLUS = 0x2b;
 const COMMA = 0x2c;

@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../../core/input/time";
-import type { DecimalMark } from "../../../core/number-format";
+import type { DecimalMark } from "../../../core/values/number-format";
 import type { TextRanges, Values } from "../../../decoders/column-scan";
 import { NEW_ARRAYS } from "../../../decoders/scratch";
 import { DIGITS_ERROR, Digits } from "./digits";

@@ -1,9 +1,9 @@
 import { type Address, child, segmentText } from "../../../core/address";
 import type { ItemName, ItemSource } from "../../../core/contract/changes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import { decodedJson } from "../../../core/decoded-json";
 import { Failure, nothingAt } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { type PlacePage, scanPlaces } from "../../kit/changes/scan-places";
 import { DocumentDecoder } from "../../kit/decoded-value";
 import { RecentCache } from "../../kit/recent-cache";

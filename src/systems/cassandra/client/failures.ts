@@ -1,6 +1,6 @@
-import { CORRECT_LOGIN, SET_LOGIN } from "../../../core/advice";
 import { Failure, type FailureParts } from "../../../core/failure";
 import { size, type Text, text, verbatim } from "../../../core/text";
+import { CORRECT_LOGIN, SET_LOGIN } from "../../../core/wording/advice";
 import type { Reader } from "../../../decoders/reader";
 import { type DialledServer, serverWords } from "../../kit/network-failure";
 import { stringIn } from "./frames";

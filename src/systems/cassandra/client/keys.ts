@@ -1,5 +1,5 @@
-import { Decimal, type Decoded } from "../../../core/decoded";
 import { readTypedTime } from "../../../core/input/time";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
 import type { Column } from "./schema";
 import { decodeCell } from "./values";
 

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { formatHostPort } from "../../kit/fields";
 import type { Querier } from "./client";
 import { orUnsupported } from "./failures";

@@ -1,9 +1,9 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import type { Decoded } from "../../../core/decoded";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, size, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Querier } from "./client";
 import { orUnsupported } from "./failures";

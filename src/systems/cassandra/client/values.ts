@@ -1,5 +1,5 @@
-import { Decimal, type Decoded, exactInteger } from "../../../core/decoded";
-import { formatUuid } from "../../../core/uuid";
+import { formatUuid } from "../../../core/binary/uuid";
+import { Decimal, type Decoded, exactInteger } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
 import { Reader } from "../../../decoders/reader";
 import { decimalOfBytes, isoDate, isoTime, isoTimeOfDay } from "../../../decoders/times";

@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { orUnsupported } from "../client/failures";
 import { asList, type Column, type Columns, readSystem, type Table } from "../client/schema";
 import { quoted } from "../client/select";

@@ -1,6 +1,6 @@
 import { child } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Finding } from "../../../core/contract/health";
-import { groupBy } from "../../../core/group-by";
 import { count, plural, type Text, text } from "../../../core/text";
 import { majoritySize, namesText, withRest } from "../../kit/health";
 import { NODES } from "../tree/target";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { majoritySize } from "../../kit/health";
 import type { Keyspace } from "../client/schema";
 import { isInternal } from "../client/select";

@@ -1,4 +1,4 @@
-import { countBy } from "../../../core/group-by";
+import { countBy } from "../../../core/collections/group-by";
 import { formatHostPort } from "../../kit/fields";
 import type { RingNode } from "../client/ring";
 

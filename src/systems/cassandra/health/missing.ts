@@ -1,6 +1,6 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { MissingHealth } from "../../../core/contract/health";
 import { formatReason } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { namesText } from "../../kit/health";
 import { quoted } from "../client/select";

@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Balance } from "../../../core/contract/health";
-import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { namesText } from "../../kit/health";
 import type { Reading } from "./reading";

@@ -1,4 +1,4 @@
-import { getOrCreate, groupBy } from "../../../core/group-by";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { Member } from "./members";
 import type { Replication } from "./replication";
 import type { TokenSpace } from "./tokens";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { KeyspaceGroup } from "./layout";
 import type { ReplicaSet } from "./placement";
 import type { Reading } from "./reading";

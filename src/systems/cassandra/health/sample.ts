@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Finding, HealthSample, QuorumSample, Requirement } from "../../../core/contract/health";
-import { groupBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { majoritySize, namesText } from "../../kit/health";
 import { capped, consistencyName, keyspaceFinding, type RangeCounts, ringFindings, scopeText } from "./findings";

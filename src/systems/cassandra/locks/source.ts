@@ -5,8 +5,8 @@ import { type Entry, type LockSettings, type LockSource, VALUE_LIMIT } from "../
 import type { Values } from "../../../core/contract/system";
 import { coverageOf, IN_PROGRESS, missingGap } from "../../../core/coverage";
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { listGlobs, readLockSettings } from "../../../core/lock-settings";
-import { globber } from "../../../core/matcher";
+import { listGlobs, readLockSettings } from "../../../core/input/lock-settings";
+import { globber } from "../../../core/names/matcher";
 import { plural, text } from "../../../core/text";
 import type { Columns, DeclaredColumn } from "../client/schema";
 import { quoted, select } from "../client/select";

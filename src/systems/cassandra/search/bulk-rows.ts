@@ -1,5 +1,5 @@
 // Reads the rows and columns that a count needs.
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import type { BulkItem, BulkPage, ReadBulkPage } from "../../kit/search/bulk-count";
 import type { BulkRequest } from "../../kit/search/walk-options";
 import type { Cell } from "../client/frames";

@@ -3,7 +3,7 @@ import { type Address, child } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Node } from "../../../core/contract/system";
-import { decodedJson } from "../../../core/decoded-json";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { DocumentDecoder } from "../../kit/decoded-value";
 import type { PrefetchedCollection } from "../../kit/search/reading";
 import type { ItemPage, ItemRequest, ReadItems } from "../../kit/search/walk-options";

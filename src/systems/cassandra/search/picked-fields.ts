@@ -1,7 +1,7 @@
 // Gives conditions and counts a few fields of a row, without the JSON of all its columns.
 import type { SearchProjection } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { listTopNames } from "../../kit/search/bulk-count";
 import { parseGeneratedJson } from "../../kit/search/read-value";
 import type { Cell } from "../client/frames";

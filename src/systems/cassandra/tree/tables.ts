@@ -4,7 +4,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { Failure, orUnknown } from "../../../core/failure";
-import { matcher } from "../../../core/matcher";
+import { matcher } from "../../../core/names/matcher";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
 import { buildPage, compareNames, filtered, rankName, sliceNames } from "../../kit/paging";
 import { type Columns, type Keyspace, readSystem, type Table } from "../client/schema";

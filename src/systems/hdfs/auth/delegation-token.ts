@@ -1,5 +1,5 @@
 import { throwIfAborted } from "../../../core/deadline";
-import { remembered } from "../../../core/known-secrets";
+import { remembered } from "../../../core/secrets/known-secrets";
 import type { Endpoint } from "../client/endpoint";
 
 /** What one redirected request uses. It must be released. */

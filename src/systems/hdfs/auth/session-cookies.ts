@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from "node:http";
-import { getOrCreate } from "../../../core/group-by";
-import { remembered } from "../../../core/known-secrets";
+import { getOrCreate } from "../../../core/collections/group-by";
+import { remembered } from "../../../core/secrets/known-secrets";
 import { formatHostPort } from "../../kit/fields";
 import type { Endpoint } from "../client/endpoint";
 

@@ -1,6 +1,6 @@
 import { createClient, type Done, type WebHDFS } from "webhdfs";
 import { errorMessage, type Failure, isFailure, orUnknown } from "../../../core/failure";
-import { withoutSecrets } from "../../../core/known-secrets";
+import { withoutSecrets } from "../../../core/secrets/known-secrets";
 import { text, verbatim } from "../../../core/text";
 import { formatHostPort, type HostMap } from "../../kit/fields";
 import { readUpTo } from "../../kit/http/body";

@@ -1,6 +1,6 @@
 import type { Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
-import { withoutLogin } from "../../../core/known-secrets";
+import { withoutLogin } from "../../../core/secrets/known-secrets";
 import { type Text, text } from "../../../core/text";
 import { fieldList, formatHostPort, type HostMap, mapHostPort } from "../../kit/fields";
 import { isWebAddress, type Origin, parseWebAddress, type WebAddress } from "../../kit/web-address";

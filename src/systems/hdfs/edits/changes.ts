@@ -1,9 +1,9 @@
 import { type Address, toParentAddress } from "../../../core/address";
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { EditStep } from "../../../core/contract/edit";
 import { Failure, orNothing, orUnknown } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { type EditKind, invalid, Tally, unusable } from "../../kit/edits";
 import { type Call, startCall } from "../client/call";
 import type { Client, Params } from "../client/client";

@@ -1,8 +1,8 @@
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { type Failure, isFailure } from "../../../core/failure";
-import { quantity } from "../../../core/quantity";
 import { size, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { type Content, changedMeanwhile, type HdfsEditContext, readContentSummary, type Target } from "./changes";
 
 const FIGURES = ["files", "directories", "bytes"] as const;

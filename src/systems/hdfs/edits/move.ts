@@ -1,8 +1,8 @@
 import { child, root } from "../../../core/address";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
-import { portion } from "../../../core/quantity";
 import { count, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { allDone, assertUsable, invalid, required, reviewList, unusable } from "../../kit/edits";
 import { encodePath, joinPath, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";

@@ -1,7 +1,7 @@
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { cancelled } from "../../../core/deadline";
 import { errorMessage, Failure, type FailureParts, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { type Path, showPath } from "../client/path";
 import { type RemoteException, remoteException } from "../client/remote";
 

@@ -1,6 +1,6 @@
-import { NO_LOSS } from "../../../core/edit-plan";
-import { portion } from "../../../core/quantity";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { count, plural, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { invalid, required, reviewList, unusable } from "../../kit/edits";
 import { permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
 import {

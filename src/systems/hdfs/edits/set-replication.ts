@@ -1,6 +1,6 @@
-import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
-import { portion } from "../../../core/quantity";
+import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { count, size, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { assertUsable, invalid, required, reviewNames } from "../../kit/edits";
 import { showPath } from "../client/path";
 import { changedMeanwhile, changeEach, type HdfsEditKind, resolveTargets, setReplication } from "./changes";

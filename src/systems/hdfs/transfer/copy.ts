@@ -1,6 +1,6 @@
 import type { FileCopyOptions, SourceTree } from "../../../core/contract/file-copy";
-import { quantity } from "../../../core/quantity";
 import { plural, size, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { showPath } from "../client/path";
 import { type HdfsEditKind, requireDirectory } from "../edits/changes";
 import { draftUpload, type UploadWords } from "../edits/transfer/upload";

@@ -3,12 +3,12 @@
 
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { RestoreInput } from "../../../core/contract/restore";
-import { toWarnings } from "../../../core/edit-plan";
-import { getOrCreate } from "../../../core/group-by";
-import { quantity } from "../../../core/quantity";
-import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/restore-groups";
+import { toWarnings } from "../../../core/edits/edit-plan";
+import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
 import { joinSentences, type Text, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { invalid, type RestoreDraft } from "../../kit/edits";
 import { showPath, splitPath } from "../client/path";
 import type { HdfsEditContext } from "../edits/changes";

@@ -1,8 +1,8 @@
 // The writes of a restore. Each is a rename, so no content is ever lost.
 import { type Address, child } from "../../../core/address";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
-import { portion, quantity } from "../../../core/quantity";
 import { size, type Text, text } from "../../../core/text";
+import { portion, quantity } from "../../../core/wording/quantity";
 import { Meter, Tally } from "../../kit/edits";
 import { type Path, showPath, splitPath } from "../client/path";
 import { changedMeanwhile, type HdfsEditContext, makeDirectory, statusAt } from "../edits/changes";

@@ -1,6 +1,6 @@
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import { hasCode, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { type Path, showPath } from "../client/path";
 import type { HdfsEditContext } from "../edits/changes";
 

@@ -1,10 +1,10 @@
 import type { Address } from "../../../core/address";
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { Gap } from "../../../core/contract/coverage";
 import type { Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { nameMatcher } from "../../../core/stored-forms";
+import { nameMatcher } from "../../../core/names/stored-forms";
 import { count, text } from "../../../core/text";
 import { sliceServerList } from "../../kit/paging";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";

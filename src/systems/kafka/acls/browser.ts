@@ -1,9 +1,9 @@
 import { type Address, child } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Fact, Node, Page, PageRequest, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
-import { nameMatcher } from "../../../core/stored-forms";
+import { nameMatcher } from "../../../core/names/stored-forms";
 import { text } from "../../../core/text";
 import { partOfBytes } from "../../kit/document-part";
 import { buildPage, compareNames, fixedPage, sliceNames, slicePage } from "../../kit/paging";

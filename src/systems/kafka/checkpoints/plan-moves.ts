@@ -1,5 +1,5 @@
 // Decides where each group goes. Kafka keeps the records since a checkpoint, so a group must either read or skip them.
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { greater, lesser } from "../client/offsets";
 import type { Move } from "../edits/offsets/reset-plan";
 import type { SavedPartition } from "./offset-lines";

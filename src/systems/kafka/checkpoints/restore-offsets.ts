@@ -1,12 +1,12 @@
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { RestoreInput } from "../../../core/contract/restore";
-import { joinOutcomes, NO_OUTCOME, toWarnings } from "../../../core/edit-plan";
+import { joinOutcomes, NO_OUTCOME, toWarnings } from "../../../core/edits/edit-plan";
+import { Differences, type DifferingItem } from "../../../core/edits/restore-groups";
 import { type Failure, formatReason, isFailure, isUnanswered, orFailure, orUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
-import { Differences, type DifferingItem } from "../../../core/restore-groups";
 import { plural, type Text, text, verbatim } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { RestoreDraft } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { readPage } from "../changes/read-page";

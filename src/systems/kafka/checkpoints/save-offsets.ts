@@ -1,10 +1,10 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ExportPage } from "../../../core/contract/transfer";
 import { gap } from "../../../core/coverage";
 import { formatReason } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
 import { listTopics } from "../changes/list-topics";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Text } from "../../../core/text";
 import { brokerName, type Cluster } from "./cluster";
 import { throttled } from "./delays";

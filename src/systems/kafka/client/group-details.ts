@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
 import type { GroupListing } from "./groups";

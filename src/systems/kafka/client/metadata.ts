@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure, hasCode } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { compareNames } from "../../kit/paging";

@@ -1,4 +1,4 @@
-import { advanceCrc, crcTables } from "../../../core/crc32";
+import { advanceCrc, crcTables } from "../../../core/binary/crc32";
 
 const MIX = 0x5bd1e995;
 

@@ -1,7 +1,7 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { TimeSlice } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { type Message, text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import type { ConnectorChange } from "./changes";
 import type { ConnectClient } from "./client";
 import type { Connector } from "./connector";

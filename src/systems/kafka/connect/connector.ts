@@ -1,6 +1,6 @@
+import { isRecord } from "../../../core/collections/is-record";
 import { toSinkGroup } from "../../../core/frameworks/consumer-groups";
 import { findRootCause } from "../../../core/frameworks/stack-traces";
-import { isRecord } from "../../../core/is-record";
 import { type ConnectorConfig, ConnectorSecrets } from "./secrets";
 
 /** The state of a task, or of the connector's own instance. */

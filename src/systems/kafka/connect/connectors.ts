@@ -1,6 +1,5 @@
 import { hash } from "node:crypto";
 import { type Address, segmentText, shownPath } from "../../../core/address";
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { clip, shown } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { ConsumerFailures, GroupConnector } from "../../../core/contract/lag";
@@ -17,6 +16,7 @@ import type {
 import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isBroken, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { partOfBytes } from "../../kit/document-part";
 import { buildPage, filtered, fixedPage, sliceNames } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";

@@ -2,15 +2,15 @@
 // has only the states that it shows afterwards.
 
 import { type Address, child, root, segmentText } from "../../../core/address";
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { Answers, EditOutcome } from "../../../core/contract/edit";
 import type { ConnectorEditId } from "../../../core/contract/lag";
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, isBroken, isFailure, orFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { notAllowed } from "../../kit/allowed";
 import { type EditKind, invalid, required, unsure } from "../../kit/edits";
 import { CHANGES, type ConnectorChange } from "./changes";

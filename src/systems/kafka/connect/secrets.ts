@@ -1,7 +1,7 @@
 // Connect returns configurations with their passwords, and exceptions repeat them.
 import { unescape as percentDecode } from "node:querystring";
-import { HIDDEN, isCommonText, listBase64Forms, listEscapedForms } from "../../../core/known-secrets";
-import { isSecretName, PRIVATE_KEY_START } from "../../../core/secret-names";
+import { HIDDEN, isCommonText, listBase64Forms, listEscapedForms } from "../../../core/secrets/known-secrets";
+import { isSecretName, PRIVATE_KEY_START } from "../../../core/secrets/secret-names";
 
 export type ConnectorConfig = Readonly<Record<string, string | null>>;
 type SecretSpan = readonly [start: number, end: number];

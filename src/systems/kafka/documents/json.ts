@@ -1,7 +1,7 @@
 import { encodeUtf8, utf8 } from "../../../core/bytes";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
-import { layOutJson } from "../../../core/json-layout";
+import { layOutJson } from "../../../core/json/json-layout";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 
 /** The input of a JSON document. A bigint is written with all its digits, `Raw` without changes except for spaces. */
 export type Json = string | number | bigint | boolean | null | Raw | Meaning | readonly Json[] | JsonObject;

@@ -1,8 +1,8 @@
 import { isReadable, shown, utf8 } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Decoding, SchemaText } from "../../../core/contract/decoding";
 import { isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { advise, count, type Text, text } from "../../../core/text";
 import { formatText, isAsWritten, problemLines } from "../../kit/decoded-value";
 import type { CallContext } from "../call-context";

@@ -1,5 +1,5 @@
 import type { EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid } from "../../kit/edits";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { SchemaRegistry } from "../../../core/contract/decoding";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, invalid } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";

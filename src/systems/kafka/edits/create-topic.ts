@@ -1,5 +1,5 @@
 import type { EditInput, EditOutcome } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, plural, type Text, text } from "../../../core/text";

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
-import { portion } from "../../../core/quantity";
 import { count, joinSentences, plural, type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
+import { portion } from "../../../core/wording/quantity";
 import { Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import type { Cluster } from "../client/cluster";

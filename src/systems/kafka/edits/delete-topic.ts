@@ -1,9 +1,9 @@
-import { abbreviateNames, MAX_NAMES } from "../../../core/abbreviate-names";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
-import { portion, quantity } from "../../../core/quantity";
 import { count, plural, type Text, text } from "../../../core/text";
+import { abbreviateNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
+import { portion, quantity } from "../../../core/wording/quantity";
 import { endsAll, invalid, Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import { findTopic, isInternal, needTopic, type Topic } from "../client/metadata";

@@ -1,8 +1,8 @@
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import { shown } from "../../../core/bytes";
 import { findOwningService } from "../../../core/frameworks/kafka-services";
 import { isStreamsTopic, listApplicationIds } from "../../../core/frameworks/kafka-streams";
 import { type Text, text, verbatim } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { listGroups } from "../client/groups";
 import { fetchUnsortedMetadata } from "../client/metadata";
 import type { KafkaEditContext } from "./context";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Topic } from "../client/metadata";
 
 /** The rule ids of findings about partitions, the most severe first. */

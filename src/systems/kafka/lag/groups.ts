@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { groupBy } from "../../../core/collections/group-by";
 import type { GroupPhase, GroupSample, MemberSample, PartitionSample, Problem } from "../../../core/contract/lag";
 import { type Failure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { compareNames } from "../../kit/paging";
 import type { Cluster } from "../client/cluster";
 import { isLoading } from "../client/coordinators";

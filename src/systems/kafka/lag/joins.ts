@@ -1,9 +1,9 @@
 // A consumer that joins and leaves without a commit shows only in the log that the coordinators keep of their groups.
 import type { Join, Joins, JoinsMark, Missing } from "../../../core/contract/lag";
 import type { LoggedRecord } from "../../../core/contract/log-changes";
-import type { Decoded } from "../../../core/decoded";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
 import { readPage } from "../changes/read-page";
 import type { Cluster } from "../client/cluster";

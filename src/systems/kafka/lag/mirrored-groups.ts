@@ -1,6 +1,6 @@
 // With `sync.group.offsets.enabled`, MirrorMaker commits for the source's groups on the target. No consumer joins such a
 // group there, and each commit is an offset that MirrorMaker has also written to its topic of checkpoints.
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { GroupSample } from "../../../core/contract/lag";
 import { withDeadline } from "../../../core/deadline";
 import { hasCode, orFailure } from "../../../core/failure";

@@ -1,8 +1,8 @@
 import { utf8 } from "../../../core/bytes";
 import type { Decoding } from "../../../core/contract/decoding";
 import type { NextRecord, Position } from "../../../core/contract/lag";
-import { decodedJson } from "../../../core/decoded-json";
 import { type Text, text } from "../../../core/text";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { decodingText, problemText } from "../../../decoders/decoding-text";
 import { findJsonError } from "../../../decoders/json-error";
 import { isAsWritten, isObstacle } from "../../kit/decoded-value";

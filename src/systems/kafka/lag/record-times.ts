@@ -1,7 +1,7 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Position, RecordQuery, RecordTime } from "../../../core/contract/lag";
 import { isFailure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import type { Cluster } from "../client/cluster";
 import { type FetchResult, fetchLogs } from "../client/fetch";
 import { fetchMetadata } from "../client/metadata";

@@ -1,10 +1,10 @@
 import * as oauth from "oauth4webapi";
+import { isRecord } from "../../../core/collections/is-record";
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
-import { remembered } from "../../../core/known-secrets";
+import { remembered } from "../../../core/secrets/known-secrets";
 import { type Message, text } from "../../../core/text";
 import { fieldText, formatHostPort } from "../../kit/fields";
 import { readBody } from "../../kit/http/body";

@@ -1,6 +1,6 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
-import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import { mapDestination } from "../../kit/connection/host-map";
 import { findRegion } from "../../kit/connection/hosted-services";

@@ -1,9 +1,9 @@
 import { sign } from "aws4";
+import { isRecord } from "../../../core/collections/is-record";
 import type { MachineCredentials } from "../../../core/contract/credentials";
 import type { Connection } from "../../../core/contract/system";
 import { Failure, isFailure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
-import { remembered } from "../../../core/known-secrets";
+import { remembered } from "../../../core/secrets/known-secrets";
 import { text } from "../../../core/text";
 import { fieldText } from "../../kit/fields";
 import type { TokenSource } from "./bearer";

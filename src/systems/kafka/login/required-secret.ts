@@ -1,6 +1,6 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
-import { fetchSecret } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/secrets/known-secrets";
 import { advise, text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
 import { findSecretField } from "./fields";

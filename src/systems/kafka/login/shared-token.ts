@@ -1,4 +1,4 @@
-import { remembered } from "../../../core/known-secrets";
+import { remembered } from "../../../core/secrets/known-secrets";
 import type { TokenSource } from "./bearer";
 
 export interface Token {

@@ -1,5 +1,5 @@
-import { type Decoded, exactInteger } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import { type Decoded, exactInteger } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
 import { isoTime } from "../../../decoders/times";
 import { readAssignment, readSubscription } from "../client/group-details";

@@ -1,9 +1,9 @@
+import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { clip, shown, utf8 } from "../../../core/bytes";
 import type { Decoding } from "../../../core/contract/decoding";
 import type { Fact } from "../../../core/contract/system";
-import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { type Text, text, verbatim } from "../../../core/text";
-import { withoutCutCharacter } from "../../../core/utf8-character";
+import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import { decodingText } from "../../../decoders/decoding-text";
 import type { Header } from "../client/records/record-cursor";
 import { writeBytes, writeJson } from "../documents/json";

@@ -1,5 +1,5 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { SchemaRule } from "../../../core/contract/decoding";
-import { isRecord } from "../../../core/is-record";
 
 /**
  * The rules of Confluent's `ruleSet` that decide whether a written record is right. The registry has already merged the

@@ -1,7 +1,7 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { RegisteredSchema, SchemaVersion } from "../../../core/contract/decoding";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { count, text } from "../../../core/text";
 import type { HttpClient } from "../../kit/http/client";
 import type { RegistryRequest } from "./address";

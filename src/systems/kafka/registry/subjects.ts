@@ -1,6 +1,6 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { RegisteredSchema } from "../../../core/contract/decoding";
 import { Failure, hasCode } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import { compareNames } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";

@@ -1,9 +1,9 @@
 import { showBeginning, utf8 } from "../../../core/bytes";
 import type { ValueClass, ValueSource } from "../../../core/contract/decoding";
 import type { LazyValue, ProjectedValue, SearchedItem } from "../../../core/contract/search";
-import { type Decoded, MAX_ISO_TIME_MS } from "../../../core/decoded";
-import type { StoredJson } from "../../../core/json-writer";
+import type { StoredJson } from "../../../core/json/json-writer";
 import type { Text } from "../../../core/text";
+import { type Decoded, MAX_ISO_TIME_MS } from "../../../core/values/decoded";
 import { classifyValue } from "../../../decoders/classify";
 import { namedSchema } from "../../../decoders/schemas/wire-format";
 import { searchedValue } from "../../kit/decoded-value";

@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { PrintRecord, RecordPrinter, SearchFilter, SearchSink, Undecided } from "../../../core/contract/search";
 import { isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { greater, lesser } from "../client/offsets";
 import type { RecordBatch } from "../client/records/batch";

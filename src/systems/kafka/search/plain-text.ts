@@ -1,4 +1,4 @@
-import { skipUtf8Character } from "../../../core/utf8-character";
+import { skipUtf8Character } from "../../../core/binary/utf8-character";
 import { classifyText, IN_RECORD, isPlain } from "../../../decoders/classify";
 import { SpecialBytes } from "./special-bytes";
 

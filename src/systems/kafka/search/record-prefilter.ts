@@ -1,6 +1,6 @@
 import type { ProjectedValue, SearchFilter, SearchLiteral, SearchSink } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { listIdEncodings } from "../../../core/stored-forms";
+import { listIdEncodings } from "../../../core/names/stored-forms";
+import type { Decoded } from "../../../core/values/decoded";
 import { classifyText, IN_RECORD } from "../../../decoders/classify";
 import { JsonFieldReader } from "../../../decoders/json/field-reader";
 import { type LogRecord, RecordCursor } from "../client/records/record-cursor";

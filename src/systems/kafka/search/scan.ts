@@ -5,8 +5,8 @@
 // decoders/schemas/skim/ for registry schemas, and observer/operations/record-lines.ts prints records from their bytes.
 // shortcuts.test.ts compares both with full decoding.
 import { setTimeout as sleep } from "node:timers/promises";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { Failure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { DelayFailure, notDelivered } from "../client/delays";

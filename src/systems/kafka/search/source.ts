@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, segment } from "../../../core/address";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type {
   SearchedRange,
   SearchHit,
@@ -10,7 +11,6 @@ import type {
 } from "../../../core/contract/search";
 import { coverageOf, searchStatus } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { withFormat } from "../../kit/decoded-value";
 import { linkToAcls } from "../acls/denials";

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { clip } from "../../../core/bytes";
 import type { RegisteredSchema } from "../../../core/contract/decoding";
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
-import type { JsonWriter } from "../../../core/json-writer";
+import type { JsonWriter } from "../../../core/json/json-writer";
 import { type Text, text } from "../../../core/text";
 import { missingField, unknownField } from "../../../decoders/encode/input-values";
 import { badLine, parseLine, parseLineBytes } from "../../kit/transfer/lines";

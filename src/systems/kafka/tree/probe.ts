@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { LevelSignal, ProbeLevels } from "../../../core/contract/system";
-import { getOrCreate } from "../../../core/group-by";
 import type { CallContext, RunCall } from "../call-context";
 import type { PartitionName, Topic } from "../client/metadata";
 import { maxRecordCount } from "../client/offsets";

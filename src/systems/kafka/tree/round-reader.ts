@@ -1,6 +1,6 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { ShownLevel } from "../../../core/contract/system";
 import { orUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { RecentCache } from "../../kit/recent-cache";
 import type { CallContext } from "../call-context";
 import { addController, addFencedBrokers } from "../client/brokers";

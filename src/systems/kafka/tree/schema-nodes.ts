@@ -1,10 +1,10 @@
 import type { Address } from "../../../core/address";
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { count, text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { buildPage, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { readVersion, requireSubjects } from "../registry/read-version";

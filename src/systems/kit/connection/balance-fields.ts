@@ -1,5 +1,5 @@
 import type { Field, Values } from "../../../core/contract/system";
-import { withoutLogin } from "../../../core/known-secrets";
+import { withoutLogin } from "../../../core/secrets/known-secrets";
 import { text } from "../../../core/text";
 import { type FieldProblem, fieldEntries, formatHostPort, parseHostPort } from "../fields";
 

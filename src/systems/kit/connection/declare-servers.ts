@@ -1,7 +1,7 @@
 import type { Server } from "../../../core/contract/server";
 import type { Field, System, Values } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
-import { withoutLogin } from "../../../core/known-secrets";
+import { withoutLogin } from "../../../core/secrets/known-secrets";
 import { type Text, text, verbatim } from "../../../core/text";
 import {
   completeHostPort,

@@ -1,6 +1,6 @@
 import type { SessionContext } from "../../../core/contract/system";
 import { endable } from "../../../core/deadline";
-import { fetchSecret } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/secrets/known-secrets";
 import { text } from "../../../core/text";
 
 /** Fetches the current value of a secret, or "" if there is none. Call it for each login, because secrets expire. */

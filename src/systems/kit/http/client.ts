@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { nameField } from "../../../core/advice";
 import type { Server } from "../../../core/contract/server";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, type FailureParts } from "../../../core/failure";
 import { advise, type Message, text } from "../../../core/text";
+import { nameField } from "../../../core/wording/advice";
 import { notAllowed } from "../allowed";
 import { fieldList, fieldText } from "../fields";
 import { checkScheme, explainFault, requestFailure, serverWords } from "../network-failure";

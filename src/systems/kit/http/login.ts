@@ -1,5 +1,5 @@
 import type { SessionContext } from "../../../core/contract/system";
-import { fetchSecret } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/secrets/known-secrets";
 
 /** The Authorization header. Without a user, the password is a bearer token. */
 export function buildAuthorization(user: string | undefined, password = ""): string | undefined {

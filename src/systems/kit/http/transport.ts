@@ -1,8 +1,8 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Destination } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
-import { getOrCreate } from "../../../core/group-by";
 import { getForwardProxy } from "../connection/forward-proxy";
 import { formatHostPort, type HostPort } from "../fields";
 import { errorCode } from "../network-failure";

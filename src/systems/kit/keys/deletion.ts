@@ -1,9 +1,9 @@
 import type { Address } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { EditStep, Loss } from "../../../core/contract/edit";
-import { knownLoss } from "../../../core/edit-plan";
+import { knownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
 import { compareBytes } from "../names/arena";

@@ -1,7 +1,7 @@
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 
 /** The failure of reading a missing key. An address can be typed, so the key may never have existed. */
 export const keyNotFound = (key: Uint8Array): Failure =>

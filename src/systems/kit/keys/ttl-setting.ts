@@ -1,8 +1,8 @@
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, isOutcomeUnknown } from "../../../core/failure";
-import { portion } from "../../../core/quantity";
 import { count, duration, plural, type Text, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { type EditKind, required, reviewNames, Tally, unsure } from "../edits";
 import {
   changedBy,

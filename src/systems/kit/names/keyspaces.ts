@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { LevelSignal } from "../../../core/contract/system";
-import { getOrCreate } from "../../../core/group-by";
 import { FollowedNames } from "./followed-names";
 import { Keyspace, type KeyspaceOptions, type WriteStamp } from "./keyspace";
 import { MAX_INDEX_BYTES } from "./name-index";

@@ -5,7 +5,7 @@ import type { Fact, Node, Page, PageRequest, Suggestion } from "../../../core/co
 import { coverageOf } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
-import { listNamePrefixes } from "../../../core/stored-forms";
+import { listNamePrefixes } from "../../../core/names/stored-forms";
 import { advise, count, size, type Text, text, verbatim } from "../../../core/text";
 import type { ByteList } from "./byte-list";
 import { countBelow, findOnlyChild, type Names, type Namespace, namesAfter, namesBelow } from "./level";

@@ -1,7 +1,7 @@
 import { segment, segmentBytes } from "../../../core/address";
 import type { PageRequest } from "../../../core/contract/system";
 import { inSlices } from "../../../core/deadline";
-import { nameMatcher } from "../../../core/stored-forms";
+import { nameMatcher } from "../../../core/names/stored-forms";
 import { RecentCache } from "../recent-cache";
 import { compareBytes } from "./arena";
 import { firstAfter, type Level, type Names, type Namespace, namespaceIn, walkLevel } from "./level";

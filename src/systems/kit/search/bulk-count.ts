@@ -2,7 +2,7 @@ import type { Gap } from "../../../core/contract/coverage";
 import type { ProjectedValue, SearchRequest, SearchSink } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { type Content, NamedItem } from "./items";
 import { readValue, withProblem } from "./read-value";
 import type { Reading } from "./reading";

@@ -1,5 +1,5 @@
 import { ENTRY_FACTS, type SearchRequest } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { JsonFieldReader } from "../../../decoders/json/field-reader";
 
 /** Rules out or counts values by the few fields that a request reads. Such a value is settled: it needs no parser and no filter. */

@@ -2,8 +2,8 @@ import type { Address } from "../../../core/address";
 import { encodeUtf8 } from "../../../core/bytes";
 import type { ValueClass } from "../../../core/contract/decoding";
 import type { LazyValue, SearchedItem, SearchFilter, SearchHit } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
 import type { Text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { FORMAT_NAMES } from "../../../decoders/format-names";
 import { javaString } from "../../../decoders/values/java-string";
 

@@ -2,8 +2,8 @@ import { segmentText } from "../../../core/address";
 import { isReadable } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
 import { gap } from "../../../core/coverage";
-import type { Decoded } from "../../../core/decoded";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import {
   binaryTable,
   decodeHead,

@@ -1,11 +1,11 @@
 import { isUtf8 } from "node:buffer";
 import { TextDecoder } from "node:util";
+import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { SearchFilter } from "../../../core/contract/search";
 import { gap } from "../../../core/coverage";
-import { listIdEncodings, toBuffer } from "../../../core/stored-forms";
+import { listIdEncodings, toBuffer } from "../../../core/names/stored-forms";
 import { text } from "../../../core/text";
-import { withoutCutCharacter } from "../../../core/utf8-character";
 import { detectEncoding } from "../../../decoders/tables/text/encoding";
 import { type Content, textPartContent } from "./items";
 import { PART_BYTES, type Part, type Reading } from "./reading";

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { mix } from "../../../core/hash-bytes";
+import { mix } from "../../../core/binary/hash-bytes";
 
 /** Unknown to those who choose the keys. */
 const [SEED_A = 0, SEED_B = 0, SEED_C = 0] = crypto.getRandomValues(new Int32Array(3));

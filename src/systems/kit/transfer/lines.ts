@@ -1,8 +1,8 @@
 // What the lines of all systems' exports share.
 import { isUtf8 } from "node:buffer";
+import { isRecord } from "../../../core/collections/is-record";
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
 import { Failure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { type Text, text } from "../../../core/text";
 import { findJsonError } from "../../../decoders/json-error";
 

@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
-import { CORRECT_LOGIN } from "../../../core/advice";
 import type { EndOfCall, SentLog } from "../../../core/contract/sent";
 import type { Dial, Server } from "../../../core/contract/server";
 import { throwIfAborted, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { CORRECT_LOGIN } from "../../../core/wording/advice";
 import type { SecretSource } from "../../kit/connection/secret-source";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, requestFailure } from "../../kit/network-failure";

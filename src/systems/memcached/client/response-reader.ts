@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { SET_LOGIN } from "../../../core/advice";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { SET_LOGIN } from "../../../core/wording/advice";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
 
 /** longest line in bytes, since another server may never send a line end */

@@ -1,5 +1,5 @@
 import type { Failure } from "../../../core/failure";
-import { globber } from "../../../core/matcher";
+import { globber } from "../../../core/names/matcher";
 import { size, text } from "../../../core/text";
 import { type KeyRemoval, keyDeletion, patternDeletion } from "../../kit/keys/deletion";
 import { type EditedKey, gone } from "../../kit/keys/edited-key";

@@ -1,9 +1,9 @@
 import { type Address, child } from "../../../core/address";
+import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { isReadable } from "../../../core/bytes";
 import type { Answers, EditInput } from "../../../core/contract/edit";
 import { Failure, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
-import { withoutCutCharacter } from "../../../core/utf8-character";
 import { assertUsable, type EditDraft, invalid, required, requiredContent, typed } from "../../kit/edits";
 import { changedMeanwhile, type EditedKey, gone, keyChanged, selectedKey, shownKey } from "../../kit/keys/edited-key";
 import { keyNameInput, ttlInput, VALUE_INPUT } from "../../kit/keys/inputs";

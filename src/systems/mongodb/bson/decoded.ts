@@ -1,4 +1,4 @@
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { parseGeneratedJson } from "../../kit/search/read-value";
 import { eachOffset, TYPE } from "./elements";
 import { formatIsoDate, jsonOfValue } from "./json";

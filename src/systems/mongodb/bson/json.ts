@@ -1,5 +1,5 @@
-import { MAX_ISO_TIME_MS } from "../../../core/decoded";
-import { formatUuid } from "../../../core/uuid";
+import { formatUuid } from "../../../core/binary/uuid";
+import { MAX_ISO_TIME_MS } from "../../../core/values/decoded";
 import { isoTime } from "../../../decoders/times";
 import { decimalText } from "./decimal";
 import { type BsonValue, damaged, eachOffset, MAX_VALUES, TYPE, tooManyValues } from "./elements";

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { formatUuid, parseUuid } from "../../../core/uuid";
+import { formatUuid, parseUuid } from "../../../core/binary/uuid";
 import { isAmbiguousEpoch, parseIsoDate } from "./dates";
 import { parseDecimal } from "./decimal";
 import { type BsonElement, type BsonValue, numberIn, readElements, stringIn, TYPE } from "./elements";

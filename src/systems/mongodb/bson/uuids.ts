@@ -1,4 +1,4 @@
-import { formatUuid, reorderUuid } from "../../../core/uuid";
+import { formatUuid, reorderUuid } from "../../../core/binary/uuid";
 import { type BsonValue, TYPE } from "./elements";
 import { binaryValue } from "./write";
 

@@ -1,7 +1,7 @@
-import { INCREASE_TIMEOUT, nameField } from "../../../core/advice";
 import type { Destination, Server } from "../../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts } from "../../../core/failure";
 import { advise, type Text, text } from "../../../core/text";
+import { INCREASE_TIMEOUT, nameField } from "../../../core/wording/advice";
 import { formatHostPort } from "../../kit/fields";
 import { type DialledServer, explainFault, protocolIn, serverWords } from "../../kit/network-failure";
 import { isTrue, numberIn, textIn, valueAt } from "../bson/elements";

@@ -1,6 +1,6 @@
-import { LOGIN_IN_URL } from "../../../core/advice";
 import type { Field, Values } from "../../../core/contract/system";
 import { type Text, text } from "../../../core/text";
+import { LOGIN_IN_URL } from "../../../core/wording/advice";
 import { type FieldProblem, formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import { urlCompleter } from "../../kit/web-address";
 

@@ -1,8 +1,8 @@
 import dns from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { nameField } from "../../../core/advice";
 import { errorMessage, Failure } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
+import { nameField } from "../../../core/wording/advice";
 import type { HostPort } from "../../kit/fields";
 import { FIELDS } from "./failures";
 import { type Location, parseOptions } from "./location";

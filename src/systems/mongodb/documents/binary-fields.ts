@@ -1,4 +1,4 @@
-import { decodedLine } from "../../../core/decoded-json";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { type DocumentDecoder, decodedField } from "../../kit/decoded-value";
 import { isProgramsOwn } from "../bson/decoded";
 import { eachOffset, TYPE } from "../bson/elements";

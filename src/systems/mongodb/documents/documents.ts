@@ -1,11 +1,11 @@
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { shown } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Range } from "../../../core/contract/system";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
-import { layOutJson } from "../../../core/json-layout";
+import { layOutJson } from "../../../core/json/json-layout";
 import { plural, size, type Text, text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { DocumentDecoder, UNDECODED } from "../../kit/decoded-value";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";

@@ -1,5 +1,5 @@
+import { formatUuid } from "../../../core/binary/uuid";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import { formatUuid } from "../../../core/uuid";
 import type { BsonValue } from "../bson/elements";
 import type { Replaced } from "../bson/json";
 import {

@@ -1,7 +1,7 @@
-import { SEE_CURRENT_STATE } from "../../../core/advice";
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { TYPE, valueAt } from "../bson/elements";
 import { encodeDocument } from "../bson/write";
 import { type CollectionName, cacheKey, type Queries } from "../client/queries";

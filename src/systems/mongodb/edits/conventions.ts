@@ -1,6 +1,7 @@
 // What drivers and object mappers expect of a document, judged by the stored documents of its collection.
+
+import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { findMissingNames, MIN_NEIGHBORS } from "../../kit/usual-format";
 import { type BsonValue, documentsIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";

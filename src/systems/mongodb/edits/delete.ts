@@ -1,8 +1,8 @@
 import type { Address } from "../../../core/address";
-import { knownLoss } from "../../../core/edit-plan";
+import { knownLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure } from "../../../core/failure";
-import { portion } from "../../../core/quantity";
 import { count, plural, size, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { invalid, reviewNames, Tally } from "../../kit/edits";
 import { stringValue } from "../bson/write";
 import { noDocument, requireId } from "../documents/documents";

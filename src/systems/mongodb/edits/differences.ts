@@ -1,7 +1,7 @@
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
-import { knownLoss } from "../../../core/edit-plan";
-import { quantity } from "../../../core/quantity";
+import { knownLoss } from "../../../core/edits/edit-plan";
 import { count, plural, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { type BsonValue, countElements, readElements, TYPE } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
 import { childPath, nameList, unmatched, valueKey } from "./fields";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { parseDecimal } from "../bson/decimal";

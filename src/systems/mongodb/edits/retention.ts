@@ -1,5 +1,5 @@
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
 import { hasCode, isFailure, orNothing } from "../../../core/failure";
 import { plural, size, type Text, text } from "../../../core/text";
 import { documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";

@@ -1,7 +1,7 @@
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { cancelled, withDeadline } from "../../../core/deadline";
 import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { formatHostPort, type HostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";

@@ -1,7 +1,7 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { type BsonValue, TYPE, valueAt } from "../bson/elements";
 import { encodeDocument, type Fields } from "../bson/write";

@@ -1,7 +1,7 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { PageRequest } from "../../../core/contract/system";
 import { Failure, orUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
 import { isTrue, numberIn, textIn, valueAt } from "../bson/elements";

@@ -1,8 +1,8 @@
+import { formatUuid, parseUuid } from "../../../core/binary/uuid";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { formatUuid, parseUuid } from "../../../core/uuid";
 import { type BsonValue, documentIn, readElements, TYPE, textIn } from "../bson/elements";
 import { LEGACY_FORMS, legacyValue, STANDARD_UUID, uuidIn } from "../bson/uuids";
 import { binaryValue, encodeDocument, encodeValue, joinElements } from "../bson/write";

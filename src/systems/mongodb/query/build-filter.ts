@@ -1,8 +1,8 @@
 // Turns the constraint of a search into a filter that returns too much rather than too little.
 import { isDeepStrictEqual } from "node:util";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Constraint } from "../../../core/contract/constraint";
-import { groupBy } from "../../../core/group-by";
-import { escapePattern } from "../../../core/matcher";
+import { escapePattern } from "../../../core/names/matcher";
 import { TYPE } from "../bson/elements";
 import type { Fields } from "../bson/write";
 import { listDateTests, listKeyTests, listValueTests, toRegex } from "./value-tests";

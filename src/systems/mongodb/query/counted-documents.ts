@@ -1,5 +1,5 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { UNDECODED } from "../../kit/decoded-value";
 import { BULK_PAGE, type BulkItem, type BulkPage, type ReadBulkPage } from "../../kit/search/bulk-count";
 import type { BulkRequest } from "../../kit/search/walk-options";

@@ -1,8 +1,8 @@
 // The candidates of a comparison as MongoDB's operators. Each operator is a range of an index.
 import type { Candidates, Interval, Spellings } from "../../../core/contract/constraint";
-import { MAX_ISO_TIME_MS } from "../../../core/decoded";
-import { escapePattern } from "../../../core/matcher";
-import { listWholeEncodings } from "../../../core/stored-forms";
+import { escapePattern } from "../../../core/names/matcher";
+import { listWholeEncodings } from "../../../core/names/stored-forms";
+import { MAX_ISO_TIME_MS } from "../../../core/values/decoded";
 import { type BsonValue, TYPE } from "../bson/elements";
 import { LEGACY_UUID, STANDARD_UUID } from "../bson/uuids";
 import { binaryValue, doubleValue, type Fields, int64Value, type Written } from "../bson/write";

@@ -2,7 +2,7 @@ import { child } from "../../../core/address";
 import { showBeginning, shown } from "../../../core/bytes";
 import type { RestoreInput } from "../../../core/contract/restore";
 import type { ImportInput } from "../../../core/contract/transfer";
-import { Differences, type RestoreAction } from "../../../core/restore-groups";
+import { Differences, type RestoreAction } from "../../../core/edits/restore-groups";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";

@@ -1,6 +1,6 @@
 import { isFailure, orNothing } from "../../../core/failure";
-import { quantity } from "../../../core/quantity";
 import { count, type Text, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { documentIn, eachOffset, isTrue, numberIn, TYPE, textIn, valueAt } from "../bson/elements";
 import type { Fields } from "../bson/write";
 import { type CollectionName, cacheKey } from "../client/queries";

@@ -1,9 +1,9 @@
 import type { Address } from "../../../core/address";
 import { child } from "../../../core/address";
 import type { EditPlan } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
-import { quantity } from "../../../core/quantity";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { joinSentences, type Text, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { reviewList } from "../../kit/edits";
 import { type CollectionName, cacheKey } from "../client/queries";
 import type { MongodbEditContext } from "../edits/changes";

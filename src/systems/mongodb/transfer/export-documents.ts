@@ -1,10 +1,10 @@
 import { type Address, containsAddress, shownPath } from "../../../core/address";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
 import { gap, placeGap } from "../../../core/coverage";
 import { formatReason, isFailure, nothingAt } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { DigestMap } from "../../kit/transfer/digest-map";
 import { findOutermostPlaces } from "../../kit/transfer/outermost-places";

@@ -1,8 +1,8 @@
 import { type Address, shownPath } from "../../../core/address";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { Failure } from "../../../core/failure";
-import { quantity } from "../../../core/quantity";
 import { plural, type Text, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { type CheckedDraft, invalid } from "../../kit/edits";
 import { DigestMap, digestValue } from "../../kit/transfer/digest-map";
 import { badLine } from "../../kit/transfer/lines";

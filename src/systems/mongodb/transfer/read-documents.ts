@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { readJsonValues } from "../../kit/transfer/json-values";
 import { badLine } from "../../kit/transfer/lines";
 import type { BsonValue } from "../bson/elements";

@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure, formatReason } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
-import { quantity } from "../../../core/quantity";
 import { plural, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { documentIn, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import { nameList, visitValues } from "../edits/fields";
 

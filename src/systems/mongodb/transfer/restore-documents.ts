@@ -1,8 +1,8 @@
 import { shown } from "../../../core/bytes";
 import type { RestoreInput, RestoreWarning } from "../../../core/contract/restore";
-import { toWarnings } from "../../../core/edit-plan";
-import { quantity } from "../../../core/quantity";
+import { toWarnings } from "../../../core/edits/edit-plan";
 import { joinSentences, text } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import type { RestoreDraft } from "../../kit/edits";
 import { dropSharedLines } from "../../kit/transfer/shared-lines";
 import { documentsIn, textIn, valueAt } from "../bson/elements";

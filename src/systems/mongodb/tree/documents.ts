@@ -1,8 +1,8 @@
 import { type Address, child, segmentBytes } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { Node } from "../../../core/contract/system";
-import { withIsoDates } from "../../../core/extended-dates";
 import { size, type Text, text, verbatim } from "../../../core/text";
+import { withIsoDates } from "../../../core/values/extended-dates";
 import { type BsonValue, eachElement, TYPE, valueAt } from "../bson/elements";
 import { jsonOfValue } from "../bson/json";
 import { LEGACY_UUID, uuidIn } from "../bson/uuids";

@@ -1,8 +1,8 @@
 import { shown } from "../../../core/bytes";
 import { inSlices } from "../../../core/deadline";
-import type { Decoded } from "../../../core/decoded";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
 import { parseJson } from "../../../decoders/values/json";
 import type { HttpClient, RequestOptions } from "../../kit/http/client";

@@ -1,5 +1,5 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
-import { fetchSecret } from "../../../core/known-secrets";
+import { fetchSecret } from "../../../core/secrets/known-secrets";
 import { advise, text } from "../../../core/text";
 import { fieldText, formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";

@@ -1,9 +1,9 @@
 // Why messages were dead-lettered. Only their x-death header tells, so this is known only of peeked messages.
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Death, Peek } from "../../../core/contract/queues";
-import type { Decoded } from "../../../core/decoded";
-import { groupBy } from "../../../core/group-by";
 import { count, inEnglish, joinWithComma, type Text, text, time } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 
 /** Reads the first entry of x-death, which is the latest. */
 export function parseDeath(header: Decoded | undefined): Death | undefined {

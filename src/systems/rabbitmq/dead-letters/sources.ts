@@ -1,6 +1,7 @@
 // Finds where the dead letters of queues can go, with at most two requests for any number of queues.
+
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import { TimeSlice } from "../../../core/deadline";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import type { RabbitRequest } from "../allowed";
 import { type Api, type Fields, textIn } from "../client/api";
 import type { Queue } from "../client/queues";

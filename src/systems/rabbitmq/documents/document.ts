@@ -1,10 +1,10 @@
 import { encodeUtf8 } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Range } from "../../../core/contract/system";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
 import { Failure, orUnknown } from "../../../core/failure";
 import { advise, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { partOfBytes } from "../../kit/document-part";
 import { type Api, countIn } from "../client/api";
 import { findQueue } from "../client/queues";

@@ -1,9 +1,9 @@
 // What consumers expect of a message. Reading a queue leaves a trace, so only messages that the user has peeked count.
 
-import { BoundedMap } from "../../../core/bounded-map";
 import { isReadable, utf8 } from "../../../core/bytes";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { Peek } from "../../../core/contract/queues";
-import { isValidJson } from "../../../core/json-layout";
+import { isValidJson } from "../../../core/json/json-layout";
 import { type Text, text } from "../../../core/text";
 import type { Pair } from "../../kit/pairs";
 import { RecentCache } from "../../kit/recent-cache";

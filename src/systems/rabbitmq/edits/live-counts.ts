@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import { orUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { Channel } from "../client/channel";
 import type { Queue } from "../client/queues";
 import type { RabbitEditContext } from "./context";

@@ -1,10 +1,11 @@
 // The document in which a new message is written.
-import { abbreviateNames } from "../../../core/abbreviate-names";
+
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Template } from "../../../core/contract/edit";
 import { orUnknown } from "../../../core/failure";
 import { size, type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import {
   isBytes,
   missingField,

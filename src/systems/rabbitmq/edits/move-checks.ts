@@ -1,5 +1,5 @@
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { count, duration, joinSentences, type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import type { Queue } from "../client/queues";

@@ -1,6 +1,6 @@
-import { nameSources } from "../../../core/dead-letter-text";
 import { Failure, isFailure } from "../../../core/failure";
 import { plural, text } from "../../../core/text";
+import { nameSources } from "../../../core/wording/dead-letter-text";
 import type { Channel, Delivery } from "../client/channel";
 import type { ContentHeader } from "../client/content-header";
 import type { Route } from "../client/routing";

@@ -1,10 +1,10 @@
 import type { Answers, EditInput } from "../../../core/contract/edit";
 import type { PeekedMessage } from "../../../core/contract/queues";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
-import { NO_LOSS, unknownLoss } from "../../../core/edit-plan";
+import { NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { count, plural, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { DocumentDecoder, formatText, UNDECODED } from "../../kit/decoded-value";
 import { checked, invalid } from "../../kit/edits";
 import { parseDeath } from "../dead-letters/reasons";

@@ -1,5 +1,5 @@
 import type { Loss } from "../../../core/contract/edit";
-import { NO_LOSS, unknownLoss } from "../../../core/edit-plan";
+import { NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
 import { size, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { findDestinations, type Route } from "../client/routing";

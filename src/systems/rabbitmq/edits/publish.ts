@@ -1,8 +1,8 @@
-import { abbreviateNames } from "../../../core/abbreviate-names";
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { duration, plural, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { allDone, checked, type EditDraft, invalid, requiredContent } from "../../kit/edits";
 import { headerPreviews, type Pair } from "../../kit/pairs";
 import type { WrittenBytes } from "../../kit/read-back";

@@ -1,6 +1,6 @@
 import { toParentAddress } from "../../../core/address";
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { count, plural, type Text, text } from "../../../core/text";
 import { invalid, reviewList, Tally } from "../../kit/edits";
 import type { RabbitRequest } from "../allowed";

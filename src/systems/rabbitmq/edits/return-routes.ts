@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { type Failure, isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import type { ContentHeader } from "../client/content-header";

@@ -1,4 +1,4 @@
-import { countBy } from "../../../core/group-by";
+import { countBy } from "../../../core/collections/group-by";
 import { formatHostPort } from "../../kit/fields";
 
 export const parseNodeHost = (name: string): string => name.slice(name.indexOf("@") + 1);

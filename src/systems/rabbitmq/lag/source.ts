@@ -1,8 +1,8 @@
 import { type Address, child } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
 import { type Failure, isFailure, orFailure, orUnknown } from "../../../core/failure";
 import { isCeleryControlExchange, isCeleryQueue } from "../../../core/frameworks/celery";
-import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import { listScope } from "../changes/scope";
 import { type Api, type Fields, fieldsIn, textIn } from "../client/api";

@@ -1,8 +1,8 @@
 import { type Address, child } from "../../../core/address";
+import { countBy, groupBy } from "../../../core/collections/group-by";
 import type { ExchangeTraffic, QueueTraffic, TrafficSample } from "../../../core/contract/queue-progress";
 import { gap } from "../../../core/coverage";
 import { orUnknown } from "../../../core/failure";
-import { countBy, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { keepsCounters, VHOST_COUNTERS } from "../changes/counters";
 import { LENGTHS, LIVE, listScope, toKey, toScope } from "../changes/scope";

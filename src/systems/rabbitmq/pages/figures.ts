@@ -2,8 +2,8 @@
 import { shown } from "../../../core/bytes";
 import type { DeadLetters, Missing } from "../../../core/contract/lag";
 import type { PageFact, PageProblem, TabRow } from "../../../core/contract/place-page";
-import { describeDeadLetters } from "../../../core/dead-letter-text";
 import { count, type Text, text, verbatim } from "../../../core/text";
+import { describeDeadLetters } from "../../../core/wording/dead-letter-text";
 import type { Queue } from "../client/queues";
 import { chooseTone } from "../tree/nodes";
 

@@ -1,9 +1,9 @@
 import { type Address, child } from "../../../core/address";
 import type { TabColumn, TabRow } from "../../../core/contract/place-page";
 import type { QueuePage, QueueTable } from "../../../core/contract/queues";
-import { nameSources } from "../../../core/dead-letter-text";
 import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
+import { nameSources } from "../../../core/wording/dead-letter-text";
 import { type Fields, fieldsIn, pairsIn, textIn } from "../client/api";
 import { needQueue, POLICY, type Queue, queueIn } from "../client/queues";
 import { NO_STREAM } from "../documents/document";

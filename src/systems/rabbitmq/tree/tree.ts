@@ -1,11 +1,11 @@
 import { type Address, child } from "../../../core/address";
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Gap } from "../../../core/contract/coverage";
 import type { LevelSignal, Node, Page, PageRequest, Suggestion } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { withDeadline } from "../../../core/deadline";
 import { orNothing, orUnknown } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { buildPage, compareNames, filtered, fixedPage, sliceNames, sliceServerList } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";

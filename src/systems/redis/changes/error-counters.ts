@@ -1,7 +1,8 @@
 // Reads how many commands each primary has answered with an error.
+
+import { groupBy } from "../../../core/collections/group-by";
 import type { ErrorCounts } from "../../../core/contract/changes";
 import { isFailure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import type { Command } from "../allowed";
 import type { Opened } from "../client/connect";
 import type { ServerNode } from "../client/deployment";

@@ -1,11 +1,11 @@
 import { isAscii } from "node:buffer";
 import { type Address, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { type Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import { type Command, fullName } from "../allowed";

@@ -1,10 +1,10 @@
 import type { Address } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchedItem, SearchRequest, SearchSource, SearchStep } from "../../../core/contract/search";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { advise, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";

@@ -1,6 +1,6 @@
+import { groupBy } from "../../../core/collections/group-by";
 import { throwIfAborted } from "../../../core/deadline";
 import { Failure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import type { Command } from "../allowed";

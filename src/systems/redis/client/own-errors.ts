@@ -1,6 +1,6 @@
 // The error responses that this process has received. A server counts them together with those of all other clients.
-import { BoundedMap } from "../../../core/bounded-map";
-import { getOrCreate } from "../../../core/group-by";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { getOrCreate } from "../../../core/collections/group-by";
 
 /** By `COMMAND CODE`, such as `GETRANGE WRONGTYPE`. A command has no subcommand here. */
 export type OwnErrors = Readonly<Record<string, number>>;

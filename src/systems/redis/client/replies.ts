@@ -1,7 +1,7 @@
-import { CORRECT_LOGIN } from "../../../core/advice";
 import { clip, shown } from "../../../core/bytes";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
 import { advise, type Message, type Text, text, verbatim } from "../../../core/text";
+import { CORRECT_LOGIN } from "../../../core/wording/advice";
 
 /** Largest number of lines in an answer: many small values need ten times their size, and block the event loop. */
 export const MAX_LINES = 2_000_000;

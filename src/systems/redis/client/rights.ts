@@ -1,6 +1,6 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Fact } from "../../../core/contract/system";
 import { hasCode, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { advise, type Text, text, verbatim } from "../../../core/text";
 import { type Command, fullName } from "../allowed";
 import type { Outcome } from "./client";

@@ -1,8 +1,8 @@
-import { LOGIN_IN_URL } from "../../../core/advice";
 import type { Server } from "../../../core/contract/server";
 import type { Field, Values } from "../../../core/contract/system";
-import { LOCK_MASTERS, readLockSettings } from "../../../core/lock-settings";
+import { LOCK_MASTERS, readLockSettings } from "../../../core/input/lock-settings";
 import { type Text, text } from "../../../core/text";
+import { LOGIN_IN_URL } from "../../../core/wording/advice";
 import { mapServer } from "../../kit/connection/host-map";
 import { readTlsSettings } from "../../kit/connection/tls-fields";
 import {

@@ -1,7 +1,7 @@
 import { type Address, formatAddress } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, hasCode, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { badLine } from "../../kit/transfer/lines";

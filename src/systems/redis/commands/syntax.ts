@@ -8,7 +8,7 @@
 //   <MIN|MAX>            options of which one is required
 //
 // Which options are required or exclude each other is left to the server.
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 
 export interface SyntaxMatch {
   /** The word of the syntax for each argument: `key`, `LIMIT`, `offset`. Empty or absent where an argument has none. */

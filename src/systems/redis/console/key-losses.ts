@@ -1,12 +1,12 @@
 // Finds the existing keys that the console's writes would destroy as a whole, and the work that they take from a stream's group.
 // Each line is checked against the keys as they are now, and what several lines remove from one key is added up.
 
+import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { clip, isReadable, shown } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { hasCode } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { inEnglish, plural, type Text, text } from "../../../core/text";
-import { withoutCutCharacter } from "../../../core/utf8-character";
 import { shownKey } from "../../kit/keys/edited-key";
 import { bytesIn, ifUnavailable, numberIn } from "../client/replies";
 import type { ByteString } from "../command-files/split-line";

@@ -1,7 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { ConsoleLine, ConsolePlan } from "../../../core/contract/console";
 import type { EditPlan } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { count, inEnglish, joinSentences, plural, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";

@@ -1,5 +1,5 @@
 // Why the console does not run a command. This only chooses the words: whatever is no read or write in the table is refused.
-import { findNearestName } from "../../../core/nearest-name";
+import { findNearestName } from "../../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../../core/text";
 import { explainRefusal as explainInFile } from "../command-files/other-commands";
 import { isConsoleUse, REDIS_COMMANDS, type RefusalKind } from "../commands/table";

@@ -1,6 +1,6 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
-import { isSecretName } from "../../../core/secret-names";
+import { isSecretName } from "../../../core/secrets/secret-names";
 import { text } from "../../../core/text";
 import { arrayIn, bytesIn, pairsIn, type Reply, textIn } from "../client/replies";
 import { shortestScore } from "../values/entry-target";

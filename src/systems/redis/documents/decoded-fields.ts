@@ -1,6 +1,6 @@
 import { utf8 } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
-import { isValidJson } from "../../../core/json-layout";
+import { isValidJson } from "../../../core/json/json-layout";
 import { memberJson } from "../values/json-text";
 import { isJson, type MemberWriter } from "../values/member-writer";
 

@@ -1,9 +1,9 @@
 import { type Address, formatAddress } from "../../../core/address";
-import { ONLY_KEYS } from "../../../core/advice";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
 import type { Access, Range } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
+import { ONLY_KEYS } from "../../../core/wording/advice";
 import { keyValue } from "../../kit/names/name-address";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Opened } from "../client/connect";

@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
-import { COLLECTION_WORDS } from "../../../core/collection-words";
 import { expiry, size, type Text, text, verbatim } from "../../../core/text";
+import { COLLECTION_WORDS } from "../../../core/wording/collection-words";
 import { ttlText } from "../../kit/keys/ttl";
 import type { KeyReader } from "../values/key-reader";
 import { isCollection } from "../values/types";

@@ -1,6 +1,6 @@
 import { child } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { invalid, required, unsure } from "../../kit/edits";

@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import { Failure, hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { unsure } from "../../kit/edits";

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { groupBy } from "../../../core/collections/group-by";
 import type { Loss, ValuePreview } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edit-plan";
-import { groupBy } from "../../../core/group-by";
+import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { compareTexts, listChanges } from "../../../core/edits/value-changes";
 import { count, plural, type Text, text } from "../../../core/text";
-import { compareTexts, listChanges } from "../../../core/value-changes";
 import { shownKey } from "../../kit/keys/edited-key";
 import { keyValue } from "../../kit/names/name-address";
 import { overwriteLoss } from "../../kit/overwrite";

@@ -1,5 +1,5 @@
 // HSET removes the time to live that a field has of its own (Redis 7.4, Valkey 9), so edits restore it.
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import type { Command } from "../allowed";
 import { readTtls } from "../values/field-ttls";

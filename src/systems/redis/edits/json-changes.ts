@@ -1,6 +1,6 @@
 // Saves a RedisJSON document by its changed paths. The module's parser can round the last digit of a double that the
 // server has computed, so setting the whole document would change numbers that the user did not touch.
-import { isClosing, isOpening, splitJson } from "../../../core/json-tokens";
+import { isClosing, isOpening, splitJson } from "../../../core/json/json-tokens";
 
 export interface JsonChanges {
   /** Each path with its new JSON. Without JSON, the path is deleted. */

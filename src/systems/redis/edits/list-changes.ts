@@ -1,4 +1,4 @@
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 
 export interface ListChanges {
   readonly deleted: readonly Buffer[];

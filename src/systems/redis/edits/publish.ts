@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { plural, type Text, text } from "../../../core/text";
 import { allDone, required, requiredContent, unsure } from "../../kit/edits";
 import { shownKey } from "../../kit/keys/edited-key";

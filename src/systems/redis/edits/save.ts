@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import { ANY_VERSION } from "../../../core/contract/entries";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";

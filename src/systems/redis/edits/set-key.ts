@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import type { Answers, EditInput, Loss } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { duration, size, type Text, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid, missing, required } from "../../kit/edits";

@@ -1,8 +1,8 @@
 import { clip, utf8 } from "../../../core/bytes";
 import type { ValueDecoder, ValueSource } from "../../../core/contract/decoding";
 import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { classifyValue, isPlain } from "../../../decoders/classify";
 import { problemText } from "../../../decoders/decoding-text";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";

@@ -1,5 +1,5 @@
 import { type Entry, listContents } from "../../../core/contract/entries";
-import { listIdEncodings, listWholeEncodings, nameMatcher } from "../../../core/stored-forms";
+import { listIdEncodings, listWholeEncodings, nameMatcher } from "../../../core/names/stored-forms";
 import type { StoredEntry } from "../values/stored-entry";
 
 /**

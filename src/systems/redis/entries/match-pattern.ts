@@ -1,4 +1,4 @@
-import { splitAtUuid } from "../../../core/stored-forms";
+import { splitAtUuid } from "../../../core/names/stored-forms";
 
 /** In lower case, the Turkish İ is an i with a combining dot. */
 const MAYBE_DOTTED_I = /i(?=[\u0307*?])/g;

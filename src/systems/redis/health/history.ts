@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Connection, SessionContext } from "../../../core/contract/system";
-import { getOrCreate } from "../../../core/group-by";
 import type { HostPort } from "../../kit/fields";
 import { Counters } from "./counters";
 

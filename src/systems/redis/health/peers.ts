@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { cancelled } from "../../../core/deadline";
 import { isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { formatHostPort, type HostPort, mapHostPort, toHostMap } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";

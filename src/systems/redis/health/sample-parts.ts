@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { Finding, HealthSample, MissingHealth } from "../../../core/contract/health";
-import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import { parseHost, withRest } from "../../kit/health";
 

@@ -1,11 +1,11 @@
 // Sends the script of each planned job, and reports what the server has confirmed.
 import { clip, shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { JobAction } from "../../../core/contract/job-queues";
 import { Failure, formatReason, isFailure } from "../../../core/failure";
 import { REFUSALS, type Refusal } from "../../../core/frameworks/job-queues/changes/change";
 import { SCRIPT_RESULTS, type ScriptCall, type ScriptResult } from "../../../core/frameworks/job-queues/changes/script";
-import { groupBy } from "../../../core/group-by";
 import { count, inEnglish, plural, type Text, text, verbatim } from "../../../core/text";
 import { Meter, unsure } from "../../kit/edits";
 import type { Outcome } from "../client/client";

@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Deployment } from "../client/deployment";

@@ -1,9 +1,9 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ValueDecoder } from "../../../core/contract/decoding";
-import { NAMELESS_FORMATS } from "../../../core/decoded";
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
 import { QueueReader } from "../../../core/frameworks/job-queues/queue-reader";
 import type { JobDatabase, RedisClient } from "../../../core/frameworks/job-queues/store";
-import { getOrCreate } from "../../../core/group-by";
+import { NAMELESS_FORMATS } from "../../../core/values/decoded";
 import { DocumentDecoder } from "../../kit/decoded-value";
 import { listClients } from "../client/client-list";
 import type { Opened } from "../client/connect";

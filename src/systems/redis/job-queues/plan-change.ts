@@ -1,12 +1,12 @@
 // Plans a change of jobs: lists them, asks their library what each needs, and describes the result. Planning only reads.
 import type { Address } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import type { EditPlan } from "../../../core/contract/edit";
 import type { ChosenJob, JobAction, JobChange, JobQueue, JobQueueSource } from "../../../core/contract/job-queues";
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import { throwIfAborted } from "../../../core/deadline";
-import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import type { JobChanger, Refusal } from "../../../core/frameworks/job-queues/changes/change";
 import {

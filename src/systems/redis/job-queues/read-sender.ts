@@ -1,6 +1,6 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import { type Failure, isFailure, orFailure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, ServerNode } from "../client/deployment";

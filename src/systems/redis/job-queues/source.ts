@@ -1,6 +1,7 @@
 import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditPlan } from "../../../core/contract/edit";
 import type {
@@ -26,7 +27,6 @@ import { indexQueueKeys } from "../../../core/frameworks/job-queues/key-owners";
 import type { NamedKey } from "../../../core/frameworks/job-queues/library";
 import { getWaitingKey, parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import type { KeyedJob } from "../../../core/frameworks/job-queues/queue-reader";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { count, type Text, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import type { Opened } from "../client/connect";

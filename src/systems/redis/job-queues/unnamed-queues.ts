@@ -1,4 +1,4 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import type { JobQueue, JobQueueSample } from "../../../core/contract/job-queues";
 import type { NamedKey } from "../../../core/frameworks/job-queues/library";
 import { getWaitingKey } from "../../../core/frameworks/job-queues/queue-ids";

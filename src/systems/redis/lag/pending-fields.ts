@@ -1,8 +1,8 @@
 import { utf8 } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import type { PendingRow } from "../../../core/contract/pending";
-import type { Decoded } from "../../../core/decoded";
 import { hasCode } from "../../../core/failure";
+import type { Decoded } from "../../../core/values/decoded";
 import { ifRefused } from "../client/refusals";
 import { arrayIn, bytesIn } from "../client/replies";
 import { elementsAtOnce, type KeyReader } from "../values/key-reader";

@@ -1,8 +1,8 @@
 // What a mark needs of stream groups beyond their lag: the pending entries, and who could still acknowledge them.
 
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { PendingEntry, StreamClient, StreamGroup } from "../../../core/contract/queue-progress";
-import { groupBy } from "../../../core/group-by";
 import { listClients } from "../client/client-list";
 import type { Opened } from "../client/connect";
 import type { KeyCommand } from "../client/deployment";

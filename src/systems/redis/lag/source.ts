@@ -1,6 +1,7 @@
 import { type Address, child, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { groupBy } from "../../../core/collections/group-by";
 import type {
   GroupSample,
   LagRequest,
@@ -14,7 +15,6 @@ import type { PendingSource } from "../../../core/contract/pending";
 import type { PendingEntry, StreamProgress, StreamsSample } from "../../../core/contract/queue-progress";
 import { missingGap } from "../../../core/coverage";
 import { type Failure, hasCode, isFailure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { count, text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Opened } from "../client/connect";

@@ -1,4 +1,4 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import type { Missing } from "../../../core/contract/lag";
 import type { EntryType, ScanFilter } from "../../../core/contract/locks";
 import { type Failure, isFailure } from "../../../core/failure";

@@ -1,10 +1,10 @@
+import { groupBy } from "../../../core/collections/group-by";
+import { isRecord } from "../../../core/collections/is-record";
 import type { DiscoverRequest, Discovery, LockName } from "../../../core/contract/locks";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
-import { isRecord } from "../../../core/is-record";
-import { isGlob } from "../../../core/lock-settings";
-import { globber } from "../../../core/matcher";
+import { isGlob } from "../../../core/input/lock-settings";
+import { globber } from "../../../core/names/matcher";
 import { count, joinSentences, plural, type Text, text, verbatim } from "../../../core/text";
 import { readKeyTypes } from "../client/deployment";
 import { isRefusal } from "../client/refusals";

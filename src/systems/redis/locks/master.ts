@@ -1,7 +1,7 @@
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { Missing } from "../../../core/contract/lag";
 import type { Entry, EntryAge, LockRequest, MasterSample } from "../../../core/contract/locks";
 import { Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { SharedTask } from "../../kit/recent-cache";
 import { countClients } from "../client/client-list";

@@ -7,7 +7,7 @@ import {
   LOCK_PATTERNS,
   lockSettingsProblem,
   readLockSettings,
-} from "../../../core/lock-settings";
+} from "../../../core/input/lock-settings";
 import { text } from "../../../core/text";
 import { type FieldProblem, formatHostPort } from "../../kit/fields";
 import { completeUrl, isLocation, parseUrl } from "../client/servers";

@@ -1,4 +1,4 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
 import type { Missing } from "../../../core/contract/lag";
 import type { LockClient, MasterSample } from "../../../core/contract/locks";
 import { isFailure, orFailure } from "../../../core/failure";

@@ -14,12 +14,12 @@ import {
   VALUE_LIMIT,
 } from "../../../core/contract/locks";
 import type { Access, Connection, SessionContext, Values } from "../../../core/contract/system";
-import { decodedLine } from "../../../core/decoded-json";
 import { Failure, hasCode, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
 import { mentionsLockOrLease } from "../../../core/frameworks/lock-names";
-import { readLockSettings } from "../../../core/lock-settings";
-import { globber } from "../../../core/matcher";
+import { readLockSettings } from "../../../core/input/lock-settings";
+import { globber } from "../../../core/names/matcher";
 import { count, text } from "../../../core/text";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";
 import type { ByteList } from "../../kit/names/byte-list";
 import { keyValue } from "../../kit/names/name-address";

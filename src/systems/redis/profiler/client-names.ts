@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import { MAX_CLIENTS } from "../client/client-list";
 import { type MonitorLine, splitWords } from "./monitor-line";
 import { isSharedAddress } from "./own-requests";

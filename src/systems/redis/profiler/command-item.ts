@@ -1,9 +1,9 @@
 import { isReadable, shown, utf8 } from "../../../core/bytes";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { ProjectedValue, SearchedItem } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { toWildcard } from "../../../core/name-patterns";
+import { toWildcard } from "../../../core/names/name-patterns";
 import { size, type Text, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { UNDECODED } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";
 import { rawContent } from "../../kit/search/read-value";

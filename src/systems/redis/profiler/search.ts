@@ -1,9 +1,9 @@
 import { type Address, child } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { SearchRequest, SearchSource, SearchStep, Subscriber } from "../../../core/contract/search";
 import type { Session } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { joinSentences, text } from "../../../core/text";
 import { UNDECODED } from "../../kit/decoded-value";
 import { joined } from "../../kit/recent-cache";

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Fact, SessionContext, Values } from "../../../core/contract/system";
 import { hasCode } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
 import { Balancer } from "../../kit/balancer";
 import { readWeights } from "../../kit/connection/balance-fields";

@@ -1,6 +1,6 @@
+import { groupBy } from "../../../core/collections/group-by";
 import type { ReadSource } from "../../../core/contract/read-source";
 import { type Failure, hasCode, isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import type { Text } from "../../../core/text";
 import type { Outcome } from "../client/client";
 import { type Deployment, type KeyCommand, type ReadNode, requireReply, type ServerNode } from "../client/deployment";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { asFailure, formatReason, isFailure, isUnanswered } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import type { Balancer } from "../../kit/balancer";
 import { formatHostPort, type HostPort } from "../../kit/fields";

@@ -1,7 +1,7 @@
 // The responses of INFO, CLIENT LIST and SLOWLOG as the content of documents.
 
 import { shown, utf8 } from "../../../core/bytes";
-import { type Decoded, NumberLiteral } from "../../../core/decoded";
+import { type Decoded, NumberLiteral } from "../../../core/values/decoded";
 import { arrayIn, bigIn, bytesIn, numberIn, type Reply, textIn } from "../client/replies";
 
 /** Only these fields are numbers: a client's name or a commit hash may consist of digits, too. */

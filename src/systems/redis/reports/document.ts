@@ -1,8 +1,8 @@
 import type { Fact } from "../../../core/contract/system";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
 import { Failure, isFailure, orFailure } from "../../../core/failure";
 import { count, joinSentences, type Text, text, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import type { Piece } from "../../kit/document-part";
 import { type Command, fullName } from "../allowed";
 import type { Opened } from "../client/connect";

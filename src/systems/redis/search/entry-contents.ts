@@ -3,8 +3,8 @@ import type { ValueClass, ValueDecoder, ValueSource } from "../../../core/contra
 import type { CollectionType } from "../../../core/contract/entries";
 import type { SearchHit, SearchMask, SearchRequest } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
-import { DECODED_MEMBER, type Decoded, MAX_ISO_TIME_MS, Tagged } from "../../../core/decoded";
 import { type Text, text } from "../../../core/text";
+import { DECODED_MEMBER, type Decoded, MAX_ISO_TIME_MS, Tagged } from "../../../core/values/decoded";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { INCOMPLETE_MARK } from "../../kit/decoded-value";
 import { keyValue } from "../../kit/names/name-address";

@@ -2,9 +2,9 @@ import { type Address, child } from "../../../core/address";
 import { encodeUtf8 } from "../../../core/bytes";
 import type { SearchMask } from "../../../core/contract/search";
 import { TimeSlice } from "../../../core/deadline";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
 import { text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { type Content, type DecodedContent, NamedItem } from "../../kit/search/items";
 import { NO_BYTES } from "../values/stored-entry";
 

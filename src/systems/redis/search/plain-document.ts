@@ -1,7 +1,7 @@
 import type { CollectionType } from "../../../core/contract/entries";
-import { type Decoded, Tagged } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
-import { jsonValue } from "../../../core/plain-value";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
+import { jsonValue } from "../../../core/values/plain-value";
 import { MAX_DEPTH } from "../../../decoders/json/layout";
 import { parseJson } from "../../../decoders/values/json";
 import type { FieldPrefilter } from "../../kit/search/field-prefilter";

@@ -3,7 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchFilter, SearchLiteral } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
+import type { Decoded } from "../../../core/values/decoded";
 import { isDamage } from "../../../decoders/budget";
 import { classifyText, IN_CACHE, isPlain } from "../../../decoders/classify";
 import { hasPackedFields } from "../../../decoders/frameworks/packed-fields";

@@ -1,8 +1,8 @@
 import { child } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { RestoreInput } from "../../../core/contract/restore";
-import { groupBy } from "../../../core/group-by";
-import { isIdentifier } from "../../../core/name-patterns";
-import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/restore-groups";
+import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
+import { isIdentifier } from "../../../core/names/name-patterns";
 import { type Text, text } from "../../../core/text";
 import { DigestMap } from "../../kit/transfer/digest-map";
 import { NumberList } from "../../kit/transfer/number-list";

@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ExportPage } from "../../../core/contract/transfer";
 import { gap } from "../../../core/coverage";
 import { type Failure, formatReason, isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { endsAll } from "../../kit/edits";
 import type { Opened } from "../client/connect";

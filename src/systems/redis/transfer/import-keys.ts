@@ -1,7 +1,7 @@
 import type { Address } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { formatReason, isFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
 import { badLine } from "../../kit/transfer/lines";

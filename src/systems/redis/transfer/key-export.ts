@@ -1,8 +1,8 @@
-import { chunks } from "../../../core/chunks";
+import { chunks } from "../../../core/collections/chunks";
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { ExportPage, ExportRequest } from "../../../core/contract/transfer";
 import { gap } from "../../../core/coverage";
 import { hasCode } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { plural } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";

@@ -1,6 +1,6 @@
 // The line of a key in an export: {"key":"cart:1","type":"hash","ttlMs":60000,"value":[["sku","A-1"]]}
 import { isUtf8 } from "node:buffer";
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import { tryParse } from "../../kit/transfer/lines";
 import { formatBytes } from "../values/byte-text";
 import { fromLatin1, type TextEntry } from "../values/entries";

@@ -1,5 +1,5 @@
 import type { EditPlan } from "../../../core/contract/edit";
-import { knownLoss, NO_LOSS } from "../../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { plural, text } from "../../../core/text";
 import { showName } from "../values/byte-text";
 

@@ -1,8 +1,8 @@
 // Reduces the keys of an export to what a restore compares. Two exports of one value can differ in the order of a scan,
 // and in where their lines end, so the digest is of the value and not of its lines.
 import { createHash, type Hash, hash } from "node:crypto";
+import { mix } from "../../../core/binary/hash-bytes";
 import type { ImportInput } from "../../../core/contract/transfer";
-import { mix } from "../../../core/hash-bytes";
 import type { KeyLine, LineType } from "./key-line";
 import { readKeyLines } from "./read-key-lines";
 import { formatStreamEntry, formatStreamState } from "./stream-line";

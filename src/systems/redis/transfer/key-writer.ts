@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure, isFailure, isOutcomeUnknown, orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { endsAll } from "../../kit/edits";
 import type { Deployment } from "../client/deployment";

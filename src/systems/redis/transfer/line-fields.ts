@@ -1,5 +1,5 @@
 // Checks for the fields of a line. They run twice for each of a million keys, which rules out a schema library.
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import { type Text, text } from "../../../core/text";
 import { parseBytes, showName } from "../values/byte-text";
 

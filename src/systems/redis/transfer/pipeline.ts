@@ -1,5 +1,5 @@
+import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import { isFailure, orFailure } from "../../../core/failure";
-import { getOrCreate, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { MAX_REPLY_BYTES } from "../client/client";
 import type { Deployment, KeyCommand, ServerNode } from "../client/deployment";

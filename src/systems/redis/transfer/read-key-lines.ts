@@ -1,5 +1,5 @@
+import { isRecord } from "../../../core/collections/is-record";
 import type { ImportInput, InputLine } from "../../../core/contract/transfer";
-import { isRecord } from "../../../core/is-record";
 import { size, text } from "../../../core/text";
 import { badLine, parseLine } from "../../kit/transfer/lines";
 import { MAX_REPLY_BYTES } from "../client/client";

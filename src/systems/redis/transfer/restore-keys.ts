@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { child } from "../../../core/address";
 import type { RestoreInput } from "../../../core/contract/restore";
 import type { ImportInput } from "../../../core/contract/transfer";
-import { toWarnings } from "../../../core/edit-plan";
+import { toWarnings } from "../../../core/edits/edit-plan";
 import { plural, text } from "../../../core/text";
 import type { RestoreDraft } from "../../kit/edits";
 import { dropSharedLines } from "../../kit/transfer/shared-lines";

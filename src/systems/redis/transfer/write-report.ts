@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure, formatReason } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { plural, type Text, text } from "../../../core/text";
 import { isKeyDenied } from "../client/refusals";
 import { serverMessage } from "../client/replies";

@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { LevelSignal, ShownLevel } from "../../../core/contract/system";
-import { getOrCreate } from "../../../core/group-by";
 import type { WriteStamp } from "../../kit/names/keyspace";
 import { isInChannels } from "../channels/target";
 import { countKeys } from "../keys/databases";

@@ -1,5 +1,6 @@
 import { type Address, child, root } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { ReadSource } from "../../../core/contract/read-source";
 import type {
   Connection,
@@ -12,7 +13,6 @@ import type {
 } from "../../../core/contract/system";
 import { gap } from "../../../core/coverage";
 import { isFailure, orNothing } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ttlText } from "../../kit/keys/ttl";

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { type Failure, isFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { ByteList } from "../../kit/names/byte-list";
 import { aboutKey, type Command, fullName } from "../allowed";

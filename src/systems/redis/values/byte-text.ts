@@ -3,7 +3,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { showBeginning } from "../../../core/bytes";
-import { quoteForEditor } from "../../../core/json-escapes";
+import { quoteForEditor } from "../../../core/json/json-escapes";
 import { parseLineBytes, toLineBytes, tryParse } from "../../kit/transfer/lines";
 import { fromLatin1 } from "./entries";
 

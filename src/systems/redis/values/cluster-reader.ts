@@ -1,5 +1,5 @@
+import { groupBy } from "../../../core/collections/group-by";
 import { type Failure, orFailure } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { ByteList, copyBytes } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
 import type { Route } from "../replicas/reads";

@@ -1,7 +1,7 @@
 import { utf8 } from "../../../core/bytes";
 import type { Decoding } from "../../../core/contract/decoding";
-import { Tagged } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
+import { Tagged } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { fieldTag } from "../../kit/decoded-value";
 
 /** Largest number of bytes that are shown of one member. */

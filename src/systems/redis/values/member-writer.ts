@@ -1,9 +1,9 @@
 import { isReadable, utf8 } from "../../../core/bytes";
 import type { ValueClass, ValueDecoder, ValueSource } from "../../../core/contract/decoding";
-import { DECODED_MEMBER } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
-import { isJsonText } from "../../../core/json-layout";
-import { toBuffer } from "../../../core/stored-forms";
+import { isJsonText } from "../../../core/json/json-layout";
+import { toBuffer } from "../../../core/names/stored-forms";
+import { DECODED_MEMBER } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { classifyText, IN_CACHE } from "../../../decoders/classify";
 import { hasPackedFields, unpackFields } from "../../../decoders/frameworks/packed-fields";
 import { DocumentDecoder, isAsWritten, mayBeEncoded, UNDECODED } from "../../kit/decoded-value";

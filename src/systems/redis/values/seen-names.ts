@@ -1,5 +1,5 @@
+import { mix } from "../../../core/binary/hash-bytes";
 import { toDataView } from "../../../core/bytes";
-import { mix } from "../../../core/hash-bytes";
 import { ByteList } from "../../kit/names/byte-list";
 import { ReplyReader } from "./encoding";
 import type { EncodedEntries } from "./entries";

@@ -1,7 +1,8 @@
 // Reads the stored bytes of many keys, for searches, counts and marks. Each response has a known bound before it is
 // requested. What is too large for that is read with `whole-read.ts`.
+
+import { groupBy } from "../../../core/collections/group-by";
 import { type Failure, hasCode } from "../../../core/failure";
-import { groupBy } from "../../../core/group-by";
 import { ByteList } from "../../kit/names/byte-list";
 import type { Command } from "../allowed";
 import { type BulkReader, type BulkReplies, numberAt } from "./bulk-reader";

@@ -1,6 +1,6 @@
 // An edit finds an element of a list by its index, and compares its content. After the list has shifted, an equal
 // element may be at that index. So the version of such an element also describes its neighbors: `first.last.digest`.
-import { countBy } from "../../../core/group-by";
+import { countBy } from "../../../core/collections/group-by";
 import { bytesListIn } from "../client/replies";
 import { computeVersion, digest } from "./entry-target";
 import type { KeyReader } from "./key-reader";

@@ -1,6 +1,6 @@
-import { SEE_CURRENT_STATE } from "../../../core/advice";
 import { Failure, type FailureCode } from "../../../core/failure";
 import { type Argument, advise, type Text, text, verbatim } from "../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 
 type Explain = (path: string, server: Argument) => readonly [code: FailureCode, what: Text, fix?: Text];
 

@@ -1,6 +1,6 @@
 import { root } from "../../../core/address";
 import type { Answers, EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edit-plan";
+import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid, readContentAnswer, unsure } from "../../kit/edits";

@@ -1,8 +1,8 @@
 import type { EditStep } from "../../../core/contract/edit";
-import { knownLoss } from "../../../core/edit-plan";
+import { knownLoss } from "../../../core/edits/edit-plan";
 import { Failure, hasCode, isFailure, isOutcomeUnknown } from "../../../core/failure";
-import { portion } from "../../../core/quantity";
 import { count, plural, size, text } from "../../../core/text";
+import { portion } from "../../../core/wording/quantity";
 import { invalid, Meter, reviewNames, Tally, unsure } from "../../kit/edits";
 import type { Client } from "../client/client";
 import { exists, getChildren, remove, type Stat } from "../client/requests";

@@ -1,6 +1,6 @@
 import type { LockTarget } from "../../../core/contract/locks";
 import type { FeatureRows, Field } from "../../../core/contract/system";
-import { LOCK_PATTERNS } from "../../../core/lock-settings";
+import { LOCK_PATTERNS } from "../../../core/input/lock-settings";
 import { text } from "../../../core/text";
 import { parseTarget } from "../tree/target";
 

@@ -3,7 +3,7 @@ import type { Entry, EntryAge, EntryRead, LockSource } from "../../../core/contr
 import { VALUE_LIMIT } from "../../../core/contract/locks";
 import type { Connection } from "../../../core/contract/system";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
-import { readLockSettings } from "../../../core/lock-settings";
+import { readLockSettings } from "../../../core/input/lock-settings";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";
 import { type Children, getChildren, getData, type Request, type Znode } from "../client/requests";

@@ -3,7 +3,7 @@ import type { Missing } from "../../../core/contract/lag";
 import type { DiscoverRequest, DiscoveryCoverage } from "../../../core/contract/locks";
 import { coverageOf, gap, IN_PROGRESS, isComplete } from "../../../core/coverage";
 import { type Failure, hasCode, isFailure } from "../../../core/failure";
-import { globber } from "../../../core/matcher";
+import { globber } from "../../../core/names/matcher";
 import { count, text, verbatim } from "../../../core/text";
 import type { Client } from "../client/client";
 import { getChildren } from "../client/requests";

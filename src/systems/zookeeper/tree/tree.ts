@@ -2,7 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Session } from "../../../core/contract/system";
 import { hasCode, orNothing } from "../../../core/failure";
-import { decodePercent } from "../../../core/stored-forms";
+import { decodePercent } from "../../../core/names/stored-forms";
 import { buildPage, filtered, sliceNames } from "../../kit/paging";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Client } from "../client/client";

@@ -1,8 +1,8 @@
 // The Summary tab: findings, differences, what others write, and the totals of the groups.
 
-import { abbreviateNames, MAX_NAMES } from "../../../core/abbreviate-names";
 import { clip } from "../../../core/bytes";
 import { count, joinSentences, joinWithComma, plural, type Text, text } from "../../../core/text";
+import { abbreviateNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
 import { type CountedFailure, describeFailure } from "../../../features/changes/failed-commands";
 import { type ChangeGroup, countMade, type GroupedReport, LISTED_KINDS } from "../../../features/changes/groups";
 import type { JudgedReport } from "../../../features/changes/judge";

@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import { isComplete } from "../../../core/coverage";
-import { groupBy } from "../../../core/group-by";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import type { Change } from "../../../features/changes/change";
 import type { Consumption } from "../../../features/changes/consumption";

@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
+import { Listeners } from "../../../core/collections/listeners";
 import { Failure } from "../../../core/failure";
-import { Listeners } from "../../../core/listeners";
 import { type LocaleContext, type Text, text } from "../../../core/text";
 import type { RunShapes } from "../../../features/changes/baseline/run-shapes";
 import type { Change } from "../../../features/changes/change";

@@ -1,6 +1,6 @@
 import { l10n, window, workspace } from "vscode";
+import { isRecord } from "../../../core/collections/is-record";
 import { Failure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import type { Finding } from "../../../features/changes/finding";
 import { SECTION, saveProjectSetting } from "../../settings";

@@ -1,6 +1,6 @@
 // The values of a change as the panel shows them. Exports and the API keep the exact form.
-import { type Decoded, Tagged } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
+import { type Decoded, Tagged } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import type { Change, Side } from "../../../features/changes/change";
 import { type ChangeValues, hasValue } from "../../../observer/changes/change-values";
 

@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import { inSlices, TimeSlice } from "../../../core/deadline";
-import { getOrCreate } from "../../../core/group-by";
-import { matcher } from "../../../core/matcher";
+import { matcher } from "../../../core/names/matcher";
 import { findExample, type RunComparison } from "../../../features/changes/baseline/compare-run";
 import type { Change } from "../../../features/changes/change";
 import { formatField } from "../../../features/changes/fields";

@@ -1,9 +1,9 @@
 import { commands, l10n, window } from "vscode";
 import { MARK_TRACES_KEY, type StoredTraces } from "../../../connections/stored";
 import { type Address, formatAddress, root } from "../../../core/address";
+import { getOrCreate } from "../../../core/collections/group-by";
 import { withDeadline } from "../../../core/deadline";
 import { orFailure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { type Text, text, verbatim } from "../../../core/text";
 import type { MarkOptions } from "../../../observer/changes/take-mark";
 import { MAX_DELAY_MS } from "../../../observer/runs/debug-runs";

@@ -1,7 +1,7 @@
 import { clip } from "../../../core/bytes";
+import { chosenBy } from "../../../core/collections/group-by";
 import { type Entry, type EntryContent, listContents } from "../../../core/contract/entries";
 import { coverageOf, gap } from "../../../core/coverage";
-import { chosenBy } from "../../../core/group-by";
 import { count, plural, size, type Text, text, timestamp, verbatim } from "../../../core/text";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { Field } from "../../../observer/exports/csv";

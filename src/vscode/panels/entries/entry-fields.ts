@@ -1,6 +1,6 @@
 // What the cells of an entry hold: the fields of its value, and the texts that can be edited in place.
 import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
-import { Decimal, type Decoded } from "../../../core/decoded";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { parseJson } from "../../../decoders/values/json";
 import { FIELD } from "../../../webview/panel/protocol/table";
 import { listFields, type RowFields } from "../field-columns";

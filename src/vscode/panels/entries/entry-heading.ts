@@ -1,7 +1,7 @@
 import { shownPath } from "../../../core/address";
-import { COLLECTION_WORDS } from "../../../core/collection-words";
 import type { CollectionType } from "../../../core/contract/entries";
 import { size, type Text, text, timestamp } from "../../../core/text";
+import { COLLECTION_WORDS } from "../../../core/wording/collection-words";
 import type { FollowedSnapshot } from "../../../features/entries/followed-entries";
 import type { Action, Fact, Heading } from "../../../webview/shared/heading";
 import type { TableWriter } from "../table-writer";

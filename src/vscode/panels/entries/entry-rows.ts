@@ -1,8 +1,8 @@
 import { clip } from "../../../core/bytes";
-import { COLLECTION_WORDS } from "../../../core/collection-words";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
 import { TimeSlice } from "../../../core/deadline";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
+import { COLLECTION_WORDS } from "../../../core/wording/collection-words";
 import { decodeGeohash } from "../../../decoders/values/geohash";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { ListedEntry } from "../../../features/entries/row-identities";

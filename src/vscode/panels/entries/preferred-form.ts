@@ -1,6 +1,6 @@
 import { type Memento, Uri } from "vscode";
 import { JSON_TYPES_KEY } from "../../../connections/stored";
-import { isRecord } from "../../../core/is-record";
+import { isRecord } from "../../../core/collections/is-record";
 import type { Command } from "../../commands/command";
 import { type FormChoice, openDocument, PRESERVE_FOCUS, PREVIEW } from "../../documents/uris";
 import type { Preview } from "../preview";

@@ -1,6 +1,6 @@
 import { formatAddress } from "../../../core/address";
+import { same } from "../../../core/collections/same";
 import type { Finding } from "../../../core/contract/health";
-import { same } from "../../../core/same";
 import { count, joinSentences, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
 import type { ConnectionHealth } from "../../../features/health/profile-subscription";
 import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/health/snapshot";

@@ -1,7 +1,7 @@
 import { commands } from "vscode";
 import { parseAddress, root } from "../../../core/address";
+import { indexBy } from "../../../core/collections/group-by";
 import type { Connection } from "../../../core/contract/system";
-import { indexBy } from "../../../core/group-by";
 import { plural, text, verbatim } from "../../../core/text";
 import { health as feature } from "../../../features/features";
 import { type ProfileHealth, ProfileSubscription } from "../../../features/health/profile-subscription";

@@ -1,8 +1,8 @@
 import { clip } from "../../../core/bytes";
 import type { Job } from "../../../core/contract/job-queues";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson } from "../../../core/decoded-json";
 import { duration, type LocaleContext, plural, type Text, text, timestamp, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { findLibraryFrames } from "../../../features/lag/code-frames";
 import { findItem } from "../../../features/lag/list-feed";
 import type { Section } from "../../../webview/panel/protocol/sections";

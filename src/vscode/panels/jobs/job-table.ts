@@ -1,9 +1,9 @@
 import { clip } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Job, JobState } from "../../../core/contract/job-queues";
-import type { Decoded } from "../../../core/decoded";
-import { decodedLine } from "../../../core/decoded-json";
-import { getOrCreate } from "../../../core/group-by";
 import { count, duration, plural, type Text, text, timestamp } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedLine } from "../../../core/values/decoded-json";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";

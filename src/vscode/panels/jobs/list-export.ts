@@ -2,9 +2,9 @@
 import { utf8 } from "../../../core/bytes";
 import type { Job } from "../../../core/contract/job-queues";
 import { isReleased, type PendingRow } from "../../../core/contract/pending";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { type Text, text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import type { ListSnapshot } from "../../../features/lag/list-feed";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import { coverList } from "./list-page";

@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { l10n, Range, type Uri, ViewColumn, window, workspace } from "vscode";
-import { BoundedMap } from "../../../core/bounded-map";
-import { getOrCreate } from "../../../core/group-by";
-import { Listeners } from "../../../core/listeners";
+import { BoundedMap } from "../../../core/collections/bounded-map";
+import { getOrCreate } from "../../../core/collections/group-by";
+import { Listeners } from "../../../core/collections/listeners";
 import { findCodeFrames, matchFiles } from "../../../features/lag/code-frames";
 
 const MAX_NAMES = 50;

@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
-import { explainDeadLetters } from "../../../core/dead-letter-text";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { duration, type LocaleContext, type Text, text } from "../../../core/text";
+import { explainDeadLetters } from "../../../core/wording/dead-letter-text";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
 import { type GroupLag, type LagSnapshot, streamFigures, type Verdict } from "../../../features/lag/snapshot";
 import { listLagRules } from "../../../features/rules/catalog";

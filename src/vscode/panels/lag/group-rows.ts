@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
-import { explainDeadLetters } from "../../../core/dead-letter-text";
 import { count, duration, joinSentences, type LocaleContext, type Text, text } from "../../../core/text";
+import { explainDeadLetters } from "../../../core/wording/dead-letter-text";
 import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { isMemberless } from "../../../features/lag/facts";
 import { groupRank } from "../../../features/lag/judge";

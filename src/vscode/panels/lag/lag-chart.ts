@@ -1,5 +1,5 @@
 import { shown } from "../../../core/bytes";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { text } from "../../../core/text";
 import type { GroupLag, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
 import type { Section, Series } from "../../../webview/panel/protocol/sections";

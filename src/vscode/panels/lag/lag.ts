@@ -1,11 +1,11 @@
 import type { Address } from "../../../core/address";
+import { getOrCreate, indexBy } from "../../../core/collections/group-by";
+import { Listeners } from "../../../core/collections/listeners";
 import { JOB_STATES } from "../../../core/contract/job-queues";
 import type { GroupSample } from "../../../core/contract/lag";
 import type { Connection, Fact } from "../../../core/contract/system";
 import { coverageOf, missingGap } from "../../../core/coverage";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
-import { getOrCreate, indexBy } from "../../../core/group-by";
-import { Listeners } from "../../../core/listeners";
 import { plural, text, verbatim } from "../../../core/text";
 import { lag as feature } from "../../../features/features";
 import { getDeadLetters } from "../../../features/lag/dead-letters";

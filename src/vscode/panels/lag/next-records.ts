@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import type { NextRecord, Position } from "../../../core/contract/lag";
 import { asFailure, type Failure } from "../../../core/failure";
 

@@ -1,6 +1,6 @@
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../core/contract/lag";
-import { groupBy } from "../../../core/group-by";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Section } from "../../../webview/panel/protocol/sections";

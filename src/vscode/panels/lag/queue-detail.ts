@@ -1,5 +1,5 @@
-import { describeDeadLetters } from "../../../core/dead-letter-text";
 import { count, type Text, text } from "../../../core/text";
+import { describeDeadLetters } from "../../../core/wording/dead-letter-text";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import { rowWords } from "./figures";
 import { needsLook } from "./group-rows";

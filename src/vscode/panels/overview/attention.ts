@@ -1,5 +1,5 @@
 // The block “Needs attention”: the findings of all connections, the worst first.
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../../core/text";
 import { bySeverity } from "../../../features/trouble/counts";
 import { TRACE_OF_CHECKS } from "../../../features/trouble/summary";

@@ -1,9 +1,9 @@
 // Who reads what in one connection, as boxes and arrows. It has only what the server reports, so no producers.
 import { child, connectionAddress, shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { LagKind } from "../../../core/contract/lag";
 import type { RouteEnd } from "../../../core/contract/overview";
-import { groupBy } from "../../../core/group-by";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { GroupLag } from "../../../features/lag/snapshot";

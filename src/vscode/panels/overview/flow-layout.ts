@@ -1,6 +1,6 @@
 // Places boxes and arrows with dagre. That happens here, so that no other page has to load the library.
 import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
-import { BoundedMap } from "../../../core/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 import { FLOW_NODE_HEIGHT, type Flow, type FlowPoint } from "../../../webview/panel/protocol/overview";
 import type { Arrow, FlowGraph } from "./flow-graph";
 

@@ -1,5 +1,5 @@
 // Chooses the part of a graph that fits on the page: the troubled boxes first, then the busiest.
-import { getOrCreate } from "../../../core/group-by";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Box, FlowGraph } from "./flow-graph";
 
 /** Boxes of one role, which is about the height of the picture. */

@@ -1,5 +1,5 @@
 // The block “Who reads what”: a picture for each connection that has topics, streams or queues.
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { joinSentences, joinWithComma, plural, type Text, text } from "../../../core/text";
 import type { LagSnapshot } from "../../../features/lag/snapshot";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";

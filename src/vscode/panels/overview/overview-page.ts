@@ -1,8 +1,8 @@
 // The Overview of a profile: its heading, and its three blocks.
 import type { Profile } from "../../../connections/profile";
-import { abbreviateNames } from "../../../core/abbreviate-names";
-import { groupBy } from "../../../core/group-by";
+import { groupBy } from "../../../core/collections/group-by";
 import { type LocaleContext, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { HEALTH_STATES } from "../../../features/health/snapshot";
 import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/overview/snapshot";
 import { connectionLabel } from "../../../systems/index";

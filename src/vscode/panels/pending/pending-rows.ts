@@ -1,7 +1,7 @@
 import { clip, shown } from "../../../core/bytes";
 import { isReleased, type PendingRow } from "../../../core/contract/pending";
-import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { count, duration, plural, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import { findItem } from "../../../features/lag/list-feed";
 import type { Cell } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";

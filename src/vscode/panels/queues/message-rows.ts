@@ -1,11 +1,11 @@
 // The first tab of a queue: the peeked messages, or why there are none to see.
 import { shown } from "../../../core/bytes";
+import { chosenBy } from "../../../core/collections/group-by";
 import type { Death, Peek, PeekedMessage, QueuePage } from "../../../core/contract/queues";
 import { coverageOf, gap } from "../../../core/coverage";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson, decodedLine } from "../../../core/decoded-json";
-import { chosenBy } from "../../../core/group-by";
 import { count, type Text, text, time, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Cell } from "../../../webview/panel/protocol/table";
 import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";

@@ -1,5 +1,5 @@
 import type { SearchHit } from "../../../core/contract/search";
-import type { Form } from "../../../core/stored-forms";
+import type { Form } from "../../../core/names/stored-forms";
 import { type Text, text, verbatim } from "../../../core/text";
 import { readForm } from "../../../features/search/forms/mark";
 

@@ -1,8 +1,8 @@
 import type { Address } from "../../../core/address";
 import type { SearchHit } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { decodedJson, decodedLine } from "../../../core/decoded-json";
 import { count, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
+import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import { getParts } from "../../../observer/search/hit-parts";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import { compileHighlight } from "../../../webview/panel/search/highlight";

@@ -1,11 +1,11 @@
 // The field columns of a search. Their names are the paths that conditions use, such as `value.total`.
 
 import { clip } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { SearchedItem } from "../../../core/contract/search";
-import type { Decoded } from "../../../core/decoded";
-import { getOrCreate } from "../../../core/group-by";
+import type { Decoded } from "../../../core/values/decoded";
 import { parseField } from "../../../features/search/fields";
-import { toPlainValue } from "../../../features/search/plain-value";
+import { toReadableValue } from "../../../features/search/readable-fields";
 import { isDatabaseItem } from "../../../features/search/shadowed-fields";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Choices } from "../../../webview/panel/protocol/messages";
@@ -89,7 +89,7 @@ const removePrefix = (name: string): string => (name.startsWith(PREFIX) ? name.s
 /** The fields of an item's value, and those of `paths` that lead through a list, or into its key or headers. */
 export async function readFields(item: SearchedItem, paths: readonly string[]): Promise<RowFields> {
   // A value that a program has written as JSON is shown as it is.
-  const simplify = (value: Decoded) => (isDatabaseItem(item) ? toPlainValue(value) : value);
+  const simplify = (value: Decoded) => (isDatabaseItem(item) ? toReadableValue(value) : value);
   const fields = new Map(listFields(simplify((await readParts(item)).value), PREFIX));
   for (const path of paths) {
     if (fields.has(path)) continue;

@@ -1,5 +1,6 @@
 import { connectionKey } from "../../../connections/session-pool";
 import { type Address, formatAddress, parseAddress } from "../../../core/address";
+import { same } from "../../../core/collections/same";
 import type { SearchUnit } from "../../../core/contract/place-page";
 import type { ReadSource } from "../../../core/contract/read-source";
 import {
@@ -11,7 +12,6 @@ import {
 } from "../../../core/contract/search";
 import type { Clock } from "../../../core/deadline";
 import { asFailure, type Failure } from "../../../core/failure";
-import { same } from "../../../core/same";
 import type { Text } from "../../../core/text";
 import { narrowToGroup } from "../../../features/count/counter";
 import { parseExpression } from "../../../features/search/expression";

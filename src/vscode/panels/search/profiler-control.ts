@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import { type Clock, systemClock } from "../../../core/deadline";
 import { Failure } from "../../../core/failure";
-import { getOrCreate } from "../../../core/group-by";
 import { text } from "../../../core/text";
 
 /** A hidden profiler goes on for this long, so that the user can run their program meanwhile. */

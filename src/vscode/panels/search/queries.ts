@@ -1,10 +1,10 @@
 // Compares the queries of the Search panel, and turns them into plans.
 
+import { same } from "../../../core/collections/same";
 import type { FieldSort, SearchPosition } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
-import { same } from "../../../core/same";
 import { text } from "../../../core/text";
 import type { SearchPlan } from "../../../features/search/running-search";
 import type { Position, Query } from "../../../webview/panel/protocol/search";

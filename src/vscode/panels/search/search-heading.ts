@@ -1,6 +1,6 @@
 import { type Address, parseAddress, shownPath } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { PlaceOffer } from "../../../core/contract/place-page";
-import { groupBy } from "../../../core/group-by";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Sessions } from "../../../observer/sessions";
 import { connectionLabel, labelPath } from "../../../systems/index";

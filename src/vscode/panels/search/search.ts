@@ -1,8 +1,8 @@
 import { l10n, window, workspace } from "vscode";
 import { type Address, formatAddress, parseAddress, root, shownPath } from "../../../core/address";
+import { chosenBy } from "../../../core/collections/group-by";
 import type { SearchHit } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
-import { chosenBy } from "../../../core/group-by";
 import { type Text, text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";

@@ -1,9 +1,9 @@
 import { l10n, type QuickPickItem, window } from "vscode";
 import { type Address, child } from "../../../core/address";
+import { chosenBy, groupBy } from "../../../core/collections/group-by";
 import type { SearchHit } from "../../../core/contract/search";
 import type { ImportOptions } from "../../../core/contract/transfer";
 import { hasCode, isFailure } from "../../../core/failure";
-import { chosenBy, groupBy } from "../../../core/group-by";
 import { text } from "../../../core/text";
 import { hitId } from "../../../features/search/kept-hits";
 import { withCopyPlan } from "../../../observer/transfer/copy-items";

@@ -1,8 +1,8 @@
 import { l10n, window } from "vscode";
 import { type Address, shownPath } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
+import { chosenBy } from "../../../core/collections/group-by";
 import type { SearchHit } from "../../../core/contract/search";
-import { chosenBy } from "../../../core/group-by";
 import { plural, text } from "../../../core/text";
 import { hitId } from "../../../features/search/kept-hits";
 import type { Observer } from "../../../observer/observer";

@@ -1,7 +1,7 @@
 import { env, l10n, window, workspace } from "vscode";
 import { profileId, splitByScope } from "../../../connections/profile";
+import { isRecord } from "../../../core/collections/is-record";
 import { Failure } from "../../../core/failure";
-import { isRecord } from "../../../core/is-record";
 import { text } from "../../../core/text";
 import type { Profiles } from "../../../observer/profiles";
 import { escapeMarkup } from "../../escape-markup";

@@ -1,5 +1,5 @@
 // node table-task.cjs <file> <page|sort>: does what only the table editor offers, and prints the rows as JSON lines.
-import { isRecord } from "../../../../src/core/is-record";
+import { isRecord } from "../../../../src/core/collections/is-record";
 import type { Table } from "../../../../src/decoders/table";
 import { openLocalTable } from "../../../../src/observer/tables/open-table";
 import { rowFilter } from "../../../../src/observer/tables/row-filter";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { LIBS, LOCAL } from "../../../../dev/servers/folders";
 import { freePort } from "../../../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../../../dev/servers/registry";
-import { getOrCreate } from "../../../../src/core/group-by";
+import { getOrCreate } from "../../../../src/core/collections/group-by";
 import { openBroker } from "../../broker";
 import type { Cell, Family } from "../cell";
 import { execute, once, splitLines, toCli } from "../contenders";

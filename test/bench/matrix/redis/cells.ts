@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../../src/core/is-record";
+import { isRecord } from "../../../../src/core/collections/is-record";
 import { joinCluster } from "../../../systems/redis/join-cluster";
 import { ownServer, writer } from "../../../systems/redis/own-server";
 import { bundle } from "../../bundle";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Redis } from "ioredis";
 import type { JobQueueSource, JobState } from "../../../../src/core/contract/job-queues";
-import { decodedLine } from "../../../../src/core/decoded-json";
+import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { NEVER } from "../../../support/session";
 import { keyAt, withSession } from "../../../systems/redis/opened";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";

@@ -5,7 +5,7 @@ import { Queue } from "bullmq";
 import type { Redis } from "ioredis";
 import type { JobAction, JobState } from "../../../../src/core/contract/job-queues";
 import type { Session } from "../../../../src/core/contract/system";
-import { planLines } from "../../../../src/core/edit-plan";
+import { planLines } from "../../../../src/core/edits/edit-plan";
 import { formatReason, isFailure } from "../../../../src/core/failure";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";

@@ -11,8 +11,8 @@ import {
   type JobState,
   type SeenKey,
 } from "../../../../src/core/contract/job-queues";
-import { decodedLine } from "../../../../src/core/decoded-json";
 import { JOB_LIBRARIES } from "../../../../src/core/frameworks/job-queues/libraries";
+import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { NEVER } from "../../../support/session";
 import { keyAt, withSession } from "../../../systems/redis/opened";
 import { type OwnServer, ownServer, writer } from "../../../systems/redis/own-server";

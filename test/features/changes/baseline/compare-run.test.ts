@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { child, root } from "../../../../src/core/address";
-import { chunks } from "../../../../src/core/chunks";
+import { chunks } from "../../../../src/core/collections/chunks";
 import {
   derivePattern,
   joinPattern,

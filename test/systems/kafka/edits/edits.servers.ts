@@ -5,7 +5,7 @@ import { servers } from "../../../../dev/servers/shared";
 import type { Address } from "../../../../src/core/address";
 import type { Answers, EditOutcome, EditPlan } from "../../../../src/core/contract/edit";
 import type { Session } from "../../../../src/core/contract/system";
-import { planLines } from "../../../../src/core/edit-plan";
+import { planLines } from "../../../../src/core/edits/edit-plan";
 import { paragraph } from "../../../../src/core/failure";
 import { eventually } from "../../../support/eventually";
 import { NEVER, say } from "../../../support/session";

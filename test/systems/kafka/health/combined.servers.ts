@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { freePort } from "../../../../dev/servers/process";
+import { countBy } from "../../../../src/core/collections/group-by";
 import type { Session } from "../../../../src/core/contract/system";
-import { countBy } from "../../../../src/core/group-by";
 import { healthOf } from "../../../support/health";
 import { opened, withSession } from "../opened";
 import { assertSameQuorum, expectHealth, findingOf, ON_THREE, OwnCluster, rulesOf, sharesOf } from "./own-cluster";

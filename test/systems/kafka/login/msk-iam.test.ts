@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import type { MachineCredentials } from "../../../../src/core/contract/credentials";
-import { withoutSecrets } from "../../../../src/core/known-secrets";
+import { withoutSecrets } from "../../../../src/core/secrets/known-secrets";
 import { mskTokens, signToken } from "../../../../src/systems/kafka/login/msk-iam";
 import { IS_WINDOWS } from "../../../support/platform";
 import { NEVER, sessionContext } from "../../../support/session";

@@ -15,7 +15,7 @@ import {
 import { stopKafka } from "../../../../dev/servers/kafka";
 import { SentLog } from "../../../../src/core/contract/sent";
 import type { Values } from "../../../../src/core/contract/system";
-import { withoutSecrets } from "../../../../src/core/known-secrets";
+import { withoutSecrets } from "../../../../src/core/secrets/known-secrets";
 import { oauthTokens } from "../../../../src/systems/kafka/login/client-credentials";
 import { NEVER, sessionContext } from "../../../support/session";
 import { opened, withSession } from "../opened";

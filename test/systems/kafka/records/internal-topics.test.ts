@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Decoded } from "../../../../src/core/decoded";
+import type { Decoded } from "../../../../src/core/values/decoded";
 import { DecodeError } from "../../../../src/decoders/budget";
 import { parseJson } from "../../../../src/decoders/values/json";
 import { writeJson } from "../../../../src/systems/kafka/documents/json";

@@ -9,7 +9,7 @@ import { type Address, formatAddress } from "../../../../src/core/address";
 import { shown } from "../../../../src/core/bytes";
 import type { RegisteredSchema, SchemaRegistry } from "../../../../src/core/contract/decoding";
 import type { SearchFilter, SearchHit, SearchQuery, SearchSink } from "../../../../src/core/contract/search";
-import { JsonWriter } from "../../../../src/core/json-writer";
+import { JsonWriter } from "../../../../src/core/json/json-writer";
 import { Counter } from "../../../../src/features/count/counter";
 import { compileFilter } from "../../../../src/features/search/filter";
 import { excerpt } from "../../../../src/features/search/words";

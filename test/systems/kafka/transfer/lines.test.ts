@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { isFailure } from "../../../../src/core/failure";
-import { JsonWriter } from "../../../../src/core/json-writer";
+import { JsonWriter } from "../../../../src/core/json/json-writer";
 import { parseKcatLine } from "../../../../src/systems/kafka/transfer/files/kcat-file";
 import {
   type FileRecord,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { shown } from "../../../../src/core/bytes";
 import { inSlices } from "../../../../src/core/deadline";
-import { matcher } from "../../../../src/core/matcher";
+import { matcher } from "../../../../src/core/names/matcher";
 import { countBelow, type Names, namespaceIn, walkLevel } from "../../../../src/systems/kit/names/level";
 import { NameIndex } from "../../../../src/systems/kit/names/name-index";
 import { filterNames } from "../../../../src/systems/kit/names/name-view";

@@ -8,7 +8,7 @@ import { mongodb } from "../../../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import type { ImportInput, ImportOptions } from "../../../../src/core/contract/transfer";
-import { NO_OUTCOME } from "../../../../src/core/edit-plan";
+import { NO_OUTCOME } from "../../../../src/core/edits/edit-plan";
 import { inEnglish } from "../../../../src/core/text";
 import { compileFilter } from "../../../../src/features/search/filter";
 import type { Observer } from "../../../../src/observer/observer";

@@ -1,7 +1,7 @@
 import type { SessionPool } from "../../../../src/connections/session-pool";
 import type { Address } from "../../../../src/core/address";
 import type { Session } from "../../../../src/core/contract/system";
-import { decodedLine } from "../../../../src/core/decoded-json";
+import { decodedLine } from "../../../../src/core/values/decoded-json";
 import { Sessions } from "../../../../src/observer/sessions";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";

@@ -1,7 +1,7 @@
 import type { Address } from "../../../../src/core/address";
 import type { EditOutcome, EditPlan } from "../../../../src/core/contract/edit";
 import type { Access, Values } from "../../../../src/core/contract/system";
-import { planLines } from "../../../../src/core/edit-plan";
+import { planLines } from "../../../../src/core/edits/edit-plan";
 import { Failure, paragraph } from "../../../../src/core/failure";
 import { SessionEditor } from "../../../support/editor";
 import { NEVER, say } from "../../../support/session";

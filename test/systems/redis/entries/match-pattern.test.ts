@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { globber, matcher } from "../../../../src/core/matcher";
+import { globber, matcher } from "../../../../src/core/names/matcher";
 import { matchPattern } from "../../../../src/systems/redis/entries/match-pattern";
 
 const accepts = (filter: string, name: string) => globber(Buffer.from(matchPattern(filter)))(Buffer.from(name));

@@ -7,7 +7,7 @@ import { LIBS } from "../../../../dev/servers/folders";
 import { embeddedRedis } from "../../../../dev/servers/redis";
 import type { JobAction, JobState } from "../../../../src/core/contract/job-queues";
 import type { Session } from "../../../../src/core/contract/system";
-import { planLines } from "../../../../src/core/edit-plan";
+import { planLines } from "../../../../src/core/edits/edit-plan";
 import { formatReason, isFailure } from "../../../../src/core/failure";
 import { allowJobChanges } from "../../../../src/systems/redis/permits/jobs";
 import { applyPlan, loadChanges, planChange } from "../../../core/frameworks/job-queues/changes";

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import type { DiscoverRequest, Discovery, ScanFilter } from "../../../../src/core/contract/locks";
 import type { Session } from "../../../../src/core/contract/system";
 import { isComplete } from "../../../../src/core/coverage";
-import { globber } from "../../../../src/core/matcher";
+import { globber } from "../../../../src/core/names/matcher";
 import { NEVER, say } from "../../../support/session";
 import { monitored } from "../monitored";
 import { opened } from "../opened";

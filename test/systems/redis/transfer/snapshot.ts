@@ -1,5 +1,5 @@
 import type { Redis } from "ioredis";
-import { chunks } from "../../../../src/core/chunks";
+import { chunks } from "../../../../src/core/collections/chunks";
 
 /** What XINFO shows of a stream's storage or only in some versions, and the times of consumers. */
 const IGNORED = /^(radix-|recorded-|idmp-|pids-|iids-|nacked-|lag$|seen-time|active-time)/;

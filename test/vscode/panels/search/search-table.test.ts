@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { type Address, child, root } from "../../../../src/core/address";
 import type { SearchHit } from "../../../../src/core/contract/search";
-import type { Decoded } from "../../../../src/core/decoded";
-import { isJsonText } from "../../../../src/core/json-layout";
+import { isJsonText } from "../../../../src/core/json/json-layout";
 import { english } from "../../../../src/core/text";
+import type { Decoded } from "../../../../src/core/values/decoded";
 import { Budget } from "../../../../src/decoders/budget";
 import { parseJson } from "../../../../src/decoders/values/json";
 import type { SearchSnapshot } from "../../../../src/features/search/running-search";

@@ -1,11 +1,11 @@
 import { clip, shown } from "../../../../core/bytes";
+import { countBy, largestGroup } from "../../../../core/collections/group-by";
 import type { ItemState } from "../../../../core/contract/changes";
-import type { Decoded } from "../../../../core/decoded";
-import { decodedJson } from "../../../../core/decoded-json";
 import { classifyName, holdsRetries, type NameEvidence } from "../../../../core/frameworks/dead-letters";
 import { namesException } from "../../../../core/frameworks/stack-traces";
-import { countBy, largestGroup } from "../../../../core/group-by";
 import { count, joinSentences, text } from "../../../../core/text";
+import type { Decoded } from "../../../../core/values/decoded";
+import { decodedJson } from "../../../../core/values/decoded-json";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";
 import { toPattern } from "../../names";

@@ -1,6 +1,6 @@
+import { groupBy } from "../../../../core/collections/group-by";
 import type { ConnectStatus } from "../../../../core/frameworks/kafka-connect";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
-import { groupBy } from "../../../../core/group-by";
 import { count, joinSentences, text } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";

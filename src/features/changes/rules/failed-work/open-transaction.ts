@@ -1,5 +1,5 @@
+import { groupBy } from "../../../../core/collections/group-by";
 import type { LogTopic } from "../../../../core/contract/log-changes";
-import { groupBy } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { Finding } from "../../finding";

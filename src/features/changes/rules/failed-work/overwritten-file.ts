@@ -1,5 +1,5 @@
+import { groupBy } from "../../../../core/collections/group-by";
 import { isTaskOutput } from "../../../../core/frameworks/hadoop-output";
-import { groupBy } from "../../../../core/group-by";
 import { count, plural } from "../../../../core/text";
 import { type FileChange, splitLines } from "../../file-change";
 import type { Finding } from "../../finding";

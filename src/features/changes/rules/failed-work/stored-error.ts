@@ -1,9 +1,9 @@
 // Finds the error in the headers or in the envelope of a failed message.
 import type { RecordContent } from "../../../../core/contract/log-changes";
-import { type Decoded, Tagged } from "../../../../core/decoded";
 import { isAttemptCounter, ORIGIN_HEADERS } from "../../../../core/frameworks/dead-letters";
 import { SPRING_ATTEMPT_HEADER } from "../../../../core/frameworks/spring-kafka";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
+import { type Decoded, Tagged } from "../../../../core/values/decoded";
 
 export interface StoredError {
   /** One line with the root cause. */

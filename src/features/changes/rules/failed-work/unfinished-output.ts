@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { classifyName } from "../../../../core/frameworks/dead-letters";
 import {
   isBinaryData,
@@ -10,7 +11,6 @@ import {
   isTextData,
   SUCCESS_MARKER,
 } from "../../../../core/frameworks/hadoop-output";
-import { getOrCreate } from "../../../../core/group-by";
 import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
 import type { MarkedItem } from "../../change";
 import { type FileChange, hasSameContent } from "../../file-change";

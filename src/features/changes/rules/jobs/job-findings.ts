@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
+import { groupBy } from "../../../../core/collections/group-by";
 import type { Job, JobState } from "../../../../core/contract/job-queues";
 import { findRootCause } from "../../../../core/frameworks/stack-traces";
-import { groupBy } from "../../../../core/group-by";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import type { Finding, RuleId } from "../../finding";
 import { countJobs, formatQueueName } from "../../queue-activity";

@@ -1,7 +1,8 @@
 // What each Kafka group did in each topic between the mark and now.
+
+import { groupBy } from "../../../../core/collections/group-by";
 import type { GroupSample, Join, PartitionSample } from "../../../../core/contract/lag";
 import type { LogTopic } from "../../../../core/contract/log-changes";
-import { groupBy } from "../../../../core/group-by";
 import { count, plural } from "../../../../core/text";
 import type { Consumption } from "../../consumption";
 import type { NewRecords } from "../unconsumed";

@@ -1,7 +1,7 @@
 // The rules for the messages that a run leaves in a queue of RabbitMQ.
-import { generalizePart } from "../../../../core/name-patterns";
-import { quantity } from "../../../../core/quantity";
+import { generalizePart } from "../../../../core/names/name-patterns";
 import { count, plural, type Text, text } from "../../../../core/text";
+import { quantity } from "../../../../core/wording/quantity";
 import type { Consumption } from "../../consumption";
 import type { Finding, RuleId } from "../../finding";
 import { isTypo } from "../typo";

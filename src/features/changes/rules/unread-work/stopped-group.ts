@@ -8,9 +8,9 @@ import {
   isThrowawayGroup,
 } from "../../../../core/frameworks/consumer-groups";
 import { toMainTopic } from "../../../../core/frameworks/dead-letters";
-import { generalizePart } from "../../../../core/name-patterns";
-import { quantity } from "../../../../core/quantity";
+import { generalizePart } from "../../../../core/names/name-patterns";
 import { count, type Text, text } from "../../../../core/text";
+import { quantity } from "../../../../core/wording/quantity";
 import type { Finding } from "../../finding";
 import { countBefore, hasMembers, MAX_MARKER_OFFSETS, type NewRecords } from "../unconsumed";
 import { type GroupRun, type RecordCount, type Span, sumCounts } from "./group-runs";

@@ -2,9 +2,9 @@
 import type { Gap } from "../../../../core/contract/coverage";
 import type { StreamGroup, StreamProgress } from "../../../../core/contract/queue-progress";
 import { placeGap } from "../../../../core/coverage";
-import { generalizePart } from "../../../../core/name-patterns";
-import { quantity } from "../../../../core/quantity";
+import { generalizePart } from "../../../../core/names/name-patterns";
 import { count, joinSentences, plural, type Text, text } from "../../../../core/text";
+import { quantity } from "../../../../core/wording/quantity";
 import type { Consumption } from "../../consumption";
 import type { Finding, RuleId } from "../../finding";
 import { MIN_LOOP_DELIVERIES } from "./limits";

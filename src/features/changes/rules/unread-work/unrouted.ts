@@ -1,7 +1,7 @@
 // The rule for messages that reached no queue. RabbitMQ counts them only for a whole virtual host.
 import type { ExchangeTraffic } from "../../../../core/contract/queue-progress";
 import { isCeleryControlExchange } from "../../../../core/frameworks/celery";
-import { generalizePart } from "../../../../core/name-patterns";
+import { generalizePart } from "../../../../core/names/name-patterns";
 import { count, text } from "../../../../core/text";
 import type { Finding } from "../../finding";
 import { countDeliveries, countMessages, type HostRun } from "./host-run";

@@ -1,6 +1,6 @@
 // Judges siblings that do not fit in memory together. The rules tell a mistake from a habit by how frequent it is, so
 // each batch must resemble the whole run.
-import { countBy, getOrCreate } from "../../../../core/group-by";
+import { countBy, getOrCreate } from "../../../../core/collections/group-by";
 import type { Change } from "../../change";
 import { MIN_SIBLINGS } from "../evidence";
 import type { FlatValue } from "./flat-value";

@@ -1,4 +1,4 @@
-import { groupBy, largestGroup } from "../../../../core/group-by";
+import { groupBy, largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { DECIMAL_TITLE, describeContrast, type FieldType, TYPE_TITLES } from "../../field-types";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";

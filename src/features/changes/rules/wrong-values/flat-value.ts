@@ -1,8 +1,8 @@
 // A decoded value as typed fields, which is the form in which all rules of this folder read it.
 import { hash } from "node:crypto";
-import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../../../core/decoded";
-import { decodedLine } from "../../../../core/decoded-json";
-import { isIdentifier } from "../../../../core/name-patterns";
+import { isIdentifier } from "../../../../core/names/name-patterns";
+import { Decimal, type Decoded, NumberLiteral, Tagged } from "../../../../core/values/decoded";
+import { decodedLine } from "../../../../core/values/decoded-json";
 import type { Change } from "../../change";
 import type { FieldType } from "../../field-types";
 import { findPlaceholder, type Placeholder } from "../../placeholders";

@@ -1,5 +1,5 @@
 // Applies the rules of this folder, and turns their faults into one finding for each cause.
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { Finding, FindingItem } from "../../finding";

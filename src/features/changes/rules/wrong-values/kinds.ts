@@ -1,5 +1,5 @@
 // Tells a mistake from a value of another kind: another event type, state or version, or an optional field.
-import { groupBy } from "../../../../core/group-by";
+import { groupBy } from "../../../../core/collections/group-by";
 import { type Cell, FIELD_NAME, type FlatValue } from "./flat-value";
 import { toWords } from "./siblings";
 

@@ -1,6 +1,6 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { ItemName } from "../../../../core/contract/changes";
 import { isBookkeepingName } from "../../../../core/frameworks/bookkeeping";
-import { getOrCreate } from "../../../../core/group-by";
 import { text, verbatim } from "../../../../core/text";
 import { type Change, cacheByTopic, type MarkedItem } from "../../change";
 import type { Finding } from "../../finding";

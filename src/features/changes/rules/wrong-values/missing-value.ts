@@ -1,6 +1,6 @@
+import { getOrCreate, groupBy, largestGroup } from "../../../../core/collections/group-by";
 import { quote } from "../../../../core/failure";
-import { getOrCreate, groupBy, largestGroup } from "../../../../core/group-by";
-import { isIdentifier } from "../../../../core/name-patterns";
+import { isIdentifier } from "../../../../core/names/name-patterns";
 import { type Text, text } from "../../../../core/text";
 import { findPrintedForm, type Placeholder } from "../../placeholders";
 import { formatName, MIN_SIBLINGS } from "../evidence";

@@ -1,6 +1,6 @@
 // Finds the few of many values that `findRepeatedValues` must see together. The first reading keeps a hash of each
 // value. Only if two are equal does a second one collect their values, with a sample of the others.
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { FlatValue } from "./flat-value";
 import { isNewObject, MAX_COPIES, mayBeIncidental, namesOneTimeId } from "./repeated-value";
 import type { RunTime } from "./siblings";

@@ -1,8 +1,9 @@
 // Values that differ only in when they were written. Readings, views and heartbeats do so too, so the rule needs a field
 // that otherwise identifies one value.
+
+import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
 import { toMainTopic } from "../../../../core/frameworks/dead-letters";
-import { getOrCreate, groupBy } from "../../../../core/group-by";
-import { isIdentifier } from "../../../../core/name-patterns";
+import { isIdentifier } from "../../../../core/names/name-patterns";
 import { count, text } from "../../../../core/text";
 import { REPEATING_TOPIC } from "../duplicate-record";
 import { formatName, MIN_SIBLINGS } from "../evidence";

@@ -1,6 +1,7 @@
 // The values of one topic, table or name pattern, and what a rule finds in them.
+
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { quote } from "../../../../core/failure";
-import { getOrCreate } from "../../../../core/group-by";
 import { joinWithComma, type Text, text, verbatim } from "../../../../core/text";
 import type { Change } from "../../change";
 import type { RuleId } from "../../finding";

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { groupBy } from "../../../../core/group-by";
+import { groupBy } from "../../../../core/collections/group-by";
 import { count, text } from "../../../../core/text";
 import { isNearlyAll, MIN_SIBLINGS } from "../evidence";
 import { isKeyedBy } from "./changed-key";

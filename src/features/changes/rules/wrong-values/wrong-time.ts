@@ -1,4 +1,4 @@
-import { largestGroup } from "../../../../core/group-by";
+import { largestGroup } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { describeContrast } from "../../field-types";
 import { MIN_SIBLINGS } from "../evidence";

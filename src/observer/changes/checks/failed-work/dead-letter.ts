@@ -1,10 +1,10 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { DocumentPart } from "../../../../core/contract/document";
 import { gap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
-import type { Decoded } from "../../../../core/decoded";
 import { classifyName, holdsRetries, type NameEvidence } from "../../../../core/frameworks/dead-letters";
-import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
+import type { Decoded } from "../../../../core/values/decoded";
 import { type Change, cacheByTopic } from "../../../../features/changes/change";
 import type { Finding } from "../../../../features/changes/finding";
 import { countWaiting } from "../../../../features/changes/queue-counters";

@@ -1,4 +1,5 @@
 import type { Address } from "../../../../core/address";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { Gap } from "../../../../core/contract/coverage";
 import {
   JOB_STATES,
@@ -14,7 +15,6 @@ import {
 import { gap, missingGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
 import { isQueueClue, JOB_LIBRARIES, joinPatterns } from "../../../../core/frameworks/job-queues/libraries";
-import { getOrCreate } from "../../../../core/group-by";
 import { count, text } from "../../../../core/text";
 import type { Change } from "../../../../features/changes/change";
 import {

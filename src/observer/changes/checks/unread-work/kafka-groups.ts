@@ -1,9 +1,9 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { Gap } from "../../../../core/contract/coverage";
 import type { GroupSample, JoinsMark, LagSample } from "../../../../core/contract/lag";
 import { gap, missingGap } from "../../../../core/coverage";
 import { TimeSlice } from "../../../../core/deadline";
 import { isStreamsTopic, listApplicationIds } from "../../../../core/frameworks/kafka-streams";
-import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
 import type { Consumption } from "../../../../features/changes/consumption";
 import type { Finding } from "../../../../features/changes/finding";

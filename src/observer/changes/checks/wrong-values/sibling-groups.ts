@@ -1,7 +1,7 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { ItemName } from "../../../../core/contract/changes";
 import { isBookkeepingName } from "../../../../core/frameworks/bookkeeping";
 import { holdsDeadLetters } from "../../../../core/frameworks/dead-letters";
-import { getOrCreate } from "../../../../core/group-by";
 import { type Change, cacheByTopic, type MarkedItem } from "../../../../features/changes/change";
 import { toPattern } from "../../../../features/changes/names";
 import { toSiblingKey } from "../../../../features/changes/rules/evidence";

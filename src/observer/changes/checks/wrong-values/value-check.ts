@@ -1,8 +1,8 @@
+import { getOrCreate, groupBy } from "../../../../core/collections/group-by";
 import type { Gap } from "../../../../core/contract/coverage";
 import { mergeGaps, placeGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
 import { formatReason, isFailure, orFailure } from "../../../../core/failure";
-import { getOrCreate, groupBy } from "../../../../core/group-by";
 import { count, type Text, text } from "../../../../core/text";
 import { type Change, cacheByTopic } from "../../../../features/changes/change";
 import { isRewritten } from "../../../../features/changes/compare";

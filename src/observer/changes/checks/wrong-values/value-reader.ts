@@ -1,14 +1,14 @@
 import { shown, utf8 } from "../../../../core/bytes";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { KeptState } from "../../../../core/contract/changes";
 import type { ValueDecoder, ValueSource } from "../../../../core/contract/decoding";
 import type { DocumentPart } from "../../../../core/contract/document";
 import type { KeptMembers, Member, Pairs } from "../../../../core/contract/members";
 import { TimeSlice } from "../../../../core/deadline";
-import type { Decoded } from "../../../../core/decoded";
 import { isBookkeepingValue } from "../../../../core/frameworks/bookkeeping";
 import { isConnectRecord } from "../../../../core/frameworks/kafka-connect";
-import { getOrCreate } from "../../../../core/group-by";
 import { count, type Text, text } from "../../../../core/text";
+import type { Decoded } from "../../../../core/values/decoded";
 import { classifyValue } from "../../../../decoders/classify";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";
 import { parseJson } from "../../../../decoders/values/json";

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from "node:crypto";
-import { advanceCrc, type CrcType, crcTables } from "../../../../core/crc32";
+import { advanceCrc, type CrcType, crcTables } from "../../../../core/binary/crc32";
 import { hasCode, orUnknown } from "../../../../core/failure";
 import { count, type Text, text } from "../../../../core/text";
 import { jsonBody } from "../../client/client";

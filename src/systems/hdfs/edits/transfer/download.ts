@@ -1,8 +1,8 @@
 import { basename, dirname, join } from "node:path";
 import type { EditOutcome } from "../../../../core/contract/edit";
-import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
-import { portion } from "../../../../core/quantity";
+import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
+import { portion } from "../../../../core/wording/quantity";
 import { invalid, Meter, required, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
 import { type HdfsEditKind, resolveTargets } from "../changes";

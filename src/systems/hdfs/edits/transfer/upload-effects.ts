@@ -1,5 +1,5 @@
 import type { Loss } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edit-plan";
+import { knownLoss } from "../../../../core/edits/edit-plan";
 import { plural, size, type Text } from "../../../../core/text";
 import type { FileStatus } from "../../client/path";
 import { type HdfsEditContext, pathKey, statusAt, userName } from "../changes";

@@ -1,7 +1,7 @@
 import { child } from "../../../../core/address";
 import type { EditInput } from "../../../../core/contract/edit";
-import { portion, quantity } from "../../../../core/quantity";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/wording/quantity";
 import { type EditDraft, endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
 import { type Path, showPath } from "../../client/path";
 import {

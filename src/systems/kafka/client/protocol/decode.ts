@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
-import { getOrCreate } from "../../../../core/group-by";
 import {
   Columns,
   Fields,

@@ -1,5 +1,5 @@
 import { toDataView } from "../../../../core/bytes";
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import {
   type FieldType,
   inVersion,

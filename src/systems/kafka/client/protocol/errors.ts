@@ -1,6 +1,6 @@
-import { SEE_CURRENT_STATE } from "../../../../core/advice";
 import { Failure, type FailureCode } from "../../../../core/failure";
 import { type Text, text, verbatim } from "../../../../core/text";
+import { SEE_CURRENT_STATE } from "../../../../core/wording/advice";
 import names from "./error-names.json";
 
 /** Kafka's error codes that are handled here. */

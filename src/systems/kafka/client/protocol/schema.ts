@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import schemas from "./schemas.json";
 
 /**

@@ -1,5 +1,5 @@
+import { crc32cIn } from "../../../../core/binary/crc32";
 import { toDataView } from "../../../../core/bytes";
-import { crc32cIn } from "../../../../core/crc32";
 import { Budget, type Limits } from "../../../../decoders/budget";
 import { decompress } from "../../../../decoders/compression/decompress";
 import { unlz4Batch } from "../../../../decoders/compression/lz4";

@@ -8,9 +8,9 @@ import ConnectionPool, {
   type SaslTools,
 } from "kafkajs/src/network/connectionPool";
 import RequestQueue from "kafkajs/src/network/requestQueue";
+import { isRecord } from "../../../../core/collections/is-record";
 import type { SentLog } from "../../../../core/contract/sent";
 import type { Destination, Dial } from "../../../../core/contract/server";
-import { isRecord } from "../../../../core/is-record";
 import { formatHostPort } from "../../../kit/fields";
 import { LOGIN } from "../../allowed";
 import type { Permit } from "../../edits/list";

@@ -1,6 +1,6 @@
 import { isReadable, utf8 } from "../../../../core/bytes";
 import type { Decoding, ValueSource } from "../../../../core/contract/decoding";
-import { decodedJson, decodedLine } from "../../../../core/decoded-json";
+import { decodedJson, decodedLine } from "../../../../core/values/decoded-json";
 import { parseInput } from "../../../../decoders/encode/json-input";
 import { InputError, Problems } from "../../../../decoders/encode/problems";
 import { schemaEncoder } from "../../../../decoders/encode/schema-encoder";

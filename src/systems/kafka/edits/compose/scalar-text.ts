@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "../../../../core/bytes";
+import { isRecord } from "../../../../core/collections/is-record";
 import type { Decoding } from "../../../../core/contract/decoding";
-import { isRecord } from "../../../../core/is-record";
 import { type Text, text } from "../../../../core/text";
 import type { Input } from "../../../../decoders/encode/json-input";
 import { Problems } from "../../../../decoders/encode/problems";

@@ -1,6 +1,6 @@
 import { isReadable } from "../../../../core/bytes";
+import { largestGroup } from "../../../../core/collections/group-by";
 import { hasCode } from "../../../../core/failure";
-import { largestGroup } from "../../../../core/group-by";
 import { isSchemaFormat } from "../../../../decoders/rule";
 import { defaultSubject } from "../../../../decoders/schemas/subjects";
 import { detectFraming } from "../produce/registry-format";

@@ -1,5 +1,5 @@
 import type { Loss } from "../../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../../core/edit-plan";
+import { knownLoss, unknownLoss } from "../../../../core/edits/edit-plan";
 import { isFailure, orFailure } from "../../../../core/failure";
 import { count, joinSentences, plural, size, type Text, text } from "../../../../core/text";
 import type { Topic } from "../../client/metadata";

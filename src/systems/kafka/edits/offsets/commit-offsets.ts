@@ -1,9 +1,9 @@
 import { shown } from "../../../../core/bytes";
+import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import { Failure, isFailure, orFailure } from "../../../../core/failure";
-import { groupBy } from "../../../../core/group-by";
-import { portion, quantity } from "../../../../core/quantity";
 import { plural, type Text, text, verbatim } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/wording/quantity";
 import type { Cluster } from "../../client/cluster";
 import { describeGroup, type Member } from "../../client/group-details";
 import { fetchCommits, type GroupCommits, type GroupListing, lookUpGroup, noGroup } from "../../client/groups";

@@ -1,8 +1,9 @@
 // What the edits of a group say about its consumers: how to stop them, and what Kafka cannot tell about them.
-import { abbreviateNames } from "../../../../core/abbreviate-names";
+
 import { shown } from "../../../../core/bytes";
 import { findSinkOfClient, findSinkOfGroup } from "../../../../core/frameworks/consumer-groups";
 import { type Text, text } from "../../../../core/text";
+import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import type { Member } from "../../client/group-details";
 import type { GroupListing } from "../../client/groups";
 import { warnOfSinkSkip, warnOfUnknownSinkSkip } from "../../connect/sink-advice";

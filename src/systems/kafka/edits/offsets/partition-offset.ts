@@ -3,7 +3,7 @@
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edit-plan";
+import { knownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { invalid, typed } from "../../../kit/edits";

@@ -1,6 +1,6 @@
 import { shown } from "../../../../core/bytes";
 import type { Loss } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edit-plan";
+import { knownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text, time } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";

@@ -1,5 +1,5 @@
 import type { Loss } from "../../../../core/contract/edit";
-import { NO_LOSS, unknownLoss } from "../../../../core/edit-plan";
+import { NO_LOSS, unknownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { count, text } from "../../../../core/text";
 import { fetchTopicConfig } from "../../client/configs";

@@ -1,4 +1,4 @@
-import { groupBy } from "../../../../core/group-by";
+import { groupBy } from "../../../../core/collections/group-by";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { JAVA_PARTITIONER, murmur2, PARTITIONERS, type Partitioner } from "../../client/partitioner";
 import type { SampledRecord } from "./topic-sample";

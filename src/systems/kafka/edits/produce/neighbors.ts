@@ -1,6 +1,6 @@
 import { isReadable } from "../../../../core/bytes";
+import { groupBy } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
-import { groupBy } from "../../../../core/group-by";
 import { size, type Text, text, verbatim } from "../../../../core/text";
 import { nameList } from "../../../../decoders/encode/input-values";
 import { namedSchema } from "../../../../decoders/schemas/wire-format";

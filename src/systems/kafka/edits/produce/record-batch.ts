@@ -1,6 +1,6 @@
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { crc32c } from "../../../../core/crc32";
+import { crc32c } from "../../../../core/binary/crc32";
 import { BATCH_POSITIONS as AT } from "../../client/records/batch";
 import type { LogRecord } from "../../client/records/record-cursor";
 

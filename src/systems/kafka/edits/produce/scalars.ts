@@ -1,5 +1,5 @@
+import { reorderUuid, type UuidOrder } from "../../../../core/binary/uuid";
 import { type Text, text } from "../../../../core/text";
-import { reorderUuid, type UuidOrder } from "../../../../core/uuid";
 import { describeRounding } from "../../../../decoders/encode/rounding";
 
 /** Encodes text as a row shows it; returns the accepted form if it cannot. */

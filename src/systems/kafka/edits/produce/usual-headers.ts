@@ -1,6 +1,6 @@
 import { shown } from "../../../../core/bytes";
+import { groupBy } from "../../../../core/collections/group-by";
 import { isDiagnosticHeader } from "../../../../core/frameworks/dead-letters";
-import { groupBy } from "../../../../core/group-by";
 import { type Text, text } from "../../../../core/text";
 import type { NewRecord } from "./record-batch";
 

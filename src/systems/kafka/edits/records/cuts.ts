@@ -1,5 +1,5 @@
-import { abbreviateNames } from "../../../../core/abbreviate-names";
 import { plural, type Text, text } from "../../../../core/text";
+import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
 import { requireLeader, type Topic } from "../../client/metadata";

@@ -1,8 +1,8 @@
 import type { Address } from "../../../../core/address";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edit-plan";
-import { portion } from "../../../../core/quantity";
+import { knownLoss } from "../../../../core/edits/edit-plan";
 import { type Text, text, time } from "../../../../core/text";
+import { portion } from "../../../../core/wording/quantity";
 import { checked, invalid, typed, unusable } from "../../../kit/edits";
 import { needPartition, type Topic } from "../../client/metadata";
 import { cleanupPolicy } from "../config/cleanup-policy";

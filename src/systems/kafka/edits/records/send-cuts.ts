@@ -1,8 +1,8 @@
+import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
-import { groupBy } from "../../../../core/group-by";
-import { portion, quantity } from "../../../../core/quantity";
 import { type Text, text } from "../../../../core/text";
+import { portion, quantity } from "../../../../core/wording/quantity";
 import { Tally } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
 import { requireLeader, type Topic } from "../../client/metadata";

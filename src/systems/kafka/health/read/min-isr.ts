@@ -1,4 +1,4 @@
-import { chunks } from "../../../../core/chunks";
+import { chunks } from "../../../../core/collections/chunks";
 import { inSlices } from "../../../../core/deadline";
 import { isFailure } from "../../../../core/failure";
 import { text } from "../../../../core/text";

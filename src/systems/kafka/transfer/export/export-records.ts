@@ -1,6 +1,6 @@
 import type { SchemaRegistry } from "../../../../core/contract/decoding";
 import type { ExportPage, ExportRequest } from "../../../../core/contract/transfer";
-import { JsonWriter } from "../../../../core/json-writer";
+import { JsonWriter } from "../../../../core/json/json-writer";
 import type { RunCall } from "../../call-context";
 import type { LogRecord } from "../../client/records/record-cursor";
 import { resolveTopics } from "../../search/plan";

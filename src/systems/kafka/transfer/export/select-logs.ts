@@ -1,4 +1,4 @@
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";

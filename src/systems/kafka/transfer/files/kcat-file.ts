@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
+import { isRecord } from "../../../../core/collections/is-record";
 import type { ImportInput, InputLine } from "../../../../core/contract/transfer";
-import { isRecord } from "../../../../core/is-record";
 import { text } from "../../../../core/text";
 import { parseLine } from "../../../kit/transfer/lines";
 import { PARTITIONERS } from "../../client/partitioner";

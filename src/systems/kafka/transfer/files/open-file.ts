@@ -1,6 +1,6 @@
+import { isRecord } from "../../../../core/collections/is-record";
 import type { ImportFormat, ImportInput, ImportOptions } from "../../../../core/contract/transfer";
 import { Failure } from "../../../../core/failure";
-import { isRecord } from "../../../../core/is-record";
 import { advise, joinSentences, type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { tryParse } from "../../../kit/transfer/lines";

@@ -1,7 +1,7 @@
 import type { RegisteredSchema, SchemaRegistry } from "../../../../core/contract/decoding";
-import { decodedJson } from "../../../../core/decoded-json";
 import { Failure, hasCode, isFailure, orFailure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
+import { decodedJson } from "../../../../core/values/decoded-json";
 import { RegistryLookup } from "../../../../decoders/schemas/registry-lookup";
 import { defaultSubject, sourceTopics, subjectFit } from "../../../../decoders/schemas/subjects";
 import { FRAME_BYTES, namedSchema } from "../../../../decoders/schemas/wire-format";

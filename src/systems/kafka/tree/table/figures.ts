@@ -1,7 +1,8 @@
 // The columns of the table of topics, and how each of their figures is written.
-import { abbreviateNames } from "../../../../core/abbreviate-names";
+
 import type { ListColumn, ListFigure } from "../../../../core/contract/list-table";
 import { count, duration, size, type Text, text, verbatim } from "../../../../core/text";
+import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import type { ConfigEntry } from "../../client/configs";
 import { POLICY } from "../../client/offset-gaps";
 import { parsePolicy } from "../../edits/config/cleanup-policy";

@@ -1,5 +1,5 @@
 import { shown } from "../../../../core/bytes";
-import { getOrCreate } from "../../../../core/group-by";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { type Text, text } from "../../../../core/text";
 import type { Cluster } from "../../client/cluster";
 import { listGroups } from "../../client/groups";

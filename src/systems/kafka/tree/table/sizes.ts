@@ -1,5 +1,5 @@
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { Missing } from "../../../../core/contract/lag";
-import { getOrCreate } from "../../../../core/group-by";
 import { text } from "../../../../core/text";
 import { fetchLogDirectories } from "../../client/brokers";
 import { brokerName, type Cluster } from "../../client/cluster";

@@ -1,6 +1,6 @@
 import type { Answers, EditInput } from "../../../../core/contract/edit";
 import type { CollectionType } from "../../../../core/contract/entries";
-import { NO_LOSS } from "../../../../core/edit-plan";
+import { NO_LOSS } from "../../../../core/edits/edit-plan";
 import { count, type Text, text, verbatim } from "../../../../core/text";
 import { type EditDraft, required, requiredContent, unsure } from "../../../kit/edits";
 import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";

@@ -2,7 +2,7 @@ import type { Address } from "../../../../core/address";
 import { utf8 } from "../../../../core/bytes";
 import type { EditInput } from "../../../../core/contract/edit";
 import { ANY_VERSION } from "../../../../core/contract/entries";
-import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { type EditDraft, invalid, requiredContent } from "../../../kit/edits";

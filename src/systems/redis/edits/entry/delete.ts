@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { clip, shown } from "../../../../core/bytes";
-import { knownLoss } from "../../../../core/edit-plan";
+import { knownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
 import { unsure } from "../../../kit/edits";

@@ -1,6 +1,6 @@
 import { utf8 } from "../../../../core/bytes";
-import { isJsonText, isValidJson } from "../../../../core/json-layout";
-import { isClosing, isOpening, type JsonToken, splitJson } from "../../../../core/json-tokens";
+import { isJsonText, isValidJson } from "../../../../core/json/json-layout";
+import { isClosing, isOpening, type JsonToken, splitJson } from "../../../../core/json/json-tokens";
 import { text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 

@@ -1,12 +1,12 @@
 // The group that an edit is for, and the pending entries that the user chooses.
 
-import { abbreviateNames } from "../../../../core/abbreviate-names";
 import { type Address, segment } from "../../../../core/address";
-import { chunks } from "../../../../core/chunks";
+import { chunks } from "../../../../core/collections/chunks";
 import type { Answers } from "../../../../core/contract/edit";
 import { isReleased, type PendingRow, parseConsumer } from "../../../../core/contract/pending";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text } from "../../../../core/text";
+import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { invalid, typed } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
 import type { RedisEditContext } from "../../keys/edit-context";

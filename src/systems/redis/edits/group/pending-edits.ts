@@ -1,8 +1,8 @@
 import { child, segment } from "../../../../core/address";
-import { chunks } from "../../../../core/chunks";
+import { chunks } from "../../../../core/collections/chunks";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { PendingRow } from "../../../../core/contract/pending";
-import { knownLoss, NO_LOSS } from "../../../../core/edit-plan";
+import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { required, Tally, unsure } from "../../../kit/edits";

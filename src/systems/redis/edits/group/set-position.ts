@@ -1,6 +1,6 @@
 import { child } from "../../../../core/address";
 import type { EditInput, Loss } from "../../../../core/contract/edit";
-import { knownLoss, NO_LOSS, unknownLoss } from "../../../../core/edit-plan";
+import { knownLoss, NO_LOSS, unknownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { allDone, checked, invalid, required, unsure } from "../../../kit/edits";

@@ -1,5 +1,5 @@
+import { groupBy } from "../../../../core/collections/group-by";
 import type { NodeSample, QuorumMember } from "../../../../core/contract/health";
-import { groupBy } from "../../../../core/group-by";
 import { known } from "../../../kit/health";
 import { computeLag } from "../replicas";
 import { isMaster, judgeStatus, type Member } from "./members";

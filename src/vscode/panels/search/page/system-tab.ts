@@ -1,8 +1,8 @@
 // A tab whose content a system supplies: a table such as the partitions, or documents such as the schemas.
 import { formatAddress } from "../../../../core/address";
+import { chosenBy } from "../../../../core/collections/group-by";
 import type { TabColumn, TabContent, TabDocument, TabRow, TabTable } from "../../../../core/contract/place-page";
 import { coverageOf, missingGap } from "../../../../core/coverage";
-import { chosenBy } from "../../../../core/group-by";
 import { inEnglish, plural, text } from "../../../../core/text";
 import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import type { Section } from "../../../../webview/panel/protocol/sections";

@@ -1,8 +1,8 @@
 // The Search panel at a place that has a page: its facts, its other tabs, and their actions.
 import type { Address } from "../../../../core/address";
+import { getOrCreate } from "../../../../core/collections/group-by";
 import type { Answers } from "../../../../core/contract/edit";
 import type { PageEdit } from "../../../../core/contract/place-page";
-import { getOrCreate } from "../../../../core/group-by";
 import { CONSUMERS_TAB, type PageReadingParts, SEARCH_TAB } from "../../../../observer/pages/page-reading";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { SearchChoices } from "../../../../webview/panel/protocol/search";

@@ -1,6 +1,7 @@
 // The documents of a collection or the rows of a table, with a column for each field.
+
+import { getOrCreate } from "../../../../core/collections/group-by";
 import { TimeSlice } from "../../../../core/deadline";
-import { getOrCreate } from "../../../../core/group-by";
 import { hitId } from "../../../../features/search/kept-hits";
 import { typeOf } from "../../../../features/search/unwrap";
 import { getParts } from "../../../../observer/search/hit-parts";

@@ -1,12 +1,12 @@
 // The Search panel at one collection or table, whose rows have only fields: no key, time or place.
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
+import { chosenBy } from "../../../../core/collections/group-by";
 import type { QueryLanguage } from "../../../../core/contract/place-page";
-import { decodedJson } from "../../../../core/decoded-json";
-import { chosenBy } from "../../../../core/group-by";
 import { joinSentences, type Text, text } from "../../../../core/text";
+import { decodedJson } from "../../../../core/values/decoded-json";
 import { hitId } from "../../../../features/search/kept-hits";
-import { toPlainValue } from "../../../../features/search/plain-value";
+import { toReadableValue } from "../../../../features/search/readable-fields";
 import { exportedFields } from "../../../../observer/exports/hit-export";
 import { getParts } from "../../../../observer/search/hit-parts";
 import type { PanelKind } from "../../kind";
@@ -72,7 +72,7 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
       const write = new TableWriter(view.reader);
       const actions = listActions(snapshot);
       const problem = hit.item.problem("value");
-      const content = decodedJson(toPlainValue(getParts(hit)?.value ?? null));
+      const content = decodedJson(toReadableValue(getParts(hit)?.value ?? null));
       return {
         title:
           (actions.length && shown(hit.item.key ?? "")) ||

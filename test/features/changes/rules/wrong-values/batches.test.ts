@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chunks } from "../../../../../src/core/chunks";
+import { chunks } from "../../../../../src/core/collections/chunks";
 import { parseJson } from "../../../../../src/decoders/values/json";
 import type { Change } from "../../../../../src/features/changes/change";
 import { BatchJudge, mixBlocks } from "../../../../../src/features/changes/rules/wrong-values/batches";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Decoded } from "../../../../../src/core/decoded";
 import { english, render } from "../../../../../src/core/text";
+import type { Decoded } from "../../../../../src/core/values/decoded";
 import { FlatValue, KEY } from "../../../../../src/features/changes/rules/wrong-values/flat-value";
 import { screenFinding } from "../../../../../src/observer/masking/screen-changes";
 import { newRecord } from "../new-record";

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { crc32c } from "../../../../../src/core/crc32";
+import { crc32c } from "../../../../../src/core/binary/crc32";
 import { ByteWriter } from "../../../../../src/systems/kafka/client/protocol/encode";
 import type { Codec } from "../../../../../src/systems/kafka/client/records/batch";
 

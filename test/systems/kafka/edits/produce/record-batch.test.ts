@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { crc32c } from "../../../../../src/core/crc32";
+import { crc32c } from "../../../../../src/core/binary/crc32";
 import { readBatches, readRecords } from "../../../../../src/systems/kafka/client/records/batch";
 import { writeBatch } from "../../../../../src/systems/kafka/edits/produce/record-batch";
 import { batchOf } from "../../client/records/written";

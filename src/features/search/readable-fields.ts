@@ -1,0 +1,65 @@
+// Documents and rows as people read them: without the wrappers of Extended JSON, and with a column for each field.
+import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/values/decoded";
+import { decodedLine } from "../../core/values/decoded-json";
+import { formatRegex } from "./forms/printed-value";
+import { unwrap } from "./unwrap";
+
+/** Deeper levels keep their wrappers, and stay in one column. */
+const MAX_DEPTH = 8;
+
+/** A value in which a date is its ISO 8601 text, a decimal a number, and an ID its digits. */
+export function toReadableValue(whole: Decoded): Decoded {
+  // In a document of MongoDB, `base64` is a field like any other.
+  const hasBlobs = !(whole instanceof Map && whole.has("_id"));
+  const simplify = (value: Decoded, depth: number): Decoded => {
+    if (typeof value !== "object" || depth >= MAX_DEPTH) return value;
+    if (Array.isArray(value)) return value.map((item) => simplify(item, depth + 1));
+    const plain = readWrapper(value) ?? (hasBlobs && depth > 0 ? readBlob(value) : undefined);
+    if (plain !== undefined || !(value instanceof Map)) return plain ?? value;
+    return new Map([...value].map(([name, member]) => [name, simplify(member, depth + 1)]));
+  };
+  return simplify(whole, 0);
+}
+
+/** The blob of a row as cqlsh writes it; undefined for any other value. */
+function readBlob(value: Decoded): string | undefined {
+  const base64 = value instanceof Map && value.size === 1 ? value.get("base64") : undefined;
+  const bytes = typeof base64 === "string" ? Buffer.from(base64, "base64") : undefined;
+  return bytes && bytes.toString("base64") === base64 ? `0x${bytes.toString("hex")}` : undefined;
+}
+
+/** Undefined unless the value is one of MongoDB's types. The rare ones are written as its shell writes them. */
+function readWrapper(value: Decoded): Decoded | undefined {
+  const [name] =
+    value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
+  if (typeof name !== "string" || !name.startsWith("$")) return undefined;
+  const inner = unwrap(value);
+  if (typeof inner === "string") {
+    if (/^\$number(?:Decimal|Long|Double)$/.test(name))
+      return /^-?\d[\d.E+-]*$/.test(inner) ? new Decimal(inner) : inner;
+    // Any other wrapper, such as that of a decoded blob, is one value and no object with a field.
+    return /^\$(?:oid|uuid|date)$/.test(name) ? inner : new Tagged(name.slice(1), inner);
+  }
+  if (!(inner instanceof Map)) return undefined;
+  if (name === "$timestamp") return `Timestamp({ t: ${inner.get("t")}, i: ${inner.get("i")} })`;
+  if (name === "$binary")
+    return `Binary.createFromBase64('${inner.get("base64")}', ${Number(`0x${inner.get("subType")}`)})`;
+  return name === "$regularExpression" ? formatRegex(inner) : undefined;
+}
+
+export type FlatField = string | number | bigint | boolean | Decimal | null;
+
+/** The fields of a value by their paths. A list is JSON, and a name with a dot is quoted, so that no field hides another. */
+export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
+  const fields = new Map<string, FlatField>();
+  const add = (inner: Decoded, path: readonly string[]): void => {
+    if (inner instanceof Map && inner.size > 0 && hasOnlyNames(inner) && path.length < MAX_DEPTH) {
+      for (const [name, member] of inner) add(member, [...path, /^$|[."]/.test(name) ? JSON.stringify(name) : name]);
+      return;
+    }
+    const isScalar = typeof inner !== "object" || inner === null || inner instanceof Decimal;
+    fields.set(path.join(".") || "value", isScalar ? inner : decodedLine(inner, Number.POSITIVE_INFINITY));
+  };
+  add(toReadableValue(value), []);
+  return fields;
+}

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { BSON } from "mongodb";
+import { Decimal } from "../../../src/core/values/decoded";
+import { flattenFields } from "../../../src/features/search/readable-fields";
+import { parseGeneratedJson } from "../../../src/systems/kit/search/read-value";
+
+const flatten = (json: string) => Object.fromEntries(flattenFields(parseGeneratedJson(json) ?? null));
+
+describe("the columns of a document or row", () => {
+  it("have MongoDB's types without their wrappers, and with all digits", () => {
+    const document = {
+      _id: new BSON.ObjectId("65f1a2b3c4d5e6f708192a3b"),
+      n: BSON.Long.fromString("9007199254740993"),
+      at: [new Date("1960-06-01")],
+      image: { base64: "AP8Q" },
+    };
+    assert.deepEqual(flatten(BSON.EJSON.stringify(document, { relaxed: false })), {
+      _id: "65f1a2b3c4d5e6f708192a3b",
+      n: new Decimal("9007199254740993"),
+      at: '["1960-06-01T00:00:00.000Z"]',
+      "image.base64": "AP8Q",
+    });
+  });
+
+  it("have one column for a blob, whether it is decoded or not", () => {
+    assert.deepEqual(flatten('{ "a": { "base64": "AP8Q" }, "b": { "$text": "x" } }'), {
+      a: "0x00ff10",
+      b: '{"$text":"x"}',
+    });
+  });
+});
