@@ -18,11 +18,17 @@ const WRITE_KEYS = "for id = 1, 600 do redis.call('SET', 'visit:' .. id, 'seen',
 
 function listExamples(): readonly string[] {
   const pages = readdirSync(join(REPOSITORY, "docs"), { recursive: true }).map((name) => `docs/${name}`);
-  // The guide's commands need the example shop: see test/dev/start.servers.ts.
+  // The guide's commands and all `console` blocks need the example shop: see test/dev/start.servers.ts.
   const written = [
     "README.md",
     ...pages.filter((name) => name.endsWith(".md") && !name.startsWith("docs/guide")),
-  ].flatMap((page) => [...readFileSync(join(REPOSITORY, page), "utf8").matchAll(COMMAND)].map(([, line = ""]) => line));
+  ].flatMap((page) =>
+    [
+      ...readFileSync(join(REPOSITORY, page), "utf8")
+        .replace(/```console.*?```/gs, "")
+        .matchAll(COMMAND),
+    ].map(([, line = ""]) => line),
+  );
   const help = Object.values(COMMANDS).flatMap(({ examples }) => examples);
   return [...new Set([...written, ...help])].filter((line) => READS_REDIS.test(line));
 }

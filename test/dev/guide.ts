@@ -1,4 +1,4 @@
-// Runs the `console` blocks of the guide in a shell, and compares the output with the one on the page.
+// Runs the `console` blocks of the manual in a shell, and compares the output with the one on the page.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -7,14 +7,23 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { REPOSITORY } from "../../dev/servers/folders";
 
-const GUIDE = join(REPOSITORY, "docs", "guide");
+const MANUAL = join(REPOSITORY, "docs");
 const SAVED_FILE = /Save this as `([\w.]+)`:\n\n```\w+\n(.*?)```/gs;
 /** A command, its output, and the exit code if `echo $?` follows. */
 const STEP = /^\$ (.+)\n((?:(?!\$ |```).*\n)*)(?:\$ echo \$\?\n(\d+)\n)?/gm;
 
-export const readGuidePage = (name: string) => readFileSync(join(GUIDE, name), "utf8");
+export const readPage = (name: string) => readFileSync(join(MANUAL, name), "utf8");
 
-export const PAGES_WITH_COMMANDS = readdirSync(GUIDE).filter((name) => readGuidePage(name).includes("```console"));
+/** The guide comes first, since it expects a new shop. */
+const PAGES_WITH_COMMANDS = ["guide", "reference", "rules", "systems"]
+  .flatMap((folder) => readdirSync(join(MANUAL, folder)).map((name) => `${folder}/${name}`))
+  .filter((name) => readPage(name).includes("```console"));
+
+const NEIGHBOUR = /(?:cassandra|memcached|mongodb|rabbitmq|zookeeper)(?=\.md$)/;
+
+/** The pages about a system that only `npm start -- --with` starts, or without an argument all others. */
+export const listPages = (neighbour?: string) =>
+  PAGES_WITH_COMMANDS.filter((name) => NEIGHBOUR.exec(name)?.[0] === neighbour);
 
 const normalize = (output: string) =>
   output
@@ -38,7 +47,7 @@ export async function followPage(
   ports: Readonly<Record<"redis" | "kafka" | "hdfs", number>>,
   shell: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
 ): Promise<void> {
-  const page = readGuidePage(name)
+  const page = readPage(name)
     .replace(/localhost:6379|(?<=redis:\/\/)localhost/g, `localhost:${ports.redis}`)
     .replaceAll("localhost:9092", `localhost:${ports.kafka}`)
     .replaceAll("localhost:9870", `localhost:${ports.hdfs}`);
@@ -46,7 +55,9 @@ export async function followPage(
   const steps = [...page.matchAll(STEP)];
   assert.ok(steps.length > 0);
   for (const [, command, shown = "", expectedCode = "0"] of steps) {
-    const child = spawn("sh", ["-c", `exec 2>&1; ${command}`], { ...shell, stdio: ["ignore", "pipe", "inherit"] });
+    // The guide shows that npx finds the command. It would double the time of all other pages.
+    const line = name.startsWith("guide/") ? command : command?.replaceAll("npx ", "node_modules/.bin/");
+    const child = spawn("sh", ["-c", `exec 2>&1; ${line}`], { ...shell, stdio: ["ignore", "pipe", "inherit"] });
     const [output, [code]] = await Promise.all([text(child.stdout), once(child, "close")]);
     assert.ok(showsOutput(shown, output), `$ ${command}\n${output}\nThe page shows:\n${shown}`);
     assert.equal(`${code}`, expectedCode, command);

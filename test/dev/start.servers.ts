@@ -27,7 +27,7 @@ import { redis } from "../../src/systems/redis/system";
 import { healthOf } from "../support/health";
 import { openSystem, using } from "../support/session";
 import { eventually } from "../workbench/eventually";
-import { followPage, PAGES_WITH_COMMANDS, readGuidePage } from "./guide";
+import { followPage, listPages, readPage } from "./guide";
 
 /** Programs that may be missing: `npm start` must work without them. */
 const ABSENT = /^(redis|valkey|chrom|google-chrome|microsoft-edge|code$)/;
@@ -84,15 +84,15 @@ describe("npm start, without Redis, Chromium and VS Code on the machine", () => 
     assert.ok(topics.includes("orders-avro") && topics.includes("orders-protobuf"), topics.join(" "));
   });
 
-  for (const page of PAGES_WITH_COMMANDS)
-    it(`gives the output that the guide shows in ${page}`, () => {
+  for (const page of listPages())
+    it(`gives the output that the manual shows in ${page}`, () => {
       // As in a new terminal of a new user: without the variables of `npm test`, and without earlier findings.
       const fresh = { PATH: env.PATH, HOME: dir, npm_config_update_notifier: "false", npm_config_offline: "true" };
       return followPage(page, ports, { cwd: join(dir, "workspace"), env: fresh });
     });
 
   it("stops and starts replicated nodes as it says, and as the guide does", async () => {
-    const written = readGuidePage("health.md").match(/^npm run servers .*/gm);
+    const written = readPage("guide/health.md").match(/^npm run servers .*/gm);
     assert.deepEqual(
       written?.map((command) => printed.includes(command)),
       [true, true],
