@@ -7,7 +7,8 @@ defaults:
     # PowerShell can drop the `--` before the arguments of an npm script.
     shell: bash
 jobs:
-  all:
+  # Together, `servers` and `editor` run what .ci/run does.
+  servers:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     strategy:
@@ -18,7 +19,19 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: "${{ matrix.node }}" }
-      - run: sudo -E env "PATH=$PATH" .ci/run
+      - run: sudo -E env "PATH=$PATH" npm test -- check unit servers faults oldest
+  editor:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: { node-version: "${{ matrix.node }}" }
+      - run: sudo -E env "PATH=$PATH" npm test -- host ui
   # On the Node of VS Code 1.101, the oldest supported version.
   unit:
     strategy:
