@@ -4,6 +4,7 @@ import { CHECKOUT_PLACES } from "../../dev/demo/checkout-workspace";
 import { localProfile } from "../../dev/demo/local-profile";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { type OpenedWorkbench, openWorkbench } from "../workbench/browser";
+import { CODE_FONT } from "./fonts";
 import { reduceToPalette } from "./palette-png";
 import type { Shop } from "./shop";
 
@@ -26,6 +27,7 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
   const dev = { ...local, name: "dev", access: "edit", color: "green", search: CHECKOUT_PLACES };
   return openWorkbench({
     extension: vsix,
+    scale: 2,
     folder: workspace,
     settings: {
       "clusterObserver.liveTrees": "exceptProduction",
@@ -33,12 +35,13 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
       "window.autoDetectColorScheme": false,
       "workbench.colorTheme": "Dark Modern",
       "workbench.statusBar.visible": false,
+      "editor.fontFamily": CODE_FONT,
       "breadcrumbs.enabled": false,
     },
   });
 }
 
-/** Sizes the window so that a picture is about as wide as a store page, which then shows it unscaled. */
+/** Sizes the window so that a picture is about as wide as a store page. */
 export async function resize({ page }: OpenedWorkbench, height: number, width = 1_040): Promise<void> {
   await page.setViewportSize({ width, height });
 }

@@ -1,7 +1,7 @@
-// Rewrites a screenshot with a palette of 64 colors, which takes about a quarter of the bytes.
+// Rewrites a screenshot with a palette of 128 colors, which takes a fraction of the bytes.
 import { crc32, deflateSync, inflateSync } from "node:zlib";
 
-const MAX_COLORS = 64;
+const MAX_COLORS = 128;
 /** The most frequent colors are backgrounds, which must stay exact however alike they are. */
 const EXACT_COLORS = 16;
 const SIGNATURE_BYTES = 8;

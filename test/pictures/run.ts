@@ -5,6 +5,7 @@ import { stopCluster } from "../../dev/servers/cluster";
 import { shutDownOnSignal } from "../../dev/servers/shutdown";
 import { packCopy } from "../support/vsix";
 import { openWindow } from "./camera";
+import { useFonts } from "./fonts";
 import { clear, SCENES } from "./scenes";
 import { startShop } from "./shop";
 
@@ -20,6 +21,7 @@ async function takePictures(names: readonly string[]): Promise<void> {
   };
   shutDownOnSignal(end);
   try {
+    useFonts(scratch);
     mkdirSync(project);
     const vsix = await packCopy(project);
     const shop = await startShop(cluster);

@@ -41,12 +41,28 @@ export async function clear(workbench: OpenedWorkbench): Promise<void> {
 
 /** Each scene takes the picture of its name. Lag comes late, because a consumer of the shop hangs only after minutes. */
 export const SCENES: Readonly<Record<string, Scene>> = {
+  async trees(workbench) {
+    await resize(workbench, 1_400, 1_400);
+    const [hdfs, redis, kafka] = [
+      await workbench.view("HDFS", { alone: true }),
+      await workbench.view("Redis"),
+      await workbench.view("Kafka"),
+    ];
+    await hdfs.expand("local", "data");
+    await redis.expand("local", "db0");
+    await kafka.expand("local", "Topics");
+    await (await kafka.row("local", "Topics", "orders")).locator(".monaco-icon-label").click();
+    await new SearchPanel(workbench).has("orders", (rows) => rows.length > 5);
+    await resize(workbench, 860, 1_560);
+    await shoot(workbench, "trees", "window");
+  },
+
   async browse(workbench) {
     const view = await workbench.view("Redis", { alone: true });
     await view.expand("local", "db0", "shop:");
     await (await view.row("local", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("entries", (rows) => rows.length > 5);
-    await resize(workbench, 500, 1_280);
+    await resize(workbench, 600, 1_560);
     await shoot(workbench, "browse", "window");
   },
 
@@ -56,7 +72,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await view.expand(...warehouse);
     await view.menu([...warehouse, "orders"], "Open as Table");
     await workbench.panelFrame().locator(".data-cell").first().waitFor();
-    await resize(workbench, 460, 1_140);
+    await resize(workbench, 500, 1_640);
     await shoot(workbench, "data", "window");
   },
 
@@ -80,7 +96,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Lock Status", "local");
     await panel.open("shop:lock:price-import");
-    await resize(workbench, 580, 1_140);
+    await resize(workbench, 640, 1_400);
     await shoot(workbench, "locks", "editor");
   },
 
@@ -159,7 +175,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.quickInput.widget.locator(".monaco-list-row", { hasText: /local.*kafka/i }).click();
     await panel.row("session-replay").getByText("Stalled", { exact: true }).waitFor({ timeout: STALL_TIMEOUT_MS });
     await panel.open("session-replay");
-    await resize(workbench, 660, 1_140);
+    await resize(workbench, 860, 1_300);
     await shoot(workbench, "lag", "editor");
   },
 

@@ -57,6 +57,8 @@ export interface BrowserWorkbench {
   /** further extensions of VS Code itself */
   readonly builtIn?: readonly string[];
   readonly viewport?: { readonly width: number; readonly height: number };
+  /** The pixels of a screenshot for each pixel of the viewport. Default: 1. */
+  readonly scale?: number;
 }
 
 /** The workbench in its own browser, with a new profile. */
@@ -99,6 +101,7 @@ export async function openWorkbench(options: BrowserWorkbench = {}): Promise<Ope
     });
     browser = await launchForWorkbench(scratch, {
       viewport: options.viewport ?? VIEWPORT,
+      deviceScaleFactor: options.scale,
       locale: "en-US",
       permissions: ["clipboard-read", "clipboard-write"],
     });
