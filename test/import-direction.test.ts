@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { filesEnding } from "./support/files";
 
@@ -35,43 +35,90 @@ describe("the direction of imports", () => {
   }
 });
 
-const REDIS = join("systems", "redis");
+/**
+ * The order of a folder's parts, which are its subfolders and its loose files, such as "client" and "allowed.ts".
+ * A subfolder that is on no level is a feature, and may import every level. A loose file that is on no level assembles
+ * the features: it may import every part, and only other such files may import it.
+ */
+interface FolderOrder {
+  /** The levels, from the bottom. A part may import its own level and those below it. */
+  readonly levels: readonly (readonly string[])[];
+  /** The features that build on others. Each comes after those that it imports, so they form no cycle. */
+  readonly buildsOn?: Readonly<Record<string, readonly string[]>>;
+}
 
-/** The lower levels of Redis, from the bottom. Every other folder is a feature, and the top files assemble those. */
-const REDIS_LEVELS = [["commands"], ["allowed", "client", "permits", "replicas"], ["keys"], ["values"]];
-
-/** The features that build on others. Each comes after those that it imports, so they form no cycle. */
-const REDIS_FEATURES_BUILD_ON: Record<string, string[]> = {
-  reports: ["channels"],
-  tree: ["channels"],
-  changes: ["documents"],
-  search: ["documents", "tree"],
-  entries: ["search"],
-  "command-files": ["transfer"],
-  profiler: ["channels", "command-files"],
-  edits: ["channels", "command-files", "documents", "lag", "transfer", "tree"],
-  console: ["command-files", "edits", "tree"],
+const ORDERS: Record<string, FolderOrder> = {
+  "systems/redis": {
+    levels: [["commands"], ["allowed.ts", "client", "permits", "replicas"], ["keys"], ["values"]],
+    buildsOn: {
+      reports: ["channels"],
+      tree: ["channels"],
+      changes: ["documents"],
+      search: ["documents", "tree"],
+      entries: ["search"],
+      "command-files": ["transfer"],
+      profiler: ["channels", "command-files"],
+      edits: ["channels", "command-files", "documents", "lag", "transfer", "tree"],
+      console: ["command-files", "edits", "tree"],
+    },
+  },
+  "systems/kafka": {
+    levels: [
+      ["connection", "target.ts"],
+      ["fields.ts"],
+      ["allowed.ts", "client", "permits.ts"],
+      ["live", "login", "records", "registry", "setting-values.ts"],
+      ["call-context.ts"],
+    ],
+    buildsOn: {
+      search: ["acls"],
+      tree: ["connect", "documents", "lag"],
+      edits: ["connect", "documents", "lag"],
+      checkpoints: ["changes", "edits"],
+      transfer: ["edits", "search"],
+    },
+  },
 };
 
-describe("the levels of Redis", () => {
-  const lower = REDIS_LEVELS.flat();
-  const folders = readdirSync(join(SRC, REDIS)).filter((name) => !name.endsWith(".ts"));
+/** The imports that lead from one part of a folder to another. */
+function listImportsBetweenParts(folder: string) {
+  const findPart = (path: string) => relative(join(SRC, folder), path).split(sep)[0] ?? "";
+  const addEnding = (path: string) => [`${path}.ts`, `${path}.tsx`].find(existsSync) ?? path;
+  return importsIn(folder)
+    .map(({ file, target }) => ({ file, from: findPart(join(SRC, file)), to: findPart(addEnding(target)) }))
+    .filter(({ from, to }) => to !== from && to !== "..");
+}
 
-  for (const folder of folders) {
-    it(`keep the imports of ${folder} from leading upwards or sideways`, () => {
-      const level = REDIS_LEVELS.findIndex((names) => names.includes(folder));
-      const below = level < 0 ? lower : REDIS_LEVELS.slice(0, level + 1).flat();
-      const imported = importsIn(join(REDIS, folder)).map(
-        ({ target }) => relative(join(SRC, REDIS), target).split(sep)[0],
-      );
-      const others = [...new Set(imported)].filter((name = "") => ![...below, folder, ".."].includes(name));
-      assert.deepEqual(others.sort(), REDIS_FEATURES_BUILD_ON[folder] ?? []);
+for (const [folder, { levels, buildsOn = {} }] of Object.entries(ORDERS)) {
+  describe(`the levels of ${folder}`, () => {
+    const imports = listImportsBetweenParts(folder);
+    const entries = readdirSync(join(SRC, folder), { withFileTypes: true });
+    const parts = entries
+      .filter((entry) => entry.isDirectory() || levels.flat().includes(entry.name))
+      .map(({ name }) => name);
+
+    for (const part of parts) {
+      it(`keep the imports of ${part} from leading upwards or sideways`, () => {
+        const level = levels.findIndex((names) => names.includes(part));
+        const allowed = (level < 0 ? [...levels, buildsOn[part] ?? []] : levels.slice(0, level + 1)).flat();
+        const wrong = imports.filter(({ from, to }) => from === part && !allowed.includes(to));
+        assert.deepEqual(wrong, []);
+      });
+    }
+
+    it("list only parts and imports that exist", () => {
+      for (const part of [...levels, ...Object.values(buildsOn)].flat())
+        assert.ok(parts.includes(part), `${part} is missing`);
+      for (const [feature, bases] of Object.entries(buildsOn)) {
+        const unused = bases.filter((base) => !imports.some(({ from, to }) => from === feature && to === base));
+        assert.deepEqual(unused, [], `${feature} does not import ${unused.join(" or ")}`);
+      }
     });
-  }
 
-  it("have no cycle between features", () => {
-    const order = Object.keys(REDIS_FEATURES_BUILD_ON);
-    for (const [feature, bases] of Object.entries(REDIS_FEATURES_BUILD_ON))
-      for (const base of bases) assert.ok(order.indexOf(base) < order.indexOf(feature), `${feature} imports ${base}`);
+    it("have no cycle between features", () => {
+      const order = Object.keys(buildsOn);
+      for (const [feature, bases] of Object.entries(buildsOn))
+        for (const base of bases) assert.ok(order.indexOf(base) < order.indexOf(feature), `${feature} imports ${base}`);
+    });
   });
-});
+}

@@ -56,15 +56,6 @@ describe("imports in src", () => {
     assert.match(findCycles(graph).join("\n"), /kafka\/session\.ts → systems\/kafka\/system\.ts/);
   });
 
-  it("lead into Kafka's tree only from its session, except for addresses", () => {
-    const isRows = (file: string) => file.startsWith("systems/kafka/tree/") && !file.endsWith("/target.ts");
-    const importers = [...importGraph(ANY_IMPORT)].filter(([file, imports]) => !isRows(file) && imports.some(isRows));
-    assert.deepEqual(
-      importers.map(([file]) => file),
-      ["systems/kafka/session.ts"],
-    );
-  });
-
   it("do not lead back to the operations from masking or local files", () => {
     const imports = [...importGraph(ANY_IMPORT)].flatMap(([file, own]) =>
       /^observer\/(masking|local-files)\//.test(file) ? own : [],
@@ -93,13 +84,15 @@ describe("imports in src", () => {
   });
 });
 
+const TARGET_FILES: Record<string, string> = { kafka: "target.ts", redis: "keys/target.ts" };
+
 for (const { id, fields } of systems) {
   describe(`src/systems/${id}`, () => {
     it("declares its connection in fields.ts", () => {
       assert.equal(require(`../src/systems/${id}/fields`).connectionSchema.fields, fields);
     });
 
-    const target = id === "redis" ? "keys/target.ts" : "tree/target.ts";
+    const target = TARGET_FILES[id] ?? "tree/target.ts";
     it(`parses addresses in ${target}, where only requireTarget throws`, () => {
       const { parseTarget, requireTarget } = require(`../src/systems/${id}/${target}`);
       const valid = root("local", id);

@@ -44,7 +44,7 @@ public class Schemas {
     WANTED.put("DESCRIBE_CONFIGS", null);
     WANTED.put("LIST_PARTITION_REASSIGNMENTS", null);
     WANTED.put("DESCRIBE_ACLS", null);
-    // These change something: see src/systems/kafka/edits/list.ts. Later versions of those with a number name topics by their id.
+    // These change something: see src/systems/kafka/permits.ts. Later versions of those with a number name topics by their id.
     WANTED.put("PRODUCE", 12);
     WANTED.put("CREATE_TOPICS", null);
     WANTED.put("DELETE_TOPICS", 5);

@@ -1,9 +1,9 @@
 import type { AllowedRequests } from "../../core/contract/system";
 import { MAY_EDIT, notAllowed } from "../kit/allowed";
 import type { ApiName, Struct } from "./client/protocol/schema";
-import { CONNECT_EDITS, CONNECT_REQUESTS } from "./connect/service";
-import { EDITS, NOTHING, type Permit } from "./edits/list";
-import { REGISTRY_REQUESTS } from "./registry/address";
+import { CONNECT_EDITS, CONNECT_REQUESTS } from "./connection/connect-service";
+import { REGISTRY_REQUESTS } from "./connection/registry-service";
+import { EDITS, NOTHING, type Permit } from "./permits";
 
 /**
  * Everything that is sent to brokers for browsing; all of these requests only read. FindCoordinator is omitted on

@@ -14,10 +14,9 @@ import type { Entry } from "./client/records/log";
 import type { Surplus } from "./client/records/newest";
 import type { RecordWindow } from "./live/record-window";
 import type { Round } from "./live/round";
-import { PageCache } from "./page-cache";
+import { PageCache } from "./records/page-cache";
 import type { RecordDecoder } from "./records/record-decoder";
 import type { Subjects } from "./registry/subjects";
-import type { Backlogs } from "./search/backlog";
 
 /** The context of one call of a session: the cluster, bound to the call's signal, and the session's shared state. */
 export interface CallContext {
@@ -59,15 +58,17 @@ export class Caches {
   readonly round = new RecentCache<Round>(10_000);
   readonly gaps = new OffsetGaps();
   readonly surpluses = new PageCache<Surplus>();
-  readonly backlogs = new PageCache<Backlogs>();
   /** not cleared by an edit, since each poll compares them with the offsets */
   readonly windows = new BoundedMap<string, RecordWindow>(500, {
     maxWeight: 100_000,
     weigh: ({ rows }) => rows.length,
   });
 
+  /** @param featureCaches The caches that belong to one feature. They are cleared together with the shared ones. */
+  constructor(private readonly featureCaches: readonly { clear(): void }[] = []) {}
+
   clear(): void {
-    for (const cache of [this.topics, this.groups, this.records, this.round, this.backlogs, this.surpluses])
+    for (const cache of [this.topics, this.groups, this.records, this.round, this.surpluses, ...this.featureCaches])
       cache.clear();
     this.gaps.expirePolicies();
   }

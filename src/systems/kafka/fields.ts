@@ -7,9 +7,9 @@ import { PASSWORD_COMMAND_FIELD, TOKEN_COMMAND_FIELD } from "../kit/connection/l
 import { ROUTE_FIELDS } from "../kit/connection/route-fields";
 import { checkTls, readTlsSettings, TLS_FIELDS } from "../kit/connection/tls-fields";
 import { checkHostMap, type HostPort } from "../kit/fields";
-import { CONNECT } from "./connect/service";
-import { checkLogin, clientSecretEndpoint, MECHANISM_FIELDS, MECHANISMS, tokenServer } from "./login/fields";
-import { REGISTRY } from "./registry/address";
+import { CONNECT } from "./connection/connect-service";
+import { checkLogin, clientSecretEndpoint, MECHANISM_FIELDS, MECHANISMS, tokenServer } from "./connection/login-fields";
+import { REGISTRY } from "./connection/registry-service";
 
 export const brokers = serverList(
   "brokers",

@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { PageEdit, PlaceOffer, TabOffer } from "../../core/contract/place-page";
 import { text, verbatim } from "../../core/text";
-import { parseTarget } from "./tree/target";
+import { parseTarget } from "./target";
 
 const PRODUCE: PageEdit = { id: "produceInEditor", label: text("Produce…"), icon: "add" };
 const FROM_FILE: PageEdit = { id: "produce", icon: "go-to-file" };

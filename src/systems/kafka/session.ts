@@ -9,22 +9,25 @@ import { announcedServers, clusterRights } from "./client/brokers";
 import { Cluster, type ClusterOptions } from "./client/cluster";
 import { fetchMetadata } from "./client/metadata";
 import { withConnectors } from "./connect/with-connectors";
+import { tokenServer } from "./connection/login-fields";
 import { Documents, readValue } from "./documents/document";
+import type { KafkaEditOptions } from "./edits/context";
 import { kafkaEdits } from "./edits/source";
 import { brokers, HTTP_SERVICES, tlsIn } from "./fields";
 import { kafkaOverview } from "./health/metrics";
 import { kafkaHealth } from "./health/source";
 import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
-import { tokenServer } from "./login/fields";
 import { explainMissingLogin } from "./login/missing-login";
 import { checkStoredSecret } from "./login/required-secret";
+import { PageCache } from "./records/page-cache";
 import { RecordDecoder } from "./records/record-decoder";
 import { createRegistry } from "./registry/registry";
+import type { Backlogs } from "./search/backlog";
 import { KafkaSearch } from "./search/source";
+import { parseTarget, requireTarget } from "./target";
 import { kafkaProbe } from "./tree/probe";
 import { findNode, listChildren, readFacts, suggestions } from "./tree/rows";
-import { parseTarget, requireTarget } from "./tree/target";
 
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
@@ -41,13 +44,24 @@ export async function openSession(connection: Connection, context: SessionContex
   const registry = createRegistry(values, context);
   const decoder = new RecordDecoder(context.decoder?.(registry), context.decoder && registry);
   const documents = new Documents();
-  const base = { connection, context, caches: new Caches(), decoder, subjects: registry?.subjects };
+  const backlogs = new PageCache<Backlogs>();
+  const base = { connection, context, caches: new Caches([backlogs]), decoder, subjects: registry?.subjects };
   const run = runCalls(cluster, text("Kafka at {0}", brokers.endpoint(values)), base);
+  const editOptions: KafkaEditOptions = {
+    ...base,
+    run,
+    registry,
+    clusterFor: (permit) => new Cluster({ ...options, permit }),
+  };
 
   const session = {
     changes: kafkaChanges(run),
     decoder,
-    edits: kafkaEdits({ ...base, run, registry, clusterFor: (permit) => new Cluster({ ...options, permit }) }),
+    edits: kafkaEdits(editOptions, {
+      import: async (...request) =>
+        (await import("./transfer/import/import-records")).draftImport(editOptions, ...request),
+      restore: () => import("./checkpoints/restore-offsets"),
+    }),
     exports: {
       async *read(request, signal) {
         yield* request.isCheckpoint
@@ -72,7 +86,7 @@ export async function openSession(connection: Connection, context: SessionContex
         return run(signal, (call) => readTab(call, address, tab));
       },
     },
-    search: new KafkaSearch(run),
+    search: new KafkaSearch(run, backlogs),
     children: (parent, request, signal) => run(signal, (call) => listChildren(call, requireTarget(parent), request)),
     probe: kafkaProbe(run),
     find: (address, signal) => run(signal, (call) => findNode(call, parseTarget(address))),

@@ -7,7 +7,7 @@ import { allowed } from "./allowed";
 import { EDITS_OF_KAFKA } from "./edits/list";
 import { connectionSchema } from "./fields";
 import { describePlace } from "./places";
-import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./tree/target";
+import { parseGroup, parseLagTarget, parseRecord, parseTarget } from "./target";
 
 const ON_TOPICS = { places: ["kafka.topic"], lists: [] };
 

@@ -5,7 +5,7 @@ import type { Values } from "../../../src/core/contract/system";
 import { assertAllowed } from "../../../src/systems/kafka/allowed";
 import type { ApiName } from "../../../src/systems/kafka/client/protocol/schema";
 import { kafka } from "../../../src/systems/kafka/system";
-import { parseTarget } from "../../../src/systems/kafka/tree/target";
+import { parseTarget } from "../../../src/systems/kafka/target";
 import { slicePage } from "../../../src/systems/kit/paging";
 import { say } from "../../support/session";
 import { at } from "./opened";

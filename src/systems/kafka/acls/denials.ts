@@ -4,7 +4,7 @@ import type { GroupSample, LagSource } from "../../../core/contract/lag";
 import { Failure, type FailureLink, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { ErrorCode, ResponseError } from "../client/protocol/errors";
-import { parseLagTarget } from "../tree/target";
+import { parseLagTarget } from "../target";
 import { toAclAddress } from "./target";
 
 export const linkToAcls = (place: Address, ...names: readonly string[]): FailureLink => ({

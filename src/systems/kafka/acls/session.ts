@@ -3,7 +3,7 @@ import type { Page, Session } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { RunCall } from "../call-context";
-import { parseTarget } from "../tree/target";
+import { parseTarget } from "../target";
 import { AclBrowser } from "./browser";
 import { linkEditDenials, linkLagDenials, withDenialLink } from "./denials";
 import { aclsNode } from "./nodes";

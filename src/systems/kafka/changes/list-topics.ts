@@ -9,7 +9,7 @@ import { addressIn, type CallContext } from "../call-context";
 import { fetchMetadata, findTopic, isAbsent, isInternal, requireLeader, type Topic } from "../client/metadata";
 import { fetchExtents, LATEST, lesser, listOffsets, needExtent } from "../client/offsets";
 import { responseFailure } from "../client/protocol/errors";
-import { requireTarget } from "../tree/target";
+import { requireTarget } from "../target";
 
 /** Milliseconds between attempts. The partitions of a topic that was just created have no leader for a moment. */
 const RETRY_PAUSES = [100, 300];

@@ -1,7 +1,7 @@
 import type { LogSource } from "../../../core/contract/log-changes";
 import type { RunCall } from "../call-context";
+import { readPage } from "../records/read-page";
 import { listTopics } from "./list-topics";
-import { readPage } from "./read-page";
 
 export const kafkaChanges = (run: RunCall): LogSource => ({
   kind: "log",

@@ -9,7 +9,6 @@ import { plural, type Text, text, verbatim } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { RestoreDraft } from "../../kit/edits";
 import { addressIn } from "../call-context";
-import { readPage } from "../changes/read-page";
 import { fetchMetadata } from "../client/metadata";
 import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
@@ -17,6 +16,7 @@ import { type GroupState, isEmpty, readGroup } from "../edits/offsets/commit-off
 import { adviseSinkStop, warnOfHiddenConsumers } from "../edits/offsets/consumer-advice";
 import { applyMoves } from "../edits/offsets/reset-offsets";
 import { describeStreamsState } from "../edits/topic-owner";
+import { readPage } from "../records/read-page";
 import { formatPartition, readPartitions, type SavedPartition } from "./offset-lines";
 import { hasLostAllTopics, type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
 

@@ -10,9 +10,10 @@ import type { RunCall } from "../call-context";
 import { listTopics } from "../changes/list-topics";
 import type { Cluster } from "../client/cluster";
 import { listGroups } from "../client/groups";
+import { isRestricted } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
 import { indexCommits } from "../edits/offsets/reset-plan";
-import { isRestricted, readCommits } from "../edits/topic-groups";
+import { readCommits } from "../edits/topic-groups";
 import { formatPartition, toLine } from "./offset-lines";
 
 /** The offsets of the topics at these places, and of their groups. Records are left out, since none can be put back. */

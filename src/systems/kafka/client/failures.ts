@@ -1,8 +1,8 @@
 import { Failure } from "../../../core/failure";
 import { advise, type Message, size, type Text, text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, requestFailure, serverWords } from "../../kit/network-failure";
-import { MECHANISMS } from "../login/fields";
-import type { Mechanism } from "../login/mechanism";
+import { MECHANISMS } from "../connection/login-fields";
+import type { Mechanism } from "./mechanism";
 import { FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
 import { MalformedError } from "./protocol/schema";
 

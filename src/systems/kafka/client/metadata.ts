@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate } from "../../../core/collections/group-by";
-import { Failure, hasCode } from "../../../core/failure";
+import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { compareNames } from "../../kit/paging";
@@ -275,4 +275,10 @@ export async function findDeniedConfigs(cluster: Cluster, names: readonly string
   const fields = { ...METADATA_OF_NOTHING, topics, includeTopicAuthorizedOperations: true };
   await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });
   return denied;
+}
+
+/** Whether Kafka may silently omit groups and commits: the user may not describe the cluster. */
+export async function isRestricted(cluster: Cluster): Promise<boolean> {
+  const operations = await clusterOperations(cluster).catch(orFailure(cluster.signal));
+  return typeof operations === "number" && (operations & DESCRIBE) === 0;
 }

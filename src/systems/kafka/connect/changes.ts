@@ -4,9 +4,9 @@ import type { EditOutcome, EditPlan } from "../../../core/contract/edit";
 import type { ConnectorEditId } from "../../../core/contract/lag";
 import { Failure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
+import type { ConnectEditRequest } from "../connection/connect-service";
 import type { Connector, UnitStatus } from "./connector";
 import { explainConnectorFailure } from "./nodes";
-import type { ConnectEditRequest } from "./service";
 
 export interface ConnectorChange {
   readonly request: ConnectEditRequest;

@@ -7,9 +7,9 @@ import { formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
 import { serverWords } from "../../kit/network-failure";
 import type { WebAddress } from "../../kit/web-address";
+import { CONNECT, CONNECT_REQUESTS, type ConnectEditRequest, type ConnectRequest } from "../connection/connect-service";
 import { type Connector, parseConnector } from "./connector";
 import { ConnectorSecrets } from "./secrets";
-import { CONNECT, CONNECT_REQUESTS, type ConnectEditRequest, type ConnectRequest } from "./service";
 
 const MAX_RESPONSE_BYTES = 32 * 1024 * 1024;
 /** By status. Connect responds with 409 during a rebalance. */

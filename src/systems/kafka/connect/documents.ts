@@ -1,6 +1,6 @@
 import { type Failure, isFailure } from "../../../core/failure";
 import { inEnglish } from "../../../core/text";
-import type { JsonObject } from "../documents/json";
+import type { JsonObject } from "../records/json";
 import type { Connector, UnitStatus } from "./connector";
 import { NO_STATUS } from "./nodes";
 

@@ -13,12 +13,12 @@ import { type Text, text, verbatim } from "../../../core/text";
 import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { notAllowed } from "../../kit/allowed";
 import { type EditKind, invalid, required, unsure } from "../../kit/edits";
+import { CONNECT, type ConnectEditRequest } from "../connection/connect-service";
 import { CHANGES, type ConnectorChange } from "./changes";
 import { ConnectClient } from "./client";
 import { confirmChange } from "./confirm-change";
 import type { Connector } from "./connector";
 import { CONNECTORS, formatState } from "./nodes";
-import { CONNECT, type ConnectEditRequest } from "./service";
 
 interface EditParts {
   readonly connection: Connection;

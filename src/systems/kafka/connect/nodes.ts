@@ -3,7 +3,7 @@ import type { Fact, Node } from "../../../core/contract/system";
 import { type Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { addressIn, type CallContext } from "../call-context";
-import { CONFIGURATION } from "../tree/target";
+import { CONFIGURATION } from "../target";
 import type { Connector, UnitStatus } from "./connector";
 
 /** The segment of the list of connectors. */

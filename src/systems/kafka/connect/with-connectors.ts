@@ -2,10 +2,10 @@ import type { Address } from "../../../core/address";
 import type { Connection, Session, SessionContext } from "../../../core/contract/system";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { CONNECT } from "../connection/connect-service";
 import { ConnectClient } from "./client";
 import { Connectors } from "./connectors";
 import { CONNECTORS } from "./nodes";
-import { CONNECT } from "./service";
 
 type BrokerSession = Session & Required<Pick<Session, "probe" | "lag" | "rights" | "readValue" | "search">>;
 

@@ -9,7 +9,7 @@ import { needGroup } from "../client/group-details";
 import { needPartition, needTopic, partitionsLed, type Topic } from "../client/metadata";
 import { fetchExtents, LATEST, listOffsets } from "../client/offsets";
 import { errorName } from "../client/protocol/errors";
-import type { Json, JsonObject } from "./json";
+import type { Json, JsonObject } from "../records/json";
 import { toJsonInteger } from "./records";
 
 /** The description of a topic: partitions with their offsets and sizes, and its configuration. */

@@ -9,11 +9,11 @@ import { findDecodedJsonError } from "../../kit/decoded-value";
 import { partOfBytes } from "../../kit/document-part";
 import { RecentCache } from "../../kit/recent-cache";
 import type { CallContext } from "../call-context";
+import { registryAddress } from "../connection/registry-service";
 import { findEntry } from "../records/find-entry";
+import { type JsonObject, writeJson } from "../records/json";
 import { recordValueSource } from "../records/record-decoder";
-import { registryAddress } from "../registry/address";
-import { readVersion } from "../registry/read-version";
-import type { KafkaTarget } from "../tree/target";
+import type { KafkaTarget } from "../target";
 import {
   brokerDocument,
   groupDocument,
@@ -22,7 +22,7 @@ import {
   partitionDocument,
   topicDocument,
 } from "./descriptions";
-import { type JsonObject, writeJson } from "./json";
+import { readVersion } from "./read-version";
 import { listSchemas, markDocument, newestRecords, rawParts, recordDocument, wantsRegistry } from "./records";
 import { schemaDocument } from "./schema";
 

@@ -11,8 +11,8 @@ import { fetchExtents, needExtent } from "../client/offsets";
 import { type MarkEntry, PartitionLog, type RecordEntry } from "../client/records/log";
 import { type NewestEntry, newest } from "../client/records/newest";
 import type { Header } from "../client/records/record-cursor";
+import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "../records/json";
 import { AS_WRITTEN, type Meanings } from "../records/record-decoder";
-import { inBase64, type Json, type JsonObject, Meaning, type Written, writeBytes } from "./json";
 
 /** largest number of records in a document, shared among the partitions of a topic */
 const MAX_RECORDS = 100;

@@ -13,8 +13,8 @@ import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../cli
 import type { Fields, Struct } from "../client/protocol/schema";
 import type { Connector } from "../connect/connector";
 import { findSink } from "../connect/edits";
-import { type KafkaTarget, parseTarget } from "../tree/target";
-import { type EditApi, type Permit, permitFor } from "./list";
+import { type EditApi, type Permit, permitFor } from "../permits";
+import { type KafkaTarget, parseTarget } from "../target";
 
 export interface KafkaEditOptions extends Omit<CallContext, "cluster"> {
   /** Creates a cluster whose connections may send the permitted requests. The caller closes it. */

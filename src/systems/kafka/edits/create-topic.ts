@@ -8,8 +8,8 @@ import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
 import { addressIn } from "../call-context";
 import { isLed } from "../client/metadata";
 import { type Fields, MalformedError, type Struct } from "../client/protocol/schema";
+import { parseSetting, settingExamples } from "../setting-values";
 import { describeMinIsr } from "./config/producer-effects";
-import { parseSetting, settingExamples } from "./config/setting-values";
 import {
   askController,
   type KafkaEditContext,

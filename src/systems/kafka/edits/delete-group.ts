@@ -10,7 +10,7 @@ import { Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { type GroupListing, listGroups, noGroup } from "../client/groups";
-import { fetchMetadata } from "../client/metadata";
+import { fetchMetadata, isRestricted } from "../client/metadata";
 import { type Extents, fetchExtents, greater } from "../client/offsets";
 import { ErrorCode, responseFailure } from "../client/protocol/errors";
 import { type Fields, MalformedError } from "../client/protocol/schema";
@@ -31,7 +31,7 @@ import { isIdle } from "./offsets/commit-offsets";
 import { adviseSinkStop, warnOfHiddenConsumers } from "./offsets/consumer-advice";
 import { indexCommits } from "./offsets/reset-plan";
 import { outdatedPlan } from "./planned-topic";
-import { isRestricted, readCommits } from "./topic-groups";
+import { readCommits } from "./topic-groups";
 import { describeStreamsState } from "./topic-owner";
 
 /** Deletes groups without members, with their committed offsets. */

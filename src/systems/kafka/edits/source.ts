@@ -1,5 +1,5 @@
 import type { EditSource } from "../../../core/contract/edit";
-import { editSource } from "../../kit/edits";
+import { type EditSourceOptions, editSource } from "../../kit/edits";
 import { connectorEdits } from "../connect/edits";
 import { partitionAddition } from "./add-partitions";
 import { producingFromDocument, recordEditor } from "./compose/produce-document";
@@ -29,7 +29,10 @@ const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   deleteTopic: topicDeletion,
 };
 
-export const kafkaEdits = (options: KafkaEditOptions): EditSource =>
+/** Imports and restores build on the code of this folder, so the session passes them in. */
+type Transfers = Pick<EditSourceOptions<KafkaEditContext>, "import" | "restore">;
+
+export const kafkaEdits = (options: KafkaEditOptions, transfers: Transfers): EditSource =>
   editSource<KafkaEditContext>({
     system: "Kafka",
     access: options.connection.profile.access,
@@ -38,7 +41,6 @@ export const kafkaEdits = (options: KafkaEditOptions): EditSource =>
     kinds: { ...KINDS, ...connectorEdits(options) },
     withContext: (_, signal, run) => withEditContext(options, signal, run),
     forget: () => options.caches.clear(),
-    import: async (...request) => (await import("../transfer/import/import-records")).draftImport(options, ...request),
-    restore: () => import("../checkpoints/restore-offsets"),
+    ...transfers,
     editor: recordEditor(options),
   });

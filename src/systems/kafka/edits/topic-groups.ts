@@ -2,7 +2,7 @@ import { shown } from "../../../core/bytes";
 import { isFailure, orFailure } from "../../../core/failure";
 import type { Cluster } from "../client/cluster";
 import { type GroupListing, listGroups } from "../client/groups";
-import { clusterOperations, DESCRIBE } from "../client/metadata";
+import { isRestricted } from "../client/metadata";
 import { type GroupResponses, readGroups } from "../lag/groups";
 import type { KafkaEditContext } from "./context";
 import { isIdle } from "./offsets/commit-offsets";
@@ -60,9 +60,3 @@ export const readCommits = (
     loadingTimeout: cluster.nodeTimeout * 0.5,
     brokerTimeout: () => cluster.nodeTimeout * 0.6,
   });
-
-/** Whether Kafka may silently omit groups and commits: the user may not describe the cluster. */
-export async function isRestricted(cluster: Cluster): Promise<boolean> {
-  const operations = await clusterOperations(cluster).catch(orFailure(cluster.signal));
-  return typeof operations === "number" && (operations & DESCRIBE) === 0;
-}

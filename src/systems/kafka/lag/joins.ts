@@ -5,12 +5,12 @@ import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
-import { readPage } from "../changes/read-page";
 import type { Cluster } from "../client/cluster";
 import { findGroupPartition } from "../client/coordinators";
 import { findTopic, GROUPS_TOPIC } from "../client/metadata";
 import { LATEST, listOffsets } from "../client/offsets";
 import { decodeInternal } from "../records/internal-topics";
+import { readPage } from "../records/read-page";
 
 /** Pages that are read beyond the first of each partition. Commits fill the same log. */
 const MAX_FURTHER_PAGES = 16;

@@ -7,11 +7,11 @@ import { hasCode, orFailure } from "../../../core/failure";
 import { CHECKPOINTS_TOPIC, parseCheckpoint } from "../../../core/frameworks/mirror-maker";
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
-import { readPage } from "../changes/read-page";
 import type { Cluster } from "../client/cluster";
 import type { GroupListing } from "../client/groups";
 import { fetchMetadata, type Topic } from "../client/metadata";
 import { fetchExtents, greater } from "../client/offsets";
+import { readPage } from "../records/read-page";
 
 /** The newest offsets of a partition that are read, and the checkpoints that are kept. */
 const MAX_CHECKPOINTS = 100_000;

@@ -7,8 +7,8 @@ import { decodingText, problemText } from "../../../decoders/decoding-text";
 import { findJsonError } from "../../../decoders/json-error";
 import { isAsWritten, isObstacle } from "../../kit/decoded-value";
 import { addressIn, type CallContext } from "../call-context";
-import { inBase64, writeJson } from "../documents/json";
 import { findFirstRecord } from "../records/first-record";
+import { inBase64, writeJson } from "../records/json";
 import { headersLine } from "../records/record-texts";
 
 /** Reads and decodes the record that a group at this position gets next. */

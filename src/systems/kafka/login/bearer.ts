@@ -1,9 +1,9 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { advise, text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
+import type { Mechanism } from "../client/mechanism";
 import { LoginError } from "../client/protocol/errors";
-import { readExtensions } from "./fields";
-import type { Mechanism } from "./mechanism";
+import { readExtensions } from "../connection/login-fields";
 import { requiredSecret } from "./required-secret";
 
 export interface TokenSource extends Pick<Mechanism, "advice"> {

@@ -1,8 +1,8 @@
 import type { Connection, SessionContext } from "../../../core/contract/system";
+import type { Mechanism } from "../client/mechanism";
 import { bearer } from "./bearer";
 import { oauthTokens } from "./client-credentials";
 import { gssapi } from "./gssapi";
-import type { Mechanism } from "./mechanism";
 import { mskTokens } from "./msk-iam";
 import { plain, scram } from "./password";
 

@@ -11,8 +11,8 @@ import { readBody } from "../../kit/http/body";
 import { HttpTransport } from "../../kit/http/transport";
 import { requestFailure, serverWords } from "../../kit/network-failure";
 import { TOKEN_REQUEST } from "../allowed";
+import { isSafeForSecret, tokenServer } from "../connection/login-fields";
 import { givenToken, type TokenSource } from "./bearer";
-import { isSafeForSecret, tokenServer } from "./fields";
 import { requiredSecret } from "./required-secret";
 import { sharedToken, type Token } from "./shared-token";
 

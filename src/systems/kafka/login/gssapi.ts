@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import { fieldText } from "../../kit/fields";
 import { rejectedTicketFix } from "../../kit/kerberos/failures";
 import { type KerberosHost, startContext } from "../../kit/kerberos/security-context";
-import type { Mechanism } from "./mechanism";
+import type { Mechanism } from "../client/mechanism";
 
 /** The bit for messages that SASL neither signs nor encrypts. Kafka leaves that to TLS. */
 const NO_SECURITY_LAYER = 1;

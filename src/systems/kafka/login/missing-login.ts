@@ -2,9 +2,9 @@ import { withDeadline } from "../../../core/deadline";
 import { Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { Cluster, type ClusterOptions } from "../client/cluster";
+import type { Mechanism } from "../client/mechanism";
 import { fetchMetadata } from "../client/metadata";
 import { MechanismError } from "../client/protocol/errors";
-import type { Mechanism } from "./mechanism";
 
 /** A broker responds to an unknown mechanism with the list of those that it offers. */
 const PROBE: Mechanism = { name: "NONE", authenticate: async () => {} };

@@ -6,8 +6,8 @@ import { Failure, isFailure } from "../../../core/failure";
 import { remembered } from "../../../core/secrets/known-secrets";
 import { text } from "../../../core/text";
 import { fieldText } from "../../kit/fields";
+import { findAwsRegion } from "../connection/login-fields";
 import type { TokenSource } from "./bearer";
-import { findAwsRegion } from "./fields";
 import { sharedToken, type Token } from "./shared-token";
 
 interface AwsCredentials {

@@ -1,8 +1,8 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
+import type { Mechanism } from "../client/mechanism";
 import { scramLogin } from "../client/transport/kafkajs";
-import type { Mechanism } from "./mechanism";
 import { requiredSecret } from "./required-secret";
 
 /** RFC 4616 */

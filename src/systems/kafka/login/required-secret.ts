@@ -3,7 +3,7 @@ import { Failure } from "../../../core/failure";
 import { fetchSecret } from "../../../core/secrets/known-secrets";
 import { advise, text } from "../../../core/text";
 import { fieldList } from "../../kit/fields";
-import { findSecretField } from "./fields";
+import { findSecretField } from "../connection/login-fields";
 
 const MISSING = {
   password: text("The login needs a password, and none is stored."),

@@ -1,10 +1,16 @@
-import type { CallContext } from "../call-context";
+import type { RecentCache } from "../../kit/recent-cache";
+import type { Cluster } from "../client/cluster";
 import { type PartitionName, withLeader } from "../client/metadata";
 import { type Entry, PartitionLog } from "../client/records/log";
 
+interface EntryContext {
+  readonly cluster: Cluster;
+  readonly caches: { readonly records: RecentCache<Entry> };
+}
+
 /** The record or marker at an offset; undefined if there is none. */
 export async function findEntry(
-  { cluster, caches }: CallContext,
+  { cluster, caches }: EntryContext,
   name: PartitionName,
   offset: bigint,
 ): Promise<Entry | undefined> {

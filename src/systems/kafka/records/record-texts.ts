@@ -6,7 +6,7 @@ import { type Text, text, verbatim } from "../../../core/text";
 import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import { decodingText } from "../../../decoders/decoding-text";
 import type { Header } from "../client/records/record-cursor";
-import { writeBytes, writeJson } from "../documents/json";
+import { writeBytes, writeJson } from "./json";
 import type { Meanings } from "./record-decoder";
 
 /** number of characters of a value in a row */

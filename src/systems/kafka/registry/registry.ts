@@ -6,7 +6,7 @@ import { text } from "../../../core/text";
 import { formatHostPort } from "../../kit/fields";
 import { HttpClient } from "../../kit/http/client";
 import { RecentCache, SharedTask } from "../../kit/recent-cache";
-import { REGISTRY, REGISTRY_REQUESTS, registryAddress } from "./address";
+import { REGISTRY, REGISTRY_REQUESTS, registryAddress } from "../connection/registry-service";
 import { type RegistryClient, SchemaReader } from "./schema-reader";
 import { Subjects } from "./subjects";
 

@@ -4,7 +4,7 @@ import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import type { HttpClient } from "../../kit/http/client";
-import type { RegistryRequest } from "./address";
+import type { RegistryRequest } from "../connection/registry-service";
 import { parseRules } from "./rules";
 
 export type RegistryClient = HttpClient<RegistryRequest>;

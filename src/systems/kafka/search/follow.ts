@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
 import { LATEST, lesser, listOffsets, partitionText } from "../client/offsets";
-import type { KafkaTarget } from "../tree/target";
+import type { KafkaTarget } from "../target";
 import { resolveRanges } from "./plan";
 import { isLeft, isUnknown, type SearchState } from "./ranges";
 

@@ -15,7 +15,7 @@ import {
 import { type Extents, fetchExtents, greater, lesser, listOffsets, needExtent } from "../client/offsets";
 import { choosePartition } from "../client/partitioner";
 import { responseFailure } from "../client/protocol/errors";
-import type { KafkaTarget } from "../tree/target";
+import type { KafkaTarget } from "../target";
 import type { SearchRange, SearchState } from "./ranges";
 
 /**

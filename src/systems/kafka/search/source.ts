@@ -17,8 +17,10 @@ import { linkToAcls } from "../acls/denials";
 import { addressIn, type CallContext, type RunCall } from "../call-context";
 import type { Cluster } from "../client/cluster";
 import { fetchMetadata } from "../client/metadata";
+import type { PageCache } from "../records/page-cache";
 import { RecordDecoder } from "../records/record-decoder";
-import { isSchemaTarget, type KafkaTarget, requireTarget } from "../tree/target";
+import { isSchemaTarget, type KafkaTarget, requireTarget } from "../target";
+import type { Backlogs } from "./backlog";
 import { findUnreadTimes, searchCoverage, totalAmount } from "./coverage";
 import { extendRanges } from "./follow";
 import type { Hit } from "./hits";
@@ -35,7 +37,10 @@ const MUCH = 10_000_000n;
 
 /** Searches the records of topics at the leaders of their partitions, without a group. */
 export class KafkaSearch implements SearchSource {
-  constructor(private readonly run: RunCall) {}
+  constructor(
+    private readonly run: RunCall,
+    private readonly backlogs: PageCache<Backlogs>,
+  ) {}
 
   search(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
     return this.run(signal, (call) => this.step(call, address, request));
@@ -69,7 +74,7 @@ export class KafkaSearch implements SearchSource {
       from: toTimestamp(request.from),
       to: toTimestamp(request.to),
       pace: state.pace,
-      backlogs: call.caches.backlogs.take(toKey(request.cursor)),
+      backlogs: this.backlogs.take(toKey(request.cursor)),
     });
     const matches = await scan.run(ranges.filter(canRead));
     state.pace = scan.pace;
@@ -82,7 +87,7 @@ export class KafkaSearch implements SearchSource {
     const searched = listSearchedRanges(call, ranges, request);
     const progress = formatProgress(searched, state);
     const cursor = ranges.some(isLeft) || request.follow ? writeCursor(state) : undefined;
-    if (cursor) call.caches.backlogs.put(toKey(cursor), scan.listBacklogs(), scan.memory.fetched + scan.memory.open);
+    if (cursor) this.backlogs.put(toKey(cursor), scan.listBacklogs(), scan.memory.fetched + scan.memory.open);
     return {
       hits,
       searched,

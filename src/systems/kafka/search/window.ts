@@ -3,7 +3,7 @@ import { greater, type Isolation, lesser } from "../client/offsets";
 import { MalformedError } from "../client/protocol/schema";
 import { type RecordBatch, readBatchesBefore } from "../client/records/batch";
 import { type Outcome, Transactions } from "../client/records/log";
-import { KEPT_MS } from "../page-cache";
+import { KEPT_MS } from "../records/page-cache";
 import type { SearchRange } from "./ranges";
 
 /** bytes per read of a partition: small at first, so that the first hits appear soon, and the maximum */

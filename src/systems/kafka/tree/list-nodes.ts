@@ -5,7 +5,7 @@ import type { Brokers } from "../client/brokers";
 import type { Groups } from "../client/groups";
 import { isInternal, type Topic } from "../client/metadata";
 import { connectorsNode } from "../connect/nodes";
-import { CONNECT } from "../connect/service";
+import { CONNECT } from "../connection/connect-service";
 import { schemasNode } from "./schema-nodes";
 
 /** The rows directly below a connection. */

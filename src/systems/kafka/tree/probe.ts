@@ -6,10 +6,10 @@ import type { PartitionName, Topic } from "../client/metadata";
 import { maxRecordCount } from "../client/offsets";
 import { getLogId, getWindowKey } from "../live/record-window";
 import type { Round } from "../live/round";
+import { isSchemaTarget, parseTarget } from "../target";
 import { brokerNodes } from "./cluster-nodes";
 import { rootNodes } from "./list-nodes";
 import { type KafkaLevel, RoundReader } from "./round-reader";
-import { isSchemaTarget, parseTarget } from "./target";
 import { sliceTopics } from "./topic-nodes";
 
 /** The average rate at which the polls of a session download records. */

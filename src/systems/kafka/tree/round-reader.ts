@@ -14,7 +14,7 @@ import { fetchExtents } from "../client/offsets";
 import { withObservers } from "../client/placement";
 import type { ItemCache } from "../client/protocol/decode";
 import type { Round } from "../live/round";
-import type { KafkaTarget } from "./target";
+import type { KafkaTarget } from "../target";
 import { sliceTopics } from "./topic-nodes";
 
 export interface KafkaLevel extends ShownLevel {

@@ -7,6 +7,7 @@ import { addFencedBrokers } from "../client/brokers";
 import { listGroups } from "../client/groups";
 import { fetchMetadata, findTopic } from "../client/metadata";
 import { findEntry } from "../records/find-entry";
+import { isSchemaTarget, type KafkaTarget } from "../target";
 import {
   brokerFacts,
   brokerPage,
@@ -23,7 +24,6 @@ import { LISTS, listNode, rootNodes } from "./list-nodes";
 import { decodeEntries, entryNode, recordFacts } from "./record-nodes";
 import { recordPage } from "./record-page";
 import { findSchemaNode, schemaFacts, schemaPage } from "./schema-nodes";
-import { isSchemaTarget, type KafkaTarget } from "./target";
 import {
   configurationNode,
   findPartition,

@@ -7,8 +7,8 @@ import { count, text, verbatim } from "../../../core/text";
 import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
 import { buildPage, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
-import { readVersion, requireSubjects } from "../registry/read-version";
-import { SCHEMAS, type SchemaTarget, type SubjectTarget } from "./target";
+import { readVersion, requireSubjects } from "../documents/read-version";
+import { SCHEMAS, type SchemaTarget, type SubjectTarget } from "../target";
 
 /** Costs no request, so that a slow registry delays no other row. @param topic absent: the list of all subjects */
 export const schemasNode = (call: CallContext, topic?: string): Node => ({

@@ -18,9 +18,9 @@ import {
 import { type Extent, type Extents, fetchExtents, LATEST, listOffsets, maxRecordCount } from "../client/offsets";
 import { topicWithObservers, withObservers } from "../client/placement";
 import { responseFailure } from "../client/protocol/errors";
+import { CONFIGURATION } from "../target";
 import { listNode, shownTopics } from "./list-nodes";
 import { schemasNode } from "./schema-nodes";
-import { CONFIGURATION } from "./target";
 
 /** The topics of one page, and the number of all without the filter. */
 export function sliceTopics(call: CallContext, topics: readonly Topic[], request: PageRequest) {

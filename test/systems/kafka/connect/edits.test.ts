@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import type { Access } from "../../../../src/core/contract/system";
 import { ConnectClient } from "../../../../src/systems/kafka/connect/client";
 import { connectorEdits } from "../../../../src/systems/kafka/connect/edits";
-import { CONNECT, CONNECT_EDITS } from "../../../../src/systems/kafka/connect/service";
+import { CONNECT, CONNECT_EDITS } from "../../../../src/systems/kafka/connection/connect-service";
 import { told } from "../../../support/editor";
 import { TIMEOUT_MS } from "../../../support/eventually";
 import { NEVER, sessionContext } from "../../../support/session";

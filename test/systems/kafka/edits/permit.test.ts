@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { assertAllowed } from "../../../../src/systems/kafka/allowed";
 import { api } from "../../../../src/systems/kafka/client/protocol/schema";
 import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
-import { NOTHING, type Permit, permitFor } from "../../../../src/systems/kafka/edits/list";
+import { NOTHING, type Permit, permitFor } from "../../../../src/systems/kafka/permits";
 
 const APIS = [
   "CreatePartitions",

@@ -6,8 +6,8 @@ import { text } from "../../../../src/core/text";
 import { createDecoder } from "../../../../src/decoders/decode";
 import type { DecodeRules } from "../../../../src/decoders/rule";
 import type { LogRecord } from "../../../../src/systems/kafka/client/records/record-cursor";
-import { writeJson } from "../../../../src/systems/kafka/documents/json";
 import { recordDocument } from "../../../../src/systems/kafka/documents/records";
+import { writeJson } from "../../../../src/systems/kafka/records/json";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { NEVER } from "../../../support/session";
 

@@ -7,6 +7,7 @@ import { Caches } from "../../../../src/systems/kafka/call-context";
 import type { Cluster } from "../../../../src/systems/kafka/client/cluster";
 import { Throttle } from "../../../../src/systems/kafka/client/delays";
 import { Columns, Fields, type Struct } from "../../../../src/systems/kafka/client/protocol/schema";
+import { PageCache } from "../../../../src/systems/kafka/records/page-cache";
 import { RecordDecoder } from "../../../../src/systems/kafka/records/record-decoder";
 import { KafkaSearch } from "../../../../src/systems/kafka/search/source";
 import { NEVER } from "../../../support/session";
@@ -194,5 +195,5 @@ export function searchOf(cluster: MemoryCluster, registry?: SchemaRegistry): Kaf
     decoder: new RecordDecoder(createDecoder({ registry }), registry),
     context: undefined as never,
   };
-  return new KafkaSearch((_, operation) => operation(call));
+  return new KafkaSearch((_, operation) => operation(call), new PageCache());
 }

@@ -1,7 +1,7 @@
 import type { EndOfCall, SentLog } from "../../../../core/contract/sent";
 import { notAllowed } from "../../../kit/allowed";
 import { ALLOWED, LOGIN } from "../../allowed";
-import { NOTHING, type Permit } from "../../edits/list";
+import { NOTHING, type Permit } from "../../permits";
 import { api } from "../protocol/schema";
 
 /** bytes of the length, API key, version and correlation id, with which every request begins */

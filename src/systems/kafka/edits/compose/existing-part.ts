@@ -6,7 +6,7 @@ import { InputError, Problems } from "../../../../decoders/encode/problems";
 import { schemaEncoder } from "../../../../decoders/encode/schema-encoder";
 import { namedMessage, namedSchema } from "../../../../decoders/schemas/wire-format";
 import { isAsWritten, mayBeEncoded } from "../../../kit/decoded-value";
-import { inBase64, isJsonDocument, writeBytes, writeJson } from "../../documents/json";
+import { inBase64, isJsonDocument, writeBytes, writeJson } from "../../records/json";
 import { recordValueSource } from "../../records/record-decoder";
 import type { NewRecord } from "../produce/record-batch";
 import { findTransform } from "../produce/schema-rules";

@@ -2,7 +2,7 @@ import { isReadable, shown, utf8 } from "../../../../core/bytes";
 import type { Template } from "../../../../core/contract/edit";
 import { type Text, text } from "../../../../core/text";
 import { type Example, exampleLines } from "../../../../decoders/encode/example";
-import { inBase64, type Json, writeJson } from "../../documents/json";
+import { inBase64, type Json, writeJson } from "../../records/json";
 import { keyPlacer } from "../produce/key-placement";
 import { describeRepeatedIds, listConstantHeaders, listFormatHeaders } from "../produce/usual-headers";
 import { type ExistingPart, type ExistingRecord, existingPart, toValueSource } from "./existing-part";

@@ -4,7 +4,15 @@ import { allDone, invalid, required, typed, unusable } from "../../../kit/edits"
 import { addressIn } from "../../call-context";
 import { fetchTopicConfig, fetchTopicSettings, TOPIC, type TopicSetting } from "../../client/configs";
 import { type Fields, MalformedError } from "../../client/protocol/schema";
-import { CONFIGURATION } from "../../tree/target";
+import {
+  DEFAULT,
+  describeSetting,
+  formatSetting,
+  parseSetting,
+  settingExamples,
+  settingRank,
+} from "../../setting-values";
+import { CONFIGURATION } from "../../target";
 import {
   askController,
   type KafkaEditContext,
@@ -26,7 +34,6 @@ import {
 import { describeOwners } from "../topic-owner";
 import { CLEANUP_SETTINGS, type Config, configLoss, readPolicy } from "./config-loss";
 import { describeProducerEffects } from "./producer-effects";
-import { DEFAULT, describeSetting, formatSetting, parseSetting, settingExamples } from "./setting-values";
 
 /** Sets or resets one setting of a topic. The value is the answer that has the setting's name. */
 export const configChange: KafkaEditKind = {
@@ -98,12 +105,6 @@ export const configChange: KafkaEditKind = {
     };
   },
 };
-
-const COMMON = ["retention.ms", "retention.bytes", "cleanup.policy", "max.message.bytes", "min.insync.replicas"];
-
-/** The common settings come first, then those that the topic sets. */
-export const settingRank = ({ name, source }: TopicSetting): number =>
-  COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(source !== "topic");
 
 const CHOICES: ReadonlyMap<string, readonly string[]> = new Map([
   ["cleanup.policy", ["delete", "compact", "compact,delete"]],

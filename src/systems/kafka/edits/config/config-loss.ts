@@ -5,11 +5,10 @@ import { count, joinSentences, plural, size, type Text, text } from "../../../..
 import type { Topic } from "../../client/metadata";
 import { fetchExtents, greater, maxRecordCount } from "../../client/offsets";
 import { replicaSizes } from "../../documents/descriptions";
+import { formatSetting, parsePolicy } from "../../setting-values";
 import type { KafkaEditContext } from "../context";
 import { fetchCuts, recordsIn, unreadTexts } from "../records/cuts";
 import { topicGroups } from "../topic-groups";
-import { parsePolicy } from "./cleanup-policy";
-import { formatSetting } from "./setting-values";
 
 /** The values in effect by name; undefined if unknown. */
 export type Config = ReadonlyMap<string, string | undefined>;

@@ -4,7 +4,7 @@ import { JsonWriter } from "../../../../core/json/json-writer";
 import type { RunCall } from "../../call-context";
 import type { LogRecord } from "../../client/records/record-cursor";
 import { resolveTopics } from "../../search/plan";
-import { type KafkaTarget, requireTarget } from "../../tree/target";
+import { type KafkaTarget, requireTarget } from "../../target";
 import { type Note, writeRecordLine } from "../lines";
 import { CommittedLog, type Omissions } from "./committed-log";
 import { findLogs, LogSelection, type SelectedLog } from "./select-logs";

@@ -4,7 +4,7 @@ import { invalid } from "../../../kit/edits";
 import type { Cluster } from "../../client/cluster";
 import { needPartition, needTopic, requireLeader, type Topic } from "../../client/metadata";
 import { fetchExtents, needExtent } from "../../client/offsets";
-import type { KafkaTarget } from "../../tree/target";
+import type { KafkaTarget } from "../../target";
 
 /** What is exported of one partition. */
 export interface SelectedLog {

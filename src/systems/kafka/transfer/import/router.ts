@@ -12,7 +12,7 @@ import { inferKeyRule, type KeyRule, placeKey } from "../../edits/produce/key-pl
 import { type SampledRecord, sampleTopic } from "../../edits/produce/topic-sample";
 import { writableTopic } from "../../edits/produce/write-record";
 import { topicNameProblem } from "../../edits/typed";
-import { requireTarget } from "../../tree/target";
+import { requireTarget } from "../../target";
 import { needsTopic } from "../files/open-file";
 import type { FileRecord, Note, SchemaNote } from "../lines";
 import { readOrigin, removeFailureHeaders } from "./dead-letters";

@@ -1,9 +1,8 @@
 import type { CallContext } from "../../call-context";
 import type { ConfigEntry } from "../../client/configs";
-import { needTopic, type Topic } from "../../client/metadata";
+import { isRestricted, needTopic, type Topic } from "../../client/metadata";
 import { type Extents, fetchExtents } from "../../client/offsets";
 import { topicWithObservers } from "../../client/placement";
-import { isRestricted } from "../../edits/topic-groups";
 import { readRetention } from "../table/read-table";
 import { readSizes, type Sizes } from "../table/sizes";
 

@@ -3,7 +3,7 @@ import type { Address } from "../../../../core/address";
 import type { PageSummary, TabContent } from "../../../../core/contract/place-page";
 import { nothingAt } from "../../../../core/failure";
 import type { CallContext } from "../../call-context";
-import { parseTarget } from "../target";
+import { parseTarget } from "../../target";
 import { readLogs } from "./logs";
 import { buildPartitionTable } from "./partitions";
 import { readSchemas } from "./schemas";

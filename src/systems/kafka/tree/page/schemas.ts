@@ -2,8 +2,8 @@ import type { TabContent, TabDocument } from "../../../../core/contract/place-pa
 import { text } from "../../../../core/text";
 import { addressIn, type CallContext } from "../../call-context";
 import { schemaDocument } from "../../documents/schema";
+import { SCHEMAS } from "../../target";
 import { topicSubjects } from "../schema-nodes";
-import { SCHEMAS } from "../target";
 
 /** The latest schemas of a topic's values and keys; undefined if the registry has none under the topic's name. */
 export async function readSchemas(call: CallContext, topic: string): Promise<TabContent | undefined> {

@@ -3,8 +3,7 @@ import { type Text, text, verbatim } from "../../../../core/text";
 import { addressIn, type CallContext } from "../../call-context";
 import { type ConfigSource, fetchDocumentedConfig } from "../../client/configs";
 import { findDeniedConfigs, needTopic } from "../../client/metadata";
-import { settingRank } from "../../edits/config/change-config";
-import { describeSetting } from "../../edits/config/setting-values";
+import { describeSetting, settingRank } from "../../setting-values";
 
 const COLUMNS: readonly TabColumn[] = [
   { id: "setting", label: text("Setting"), content: "text", minWidth: 200 },

@@ -5,7 +5,7 @@ import { count, duration, size, type Text, text, verbatim } from "../../../../co
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import type { ConfigEntry } from "../../client/configs";
 import { POLICY } from "../../client/offset-gaps";
-import { parsePolicy } from "../../edits/config/cleanup-policy";
+import { parsePolicy } from "../../setting-values";
 import { WHY_BOUND } from "../topic-nodes";
 
 export const SIZE_HELP = text("On the leaders' disks, without other replicas and tiered storage.");

@@ -5,11 +5,10 @@ import { isFailure, orFailure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { addressIn, type CallContext } from "../../call-context";
 import { describePermittedConfigs, type TopicConfigResult } from "../../client/configs";
-import { fetchMetadata, type Topic } from "../../client/metadata";
+import { fetchMetadata, isRestricted, type Topic } from "../../client/metadata";
 import { fetchExtents, maxRecordCount } from "../../client/offsets";
 import { withObservers } from "../../client/placement";
 import { ErrorCode, responseFailure } from "../../client/protocol/errors";
-import { isRestricted } from "../../edits/topic-groups";
 import { partitionsText, sliceTopics, topicTrouble } from "../topic-nodes";
 import {
   COLUMNS,

@@ -1,11 +1,11 @@
-import type { Server } from "../../core/contract/server";
-import type { Field, Values } from "../../core/contract/system";
-import type { Text } from "../../core/text";
-import { mapDestination } from "../kit/connection/host-map";
-import { PASSWORD_COMMAND_FIELD } from "../kit/connection/login-fields";
-import { checkTls, prefixedTlsFields, readTlsSettings } from "../kit/connection/tls-fields";
-import { type FieldProblem, fieldText, formatHostPort } from "../kit/fields";
-import { isWebAddress, parseWebAddress, urlCompleter, type WebAddress } from "../kit/web-address";
+import type { Server } from "../../../core/contract/server";
+import type { Field, Values } from "../../../core/contract/system";
+import type { Text } from "../../../core/text";
+import { mapDestination } from "../../kit/connection/host-map";
+import { PASSWORD_COMMAND_FIELD } from "../../kit/connection/login-fields";
+import { checkTls, prefixedTlsFields, readTlsSettings } from "../../kit/connection/tls-fields";
+import { type FieldProblem, fieldText, formatHostPort } from "../../kit/fields";
+import { isWebAddress, parseWebAddress, urlCompleter, type WebAddress } from "../../kit/web-address";
 
 interface ServiceWords extends Readonly<Record<"url" | "user" | "password", Pick<Field, "label" | "help">>> {
   /** The service as the subject of a sentence. */

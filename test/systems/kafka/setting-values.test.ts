@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { formatSetting, parseSetting } from "../../../../../src/systems/kafka/edits/config/setting-values";
+import { formatSetting, parseSetting } from "../../../src/systems/kafka/setting-values";
 
 describe("values of topic settings", () => {
   it("are typed with units", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Values } from "../../../../src/core/contract/system";
-import { findAwsRegion, tokenServer } from "../../../../src/systems/kafka/login/fields";
+import { findAwsRegion, tokenServer } from "../../../../src/systems/kafka/connection/login-fields";
 import { kafka } from "../../../../src/systems/kafka/system";
 
 const brokers = ["kafka.test:9092"];

@@ -1,5 +1,5 @@
 import { text } from "../../../core/text";
-import { HttpService } from "../http-service";
+import { HttpService } from "./http-service";
 
 export const CONNECT = new HttpService("connect.", 8083, {
   role: text("Kafka Connect"),

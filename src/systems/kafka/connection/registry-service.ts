@@ -1,6 +1,6 @@
 import type { Values } from "../../../core/contract/system";
 import { text } from "../../../core/text";
-import { HttpService } from "../http-service";
+import { HttpService } from "./http-service";
 
 export const REGISTRY = new HttpService("registry.", 8081, {
   role: text("The schema registry"),

@@ -1,7 +1,7 @@
-import { type Address, child, segmentText } from "../../../core/address";
-import type { LagTarget } from "../../../core/contract/lag";
-import { Failure } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { type Address, child, segmentText } from "../../core/address";
+import type { LagTarget } from "../../core/contract/lag";
+import { Failure } from "../../core/failure";
+import { type Text, text } from "../../core/text";
 
 /** What an address below a Kafka connection refers to. */
 export type KafkaTarget =

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { isJsonDocument, type Json, Raw, writeBytes, writeJson } from "../../../../src/systems/kafka/documents/json";
+import { isJsonDocument, type Json, Raw, writeBytes, writeJson } from "../../../../src/systems/kafka/records/json";
 
 /** What stands in JSON apart from the spaces between its tokens. */
 const tokens = (json: string): string => (json.match(/"(?:[^"\\]|\\.)*"|[^\s"]+/g) ?? []).join("").replace(/\s/g, " ");

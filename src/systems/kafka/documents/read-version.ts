@@ -1,8 +1,8 @@
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { CallContext } from "../call-context";
-import type { SubjectTarget } from "../tree/target";
-import type { Subjects, SubjectVersion } from "./subjects";
+import type { Subjects, SubjectVersion } from "../registry/subjects";
+import type { SubjectTarget } from "../target";
 
 /** A subject stands for its latest version. */
 export const readVersion = (call: CallContext, target: SubjectTarget): Promise<SubjectVersion> =>

@@ -1,5 +1,6 @@
-import { DURATION_UNITS, hasAmbiguousUnit, normalizeDuration } from "../../../../core/input/duration";
-import { type Text, text, verbatim } from "../../../../core/text";
+import { DURATION_UNITS, hasAmbiguousUnit, normalizeDuration } from "../../core/input/duration";
+import { type Text, text, verbatim } from "../../core/text";
+import type { TopicSetting } from "./client/configs";
 
 /** What is typed or chosen to remove the topic's own value. */
 export const DEFAULT = "default";
@@ -85,3 +86,20 @@ export function settingExamples(name: string): string | undefined {
   const units = findUnits(name);
   return units && [listExamples(units), ...(hasUnlimited(name) ? [UNLIMITED] : [])].join(", ");
 }
+
+export interface CleanupPolicy {
+  /** retention applies */
+  readonly deletes: boolean;
+  readonly compacts: boolean;
+}
+
+export function parsePolicy(value: string): CleanupPolicy {
+  const parts = value.split(",").map((part) => part.trim());
+  return { deletes: parts.includes("delete"), compacts: parts.includes("compact") };
+}
+
+const COMMON = ["retention.ms", "retention.bytes", "cleanup.policy", "max.message.bytes", "min.insync.replicas"];
+
+/** The common settings come first, then those that the topic sets. */
+export const settingRank = ({ name, source }: TopicSetting): number =>
+  COMMON.includes(name) ? COMMON.indexOf(name) : COMMON.length + Number(source !== "topic");

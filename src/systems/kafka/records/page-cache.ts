@@ -1,4 +1,4 @@
-import { BoundedMap } from "../../core/collections/bounded-map";
+import { BoundedMap } from "../../../core/collections/bounded-map";
 
 /** How long fetched records may serve later pages. Those behind an open transaction soon get another outcome. */
 export const KEPT_MS = { stable: 60_000, unstable: 2_000 } as const;
