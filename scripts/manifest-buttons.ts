@@ -1,5 +1,5 @@
 // Gives the buttons of rows commands of their own. `toButtonId` says why.
-import { toButtonId } from "../src/vscode/commands/lost-rows";
+import { toButtonId } from "../src/vscode/tree/lost-rows";
 import type { Entry } from "./manifest-entry";
 
 const ROWS = "view/item/context";

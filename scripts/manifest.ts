@@ -9,7 +9,7 @@ import { fill, inEnglish, type LocaleContext, render } from "../src/core/text";
 import { BASELINE_FILES, buildSchema } from "../src/features/changes/baseline/schema";
 import { PANEL_IDS } from "../src/features/features";
 import { systems } from "../src/systems/index";
-import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/commands/search-jobs";
+import { SEARCH_JOB_IDS, SEARCH_JOBS } from "../src/vscode/command-kit/search-jobs";
 import { CONSOLE_LANGUAGE, OPEN_CONSOLE, RUN_LINES, SELECT_TARGET } from "../src/vscode/console/console-ids";
 import { OWN_LANGUAGES, SAVE_SETTINGS } from "../src/vscode/documents/save-settings";
 import { TRANSFERS } from "../src/vscode/transfer/transfer-rows";

@@ -78,7 +78,6 @@ describe("imports in src", () => {
     const bundled = listReached(importGraph(BUNDLED_IMPORT), ["extension.ts"]);
     assert.deepEqual(bundled.filter((file) => /^(features|vscode\/panels)\//.test(file)).sort(), [
       "features/features.ts",
-      "vscode/panels/changes/changes-loader.ts",
       "vscode/panels/feature-loader.ts",
     ]);
   });
@@ -113,7 +112,7 @@ describe("the editor and its manifest", () => {
     "scripts/manifest-aliases.ts": "It lists released commands.",
     "src/vscode/console/console-ids.ts": "The console has Redis' language, and released commands.",
     "src/vscode/console/consoles.ts": "The same.",
-    "src/vscode/profiles/import/import-connections.ts": "Only Kafka has a file format of its own for connections.",
+    "src/vscode/setup/import/import-connections.ts": "Only Kafka has a file format of its own for connections.",
   };
 
   it("name no system, since each declares its rows and commands", () => {

@@ -10,11 +10,11 @@ import { errorMessage } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import { systems as allSystems } from "../systems/index";
 import { Consent } from "./consent";
+import type { Monitors } from "./create-monitors";
 import { RuledDecoder } from "./decoding/ruled-decoder";
 import type { ObserverHost } from "./host";
+import { KnownNames } from "./known-names";
 import { localFileSystem } from "./local-files/system";
-import type { Monitors } from "./monitors/monitors";
-import { KnownNames } from "./names/known-names";
 import { Profiles } from "./profiles";
 import { Sessions } from "./sessions";
 
@@ -124,7 +124,7 @@ export class Observer extends Sessions {
   monitors(): Promise<Monitors> {
     const { pool, profiles, consent, host } = this;
     const report = (error: unknown) => host.log(withoutSecrets(errorMessage(error)), "error");
-    this.loadedMonitors ??= import("./monitors/monitors").then(({ createMonitors }) =>
+    this.loadedMonitors ??= import("./create-monitors").then(({ createMonitors }) =>
       createMonitors({ host, pool, profiles, consent, report }),
     );
     return this.loadedMonitors;

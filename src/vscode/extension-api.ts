@@ -3,7 +3,7 @@ import type { ClusterObserverApi } from "../api";
 import { isRecord } from "../core/collections/is-record";
 import { createApi } from "../observer/create-api";
 import type { Observer } from "../observer/observer";
-import { toUri } from "./documents/uris";
+import { toUri } from "./uris";
 
 /** What other extensions get: the operations of the views' own observer, with a `Uri` for each address. */
 export const createExports = (observer: Observer): ClusterObserverApi =>

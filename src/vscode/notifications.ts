@@ -10,9 +10,9 @@ import {
 import { shown } from "../core/bytes";
 import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
-import { openDocument, toUri } from "./documents/uris";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
+import { openDocument, toUri } from "./uris";
 
 /** Shows a notification. Resolves with the button that was pressed. */
 export async function inform(message: string, ...buttons: readonly string[]): Promise<string | undefined> {

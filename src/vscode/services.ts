@@ -5,7 +5,6 @@ import { systemClock } from "../core/deadline";
 import { createObserver, type Observer } from "../observer/observer";
 import { Interruptions } from "./access/interruptions";
 import { loadKerberos } from "./access/kerberos-module";
-import type { Menus } from "./commands/lost-rows";
 import { WorkspaceSchemas } from "./decoding/workspace-schemas";
 import { DecodedDocuments } from "./documents/decoded-documents";
 import { DocumentCache } from "./documents/document-cache";
@@ -18,6 +17,7 @@ import { readSources } from "./profiles/profile-settings";
 import { Secrets } from "./profiles/secrets";
 import { SECTION, settings } from "./settings";
 import { Badges } from "./tree/badges";
+import type { Menus } from "./tree/lost-rows";
 import { MenuRows } from "./tree/menu-rows";
 
 /** Shared by the parts of this folder; created once by `activate`. */

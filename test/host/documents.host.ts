@@ -26,7 +26,7 @@ import {
 } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
-import { toUri } from "../../src/vscode/documents/uris";
+import { toUri } from "../../src/vscode/uris";
 import vectors from "../decoders/vectors/parquet.json";
 import { eventually } from "../support/eventually";
 import { api, localProfile, setProfiles, textOf, useProfile } from "./profiles";

@@ -23,8 +23,8 @@ import {
 } from "vscode";
 import { servers } from "../../dev/servers/shared";
 import { child, root } from "../../src/core/address";
-import { toUri } from "../../src/vscode/documents/uris";
-import { draftUri } from "../../src/vscode/drafts/draft-uri";
+import { draftUri } from "../../src/vscode/documents/draft-uri";
+import { toUri } from "../../src/vscode/uris";
 import { eventually } from "../support/eventually";
 import { localProfile, setProfiles, textOf, useProfile } from "./profiles";
 

@@ -10,12 +10,12 @@ import { formatAddress, parseAddress, root } from "../../src/core/address";
 import { verbatim } from "../../src/core/text";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";
-import { decodedTarget, sourceUri } from "../../src/vscode/documents/uris";
+import { draftTarget, draftUri } from "../../src/vscode/documents/draft-uri";
 import { DraftFiles } from "../../src/vscode/drafts/draft-files";
-import { draftTarget, draftUri } from "../../src/vscode/drafts/draft-uri";
 import { Favorites } from "../../src/vscode/favorites/favorites";
 import { TraceQuestions } from "../../src/vscode/panels/changes/trace-questions";
 import type { FeatureHost } from "../../src/vscode/panels/context";
+import { decodedTarget, sourceUri } from "../../src/vscode/uris";
 import fourth from "./releases/74dac142/stored.json";
 import third from "./releases/e4db4f64/stored.json";
 

@@ -6,7 +6,7 @@ import { text } from "../../core/text";
 import type { Change } from "../../features/changes/change";
 import type { RuleId } from "../../features/changes/finding";
 import { dropBookkeeping } from "../../features/changes/queue-activity";
-import type { NameRecorder } from "../names/known-names";
+import type { NameRecorder } from "../known-names";
 import { CHECKS } from "./check-list";
 import type { CheckResult, ListedCheck, PlaceContent, RunCheck } from "./checks";
 import { JOBS } from "./checks/jobs";

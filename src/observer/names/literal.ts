@@ -1,5 +1,5 @@
 // Finds the string at a position in a line of any language. It knows no grammar, only what most languages share.
-import { MAX_NAME_LENGTH } from "./known-names";
+import { MAX_NAME_LENGTH } from "../known-names";
 
 /** Longer lines are minified or generated, and are not scanned. */
 export const MAX_LINE_LENGTH = 2_000;

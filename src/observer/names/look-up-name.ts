@@ -6,8 +6,8 @@ import { formatReason, hasCode, isFailure, orFailure } from "../../core/failure"
 import { findNearestName } from "../../core/names/nearest-name";
 import { type Text, text } from "../../core/text";
 import { findSystem } from "../../systems/index";
+import { isPrefix } from "../known-names";
 import type { Observer } from "../observer";
-import { isPrefix } from "./known-names";
 import type { WrittenName } from "./literal";
 import { findWrittenPrefix, matchKnownNames, withoutFileSystem } from "./match-names";
 

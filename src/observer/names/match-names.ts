@@ -1,7 +1,7 @@
 import { formatAddress, segmentText } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
+import { isPrefix, type KnownName } from "../known-names";
 import type { Observer } from "../observer";
-import { isPrefix, type KnownName } from "./known-names";
 import type { WrittenName } from "./literal";
 
 /** The known names of a connection that a string in code stands for, the most recently seen first. */

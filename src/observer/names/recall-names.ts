@@ -1,7 +1,7 @@
 import { formatAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
+import { isPrefix, type KnownName } from "../known-names";
 import type { Observer } from "../observer";
-import { isPrefix, type KnownName } from "./known-names";
 import type { WrittenName } from "./literal";
 import { matchKnownNames } from "./match-names";
 

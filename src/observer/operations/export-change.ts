@@ -15,10 +15,10 @@ import type { Mark } from "../changes/mark";
 import { exportStoredItem } from "../changes/stored-item";
 import { type DecodedItem, decodeItem } from "../decoding/decode-item";
 import { maskAt } from "../masking/mask-at";
-import { screenNote } from "../masking/screen-changes";
 import { type Call, chooseExport } from "./call";
 import { exportItem } from "./decode-value";
 import { exactJson } from "./exact-json";
+import { screenNote } from "./screen-changes";
 
 export interface ChangeContext {
   readonly mark: Mark;

@@ -18,9 +18,9 @@ import { cacheDecoders, readValues } from "../changes/change-values";
 import { findHints, type HintSource, type ReportHints } from "../changes/hints";
 import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
-import { findVisibleParts, findVisibleQuotes, screenFinding } from "../masking/screen-changes";
 import type { Call, ChangesSummary } from "./call";
 import { exportDifferences } from "./export-differences";
+import { findVisibleParts, findVisibleQuotes, screenFinding } from "./screen-changes";
 
 const MAX_GROUPS = 400;
 /** The links of a larger finding are made when they are read, since each page of a report has all findings. */

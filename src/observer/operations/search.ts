@@ -11,7 +11,6 @@ import { MaskedSearch } from "../../features/masking/mask-search";
 import { compileFilter } from "../../features/search/filter";
 import { isLocalAddress } from "../local-files/addresses";
 import { maskAt } from "../masking/mask-at";
-import { searchScreened } from "../masking/screen-search";
 import { findLanguage, requireLanguage } from "../search/language";
 import { listPlaces } from "../search/profile-places";
 import { isPattern, type Query } from "../search/query";
@@ -27,6 +26,7 @@ import type { SearchInput } from "./query-input";
 import type { PrintingFrontEnd } from "./record-lines";
 import { parseRowCursor } from "./row-cursor";
 import { runQuery } from "./run-query";
+import { searchScreened } from "./screen-search";
 
 /** Begins the cursor of a search whose condition was taken as a pattern. */
 const PATTERN_MARK = "*";

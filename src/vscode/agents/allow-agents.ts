@@ -3,7 +3,7 @@ import { buildAgentsQuestion } from "../../connections/consent";
 import type { Profile } from "../../connections/profile";
 import { type AgentAccess, PROFILE_FIELDS } from "../../connections/profile-fields";
 import type { Consent } from "../../observer/consent";
-import { pickOne } from "../commands/command";
+import { pickOne } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";

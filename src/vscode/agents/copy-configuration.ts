@@ -1,6 +1,6 @@
 import { type ExtensionContext, l10n } from "vscode";
 import { formatClaudeCommand, formatCodexTable, formatJsonEntry } from "../../agents/bridge/launcher";
-import { pickOne } from "../commands/command";
+import { pickOne } from "../command-kit/command";
 import { copy } from "../notifications";
 import { updateLauncher } from "./window-server";
 

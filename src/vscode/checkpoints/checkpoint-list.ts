@@ -3,7 +3,7 @@ import { age, plural, size, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isPartial, listPlaces } from "../../observer/checkpoints/checkpoint";
 import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
-import { pickOne } from "../commands/command";
+import { pickOne } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, inform } from "../notifications";

@@ -16,11 +16,19 @@ import { withStepsIfSlow } from "../edits/step-progress";
 import { localize } from "../localize";
 import { confirm, confirmDone, inform } from "../notifications";
 import { pickMarkedPlaces } from "../panels/changes/place-choices";
+import { listRunPlaces } from "../panels/changes/setting-places";
 import type { FeatureHost } from "../panels/context";
-import type { LastRun } from "../runs/last-run";
-import { listRunPlaces } from "../runs/setting-places";
 import { deleteCheckpoints, formatAmount, pickCheckpoint } from "./checkpoint-list";
 import { EditorRestore } from "./editor-restore";
+
+/** The program that the window's mark was taken for. */
+export interface LastRun {
+  /** Absent if only VS Code knows what it will start. */
+  readonly name?: string;
+  isRunning(): boolean;
+  /** Starts it again, which takes a new mark. */
+  start(): Promise<void>;
+}
 
 /** What checkpoints need of the window's mark. */
 export interface MarkedRun {

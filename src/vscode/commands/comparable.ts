@@ -2,9 +2,9 @@ import type { Uri } from "vscode";
 import { SCHEME } from "../../core/address";
 import { looksBinary } from "../../core/bytes";
 import { binaryTable, decodeHead } from "../../decoders/file-kind";
-import { addressOfUri, decodedUri } from "../documents/uris";
 import type { Reports } from "../edits/reports";
 import type { Services } from "../services";
+import { addressOfUri, decodedUri } from "../uris";
 
 /**
  * Chooses the documents that show the difference between two addresses best: the schemas of two data files; the

@@ -1,12 +1,12 @@
 import { TabInputText, type Uri, window } from "vscode";
 import { SCHEME } from "../../core/address";
 import { AS_BYTES } from "../../observer/decoding/decoded-document";
+import type { Command } from "../command-kit/command";
 import { chooseFormat } from "../decoding/choose-format";
 import { rememberFormat } from "../decoding/remember-format";
-import { DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME, toUri } from "../documents/uris";
 import type { Services } from "../services";
 import { addressOfRow, type Row } from "../tree/rows";
-import type { Command } from "./command";
+import { DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, HEX_SCHEME, toUri } from "../uris";
 
 /** The commands for values that are not text. */
 export function decodeCommands({

@@ -2,15 +2,15 @@ import { commands, l10n, TabInputCustom, TabInputText, Uri, window } from "vscod
 import type { SchemaText } from "../../core/contract/decoding";
 import { text } from "../../core/text";
 import { schemaTitle } from "../../decoders/decoding-text";
-import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, toUri } from "../documents/uris";
+import { askPlace } from "../command-kit/ask-place";
+import { type Command, pickOne } from "../command-kit/command";
 import type { Reports } from "../edits/reports";
 import { escapeMarkup } from "../escape-markup";
 import { confirmDone, inform } from "../notifications";
 import type { Services } from "../services";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, type Row } from "../tree/rows";
-import { askPlace } from "./ask-place";
-import { type Command, pickOne } from "./command";
+import { addressOfUri, hexUri, openDocument, partUri, sourceUri, TABLE_EDITOR, toUri } from "../uris";
 import { comparable } from "./comparable";
 
 /** The commands of open documents, and the comparison of two addresses. */

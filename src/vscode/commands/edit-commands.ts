@@ -4,8 +4,9 @@ import type { Answers, Edit } from "../../core/contract/edit";
 import type { System } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { formatValue } from "../../observer/decoding/formatted-value";
+import { type Command, pickConnection, pickOne } from "../command-kit/command";
+import { askAddress, formatPromptTitle } from "../command-kit/go-to";
 import { canBeSaved } from "../documents/saving";
-import { formattedUri, toUri } from "../documents/uris";
 import { ensureEditable, pickEditableConnection } from "../edits/allow-editing";
 import { type EditRunner, formatTitle } from "../edits/edit-runner";
 import { fits, selectTargets } from "../edits/targets";
@@ -15,8 +16,7 @@ import { inform, report } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
 import { isRow, type Row } from "../tree/rows";
-import { type Command, pickConnection, pickOne } from "./command";
-import { askAddress, formatPromptTitle } from "./go-to";
+import { formattedUri, toUri } from "../uris";
 
 /** `clusterObserver.<system>.<edit>` for everything that can be done with a system's nodes. */
 export function editCommands(

@@ -1,12 +1,12 @@
 import { l10n } from "vscode";
 import type { Edit } from "../../core/contract/edit";
+import type { Command } from "../command-kit/command";
 import type { EditRunner } from "../edits/edit-runner";
 import { findKeyEdit, selectKeyRows, selectTargets } from "../edits/targets";
 import { confirmDone, copy } from "../notifications";
 import { settings } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
 import { connectionOf, isRow, nameOfRow, type Row } from "../tree/rows";
-import type { Command } from "./command";
 import { copyName } from "./view-commands";
 
 /**

@@ -3,21 +3,28 @@ import type { Profile, SettingsScope } from "../../connections/profile";
 import { connectionKey } from "../../connections/session-pool";
 import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
-import { offerTest } from "../connection-test/offer-test";
+import {
+  type Command,
+  connectionOfTarget,
+  listOrAddConnection,
+  pickConnection,
+  pickOne,
+  type Target,
+} from "../command-kit/command";
 import { findProfile } from "../documents/access";
-import { addressOfUri, PRESERVE_FOCUS } from "../documents/uris";
 import { allowEditing } from "../edits/allow-editing";
 import { escapeMarkup } from "../escape-markup";
 import { confirm, explain } from "../notifications";
-import { loadSetup } from "../profiles/load-setup";
 import { removeProfile } from "../profiles/profile-settings";
-import type { Setup } from "../profiles/setup";
 import type { SentView } from "../sent-view";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
+import { loadSetup } from "../setup/load-setup";
+import { offerTest } from "../setup/offer-test";
+import type { Setup } from "../setup/setup";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow } from "../tree/rows";
-import { type Command, connectionOfTarget, listOrAddConnection, pickConnection, pickOne, type Target } from "./command";
+import { addressOfUri, PRESERVE_FOCUS } from "../uris";
 
 /** The commands that open the settings of each origin as JSON. */
 const SETTINGS_FILES: Readonly<Record<SettingsScope, string>> = {

@@ -1,10 +1,10 @@
 import { l10n, type MessageItem, window } from "vscode";
 import type { TroubleTarget, TroubleTopic } from "../../features/trouble/summary";
+import type { Command } from "../command-kit/command";
 import { localize } from "../localize";
 import type { FeatureLoader } from "../panels/feature-loader";
 import { saveAllowTrace } from "../profiles/save-allow-trace";
 import type { Services } from "../services";
-import type { Command } from "./command";
 
 /** A click on a row such as "Locks · 2 leaked" opens the panel at the culprit. */
 export function troubleCommands({ observer }: Services, features: FeatureLoader): Record<string, Command> {

@@ -3,16 +3,16 @@ import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection } from "../../core/contract/system";
 import { systems } from "../../systems/index";
-import { offerTest } from "../connection-test/offer-test";
-import { openDocument, toUri } from "../documents/uris";
+import { type Command, requireRow } from "../command-kit/command";
+import { copyValue } from "../command-kit/copy-value";
 import { linkTo } from "../links/uri-handler";
 import { copy } from "../notifications";
 import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
+import { offerTest } from "../setup/offer-test";
 import { type ClusterView, viewAt } from "../tree/cluster-view";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
-import type { Command } from "./command";
-import { copyValue } from "./copy-value";
+import { openDocument, toUri } from "../uris";
 
 /** The commands in the title of each system's view: `clusterObserver.<system>.<id>`. */
 export function titleCommands(view: ClusterView): Record<string, Command> {
@@ -63,12 +63,6 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     },
     copyValue: (target?: Row | Uri) => copyValue(services, target),
   };
-}
-
-/** VS Code passes no row to a menu command while it redraws the row's parent. */
-export function requireRow(row: Row | undefined): Row {
-  if (!row) throw new Error(l10n.t("The row was being refreshed. Choose the command from its menu again."));
-  return row;
 }
 
 export const copyName = (name: string) => copy(name, l10n.t("Copied: {0}", shown(name)));

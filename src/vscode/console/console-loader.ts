@@ -1,5 +1,5 @@
 import { type Disposable, type ExtensionContext, type TextDocument, type Uri, workspace } from "vscode";
-import { addressOfTarget, register, type Target } from "../commands/command";
+import { addressOfTarget, register, type Target } from "../command-kit/command";
 import type { EditRunner } from "../edits/edit-runner";
 import { report } from "../notifications";
 import type { Services } from "../services";

@@ -16,10 +16,10 @@ import { formatAddress } from "../../core/address";
 import type { ScriptStep } from "../../observer/console/run-script";
 import { joinRuns, type PlacedRun, Transcript } from "../../observer/console/transcript";
 import type { Observer } from "../../observer/observer";
-import { findTabs, SHOW_ENTRIES, toUri } from "../documents/uris";
 import { toLinkUri } from "../links/links";
 import { localize } from "../localize";
 import { formatPlace } from "../transfer/questions";
+import { findTabs, SHOW_ENTRIES, toUri } from "../uris";
 import { RESPONSES_LANGUAGE } from "./console-ids";
 
 const SCHEME = "cluster-responses";

@@ -6,8 +6,8 @@ import {
   type WebviewPanel,
   window,
 } from "vscode";
-import { TABLE_EDITOR } from "../documents/uris";
 import type { Services } from "../services";
+import { TABLE_EDITOR } from "../uris";
 import { WEBVIEW_OPTIONS, webviewHtml } from "../webview-html";
 
 /** The id in package.json under which this editor opens data files by default. */

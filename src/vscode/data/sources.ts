@@ -8,8 +8,8 @@ import { type ByteSource, bytesSource } from "../../decoders/table";
 import type { Sessions } from "../../observer/sessions";
 import { closeNothing, type OpenedTable, openLocalTable, openTableAtAddress } from "../../observer/tables/open-table";
 import { tableFormats, textRuleAt } from "../../observer/tables/table-rule";
-import { addressOfUri } from "../documents/uris";
 import { formatFile } from "../file-locations";
+import { addressOfUri } from "../uris";
 
 /** largest file that is read through another extension's file system, which can only read whole files */
 const MAX_WHOLE_FILE_BYTES = 256 * 1024 * 1024;

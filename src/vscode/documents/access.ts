@@ -12,8 +12,8 @@ import type { Profile } from "../../connections/profile";
 import { SCHEME } from "../../core/address";
 import type { Profiles } from "../../observer/profiles";
 import { escapeMarkup } from "../escape-markup";
-import type { Services } from "../services";
 import { StatusItem } from "../status-item";
+import type { DocumentCache } from "./document-cache";
 import type { DocumentLanguages } from "./languages";
 import { canBeSaved } from "./saving";
 
@@ -33,7 +33,7 @@ export class DocumentAccess implements Disposable {
   private editing: ReadonlySet<string>;
 
   constructor(
-    private readonly services: Services,
+    private readonly services: { readonly profiles: Profiles; readonly documents: DocumentCache },
     private readonly files: FileSystemProvider,
     private readonly languages: DocumentLanguages,
   ) {

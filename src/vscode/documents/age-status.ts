@@ -5,9 +5,9 @@ import { localize } from "../localize";
 import { explain } from "../notifications";
 import { SECTION } from "../settings";
 import { ContextFlag, StatusItem } from "../status-item";
+import { sourceUri } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
-import { sourceUri } from "./uris";
 
 const TICK_MS = 5_000;
 const MINUTE_MS = 60_000;

@@ -22,9 +22,9 @@ import type { Sessions } from "../../observer/sessions";
 import { isAsWritten, mayBeEncoded } from "../../systems/kit/decoded-value";
 import { localize } from "../localize";
 import { settings } from "../settings";
+import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, formattedUri } from "../uris";
 import { detectLanguage } from "./detect-language";
 import type { DocumentCache } from "./document-cache";
-import { addressOfUri, DECODED_SCHEME, type DecodedTarget, decodedTarget, decodedUri, formattedUri } from "./uris";
 
 /** milliseconds for which a prepared document can be used by its editor */
 const REMEMBERED = 3_000;

@@ -5,7 +5,7 @@ import type { DocumentPart } from "../../core/contract/document";
 import { hasCode } from "../../core/failure";
 import type { Sessions } from "../../observer/sessions";
 import { settings } from "../settings";
-import { addressOfUri, exactUri, formattedUri, sourceUri } from "./uris";
+import { addressOfUri, exactUri, formattedUri, sourceUri } from "../uris";
 
 /** milliseconds; editors ask for the size and then for the content, which must come from one read */
 const REMEMBERED = 3_000;

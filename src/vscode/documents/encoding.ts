@@ -1,7 +1,7 @@
 import { Disposable, type TextDocument, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
-import { DRAFT_SCHEME } from "../drafts/draft-uri";
-import { DECODED_SCHEME } from "./uris";
+import { DECODED_SCHEME } from "../uris";
+import { DRAFT_SCHEME } from "./draft-uri";
 
 /** Schemes whose bytes VS Code decodes. It gets reports as text, and hex dumps are ASCII. */
 const FILE_SCHEMES = [SCHEME, DECODED_SCHEME, DRAFT_SCHEME];

@@ -15,11 +15,11 @@ import type { Sessions } from "../../observer/sessions";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { settings } from "../settings";
+import { addressOfUri, isFormatted } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import type { DocumentHeaders } from "./headers";
 import type { OpeningTabs } from "./opening-tabs";
 import { readOnly, type Saving, sizeToCompare } from "./saving";
-import { addressOfUri, isFormatted } from "./uris";
 
 /** Largest directory listed through the file system API, which has no pages. */
 const MAX_DIRECTORY_ENTRIES = 10_000;

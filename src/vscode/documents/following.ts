@@ -15,10 +15,10 @@ import { hasCode } from "../../core/failure";
 import { chooseFollowMode, type FollowMode } from "../../observer/decoding/follow-mode";
 import type { Observer } from "../../observer/observer";
 import { settings } from "../settings";
+import { addressOfUri, findTabs, partUri, sourceUri } from "../uris";
 import { ChangeMarks } from "./change-marks";
 import { Cursors } from "./cursors";
 import type { DocumentCache } from "./document-cache";
-import { addressOfUri, findTabs, partUri, sourceUri } from "./uris";
 
 const INTERVAL_MS = 2_000;
 

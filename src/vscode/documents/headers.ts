@@ -8,10 +8,10 @@ import type { Sessions } from "../../observer/sessions";
 import { findSystem } from "../../systems/index";
 import { localize, localizeAll } from "../localize";
 import type { NodeRow } from "../tree/rows";
+import { addressOfUri, sourceUri } from "../uris";
 import type { DocumentCache } from "./document-cache";
 import type { Following } from "./following";
 import { canBeSaved } from "./saving";
-import { addressOfUri, sourceUri } from "./uris";
 
 const MAX_NODES = 500;
 /** Interval at which a time to live counts down, without a request. */

@@ -3,8 +3,8 @@ import { SCHEME } from "../../core/address";
 import { isFailure, paragraph } from "../../core/failure";
 import { hexText } from "../../observer/decoding/decoded-text";
 import { localize } from "../localize";
+import { hexUri } from "../uris";
 import type { DocumentCache } from "./document-cache";
-import { hexUri } from "./uris";
 
 /** Shows binary content as a hex dump. */
 export class HexView implements TextDocumentContentProvider {

@@ -2,11 +2,11 @@ import { type Disposable, languages, type TextDocument, workspace } from "vscode
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
 import { isJsonValue } from "../../observer/decoding/json-value";
-import { DRAFT_SCHEME, findDraftEdit } from "../drafts/draft-uri";
 import { localize } from "../localize";
 import { inform } from "../notifications";
 import { detectLanguage } from "./detect-language";
 import type { DocumentCache } from "./document-cache";
+import { DRAFT_SCHEME, findDraftEdit } from "./draft-uri";
 import { changesTextOnSave, OWN_LANGUAGES, SAVE_SETTINGS } from "./save-settings";
 import { AUTO_SAVE, canBeSaved } from "./saving";
 

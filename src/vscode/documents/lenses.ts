@@ -20,10 +20,6 @@ import { findSystem } from "../../systems/index";
 import { findDecodedJsonError, isAsWritten } from "../../systems/kit/decoded-value";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
-import type { DecodedDocuments } from "./decoded-documents";
-import type { DocumentCache } from "./document-cache";
-import type { DocumentHeaders } from "./headers";
-import { openPart, otherParts } from "./part-links";
 import {
   addressOfUri,
   DECODED_SCHEME,
@@ -34,7 +30,11 @@ import {
   formattedUri,
   HEX_SCHEME,
   isFormatted,
-} from "./uris";
+} from "../uris";
+import type { DecodedDocuments } from "./decoded-documents";
+import type { DocumentCache } from "./document-cache";
+import type { DocumentHeaders } from "./headers";
+import { openPart, otherParts } from "./part-links";
 
 const TOP = new Range(0, 0, 0, 0);
 

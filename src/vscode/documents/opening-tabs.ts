@@ -4,8 +4,8 @@ import type { DocumentPart } from "../../core/contract/document";
 import { hasCode } from "../../core/failure";
 import { binaryTable, decodeHead } from "../../decoders/file-kind";
 import { report } from "../notifications";
+import { findTabs, hexUri, isFormatted, openDocument, TABLE_EDITOR } from "../uris";
 import type { DecodedDocuments } from "./decoded-documents";
-import { findTabs, hexUri, isFormatted, openDocument, TABLE_EDITOR } from "./uris";
 
 /** milliseconds within which repeated failures of a document are reported once */
 const ONE_OPENING = 2_000;

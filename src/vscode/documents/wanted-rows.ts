@@ -1,6 +1,6 @@
 import { commands, type Uri } from "vscode";
 import { Listeners } from "../../core/collections/listeners";
-import { TABLE_EDITOR } from "./uris";
+import { TABLE_EDITOR } from "../uris";
 
 /** Opens a table at a row. VS Code passes no arguments to a custom editor, so the editor takes the row from here. */
 export class WantedRows {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type FileStat, FileSystemError, FileType, type Uri } from "vscode";
 import { replaceFile } from "../../connections/replace-file";
 import { isRecord } from "../../core/collections/is-record";
-import { isDraftFile } from "./draft-uri";
+import { isDraftFile } from "../documents/draft-uri";
 
 /** The content of drafts. A draft is its template until it is saved, so merely opening one stores no data on disk. */
 export class DraftFiles {

@@ -8,10 +8,10 @@ import {
 } from "vscode";
 import type { Address } from "../../core/address";
 import type { Edit } from "../../core/contract/edit";
-import type { Command } from "../commands/command";
+import type { Command } from "../command-kit/command";
+import { DRAFT_SCHEME } from "../documents/draft-uri";
 import type { EditRunner } from "../edits/edit-runner";
 import type { Services } from "../services";
-import { DRAFT_SCHEME } from "./draft-uri";
 import type { Drafts } from "./drafts";
 
 /** Registers what VS Code needs to restore the tab of a draft, and loads the rest when the first draft opens. */

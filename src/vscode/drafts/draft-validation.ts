@@ -10,8 +10,8 @@ import {
   workspace,
 } from "vscode";
 import type { InputProblem } from "../../core/contract/edit";
+import { DRAFT_SCHEME } from "../documents/draft-uri";
 import { localize } from "../localize";
-import { DRAFT_SCHEME } from "./draft-uri";
 
 const TYPING_PAUSE_MS = 250;
 

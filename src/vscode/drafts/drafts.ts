@@ -18,6 +18,7 @@ import type { Edit, EditSource, Template } from "../../core/contract/edit";
 import { nothingAt } from "../../core/failure";
 import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
+import { DRAFT_SCHEME, draftTarget, draftUri, findDraftEdit } from "../documents/draft-uri";
 import { ensureUtf8 } from "../documents/encoding";
 import type { EditRunner } from "../edits/edit-runner";
 import { escapeMarkup } from "../escape-markup";
@@ -26,7 +27,6 @@ import { explain, inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 import { DraftFiles } from "./draft-files";
-import { DRAFT_SCHEME, draftTarget, draftUri, findDraftEdit } from "./draft-uri";
 import { DraftValidation } from "./draft-validation";
 
 export interface DraftHost {

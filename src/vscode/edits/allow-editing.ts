@@ -12,7 +12,7 @@ import {
   listOrAddConnection,
   pickConnection,
   pickEnvironment,
-} from "../commands/command";
+} from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { inform } from "../notifications";
 import { readRawProfile, saveProfile } from "../profiles/profile-settings";

@@ -25,11 +25,11 @@ import {
 import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { notify } from "../dialogs";
-import { toUri } from "../documents/uris";
 import { localize } from "../localize";
 import { type Action, report, toLinkAction } from "../notifications";
 import type { Services } from "../services";
 import type { ClusterView } from "../tree/cluster-view";
+import { toUri } from "../uris";
 import { allowEditing, ensureEditable } from "./allow-editing";
 import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";

@@ -9,10 +9,10 @@ import { size, text, verbatim } from "../../core/text";
 import { unformatValue } from "../../observer/decoding/formatted-value";
 import { type Answer, type Asker, type Step, validateInput } from "../../observer/edits/ask";
 import type { DocumentCache } from "../documents/document-cache";
-import { DECODED_SCHEME, isFormatted } from "../documents/uris";
 import { escapeMarkup } from "../escape-markup";
 import { formatFile, suggestFile, toDiskPath } from "../file-locations";
 import { localize } from "../localize";
+import { DECODED_SCHEME, isFormatted } from "../uris";
 import { REPORT_SCHEME } from "./reports";
 
 type AnswerItem = QuickPickItem & { answer: () => Promise<Answer | undefined> };

@@ -5,15 +5,14 @@ import { shown } from "../../core/bytes";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { findSystem } from "../../systems/index";
-import { type Command, pickOne } from "../commands/command";
-import { requireRow } from "../commands/view-commands";
-import { openRow } from "../documents/uris";
+import { type Command, pickOne, requireRow } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
 import type { FeatureLoader } from "../panels/feature-loader";
 import type { Services } from "../services";
 import { addressOfRow, connectionOf, type Row } from "../tree/rows";
+import { openRow } from "../uris";
 import type { Favorites } from "./favorites";
 import { formatPlace } from "./favorites-view";
 

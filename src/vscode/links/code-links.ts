@@ -1,7 +1,6 @@
 import { type Disposable, languages } from "vscode";
 import { SCHEME } from "../../core/address";
-import type { Command } from "../commands/command";
-import { requireRow } from "../commands/view-commands";
+import { type Command, requireRow } from "../command-kit/command";
 import type { Services } from "../services";
 import { settings } from "../settings";
 import { addressOfRow, connectionOf, nameOfRow, type Row } from "../tree/rows";

@@ -14,7 +14,7 @@ import {
 import { type Address, parseAddress, root } from "../../core/address";
 import { type FoundLink, type LinkRule, type LinkTarget, linksIn } from "../../observer/found-links";
 import { findSystem, systems } from "../../systems/index";
-import { type Command, pickConnection } from "../commands/command";
+import { type Command, pickConnection } from "../command-kit/command";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
 

@@ -6,11 +6,11 @@ import { escapeUnits } from "../../core/json/json-escapes";
 import { age, plural, text } from "../../core/text";
 import { type RecalledName, recallNames } from "../../observer/names/recall-names";
 import type { Observer } from "../../observer/observer";
+import { findLiteralAt } from "../command-kit/selection";
 import { localize, localizeAll } from "../localize";
 import { toAbortSignal } from "../notifications";
 import { SECTION } from "../settings";
 import { describePlace } from "./open-name";
-import { findLiteralAt } from "./selection";
 
 /** How long a hover waits for an open session before it shows what was seen earlier. */
 const MAX_WAIT_MS = 300;

@@ -3,18 +3,18 @@ import { type Address, parseAddress, shownPath } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { CodeName } from "../../core/contract/names";
 import type { Connection } from "../../core/contract/system";
-import { MAX_NAME_LENGTH } from "../../observer/names/known-names";
+import { MAX_NAME_LENGTH } from "../../observer/known-names";
 import type { WrittenName } from "../../observer/names/literal";
 import { lookUpName } from "../../observer/names/look-up-name";
 import type { Observer } from "../../observer/observer";
 import { labelPath } from "../../systems/index";
-import { pickOne } from "../commands/command";
+import { pickOne } from "../command-kit/command";
+import { getNameAtCursor } from "../command-kit/selection";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone, inform, withProgress } from "../notifications";
 import { SECTION } from "../settings";
 import type { Show } from "./links";
-import { getNameAtCursor } from "./selection";
 
 /** "key in local › redis › db2" */
 export function describePlace(observer: Observer, { address, role }: CodeName): string {

@@ -2,7 +2,7 @@ import type { ExtensionContext, WebviewPanel } from "vscode";
 import type { Address } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import type { PanelId } from "../../features/features";
-import type { Command } from "../commands/command";
+import type { Command } from "../command-kit/command";
 import type { EditRunner } from "../edits/edit-runner";
 import type { Services } from "../services";
 import type { Overlay } from "../tree/rows";

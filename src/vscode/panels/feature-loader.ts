@@ -13,8 +13,8 @@ import {
 } from "../../features/features";
 import { systems } from "../../systems/index";
 import type { SavedTab } from "../../webview/panel/protocol/messages";
-import { type Command, register } from "../commands/command";
-import { SEARCH_JOB_IDS } from "../commands/search-jobs";
+import { type Command, register } from "../command-kit/command";
+import { SEARCH_JOB_IDS } from "../command-kit/search-jobs";
 import { report } from "../notifications";
 import { SECTION } from "../settings";
 import { Overlays } from "../tree/overlays";

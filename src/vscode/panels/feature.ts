@@ -17,14 +17,14 @@ import {
   stopWatching,
   type Target,
   type WatchWords,
-} from "../commands/command";
-import { askInConnection } from "../commands/go-to";
-import { addressOfUri, PRESERVE_FOCUS, PREVIEW } from "../documents/uris";
+} from "../command-kit/command";
+import { askInConnection } from "../command-kit/go-to";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone } from "../notifications";
 import { SECTION, settings } from "../settings";
 import { addressOfRow, type Row } from "../tree/rows";
+import { addressOfUri, PRESERVE_FOCUS, PREVIEW } from "../uris";
 import type { FeatureContext } from "./context";
 import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-overlay";
 import type { InitialChoices, PanelKind } from "./kind";

@@ -1,5 +1,5 @@
 import type { PanelId } from "../../features/features";
-import type { Monitors } from "../../observer/monitors/monitors";
+import type { Monitors } from "../../observer/create-monitors";
 import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
 import { activateEntries } from "./entries/entries";

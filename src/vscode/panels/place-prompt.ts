@@ -2,7 +2,7 @@ import { type QuickPickItem, window } from "vscode";
 import type { Address } from "../../core/address";
 import type { PlacePrompt } from "../../core/contract/system";
 import type { Text } from "../../core/text";
-import { formatPromptTitle } from "../commands/go-to";
+import { formatPromptTitle } from "../command-kit/go-to";
 import { localize } from "../localize";
 
 /** Asks for a text, and lists what it may mean while it is typed. Resolves with undefined if it is canceled. */

@@ -5,13 +5,13 @@ import { root } from "../../core/address";
 import { hasCode } from "../../core/failure";
 import { hasCheckpoints, promiseCheckpoint } from "../../observer/checkpoints/offers";
 import { checkConsent } from "../../observer/runs/run-places";
-import { pickEnvironment } from "../commands/command";
+import { pickEnvironment } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirmDone, explain, inform, report, withProgress } from "../notifications";
+import { listRunPlaces } from "../panels/changes/setting-places";
 import { CHECKPOINT_BEFORE_FIRST_RUN, MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../settings";
 import type { RunHost } from "./run-host";
-import { listRunPlaces } from "./setting-places";
 
 /** A failure does not prevent the run. One that would come again at each run is only mentioned in the status bar. */
 export async function saveFirstCheckpoint(

@@ -1,14 +1,6 @@
 import { commands, type DebugConfiguration, type DebugSession, debug, type WorkspaceFolder, workspace } from "vscode";
+import type { LastRun } from "../checkpoints/editor-checkpoints";
 import { settings } from "../settings";
-
-/** The program that the window's mark was taken for. */
-export interface LastRun {
-  /** Absent if only VS Code knows what it will start. */
-  readonly name?: string;
-  isRunning(): boolean;
-  /** Starts it again, which takes a new mark. */
-  start(): Promise<void>;
-}
 
 /** The topmost debug sessions of a run: one, or the members of a compound. */
 export class DebugLaunches implements LastRun {

@@ -1,5 +1,5 @@
-import type { ChangesLoader } from "../panels/changes/changes-loader";
 import type { FeatureHost } from "../panels/context";
+import type { ChangesLoader } from "./changes-loader";
 
 /** What debug sessions and tasks need of the extension. */
 export interface RunHost extends Pick<FeatureHost, "extension" | "services"> {

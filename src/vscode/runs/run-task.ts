@@ -2,14 +2,14 @@ import { l10n, type Task, tasks } from "vscode";
 import type { Address } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
-import { pickOne, pickProfile } from "../commands/command";
+import { pickOne, pickProfile } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { inform } from "../notifications";
+import { listRunPlaces } from "../panels/changes/setting-places";
 import type { Services } from "../services";
 import { settings } from "../settings";
 import { saveFirstCheckpoint } from "./debug-mark";
 import type { RunHost } from "./run-host";
-import { listRunPlaces } from "./setting-places";
 
 /**
  * Marks, runs a task, and shows the changes when it ends in any way.

@@ -3,7 +3,7 @@ import { systemClock } from "../../core/deadline";
 import type { RunState } from "../../observer/changes/current-mark";
 import { readDebugMessage } from "../../observer/runs/debug-messages";
 import { DebugRuns } from "../../observer/runs/debug-runs";
-import { register } from "../commands/command";
+import { register } from "../command-kit/command";
 import { report } from "../notifications";
 import { settings } from "../settings";
 import { DebugLaunches } from "./last-run";

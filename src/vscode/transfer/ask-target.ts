@@ -4,8 +4,8 @@ import { halfWidth } from "../../core/input/punctuation";
 import type { Text } from "../../core/text";
 import type { Observer } from "../../observer/observer";
 import { findSystem } from "../../systems/index";
-import { pickOne } from "../commands/command";
-import { askAddress, formatPromptTitle } from "../commands/go-to";
+import { pickOne } from "../command-kit/command";
+import { askAddress, formatPromptTitle } from "../command-kit/go-to";
 import { localize } from "../localize";
 import { checkTarget } from "./check-target";
 

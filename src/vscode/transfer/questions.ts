@@ -6,7 +6,7 @@ import type { Observer } from "../../observer/observer";
 import { findTrace, type Selection } from "../../observer/transfer/export-items";
 import { FORMAT_TITLES, listImportFormats } from "../../observer/transfer/import-formats";
 import { labelPath } from "../../systems/index";
-import { pickOne } from "../commands/command";
+import { pickOne } from "../command-kit/command";
 import { withStepsIfSlow } from "../edits/step-progress";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";

@@ -1,4 +1,4 @@
-import type { Command } from "../commands/command";
+import type { Command } from "../command-kit/command";
 import { selectTargets } from "../edits/targets";
 import type { ClusterView } from "../tree/cluster-view";
 import { isRow, type Row } from "../tree/rows";

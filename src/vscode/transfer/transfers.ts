@@ -15,7 +15,7 @@ import type { Selection } from "../../observer/transfer/export-items";
 import { openImportFile } from "../../observer/transfer/import-file";
 import { planImport } from "../../observer/transfer/plan-import";
 import { findSystem, labelPath } from "../../systems/index";
-import { askPlace } from "../commands/ask-place";
+import { askPlace } from "../command-kit/ask-place";
 import { fileName } from "../deliver-rows";
 import { notify } from "../dialogs";
 import { pickEditableConnection } from "../edits/allow-editing";

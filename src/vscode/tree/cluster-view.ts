@@ -12,12 +12,12 @@ import type { Address } from "../../core/address";
 import type { Connection, System } from "../../core/contract/system";
 import type { Observer } from "../../observer/observer";
 import { localize } from "../localize";
-import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
 import { ClusterTree } from "./cluster-tree";
 import { ExpandedRows } from "./expanded-rows";
 import { formatAge } from "./items";
 import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./rows";
+import type { TreeServices } from "./tree-services";
 
 type HostedRow = { readonly type: string };
 type Host = TreeView<HostedRow>;
@@ -35,7 +35,7 @@ export class ClusterView implements Disposable {
 
   constructor(
     readonly system: System,
-    private readonly services: Services,
+    private readonly services: TreeServices,
     readonly overlay: Overlay,
     state: Memento,
     readonly drop?: TreeDragAndDropController<Row>,

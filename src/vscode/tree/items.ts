@@ -8,6 +8,8 @@ import { count, duration, text } from "../../core/text";
 import { listTable } from "../../features/features";
 import { readableName } from "../../observer/readable-name";
 import type { Sessions } from "../../observer/sessions";
+import { localize, localizeAll } from "../localize";
+import { SECTION } from "../settings";
 import {
   type FormChoice,
   PRESERVE_FOCUS,
@@ -17,9 +19,7 @@ import {
   SHOW_SEARCH,
   SHOW_SERVER,
   toUri,
-} from "../documents/uris";
-import { localize, localizeAll } from "../localize";
-import { SECTION } from "../settings";
+} from "../uris";
 import { supportsChildIds } from "./child-ids";
 import type { StaleRows } from "./live-rows";
 import {

@@ -12,13 +12,13 @@ import {
 import type { Profile } from "../../connections/profile";
 import { same } from "../../core/collections/same";
 import { connectionLabel } from "../../systems/index";
-import { type ProfileRow, profileRows, profileTreeItem } from "../profiles/profiles-view";
-import type { Services } from "../services";
 import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
 import { formatAge } from "./items";
 import { combinedBadge } from "./overlays";
+import { type ProfileRow, profileRows, profileTreeItem } from "./profiles-view";
 import { connectionOf, isRow, type Row } from "./rows";
+import type { TreeServices } from "./tree-services";
 import { buildTroubleItem, type TroubleRow, type TroubleRows } from "./trouble-rows";
 
 type AnyRow = ProfileRow | TroubleRow | Row;
@@ -32,7 +32,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
 
   constructor(
     private readonly views: readonly ClusterView[],
-    private readonly services: Services,
+    private readonly services: TreeServices,
     trouble: TroubleRows,
   ) {
     const view = window.createTreeView(`${SECTION}.tree`, {

@@ -17,9 +17,9 @@ import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summar
 import type { TroubleBoard } from "../../observer/monitors/trouble-board";
 import { localize, localizeAll } from "../localize";
 import { report } from "../notifications";
-import type { Services } from "../services";
 import { LIVE_TREES, SECTION, settings } from "../settings";
 import { TONES, wrappable } from "./items";
+import type { TreeServices } from "./tree-services";
 
 /** A row such as "Locks · 2 leaked". It stays the same object while it is shown, so that it can be repainted alone. */
 export interface TroubleRow {
@@ -48,7 +48,7 @@ export class TroubleRows implements Disposable {
 
   /** @param loadFeatures loads the monitors with their overlays, which put the count on the activity icon */
   constructor(
-    private readonly services: Services,
+    private readonly services: TreeServices,
     private readonly loadFeatures: () => Promise<unknown>,
   ) {
     this.subscriptions = [

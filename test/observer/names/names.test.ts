@@ -6,7 +6,7 @@ import { Failure } from "../../../src/core/failure";
 import { text } from "../../../src/core/text";
 import type { Change, ChangeKind } from "../../../src/features/changes/change";
 import { findStablePart } from "../../../src/features/changes/names";
-import { MAX_KNOWN_NAMES } from "../../../src/observer/names/known-names";
+import { MAX_KNOWN_NAMES } from "../../../src/observer/known-names";
 import { parseWrittenName } from "../../../src/observer/names/literal";
 import { lookUpName } from "../../../src/observer/names/look-up-name";
 import { matchKnownNames } from "../../../src/observer/names/match-names";

@@ -12,7 +12,7 @@ import { Sessions } from "../../../src/observer/sessions";
 import { DecodedDocuments } from "../../../src/vscode/documents/decoded-documents";
 import { DocumentCache } from "../../../src/vscode/documents/document-cache";
 import { HexView } from "../../../src/vscode/documents/hex-view";
-import { decodedUri, hexUri } from "../../../src/vscode/documents/uris";
+import { decodedUri, hexUri } from "../../../src/vscode/uris";
 import { eventually } from "../../workbench/eventually";
 
 const { signal } = new AbortController();

@@ -2,10 +2,10 @@ import { commands, l10n, TabInputWebview, type TextDocumentShowOptions, ViewColu
 import { clip } from "../../../core/bytes";
 import { nothingAt } from "../../../core/failure";
 import type { Change, Side } from "../../../features/changes/change";
-import { openRow } from "../../documents/uris";
 import type { Reports } from "../../edits/reports";
 import { escapeMarkup } from "../../escape-markup";
 import { copy } from "../../notifications";
+import { openRow } from "../../uris";
 import type { FeatureHost } from "../context";
 import type { SideDocument } from "./change-details";
 import { formatName, formatScope } from "./change-texts";

@@ -11,12 +11,11 @@ import { listMarkedPlaces, withoutNested } from "../../../observer/changes/marke
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
 import type { NamedRun } from "../../../observer/runs/last-result";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
-import type { Target } from "../../commands/command";
+import type { Target } from "../../command-kit/command";
 import { notify } from "../../dialogs";
 import type { Reports } from "../../edits/reports";
 import { findInWorkspace } from "../../links/find-in-workspace";
 import { confirmDone, report } from "../../notifications";
-import { listRunPlaces } from "../../runs/setting-places";
 import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../settings";
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
@@ -28,6 +27,7 @@ import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
 import { excludePlaces, includePlace, pickMarkedPlaces } from "./place-choices";
 import { SUMMARY_TAB } from "./run-context";
 import { RunMemory } from "./run-memory";
+import { listRunPlaces } from "./setting-places";
 import { TraceQuestions } from "./trace-questions";
 
 export interface MarkNowOptions extends Pick<MarkOptions, "timeSpent" | "refuse"> {

@@ -1,8 +1,8 @@
 import { l10n, Uri } from "vscode";
 import { type Address, root, SCHEME } from "../../../core/address";
 import type { Observer } from "../../../observer/observer";
-import { addressOfTarget, pickProfile, type Target } from "../../commands/command";
-import { addressOfUri } from "../../documents/uris";
+import { addressOfTarget, pickProfile, type Target } from "../../command-kit/command";
+import { addressOfUri } from "../../uris";
 
 /** The profile, connection or place that a command was called on; undefined if it was called from the palette. */
 export function toMarkedAddress(target: Target | Uri | undefined): Address | undefined {

@@ -5,8 +5,8 @@ import { text } from "../../../core/text";
 import { hasCheckpoints } from "../../../observer/checkpoints/offers";
 import type { Observer } from "../../../observer/observer";
 import { formatPlaceEntry } from "../../../observer/runs/run-places";
-import { pickConnection } from "../../commands/command";
-import { askInConnection } from "../../commands/go-to";
+import { pickConnection } from "../../command-kit/command";
+import { askInConnection } from "../../command-kit/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import { EXCLUDED_PLACES, saveProjectSetting, settings } from "../../settings";
 

@@ -15,9 +15,9 @@ import { isSmallCollection, mayReread } from "../../../observer/decoding/follow-
 import type { Observer } from "../../../observer/observer";
 import { findSystem, labelPath } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
-import { copyText } from "../../commands/copy-value";
-import { openDocument, toUri } from "../../documents/uris";
+import { copyText } from "../../command-kit/copy-value";
 import { SECTION, settings } from "../../settings";
+import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";

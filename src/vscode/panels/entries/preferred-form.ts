@@ -1,8 +1,8 @@
 import { type Memento, Uri } from "vscode";
 import { JSON_TYPES_KEY } from "../../../connections/stored";
 import { isRecord } from "../../../core/collections/is-record";
-import type { Command } from "../../commands/command";
-import { type FormChoice, openDocument, PRESERVE_FOCUS, PREVIEW } from "../../documents/uris";
+import type { Command } from "../../command-kit/command";
+import { type FormChoice, openDocument, PRESERVE_FOCUS, PREVIEW } from "../../uris";
 import type { Preview } from "../preview";
 
 /** Remembers for each type of collection whether a click opens its page or its JSON. */

@@ -5,7 +5,7 @@ import { getWaitingKey, parseQueueId } from "../../../core/frameworks/job-queues
 import { text } from "../../../core/text";
 import { chooseState, listQueues } from "../../../features/lag/job-list";
 import { countFailedJobs, jobFigures } from "../../../features/lag/job-rows";
-import { pickConnection } from "../../commands/command";
+import { pickConnection } from "../../command-kit/command";
 import { allowEditing } from "../../edits/allow-editing";
 import { copy } from "../../notifications";
 import type { TroublePanel } from "../feature";

@@ -6,7 +6,7 @@ import { nextReadableOffset } from "../../../features/lag/facts";
 import { listHeldUp } from "../../../features/lag/held-up";
 import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
 import type { LagService } from "../../../observer/monitors/lag-service";
-import { openDocument, toUri } from "../../documents/uris";
+import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { CONNECTOR_ACTIONS } from "./group-fixes";
 import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";

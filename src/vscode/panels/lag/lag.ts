@@ -20,7 +20,7 @@ import {
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import { systems } from "../../../systems/index";
-import { openRow } from "../../documents/uris";
+import { openRow } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";

@@ -4,7 +4,7 @@ import { text } from "../../../core/text";
 import { listTable as feature } from "../../../features/features";
 import { ListReading, type ListSnapshot } from "../../../features/list-reading";
 import { findSystem } from "../../../systems/index";
-import { PREVIEW, SHOW_SEARCH, toUri } from "../../documents/uris";
+import { PREVIEW, SHOW_SEARCH, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";

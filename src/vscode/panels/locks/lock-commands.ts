@@ -7,7 +7,7 @@ import type { LockChanges } from "../../../observer/edits/lock-changes";
 import type { LockEditId } from "../../../observer/edits/lock-edits";
 import type { LockService } from "../../../observer/monitors/lock-service";
 import type { Profiles } from "../../../observer/profiles";
-import type { Command } from "../../commands/command";
+import type { Command } from "../../command-kit/command";
 import { ensureEditable, pickEditableConnection } from "../../edits/allow-editing";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";

@@ -3,12 +3,12 @@ import { type Address, child, parseAddress, segmentText } from "../../../core/ad
 import { text } from "../../../core/text";
 import { overview as feature } from "../../../features/features";
 import type { TroubleTopic } from "../../../features/trouble/summary";
-import type { Monitors } from "../../../observer/monitors/monitors";
+import type { Monitors } from "../../../observer/create-monitors";
 import type { OverviewSnapshot } from "../../../observer/overview/snapshot";
-import { addressOfTarget, pickConnection, type Target } from "../../commands/command";
-import { addressOfUri, openDocument, PRESERVE_FOCUS, toUri } from "../../documents/uris";
+import { addressOfTarget, pickConnection, type Target } from "../../command-kit/command";
 import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { SECTION, settings } from "../../settings";
+import { addressOfUri, openDocument, PRESERVE_FOCUS, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel, type TroublePanel } from "../feature";
 import type { PanelKind } from "../kind";

@@ -4,9 +4,9 @@ import { shown } from "../../../core/bytes";
 import type { SearchHit } from "../../../core/contract/search";
 import { compileFilter } from "../../../features/search/filter";
 import type { Sessions } from "../../../observer/sessions";
-import { toUri } from "../../documents/uris";
 import { escapeMarkup } from "../../escape-markup";
 import { inform, withProgress } from "../../notifications";
+import { toUri } from "../../uris";
 
 /** others that are offered */
 const MAX_OTHERS = 1_000;

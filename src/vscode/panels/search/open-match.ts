@@ -4,8 +4,8 @@ import type { SearchHit } from "../../../core/contract/search";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { DocumentCache } from "../../documents/document-cache";
 import { ensureUtf8 } from "../../documents/encoding";
-import { openDocument, partUri, sourceUri, toUri } from "../../documents/uris";
 import { settings } from "../../settings";
+import { openDocument, partUri, sourceUri, toUri } from "../../uris";
 import type { PlacesSnapshot } from "./panel-search";
 
 /** A search reads parts of this size, and an editor's parts may be smaller. */

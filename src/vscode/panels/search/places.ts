@@ -3,8 +3,8 @@ import { type Address, formatAddress, shownPath } from "../../../core/address";
 import { text } from "../../../core/text";
 import { profilePlaces } from "../../../observer/search/profile-places";
 import { labelPath } from "../../../systems/index";
-import { pickConnection } from "../../commands/command";
-import { askInConnection } from "../../commands/go-to";
+import { pickConnection } from "../../command-kit/command";
+import { askInConnection } from "../../command-kit/go-to";
 import { escapeMarkup } from "../../escape-markup";
 import type { Services } from "../../services";
 

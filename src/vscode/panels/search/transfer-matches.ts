@@ -9,7 +9,7 @@ import type { Observer } from "../../../observer/observer";
 import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
 import type { Action } from "../../../webview/shared/heading";
-import { pickOne } from "../../commands/command";
+import { pickOne } from "../../command-kit/command";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
 import { formatPlace } from "../../transfer/questions";

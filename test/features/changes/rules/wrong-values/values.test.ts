@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { english, render } from "../../../../../src/core/text";
 import type { Decoded } from "../../../../../src/core/values/decoded";
 import { FlatValue, KEY } from "../../../../../src/features/changes/rules/wrong-values/flat-value";
-import { screenFinding } from "../../../../../src/observer/masking/screen-changes";
+import { screenFinding } from "../../../../../src/observer/operations/screen-changes";
 import { newRecord } from "../new-record";
 import { times, toSentences } from "../sample-changes";
 import { type Case, judge, NOW, type Sample } from "./sample-values";

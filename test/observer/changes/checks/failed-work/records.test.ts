@@ -7,8 +7,8 @@ import { FAILED_WORK } from "../../../../../src/observer/changes/checks/failed-w
 import { recheckTasks } from "../../../../../src/observer/changes/checks/failed-work/failed-task";
 import { takeLogMark } from "../../../../../src/observer/changes/log-mark";
 import { startReading } from "../../../../../src/observer/changes/reading";
-import { screenFinding } from "../../../../../src/observer/masking/screen-changes";
 import { createObserver, type Observer } from "../../../../../src/observer/observer";
+import { screenFinding } from "../../../../../src/observer/operations/screen-changes";
 import { loadRecords } from "../../../../core/frameworks/recording/recorded";
 import { times, toSentences } from "../../../../features/changes/rules/sample-changes";
 import { NEVER } from "../../../../support/session";

@@ -1,0 +1,72 @@
+import type { SessionPool } from "../connections/session-pool";
+import { type Address, connectionAddress } from "../core/address";
+import { applyToHealth, applyToLag, applyToLocks } from "../features/rules/apply-policy";
+import { FindingPolicy } from "../features/rules/policy";
+import type { SubscribeOptions } from "../features/subscription";
+import type { Consent } from "./consent";
+import type { ObserverHost } from "./host";
+import { HealthService } from "./monitors/health-service";
+import { LagService } from "./monitors/lag-service";
+import { LockEvents } from "./monitors/lock-events";
+import { LockService } from "./monitors/lock-service";
+import { MetricsService } from "./monitors/metrics-service";
+import { TroubleBoard } from "./monitors/trouble-board";
+import { OverviewFeed } from "./overview/overview-feed";
+import type { OverviewSnapshot } from "./overview/snapshot";
+import type { Profiles } from "./profiles";
+
+/** The features that poll. Panels, trees, watches and the API share them, and with that their history. */
+export interface Monitors {
+  readonly health: HealthService;
+  readonly lag: LagService;
+  readonly locks: LockService;
+  readonly lockEvents: LockEvents;
+  readonly trouble: TroubleBoard;
+  /** Follows a profile for its Overview, or a connection for its own page. */
+  followOverview(subject: Address, options: SubscribeOptions<OverviewSnapshot>): OverviewFeed;
+  dispose(): void;
+}
+
+interface MonitorsParts {
+  readonly host: ObserverHost;
+  readonly pool: SessionPool;
+  readonly profiles: Profiles;
+  readonly consent: Consent;
+  /** Logs an error that no caller waits for. */
+  report(error: unknown): void;
+}
+
+export function createMonitors({ host, pool, profiles, consent, report }: MonitorsParts): Monitors {
+  const services = {
+    health: new HealthService(pool, consent, report),
+    lag: new LagService(pool, report),
+    locks: new LockService(pool, report, host),
+    metrics: new MetricsService(pool, report),
+  };
+  const readPolicy = () => new FindingPolicy(host.sources("findings").map(({ value }) => value));
+  services.health.adjust = (snapshot) => applyToHealth(snapshot, readPolicy());
+  services.lag.adjust = (snapshot) => applyToLag(snapshot, readPolicy());
+  services.locks.adjust = (snapshot) => applyToLocks(snapshot, readPolicy());
+  const lockEvents = new LockEvents(services.locks, report);
+  const trouble = new TroubleBoard({ ...services, pool, allowsTrace: (connection) => consent.allowsTrace(connection) });
+  const listening = [
+    profiles.onDidChange(() => {
+      for (const service of Object.values(services)) service.configured();
+      trouble.update();
+    }),
+    consent.onDidAllow((connection) => services.health.refresh(connectionAddress(connection))),
+    consent.onDidAllow(() => trouble.update()),
+  ];
+  return {
+    ...services,
+    lockEvents,
+    trouble,
+    followOverview: (subject, options) => new OverviewFeed(subject, { ...services, pool, trouble }, options),
+    dispose() {
+      trouble.dispose();
+      lockEvents.dispose();
+      for (const stop of listening) stop();
+      for (const service of Object.values(services)) service.dispose();
+    },
+  };
+}

@@ -1,0 +1,202 @@
+import { commands as editorCommands, l10n, type QuickPickItem, window } from "vscode";
+import { type Address, child, connectionAddress, formatAddress, parseAddress, root } from "../../core/address";
+import type { GoTo } from "../../core/contract/system";
+import type { Text } from "../../core/text";
+import type { Observer } from "../../observer/observer";
+import { findSystem } from "../../systems/index";
+import { escapeMarkup } from "../escape-markup";
+import { localize } from "../localize";
+import { inform } from "../notifications";
+import type { Services } from "../services";
+import { type ClusterView, viewAt } from "../tree/cluster-view";
+import { type Row, rowId } from "../tree/rows";
+import { openRow, SHOW_SERVER, toUri } from "../uris";
+import { addressOfTarget, type Command, connectionItem, listOrAddConnection, pickConnection, pickOne } from "./command";
+import { getSelectedText } from "./selection";
+
+/** The “Go to…” commands of each system (`clusterObserver.<system>.<goTo>`), its fixed rows, and `clusterObserver.goToAddress`. */
+export function goToCommands(views: readonly ClusterView[], services: Services): Record<string, Command> {
+  const commands: Record<string, Command> = { goToAddress: () => goToAddress(views, services) };
+  for (const view of views) {
+    const { id, title } = view.system;
+    const list = () => services.observer.connections().filter(({ system }) => system === id);
+    const pick = () => pickConnection(list, { title, none: l10n.t("No profile has a connection to {0} yet.", title) });
+    for (const [name, { segment, needs }] of Object.entries(view.system.menus?.fixedRows ?? {})) {
+      commands[`${id}.${name}`] = async () => {
+        const top = await pick();
+        if (!top) return;
+        if (view.system.offers?.overview?.tabs?.some((tab) => tab.id === segment))
+          await editorCommands.executeCommand(SHOW_SERVER, toUri(child(top, segment)));
+        else if (!needs || services.observer.connection(top)?.values[needs]) await show(view, child(top, segment));
+        else await inform(l10n.t("This connection has no “{0}”. Add it with “Edit Profile…”.", needs));
+      };
+    }
+    for (const way of view.system.goTo) {
+      commands[`${id}.${way.id}`] = async (row?: Row) => {
+        const top = addressOfTarget(row) ?? (await pick());
+        const boxTitle = `${title}: ${localize(way.title)}`;
+        const address =
+          top &&
+          (await askAddress(services.observer, way, root(top.profile, top.connection), boxTitle, getSelectedText()));
+        if (address) await show(view, address);
+      };
+    }
+  }
+  return commands;
+}
+
+/** Asks for something below a connection, in the first way that its system has. */
+export async function askInConnection(
+  observer: Observer,
+  connection: Address,
+  command: Text,
+): Promise<Address | undefined> {
+  const system = findSystem(observer.connection(connection)?.system ?? "");
+  const [way] = system?.goTo ?? [];
+  return way && askAddress(observer, way, connection, formatPromptTitle(command, connection), getSelectedText());
+}
+
+/** The title of a box that asks for a command's target: “Browse Messages: local › kafka”. */
+export const formatPromptTitle = (command: Text, { profile, connection }: Address): string =>
+  escapeMarkup(`${localize(command).replace(/…$/, "")}: ${profile} › ${connection}`);
+
+async function goToAddress(views: readonly ClusterView[], { observer }: Services): Promise<void> {
+  const typed = await window.showInputBox({
+    title: l10n.t("Go to Address"),
+    prompt: l10n.t("An address, as copied by “Copy Address”"),
+    placeHolder: "cluster://local/redis/0/app:user:42",
+    ignoreFocusOut: true,
+    validateInput: (text) =>
+      !text || parseAddress(text) ? undefined : escapeMarkup(l10n.t("“{0}” is not an address.", text)),
+  });
+  const parsed = typed ? parseAddress(typed) : undefined;
+  const address = parsed && (observer.connection(parsed) ? parsed : await askProfile(observer, parsed));
+  const view = address && viewAt(views, address, observer);
+  if (view) await show(view, address);
+}
+
+/** An address copied by somebody else names their profile: asks which of the user's own to use. */
+async function askProfile(observer: Observer, parsed: Address): Promise<Address | undefined> {
+  // A connection has the name of its system unless its profile has two of them.
+  const list = () => observer.connections().filter(({ name, system }) => [name, system].includes(parsed.connection));
+  const alike = await listOrAddConnection(list, l10n.t("No profile has a connection for {0}.", formatAddress(parsed)));
+  if (observer.connection(parsed)) return parsed;
+  const chosen = await pickOne(alike.map(connectionItem), {
+    title: l10n.t("Go to Address"),
+    placeHolder: escapeMarkup(l10n.t("You have no profile “{0}”. Select a profile to use instead.", parsed.profile)),
+  });
+  return chosen && { ...parsed, ...connectionAddress(chosen.connection), path: parsed.path };
+}
+
+/** Shows the row of an address, and its document if it has one. Returns the row. */
+export async function show(view: ClusterView, address: Address): Promise<Row> {
+  const row = await view.reveal(address, new AbortController().signal);
+  if (row.type !== "node" || !row.node.readable || row.node.expandable) return row;
+  await openRow(formatAddress(address) === rowId(row) ? row.node : { address });
+  return row;
+}
+
+/** milliseconds without a key until suggestions are asked for */
+const PAUSE = 150;
+
+interface PlaceItem extends QuickPickItem {
+  readonly address?: Address;
+}
+
+/**
+ * Asks for a name below a connection and suggests existing ones. If nothing has that name, the box stays open with what was
+ * typed. Resolves with the address of something that exists or `mayBeNew`, or with undefined when the user cancels.
+ */
+export function askAddress(
+  observer: Observer,
+  way: GoTo & { readonly mayBeNew?: boolean },
+  top: Address,
+  title: string,
+  value = "",
+): Promise<Address | undefined> {
+  const box = window.createQuickPick<PlaceItem>();
+  let asking = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  /** the items for the current text: Enter may be pressed before the list has been updated */
+  let suggested: readonly PlaceItem[] = [];
+
+  const typedItem = (problem?: string): PlaceItem | undefined => {
+    if (!box.value) return undefined;
+    const parsed = way.parse(box.value, top, observer.connection(top)?.values);
+    const item = { label: escapeMarkup(box.value), alwaysShow: true };
+    if (!("path" in parsed)) return { ...item, description: escapeMarkup(localize(parsed)) };
+    return problem ? { ...item, description: problem } : { ...item, address: parsed };
+  };
+  const showItems = (problem?: string): void => {
+    const typed = typedItem(problem);
+    box.items = typed ? [typed, ...suggested] : suggested;
+  };
+  /** Ends the request that is running, for a new one. */
+  const restart = (): AbortSignal => {
+    asking.abort();
+    clearTimeout(timer);
+    asking = new AbortController();
+    return asking.signal;
+  };
+  const suggest = async (signal: AbortSignal, problem?: string): Promise<void> => {
+    box.busy = true;
+    try {
+      const found = await observer.suggest(top, way.id, box.value, signal);
+      if (signal.aborted) return;
+      const others = found.filter(({ label }) => label !== box.value);
+      suggested = others.map(({ label, address }) => ({ label: escapeMarkup(label), address, alwaysShow: true }));
+      showItems(problem);
+    } catch {
+      // Suggestions are optional: a failing server is reported when the user accepts a name.
+    } finally {
+      if (!signal.aborted) box.busy = false;
+    }
+  };
+  const changed = (): void => {
+    const signal = restart();
+    suggested = [];
+    showItems();
+    timer = setTimeout(() => void suggest(signal), PAUSE);
+  };
+
+  return new Promise((resolve, reject) => {
+    const accept = async (): Promise<void> => {
+      const address = suggested.find((item) => item === box.activeItems[0])?.address ?? typedItem()?.address;
+      if (!address) return;
+      const signal = restart();
+      box.busy = true;
+      try {
+        const exists = way.mayBeNew || address.path.length === 0 || (await observer.find(address, signal));
+        if (signal.aborted) return;
+        if (exists) {
+          resolve(address);
+          return box.hide();
+        }
+        // The typed text stays the first item, so another Enter cannot choose a different name by accident.
+        const problem = l10n.t("Nothing with this name was found.");
+        suggested = [];
+        showItems(problem);
+        await suggest(signal, problem);
+      } catch (error) {
+        if (signal.aborted) return;
+        reject(error);
+        box.hide();
+      } finally {
+        box.busy = false;
+      }
+    };
+    box.title = title;
+    box.value = value;
+    box.placeholder = l10n.t("{0} (for example {1})", localize(way.help), way.placeholder);
+    box.ignoreFocusOut = true;
+    box.onDidChangeValue(changed);
+    box.onDidAccept(() => void accept());
+    box.onDidHide(() => {
+      restart();
+      box.dispose();
+      resolve(undefined);
+    });
+    changed();
+    box.show();
+  });
+}

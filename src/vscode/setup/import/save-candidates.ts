@@ -1,0 +1,103 @@
+import { l10n } from "vscode";
+import { type Candidate, isSameAs } from "../../../connections/import/candidate";
+import { localUses, remarks } from "../../../connections/import/describe";
+import { nested } from "../../../connections/profile";
+import { checkProfiles } from "../../../connections/profile-check";
+import { shown } from "../../../core/bytes";
+import { isRecord } from "../../../core/collections/is-record";
+import type { Connection } from "../../../core/contract/system";
+import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
+import { systems } from "../../../systems/index";
+import { localize } from "../../localize";
+import { confirm, inform } from "../../notifications";
+import type { RawProfile } from "../../profiles/profile-settings";
+import { saveProfile } from "../../profiles/profile-settings";
+import type { Secrets } from "../../profiles/secrets";
+import type { Services } from "../../services";
+import { candidateLabel } from "./pick-candidates";
+import { freeName, userEntry } from "./pick-profile";
+
+interface Addition {
+  readonly candidate: Candidate;
+  /** as the profile will have it, with the profile's route, to which secrets are bound */
+  readonly connection: Connection;
+}
+
+/** Appends connections to a profile of the user's settings. No setting and no stored secret is replaced. */
+export async function saveCandidates(
+  { profiles, secrets }: Services,
+  name: string,
+  picked: readonly Candidate[],
+): Promise<void> {
+  const existing = profiles.all.find((profile) => profile.name === name)?.connections ?? [];
+  const candidates = picked.filter((candidate) => !existing.some((connection) => isSameAs(candidate, connection)));
+  if (!candidates.length) return void inform(l10n.t("Already in the profile “{0}”.", name));
+  const { additions } = append(userEntry(name), candidates);
+  if (!(await confirmLocalUses(additions, secrets))) return;
+  const conflicts = await storeSecrets(additions, secrets);
+  // The settings may have changed while the dialog was open.
+  const { entry } = append(userEntry(name), candidates);
+  await saveProfile(entry, "user", String(entry.name));
+  const names = additions.map(({ connection }) => connection.name).join(", ");
+  const kept = l10n.t(
+    "A different stored password was kept for {0}. Change it with “Set Password”.",
+    conflicts.join(", "),
+  );
+  const done = l10n.t("Imported into the profile “{0}”: {1}.", name, names);
+  void inform(conflicts.length ? `${done} ${kept}` : done);
+}
+
+function append(before: RawProfile, candidates: readonly Candidate[]): { entry: RawProfile; additions: Addition[] } {
+  const connections: unknown[] = [before.connections ?? []].flat();
+  const taken = new Set(connections.filter(isRecord).map(({ name, system }) => String(name ?? system).trim()));
+  const additions = candidates.map((candidate) => {
+    const system = candidate.system.id;
+    const name = freeName(system, taken);
+    const raw = { system, ...(name === system ? {} : { name }), ...nested(candidate.values) };
+    taken.add(name);
+    connections.push(raw);
+    const checked = checkProfiles(
+      [{ origin: "user", value: [{ ...before, connections: [raw] }] }],
+      systems,
+      process.env,
+    );
+    const connection = checked.profiles[0]?.connections[0];
+    if (connection) return { candidate, connection };
+    const what = text("{0} cannot be added to this profile.", candidateLabel(candidate));
+    throw new Failure({ code: "invalid", what, why: checked.problems[0]?.why });
+  });
+  return { entry: { ...before, connections }, additions };
+}
+
+/** Imported connections are trusted from now on, and a row of the pick can cut off what they use. */
+async function confirmLocalUses(additions: readonly Addition[], secrets: Secrets): Promise<boolean> {
+  const paragraphs: string[] = [];
+  for (const { candidate, connection } of additions) {
+    const uses = [...localUses(candidate)];
+    for (const { name, type, label } of candidate.system.fields) {
+      if (type !== "secret" || connection.values[name]) continue;
+      const stored = await secrets.get(candidate.system, connection, name);
+      if (stored && stored !== candidate.secrets[name]) uses.push(text("Uses your stored secret: {0}.", label));
+    }
+    const lines = [...uses, ...remarks({ ...candidate, ignored: [] })].map((line) => shown(localize(line)));
+    if (uses.length) paragraphs.push([candidateLabel(candidate), ...lines].join("\n"));
+  }
+  if (!paragraphs.length) return true;
+  const question = l10n.t("Import connections that use your credentials or files?");
+  const advice = l10n.t("Import them only if you trust these servers.");
+  return confirm(question, [...paragraphs, advice].join("\n\n"), l10n.t("Import"));
+}
+
+/** All connections to a server share its secrets. Returns the names of those for which another one is stored. */
+async function storeSecrets(additions: readonly Addition[], secrets: Secrets): Promise<readonly string[]> {
+  const conflicts = new Set<string>();
+  for (const { candidate, connection } of additions) {
+    for (const [field, secret] of Object.entries(candidate.secrets)) {
+      const stored = await secrets.get(candidate.system, connection, field);
+      if (!stored) await secrets.set(candidate.system, connection, field, secret);
+      else if (stored !== secret) conflicts.add(connection.name);
+    }
+  }
+  return [...conflicts];
+}

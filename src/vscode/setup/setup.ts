@@ -1,0 +1,25 @@
+import type { Address } from "../../core/address";
+import type { Connection } from "../../core/contract/system";
+import type { Services } from "../services";
+import { importConnections } from "./import/import-connections";
+import { lookOnLocalhost } from "./localhost";
+import { setPassword } from "./set-password";
+import { testConnection } from "./test-connection";
+import { addConnection } from "./wizard/add-connection";
+import { emptyDraft } from "./wizard/draft";
+import { ProfileWizard, wizardFor } from "./wizard/profile-wizard";
+
+export type Setup = ReturnType<typeof createSetup>;
+
+/** The ways to create, change and test profiles. */
+export const createSetup = (services: Services) => ({
+  addProfile: () => new ProfileWizard(services, emptyDraft()).run(),
+  editProfile: async (profileId: string) => void (await wizardFor(services, profileId)?.run()),
+  changeField: async ({ profile, connection }: Address, field: string) =>
+    void (await wizardFor(services, profile)?.change(connection, field)),
+  addConnection: (profileId?: string) => addConnection(services, profileId),
+  importConnections: () => importConnections(services),
+  findLocalServers: () => lookOnLocalhost(services),
+  setPassword: (connection: Connection) => setPassword(services, connection),
+  testConnection: (connection: Connection) => testConnection(services, connection),
+});

@@ -1,0 +1,20 @@
+import { saveProfile } from "../../profiles/profile-settings";
+import type { Services } from "../../services";
+import { checkDraft, type Draft, toRawProfile } from "./draft";
+
+/** Writes a draft's secrets to secret storage, and the rest to the settings. */
+export async function saveDraft({ consent, secrets }: Services, draft: Draft): Promise<void> {
+  // The key of a secret depends on the checked values, which include variables and the profile's route.
+  const { profile } = checkDraft(draft);
+  for (const connection of draft.connections) {
+    const known = profile?.connections.find(({ name }) => name === (connection.name?.trim() ?? connection.system.id));
+    if (!known) continue;
+    // New connections are allowed implicitly, unless an untrusted profile may have chosen their route. Untrusted ones do
+    // not become allowed by an edit to their profile.
+    const hasRoute = draft.kept?.ssh !== undefined || draft.kept?.proxy !== undefined;
+    if (connection.before ? consent.isAllowed(connection.before) : !hasRoute) await consent.allow(known);
+    for (const [field, secret] of Object.entries(connection.secrets))
+      await secrets.set(connection.system, known, field, secret);
+  }
+  await saveProfile(toRawProfile(draft), draft.origin, draft.replaces);
+}
