@@ -7,9 +7,6 @@ const SRC = join(__dirname, "..", "src");
 
 /** For each folder, the folders that it must not import. */
 const FORBIDDEN = {
-  "vscode/data": ["vscode/commands"],
-  "vscode/documents": ["vscode/commands", "vscode/data"],
-  "vscode/decoding": ["vscode/commands", "vscode/data", "vscode/documents"],
   "webview/panel": ["webview/data"],
   "webview/data": ["webview/panel"],
   "webview/shared": ["webview/panel", "webview/data"],
@@ -48,6 +45,38 @@ interface FolderOrder {
 }
 
 const ORDERS: Record<string, FolderOrder> = {
+  vscode: {
+    levels: [
+      ["count", "escape-markup.ts", "file-locations.ts", "localize.ts", "settings.ts", "uris.ts", "webview-html.ts"],
+      ["notifications.ts", "status-item.ts"],
+      ["access", "deliver-rows.ts", "dialogs.ts", "profiles"],
+      ["decoding", "save-table.ts", "tree"],
+      ["documents"],
+      ["services.ts"],
+      ["command-kit"],
+      ["edits"],
+      ["agents", "baselines", "data", "drafts", "links", "sent-view.ts", "setup", "transfer"],
+      ["console", "panels"],
+      ["checkpoints", "favorites"],
+      ["commands", "extension-api.ts", "register-documents.ts", "runs"],
+    ],
+  },
+  observer: {
+    levels: [
+      ["found-links.ts", "host.ts", "known-names.ts", "local-files", "readable-name.ts", "sessions.ts"],
+      ["consent.ts", "decoding", "live", "profiles.ts", "stream-bytes.ts", "tables"],
+      ["monitors"],
+      ["edits", "overview", "pages"],
+      ["create-monitors.ts"],
+      ["observer.ts"],
+      ["console", "masking"],
+      ["search"],
+      ["changes", "count", "names"],
+      ["operations", "runs"],
+      ["create-api.ts", "plain-host.ts", "transfer"],
+      ["checkpoints", "exports"],
+    ],
+  },
   "systems/redis": {
     levels: [["commands"], ["allowed.ts", "client", "permits", "replicas"], ["keys"], ["values"]],
     buildsOn: {
