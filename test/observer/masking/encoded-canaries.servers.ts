@@ -1,4 +1,4 @@
-// @needs own:redis @core
+// @needs own:redis
 
 import assert from "node:assert/strict";
 import { Queue } from "bullmq";

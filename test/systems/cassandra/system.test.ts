@@ -1,3 +1,4 @@
+// @needs nothing
 import assert from "node:assert/strict";
 import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";

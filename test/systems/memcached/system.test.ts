@@ -1,3 +1,4 @@
+// @needs nothing
 import assert from "node:assert/strict";
 import { child, formatAddress, root } from "../../../src/core/address";
 import type { Page, Session } from "../../../src/core/contract/system";

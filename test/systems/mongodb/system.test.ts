@@ -1,3 +1,4 @@
+// @needs nothing
 import assert from "node:assert/strict";
 import { createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
