@@ -1,8 +1,8 @@
 import { text } from "../../../core/text";
 import { assignments } from "../../kit/connection-string/command-line";
 import type { ConnectionBuilder } from "../../kit/connection-string/connection-builder";
-import type { Options } from "../../kit/connection-string/options";
-import { parseJaas } from "./jaas";
+import type { Option } from "../../kit/connection-string/loose-url";
+import { Options } from "../../kit/connection-string/options";
 
 /** The mechanism that a JAAS module implies. */
 const MECHANISM_OF_MODULE = new Map([
@@ -86,4 +86,14 @@ function readOAuth(found: ConnectionBuilder, properties: Options, jaas: Options)
   found.set("oauth.clientId", property("client.id") ?? jaas.take("clientId", "oauth.client.id"));
   found.secret("oauth.clientSecret", property("client.secret") ?? jaas.take("clientSecret", "oauth.client.secret"));
   found.set("oauth.scope", property("scope") ?? jaas.take("scope", "oauth.scope"));
+}
+
+const OPTION = /(?<![\w.-])([\w.-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;]+))/g;
+
+/** Reads `org.example.LoginModule required name="value" …;`. */
+function parseJaas(config: string): { readonly module: string; readonly options: Options } {
+  const entries = [...config.matchAll(OPTION)].map(
+    ([, name = "", double, single, bare = ""]): Option => [name, (double ?? single)?.replace(/\\(.)/g, "$1") ?? bare],
+  );
+  return { module: /\b(\w+)LoginModule\b/.exec(config)?.[1] ?? "", options: new Options(entries) };
 }

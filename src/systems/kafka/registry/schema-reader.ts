@@ -1,11 +1,10 @@
 import { isRecord } from "../../../core/collections/is-record";
-import type { RegisteredSchema, SchemaVersion } from "../../../core/contract/decoding";
+import type { RegisteredSchema, SchemaRule, SchemaVersion } from "../../../core/contract/decoding";
 import { withDeadline } from "../../../core/deadline";
 import { Failure, hasCode } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import type { HttpClient } from "../../kit/http/client";
 import type { RegistryRequest } from "../connection/registry-service";
-import { parseRules } from "./rules";
 
 export type RegistryClient = HttpClient<RegistryRequest>;
 
@@ -232,3 +231,18 @@ const asFieldsList = (response: unknown): readonly Fields[] => (Array.isArray(re
 
 const versionIn = ({ subject, version }: Fields): readonly SchemaVersion[] =>
   typeof subject === "string" && typeof version === "number" ? [{ subject, version }] : [];
+
+/**
+ * The rules of Confluent's `ruleSet` that decide whether a written record is right. The registry has already merged the
+ * default and override rule sets into it. Migration rules are omitted, because only readers run them.
+ */
+function parseRules(ruleSet: unknown): readonly SchemaRule[] {
+  const { domainRules, encodingRules, enableAt } = isRecord(ruleSet) ? ruleSet : {};
+  // A gateway or a broker runs the others, also for our records.
+  if (enableAt && enableAt !== "ALL" && enableAt !== "CLIENT") return [];
+  return [domainRules, encodingRules]
+    .flat()
+    .filter(isRecord)
+    .filter(({ disabled, kind, mode }) => disabled !== true && (kind === "CONDITION" || mode !== "READ"))
+    .map(({ name, type, kind }) => ({ name: String(name), type: String(type), isCondition: kind === "CONDITION" }));
+}

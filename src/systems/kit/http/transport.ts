@@ -1,13 +1,13 @@
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { getOrCreate } from "../../../core/collections/group-by";
+import type { SentEnd, SentLog } from "../../../core/contract/sent";
 import type { Destination } from "../../../core/contract/server";
 import type { SessionContext } from "../../../core/contract/system";
 import { getForwardProxy } from "../connection/forward-proxy";
 import { formatHostPort, type HostPort } from "../fields";
 import { errorCode } from "../network-failure";
 import { addressToProxy, proxyFailure } from "./proxied-request";
-import { logRequest } from "./sent-requests";
 import { type Dialing, SocketPool } from "./socket-pool";
 
 export interface HttpRequest {
@@ -152,3 +152,28 @@ function hostHeader({ destination, authority }: HttpRequest): string {
 
 /** Node's own error for a socket that closes before the response. */
 const hangUp = (): Error => Object.assign(new Error("socket hang up"), { code: "ECONNRESET" });
+
+/**
+ * Logs an HTTP request when it has ended. A socket handles one request at a time, so all of its traffic belongs to this
+ * request.
+ */
+function logRequest(request: ClientRequest, log: SentLog, hostPort: string, operation: string): void {
+  const ended = log.begin(hostPort, operation);
+  let traffic = (): Pick<SentEnd, "sent" | "received"> => ({});
+  let response: IncomingMessage | undefined;
+  request.once("socket", (socket: Socket) => {
+    const { bytesWritten, bytesRead } = socket;
+    traffic = () => ({ sent: socket.bytesWritten - bytesWritten, received: socket.bytesRead - bytesRead });
+  });
+  request.once("response", (message) => {
+    response = message;
+  });
+  request.once("close", () => ended({ ...traffic(), ...classifyOutcome(response) }));
+}
+
+function classifyOutcome(response: IncomingMessage | undefined): Pick<SentEnd, "outcome" | "code"> {
+  const status = response?.statusCode;
+  // A response that we stopped reading has no error; one that the server broke off has.
+  if (status === undefined || response?.errored) return { outcome: "unanswered" };
+  return status < 400 ? { outcome: "answered" } : { outcome: "refused", code: `${status}` };
+}

@@ -1,14 +1,15 @@
-import type { Address } from "../../../core/address";
+import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { OverviewSource, Route } from "../../../core/contract/overview";
+import type { OverviewSource, Route, RouteEnd } from "../../../core/contract/overview";
 import { type Failure, formatReason, isFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
 import { known } from "../../kit/health";
 import { buildGauge, orRefusal } from "../../kit/metrics";
 import { RecentCache } from "../../kit/recent-cache";
 import { type Api, countIn, type Fields, numberIn, textIn } from "../client/api";
+import { deadLetterRouteIn, POLICY } from "../client/queues";
 import type { Visibility } from "../client/visibility";
-import { readRoutes } from "./routes";
+import { nameIn } from "../tree/target";
 
 /** Routes rarely change, and the server lists all queues for them. */
 const ROUTES_TTL_MS = 30_000;
@@ -58,4 +59,29 @@ function findRate(overview: Fields): number | undefined {
   if (!overview.message_stats || overview.rates_mode === "none") return undefined;
   const rate = numberIn(overview, "message_stats.publish_details.rate") ?? 0;
   return rate < 0 ? undefined : rate;
+}
+
+/** The bindings and dead-letter routes of all virtual hosts, without the default exchange, which leads to every queue. */
+async function readRoutes(api: Api, top: Address, signal: AbortSignal): Promise<readonly Route[]> {
+  const locate = (kind: RouteEnd["kind"], fields: Fields, name: string): RouteEnd => {
+    const vhost = textIn(fields, "vhost");
+    return { kind, name: nameIn(vhost, name), address: child(top, vhost, `${kind}s`, name) };
+  };
+  const parseBinding = (binding: Fields): Route[] => {
+    const source = textIn(binding, "source");
+    const kind = binding.destination_type === "queue" ? "queue" : "exchange";
+    if (!source) return [];
+    return [{ from: locate("exchange", binding, source), to: locate(kind, binding, textIn(binding, "destination")) }];
+  };
+  const parseQueue = (queue: Fields): Route[] => {
+    const { exchange, key } = deadLetterRouteIn(queue) ?? {};
+    const to = exchange ? locate("exchange", queue, exchange) : key && locate("queue", queue, key);
+    return to ? [{ from: locate("queue", queue, textIn(queue, "name")), to, isDeadLetter: true }] : [];
+  };
+  const select = (columns: string) => ({ query: { columns } });
+  const lists = await Promise.all([
+    api.longList("GET /api/bindings", signal, select("vhost,source,destination,destination_type"), parseBinding),
+    api.longList("GET /api/queues", signal, select(`vhost,name,arguments,${POLICY}`), parseQueue),
+  ]);
+  return lists.flat(2);
 }

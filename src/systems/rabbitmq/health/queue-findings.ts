@@ -1,7 +1,6 @@
 import { type Address, child } from "../../../core/address";
 import type { Finding } from "../../../core/contract/health";
-import { count, text } from "../../../core/text";
-import { BoundedFindings } from "./findings";
+import { count, plural, text } from "../../../core/text";
 import type { VhostReading } from "./readings";
 import { countSpare, isComplete, type Replicas } from "./replicas";
 
@@ -85,3 +84,33 @@ export const unreplicatedFinding = (queues: number, first: string): Finding => (
       : text("{0} queues have only one copy, such as {1}. Each stops with its node.", count(queues), first),
   fix: text("Use quorum queues or streams with at least three members for messages that must stay available."),
 });
+
+const MAX_PER_RULE = 20;
+
+/** Keeps the first findings of each rule, and counts the rest. */
+class BoundedFindings {
+  private readonly rules = new Map<string, { readonly first: Finding[]; total: number }>();
+
+  add(finding: Finding): void {
+    const rule = this.rules.get(finding.rule) ?? { first: [], total: 0 };
+    this.rules.set(finding.rule, rule);
+    if (rule.total++ < MAX_PER_RULE) rule.first.push(finding);
+  }
+
+  list(): Finding[] {
+    return [...this.rules.values()].flatMap(({ first, total }) => {
+      const [model] = first;
+      if (!model || total === first.length) return first;
+      const { rule, severity, fix } = model;
+      return [
+        ...first,
+        {
+          rule,
+          severity,
+          fix,
+          text: plural(total - first.length, "1 more is not listed.", "{0} more are not listed."),
+        },
+      ];
+    });
+  }
+}

@@ -10,7 +10,7 @@ import { shownKey } from "../../kit/keys/edited-key";
 import { type Permit, refusal } from "../allowed";
 import type { ServerNode } from "../client/deployment";
 import { ErrorResponse, MixedPipeline, Oversized, type TextCommand } from "../client/mixed-pipeline";
-import { bigIn, type Reply, serverMessage } from "../client/replies";
+import { bigIn, type Reply, replyFailure, serverMessage } from "../client/replies";
 import { encodeCommands } from "../client/resp";
 import { CONSOLE_WRITES } from "../commands/table";
 import type { RedisEditContext } from "../keys/edit-context";
@@ -21,7 +21,6 @@ import { allowConsole } from "./connection";
 import { formatList } from "./response-json";
 import { MAX_RESPONSE_BYTES } from "./size-check";
 import { OK, toResponse } from "./to-response";
-import { explainWriteError } from "./write-errors";
 
 export interface WriteTarget {
   readonly db: number;
@@ -193,3 +192,20 @@ const notSent = (): Failure =>
     what: text("The connection was lost before this line was sent."),
     fix: text("Try again later."),
   });
+
+/** The failure for an error response to a typed write. Its `why` has the server's words, as redis-cli prints them. */
+function explainWriteError(message: string, name: string, hostPort: string): Failure {
+  const failure = replyFailure(message, text("Redis at {0}", hostPort));
+  const { why } = failure;
+  if (/^(?:CROSSSLOT|MOVED|ASK) /.test(message))
+    return new Failure({
+      code: "unsupported",
+      what: text("In a cluster, the keys of a command or transaction must be in one slot, which must not be moving."),
+      why,
+      fix: text("Write them one by one. Only names with the same {…} are sure to share a slot."),
+    });
+  // The usual texts of these assume that the extension chose the command.
+  const isTyped =
+    /^(?:WRONGTYPE|BUSYGROUP)/.test(message) || failure.code === "unknown" || failure.code === "unsupported";
+  return isTyped ? new Failure({ code: "invalid", what: text("Redis refused {0}.", name), why }) : failure;
+}

@@ -1,7 +1,10 @@
+import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { EditPlan, EditSource } from "../../../core/contract/edit";
+import type { ImportInput, ImportOptions } from "../../../core/contract/transfer";
 import { hasCode } from "../../../core/failure";
-import { type EditSourceOptions, editSource } from "../../kit/edits";
+import { text } from "../../../core/text";
+import { type EditDraft, type EditSourceOptions, editSource, invalid } from "../../kit/edits";
 import { allowLooking, type Permit } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
 import type { RedisEditContext } from "../keys/edit-context";
@@ -18,7 +21,6 @@ import { entryChange, saveEntryPlan } from "./entry/change";
 import { entryDeletion } from "./entry/delete";
 import { acknowledgment, claiming } from "./group/pending-edits";
 import { positionChange } from "./group/set-position";
-import { draftFileImport } from "./import";
 import { EDITS_OF_REDIS } from "./list";
 import { publishing } from "./publish";
 import { savePlan } from "./save";
@@ -107,4 +109,29 @@ function buildOptions(
     save: (context, address, ...contents) =>
       (parseEntry(address) ? saveEntryPlan : savePlan)(context, address, ...contents),
   };
+}
+
+/** Plans the import of an export or of a file of commands. */
+async function draftFileImport(
+  context: RedisEditContext,
+  target: Address,
+  input: ImportInput,
+  options: ImportOptions,
+): Promise<EditDraft<RedisEditContext>> {
+  if (options.resumeAt !== undefined || options.newTimestamps)
+    throw invalid(
+      text("Only Kafka records have a position to resume at, or timestamps."),
+      text("To continue an import of keys, run it again."),
+    );
+  const format = options.as ?? (input.summary || (await hasKeyLines(input, context.signal)) ? "export" : "commands");
+  if (!input.summary) options.onFormat?.(format);
+  if (format === "commands")
+    return (await import("../command-files/plan")).planCommandFile(context, target, input, options);
+  return (await import("../transfer/import-keys")).draftImport(context, target, input, options);
+}
+
+/** Whether a file begins with the line of a key, as one does that was written by hand or cut from an export. */
+async function hasKeyLines(input: ImportInput, signal: AbortSignal): Promise<boolean> {
+  for await (const chunk of input.readChunks(signal)) return /^\s*\{[^\r\n]*"key"\s*:/.test(chunk.toString("latin1"));
+  return false;
 }

@@ -1,5 +1,5 @@
 import type { Stats } from "node:fs";
-import { type FileHandle, unlink } from "node:fs/promises";
+import { type FileHandle, lstat, unlink } from "node:fs/promises";
 import { Failure, hasCode, isFailure } from "../../../../core/failure";
 import { text, verbatim } from "../../../../core/text";
 import { endsAll } from "../../../kit/edits";
@@ -7,8 +7,7 @@ import { type FileStatus, type Path, showPath } from "../../client/path";
 import { assertUnchanged, streamFile } from "../../documents/stream-file";
 import type { HdfsEditContext } from "../changes";
 import { blockLengths, FileSum, isComparable, type RemoteSum, remoteSum, type SumKind } from "./checksum";
-import { diskFailure, finishPart, onDisk, openPart } from "./local-files";
-import { prepareReplacement } from "./local-replacement";
+import { diskFailure, finishPart, kindAt, onDisk, openPart } from "./local-files";
 
 export interface Fetching {
   readonly path: Path;
@@ -129,4 +128,25 @@ export function downloadFailure(error: unknown, path: Path): Failure {
     what: text("The download of {0} was canceled, and the partial file was deleted.", verbatim(showPath(path))),
     cause: failure,
   });
+}
+
+/** Gives a download the permission of the file that it replaces. Rejects if that file has changed since the plan. */
+async function prepareReplacement(download: FileHandle, path: string, planned: Stats): Promise<void> {
+  // Without this, a crash after the rename could leave neither the old content nor the new.
+  await download.sync();
+  const old = (await kindAt(path)) === "file" ? await lstat(path) : planned;
+  if (old.size !== planned.size || old.mtimeMs !== planned.mtimeMs)
+    throw new Failure({
+      code: "changed",
+      what: text("{0} has changed in the meantime.", verbatim(path)),
+      fix: text("Download it again when nobody is writing to it."),
+    });
+  // Only root can assign another owner, and only a member another group.
+  await download
+    .chown(old.uid, old.gid)
+    .catch(() => download.chown(-1, old.gid))
+    .catch(() => {});
+  const now = await download.stat();
+  const mode = old.mode & (now.gid === old.gid ? 0o777 : 0o707);
+  if ((now.mode & 0o777) !== mode) await download.chmod(mode);
 }
