@@ -10,6 +10,7 @@ import type { Shop } from "./shop";
 
 /** Time for a view to follow a new size of the window. */
 const LAYOUT_MS = 1_500;
+const TREE_ROW_HEIGHT = 22;
 
 /** The part of the window that a picture shows. */
 const AREAS = {
@@ -44,6 +45,19 @@ export function openWindow({ servers, workspace }: Shop, vsix: string): Promise<
 /** Sizes the window so that a picture is about as wide as a store page. */
 export async function resize({ page }: OpenedWorkbench, height: number, width = 1_040): Promise<void> {
   await page.setViewportSize({ width, height });
+}
+
+/** Drags the lower border of a sidebar view so that it shows this many whole rows. */
+export async function fitView({ page }: OpenedWorkbench, title: string, rows: number): Promise<void> {
+  await page.waitForTimeout(LAYOUT_MS);
+  const view = page.locator(".sidebar .pane", { has: page.locator(".pane-header", { hasText: title }) });
+  const box = await view.locator(".pane-body").boundingBox();
+  if (!box) throw new Error(`The view ${title} is not visible.`);
+  const middle = box.x + box.width / 2;
+  await page.mouse.move(middle, box.y + box.height);
+  await page.mouse.down();
+  await page.mouse.move(middle, box.y + rows * TREE_ROW_HEIGHT, { steps: 4 });
+  await page.mouse.up();
 }
 
 /** Saves an area of the window as `media/<name>.png`, without notifications and with the pointer out of the way. */

@@ -6,7 +6,7 @@ import { LagPanel } from "../ui/lag-panel";
 import { LocksPanel } from "../ui/locks-panel";
 import { SearchPanel } from "../ui/search-panel";
 import type { OpenedWorkbench } from "../workbench/browser";
-import { resize, shoot } from "./camera";
+import { fitView, resize, shoot } from "./camera";
 import type { Shop } from "./shop";
 
 type Scene = (workbench: OpenedWorkbench, shop: Shop) => Promise<void>;
@@ -51,9 +51,11 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hdfs.expand("local", "data");
     await redis.expand("local", "db0");
     await kafka.expand("local", "Topics");
-    await (await kafka.row("local", "Topics", "orders")).locator(".monaco-icon-label").click();
-    await new SearchPanel(workbench).has("orders", (rows) => rows.length > 5);
-    await resize(workbench, 860, 1_560);
+    await (await kafka.row("local", "Topics", "clicks")).locator(".monaco-icon-label").click();
+    await new SearchPanel(workbench).has("clicks", (rows) => rows.length > 5);
+    await resize(workbench, 830, 1_200);
+    await fitView(workbench, "HDFS", 6);
+    await fitView(workbench, "Redis", 9);
     await shoot(workbench, "trees", "window");
   },
 
