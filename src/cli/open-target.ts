@@ -12,11 +12,11 @@ import type { Observer } from "../observer/observer";
 import type { FrontEnd } from "../observer/operations/call";
 import { createPlainObserver, type PlainHostOptions, TEXT_ADDRESSES } from "../observer/plain-host";
 import { findSystem, systems } from "../systems/index";
+import { describeIgnored } from "../systems/kit/connection-string/connection-builder";
 import type { Invocation } from "./arguments";
 import type { CommandName } from "./commands";
 import { COMMAND_LINE_PROFILE, type ConnectionAddress, parseConnectionAddress } from "./connection-address";
 import { openFindingsFile } from "./findings-file";
-import { warnOfIgnored } from "./ignored-options";
 import { readProfilesFile } from "./profiles-file";
 import { UsageError } from "./usage-error";
 
@@ -198,3 +198,14 @@ function resolveSecrets(
 
 export const formatProblem = ({ profile, field, why }: Problem): string =>
   `${render(profile)}: ${`${field} ${render(why)}`.trim()}.`;
+
+/** A URL with a path whose whole query is one short word. It has no login and no option, so that is no password's rest. */
+const LONE_WORD = /^[\w+-]+:\/\/[^@=?/\s]+\/[^@=?]+\?([\w.:*-]{1,16})$/;
+
+/** The warning about the options of a connection string that have no effect, if there are any. */
+function warnOfIgnored(address: string, ignored: readonly string[]): readonly string[] {
+  if (!ignored.length) return [];
+  const word = LONE_WORD.exec(address)?.[1];
+  const warning = `These options are ignored: ${word ?? render(describeIgnored(ignored))}.`;
+  return [/\?[^=]*$/.test(address) ? `${warning} If the ? is part of a name, write it as %3F.` : warning];
+}

@@ -1,9 +1,10 @@
-import type { ApiChangeFinding, ApiChangeGroup, ApiChangeWarning } from "../../api";
+import type { ApiBaselineComparison, ApiChangeFinding, ApiChangeGroup, ApiChangeWarning } from "../../api";
 import { formatAddress } from "../../core/address";
 import { coverageOf } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
-import { compareRun, type RunComparison } from "../../features/changes/baseline/compare-run";
+import { compareRun, findExample, type RunComparison } from "../../features/changes/baseline/compare-run";
 import { alignDatabases } from "../../features/changes/baseline/database";
+import { describeDifference, toLine } from "../../features/changes/baseline/describe";
 import { compileExcluded, type RunShapes } from "../../features/changes/baseline/run-shapes";
 import type { Baseline } from "../../features/changes/baseline/shape";
 import type { Change } from "../../features/changes/change";
@@ -19,7 +20,6 @@ import { findHints, type HintSource, type ReportHints } from "../changes/hints";
 import type { Mark } from "../changes/mark";
 import { maskAt } from "../masking/mask-at";
 import type { Call, ChangesSummary } from "./call";
-import { exportDifferences } from "./export-differences";
 import { findVisibleParts, findVisibleQuotes, screenFinding } from "./screen-changes";
 
 const MAX_GROUPS = 400;
@@ -194,3 +194,21 @@ export function exportGroup<Link>(
     ...(unusual.length > 0 && { unusual }),
   };
 }
+
+const exportDifferences = <Link>(
+  { frontEnd, render }: Call<Link>,
+  { patterns, uncompared }: RunComparison,
+): ApiBaselineComparison<Link> => ({
+  differences: patterns.flatMap((of) =>
+    of.differences.map((one) => {
+      const example = findExample(one, of);
+      return {
+        pattern: of.pattern,
+        ...toLine(one),
+        text: render(describeDifference(one, of)),
+        ...(example && { example: frontEnd.toLink(example.address) }),
+      };
+    }),
+  ),
+  uncompared: uncompared.map(render),
+});

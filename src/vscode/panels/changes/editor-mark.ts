@@ -1,5 +1,5 @@
 import { commands, DebugStackFrame, type Disposable, debug, l10n, Uri, type WebviewPanel, workspace } from "vscode";
-import { type Address, root } from "../../../core/address";
+import { type Address, root, SCHEME } from "../../../core/address";
 import { coverageWarning } from "../../../core/coverage";
 import { isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
@@ -9,21 +9,22 @@ import { CurrentMark, listShownGaps, type MarkState, type RunState } from "../..
 import type { Mark } from "../../../observer/changes/mark";
 import { listMarkedPlaces, withoutNested } from "../../../observer/changes/marked-places";
 import { type MarkOptions, takeMark } from "../../../observer/changes/take-mark";
+import type { Observer } from "../../../observer/observer";
 import type { NamedRun } from "../../../observer/runs/last-result";
 import { formatPlaceEntry, parsePlace, readRunPlace } from "../../../observer/runs/run-places";
-import type { Target } from "../../command-kit/command";
+import { addressOfTarget, pickProfile, type Target } from "../../command-kit/command";
 import { notify } from "../../dialogs";
 import type { Reports } from "../../edits/reports";
 import { findInWorkspace } from "../../links/find-in-workspace";
 import { confirmDone, report } from "../../notifications";
 import { MARK_ON_DEBUG, SECTION, saveProjectSetting, settings } from "../../settings";
+import { addressOfUri } from "../../uris";
 import type { FeatureHost } from "../context";
 import { Panels } from "../panels";
 import { actOnChange, showDocuments } from "./change-actions";
 import { ChangesPanel, NO_FILTERS } from "./changes-panel";
 import { ignoreFinding } from "./ignore-finding";
 import { MarkStatus } from "./mark-status";
-import { pickMarkedProfile, toMarkedAddress } from "./mark-target";
 import { excludePlaces, includePlace, pickMarkedPlaces } from "./place-choices";
 import { SUMMARY_TAB } from "./run-context";
 import { RunMemory } from "./run-memory";
@@ -265,3 +266,18 @@ export class EditorMark implements Disposable {
     return withoutNested(addresses.flatMap((address) => listMarkedPlaces(this.host.services.observer, address)));
   }
 }
+
+/** The profile, connection or place that a command was called on; undefined if it was called from the palette. */
+function toMarkedAddress(target: Target | Uri | undefined): Address | undefined {
+  if (!(target instanceof Uri))
+    return target?.type === "profile" ? root(target.profile.id, "") : addressOfTarget(target);
+  const isProfile = target.scheme === SCHEME && target.authority && /^\/?$/.test(target.path);
+  return isProfile ? root(target.authority.toLowerCase(), "") : addressOfUri(target);
+}
+
+/** Asks only if there are several profiles. */
+const pickMarkedProfile = (observer: Observer): Promise<Address | undefined> =>
+  pickProfile(() => observer.connections(), {
+    title: l10n.t("Mark Current State"),
+    none: l10n.t("No profile has a connection to mark."),
+  });

@@ -7,8 +7,10 @@ import { type Text, text } from "../../../core/text";
 import { search as feature } from "../../../features/features";
 import { parseExpression } from "../../../features/search/expression";
 import { hitId } from "../../../features/search/kept-hits";
+import { exportMatches } from "../../../observer/exports/export-matches";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
+import type { Observer } from "../../../observer/observer";
 import { labelPath, offering } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
@@ -16,9 +18,11 @@ import { type Command, pickProfile, type Target } from "../../command-kit/comman
 import { copyValueAt } from "../../command-kit/copy-value";
 import { getSearchTextAtCursor } from "../../command-kit/selection";
 import { exportGroups } from "../../count/groups-view";
+import { fileName } from "../../deliver-rows";
 import { localize } from "../../localize";
 import { copy, inform } from "../../notifications";
 import { saveAllowTrace } from "../../profiles/save-allow-trace";
+import { saveTable } from "../../save-table";
 import { SECTION, settings } from "../../settings";
 import { toUri } from "../../uris";
 import type { FeatureContext } from "../context";
@@ -43,7 +47,6 @@ import { confirmProfiler, findProfiler, withProfilers } from "./profiler";
 import { buildSearchHeading, CHOOSE_PLACES } from "./search-heading";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
-import { exportAll } from "./table/export-all";
 import { withTables } from "./table/with-tables";
 import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
 
@@ -266,4 +269,12 @@ async function hide(): Promise<void> {
   if (!rule?.trim()) return;
   parseExpression(rule);
   await workspace.getConfiguration(SECTION).update("search.hide", [...rules, rule.trim()], true);
+}
+
+/** Saves all matches of a page as CSV, also those that are not loaded. */
+async function exportAll(observer: Observer, { places: [place], selectMatches, sort }: PlacesSnapshot): Promise<void> {
+  if (!place || !selectMatches) return;
+  await saveTable(`${fileName(shownPath(place.address.path))}.csv`, (...output) =>
+    exportMatches(observer, { ...selectMatches(place.address), sort }, ...output),
+  );
 }
