@@ -45,6 +45,17 @@ describe("the manual", () => {
       [],
     );
   });
+
+  it("has every setting, with its default, in the table of settings", () => {
+    const { contributes } = JSON.parse(read(join(top, "package.json")));
+    const settings = Object.entries<{ default: unknown }>(contributes.configuration.properties);
+    const [, table = ""] = read(join(top, "docs/reference/settings.md")).split(/^## Settings$/m);
+    const rows = [...table.matchAll(/^\| `([\w.]+)` \|.+\| `(.+)` \|$/gm)];
+    assert.deepEqual(
+      Object.fromEntries(rows.map(([, name, value]) => [`clusterObserver.${name}`, value])),
+      Object.fromEntries(settings.map(([name, setting]) => [name, JSON.stringify(setting.default)])),
+    );
+  });
 });
 
 describe("the pages about the code", () => {
