@@ -25,6 +25,18 @@ const NEIGHBOUR = /(?:cassandra|memcached|mongodb|rabbitmq|zookeeper)(?=\.md$)/;
 export const listPages = (neighbour?: string) =>
   PAGES_WITH_COMMANDS.filter((name) => NEIGHBOUR.exec(name)?.[0] === neighbour);
 
+/** How the manual writes the server of each system. */
+const SERVERS = {
+  redis: /localhost:6379|(?<=redis:\/\/)localhost/g,
+  kafka: /localhost:9092/g,
+  hdfs: /localhost:9870/g,
+  cassandra: /(?<=cassandra:\/\/)localhost/g,
+  memcached: /(?<=memcached:\/\/)localhost/g,
+  mongodb: /(?<=mongodb:\/\/)localhost/g,
+  rabbitmq: /localhost:15672/g,
+  zookeeper: /(?<=zookeeper:\/\/)localhost/g,
+};
+
 const normalize = (output: string) =>
   output
     .replace(/\d{4}-\d\d-\d\d[ T][\d:.]+Z?/g, "TIME")
@@ -44,13 +56,12 @@ export function showsOutput(shown: string, output: string): boolean {
 /** Saves the page's files, and runs its commands. Only the ports differ from what a reader types. */
 export async function followPage(
   name: string,
-  ports: Readonly<Record<"redis" | "kafka" | "hdfs", number>>,
+  ports: Readonly<Record<string, number>>,
   shell: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
 ): Promise<void> {
-  const page = readPage(name)
-    .replace(/localhost:6379|(?<=redis:\/\/)localhost/g, `localhost:${ports.redis}`)
-    .replaceAll("localhost:9092", `localhost:${ports.kafka}`)
-    .replaceAll("localhost:9870", `localhost:${ports.hdfs}`);
+  let page = readPage(name);
+  for (const [system, server] of Object.entries(SERVERS))
+    if (ports[system]) page = page.replace(server, `localhost:${ports[system]}`);
   for (const [, file = "", content = ""] of page.matchAll(SAVED_FILE)) writeFileSync(join(shell.cwd, file), content);
   const steps = [...page.matchAll(STEP)];
   assert.ok(steps.length > 0);

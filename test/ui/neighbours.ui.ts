@@ -1,13 +1,16 @@
 // @needs own:cassandra? own:memcached own:mongodb? own:rabbitmq own:zookeeper @window:standalone
 
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { Decimal128, MongoClient } from "mongodb";
+import { installCommandLine } from "../../dev/demo/command-line";
 import { cassandra, cassandraProblem } from "../../dev/servers/neighbours/cassandra";
 import { memcached, stored, tellMemcached } from "../../dev/servers/neighbours/memcached";
 import { mongodb, mongodbProblem } from "../../dev/servers/neighbours/mongodb";
 import { type Neighbour, type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { rabbitmq } from "../../dev/servers/neighbours/rabbitmq";
 import { zookeeper } from "../../dev/servers/neighbours/zookeeper";
+import { followPage, listPages } from "../dev/guide";
 import { eventually } from "../support/eventually";
 import { Broker } from "../systems/rabbitmq/broker";
 import { assertAccessible } from "../workbench/accessibility";
@@ -237,7 +240,7 @@ describe("other systems in the workbench", () => {
     await workbench.picture("lease-locks");
   });
 
-  // This test is the last, because live trees can move the target of a click.
+  // This is the last test in the window, because live trees can move the target of a click.
   it("say that a value has changed, and read it by themselves only where its trace is allowed", async () => {
     const port = own.get(memcached)?.port ?? assert.fail();
     const write = (value: string) => tellMemcached(port, stored("shop:product:P-1001", value));
@@ -263,4 +266,15 @@ describe("other systems in the workbench", () => {
     await workbench.editorText("the third");
     await showsHeader(/^no TTL · 9 B/);
   });
+
+  // These need no window. They are here because this file has the example data of all five systems.
+  for (const neighbour of SHOWN)
+    for (const page of listPages(neighbour.id))
+      it(`give the output that the manual shows in ${page}`, async () => {
+        const server = own.get(neighbour);
+        assert.ok(server);
+        const cwd = join(server.dir, "terminal");
+        await installCommandLine(cwd);
+        await followPage(page, { [neighbour.id]: server.port }, { cwd, env: { PATH: process.env.PATH, HOME: cwd } });
+      });
 });
