@@ -51,5 +51,23 @@ function textMeasure(): Measure {
   if (!context) return (text) => text.length * 8;
   const { fontWeight, fontSize, fontFamily } = getComputedStyle(document.body);
   context.font = `${fontWeight} ${fontSize} ${fontFamily}`;
-  return (text) => context.measureText(text).width;
+  // Cells have tabular digits, which a canvas cannot draw. In many fonts they and their punctuation are wider.
+  const extras = new Map(
+    [..."0123456789+-:.,"].map((glyph) => [glyph, measureOnPage(glyph) - context.measureText(glyph).width]),
+  );
+  context.fontKerning = "none";
+  return (text) => {
+    let { width } = context.measureText(text);
+    for (const glyph of text) width += Math.max(0, extras.get(glyph) ?? 0);
+    return width;
+  };
+}
+
+function measureOnPage(text: string): number {
+  const span = document.body.appendChild(document.createElement("span"));
+  span.style.position = "absolute";
+  span.textContent = text;
+  const { width } = span.getBoundingClientRect();
+  span.remove();
+  return width;
 }

@@ -199,7 +199,7 @@ function buildColumns({ type, entries }: EntriesSnapshot, write: TableWriter): r
       ];
     case "stream":
       return [
-        write.column("id", text("ID"), { grow: 0, minWidth: 150, essential: true, orders: HIGHEST_FIRST }),
+        write.column("id", text("ID"), { grow: 0, minWidth: 164, essential: true, orders: HIGHEST_FIRST }),
         write.column("time", text("Time"), {
           grow: 0,
           minWidth: 190,
