@@ -11,8 +11,10 @@ const prefer = (family: string, font: string) =>
 /** Makes the browser on Linux draw with usual fonts. A bare system has only DejaVu, which is much wider. */
 export function useFonts(folder: string): void {
   if (process.platform !== "linux") return;
-  if (![INTERFACE_FONT, CODE_FONT].every((font) => execFileSync("fc-list", [font]).length > 0))
-    throw new Error("The pictures need two fonts. On Debian: apt-get install fonts-inter fonts-jetbrains-mono");
+  if (![INTERFACE_FONT, CODE_FONT, "Noto Color Emoji"].every((font) => execFileSync("fc-list", [font]).length > 0))
+    throw new Error(
+      "The pictures need fonts. On Debian: apt-get install fonts-inter fonts-jetbrains-mono fonts-noto-color-emoji",
+    );
   const aliases = [
     ...["system-ui", "sans", "sans-serif"].map((family) => prefer(family, INTERFACE_FONT)),
     prefer("monospace", CODE_FONT),

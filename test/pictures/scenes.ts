@@ -64,7 +64,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await view.expand("local", "db0", "shop:");
     await (await view.row("local", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("entries", (rows) => rows.length > 5);
-    await resize(workbench, 600, 1_560);
+    await resize(workbench, 606, 1_280);
     await shoot(workbench, "browse", "window");
   },
 
@@ -74,7 +74,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await view.expand(...warehouse);
     await view.menu([...warehouse, "orders"], "Open as Table");
     await workbench.panelFrame().locator(".data-cell").first().waitFor();
-    await resize(workbench, 500, 1_640);
+    await resize(workbench, 502, 1_580);
     await shoot(workbench, "data", "window");
   },
 
@@ -98,7 +98,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Lock Status", "local");
     await panel.open("shop:lock:price-import");
-    await resize(workbench, 640, 1_400);
+    await resize(workbench, 680, 1_300);
     await shoot(workbench, "locks", "editor");
   },
 
@@ -113,7 +113,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await panel.button("Search Values").click();
     await panel.has("the order in Redis", (rows) => rows.some((row) => row.includes("redis › db0")));
     await panel.button("Searched 4 places").waitFor();
-    await resize(workbench, 440);
+    await resize(workbench, 400, 1_400);
     await shoot(workbench, "search", "editor");
   },
 
@@ -133,7 +133,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await view.menu(["local", "db0"], "Analyze Keys…");
     await new SearchPanel(workbench).has("keys", (rows) => rows.some(([name]) => name === "shop:events"));
     await hideSidebar(workbench);
-    await resize(workbench, 460);
+    await resize(workbench, 472);
     await shoot(workbench, "keys", "editor");
   },
 
@@ -166,7 +166,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await frame.getByRole("button", { name: "Show Changes", exact: true }).first().click();
     await frame.getByRole("heading", { name: /5 findings/ }).waitFor();
     await frame.getByText("Checking the rules").waitFor({ state: "hidden" });
-    await resize(workbench, 580);
+    await resize(workbench, 640);
     await shoot(workbench, "changes", "editor");
   },
 
