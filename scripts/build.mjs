@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import * as esbuild from "esbuild";
 import * as rolldown from "rolldown";
+import { assembleKernels, watchKernels } from "./assemble.mjs";
 import { configureHost } from "./build-host.mjs";
 import { writeNotices } from "./notices.mjs";
 
@@ -61,8 +62,10 @@ const panel = {
   tsconfigRaw: {},
 };
 
+await assembleKernels();
 rmSync(join(top, "dist"), { recursive: true, force: true });
 if (process.argv.includes("--watch")) {
+  watchKernels();
   rolldown.watch(host).on("event", (event) => event.code === "ERROR" && console.error(event.error.message));
   for (const bundle of [workers, panel]) await (await esbuild.context(bundle)).watch();
 } else {

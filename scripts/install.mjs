@@ -1,8 +1,10 @@
-// Makes node_modules what package-lock.json says. Does nothing when it is so already. Plain Node: nothing is installed yet.
+// Prepares a clone for running its sources: makes node_modules what package-lock.json says, and assembles the
+// WebAssembly kernels. Does nothing when both are up to date. Plain Node: nothing is installed yet.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { assembleKernels } from "./assemble.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
 const OLDEST_NODE = "20.19";
@@ -15,6 +17,11 @@ export async function install(progress = console.log, folder = top) {
       `This is Node ${node}, and ${OLDEST_NODE} or newer is needed. Install one (nodejs.org, or: nvm install --lts).`,
     );
   }
+  await installPackages(progress, folder);
+  await assembleKernels();
+}
+
+async function installPackages(progress, folder) {
   const why = stale(folder);
   if (!why) return;
   progress(`Dependencies: ${why}; installing them with npm ci`);

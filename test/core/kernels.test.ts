@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { REPOSITORY } from "../../dev/servers/folders";
 import { compileKernels } from "../../src/core/wasm/kernel";
+import * as layout from "../../src/decoders/json/layout";
 import "../../src/core/binary/crc32";
 import "../../src/decoders/compression/lz4-kernel";
 import "../../src/decoders/compression/snappy-kernel";
@@ -19,5 +20,19 @@ describe("the kernels in WebAssembly", () => {
     const kernels = compileKernels();
     assert.equal(kernels.length, definitions.length, "Import each module with a kernel above.");
     assert.deepEqual(kernels.map(Boolean), definitions.map(Boolean));
+  });
+
+  it("have the values of layout.ts where the JSON scanner names a constant", () => {
+    const constants = new Map(
+      Object.entries(layout).flatMap(([name, value]): [string, number][] =>
+        typeof value === "number"
+          ? [[name, value]]
+          : Object.entries(value).map(([key, one]) => [`${name}.${key}`, one]),
+      ),
+    );
+    const source = readFileSync(join(REPOSITORY, "src/decoders/json/kernel.wat"), "utf8");
+    const uses = [...source.matchAll(/(\w+) \(;([\w.]+);\)/g)];
+    assert.ok(uses.length > 0);
+    for (const [, value, name = ""] of uses) assert.equal(Number(value), constants.get(name), name);
   });
 });

@@ -1,11 +1,13 @@
-// Lets `npx mocha FILE` find the programs that `npm test` has fetched.
+// Lets `npx mocha FILE` find the programs that `npm test` has fetched, and the assembled kernels.
 import { rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { assembleKernels } from "../../scripts/assemble.mjs";
 import { activateFetched } from "../../scripts/setup/provide.mjs";
 
 activateFetched();
+await assembleKernels();
 
 // The hold times and findings of tests stay out of the user's home.
 const locksFolder = join(tmpdir(), `cluster-observer-locks-${process.pid}`);

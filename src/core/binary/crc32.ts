@@ -1,5 +1,6 @@
 import { toDataView } from "../bytes";
 import { defineKernel } from "../wasm/kernel";
+import binary from "./crc32.wasm.json";
 
 /** The supported polynomials: that of zip files, and Castagnoli's. */
 export type CrcType = "CRC32" | "CRC32C";
@@ -50,32 +51,16 @@ const lookUp = (tables: Int32Array, first: number, word: number): number =>
 
 const CASTAGNOLI = crcTables("CRC32C");
 
-/** The memory of the kernel has the tables, and then a part of the input. */
+/** The memory of crc32.wat has the tables, and then a part of the input. */
 const INPUT = CASTAGNOLI.byteLength;
 const PART_BYTES = 32 * 1024;
 /** Smaller inputs are not worth a copy and a call into WebAssembly. */
 const MIN_KERNEL_BYTES = 512;
 
-/** The table entry for one of the 16 bytes at `$at`. The first four are in `$crc`. */
-function loadEntry(index: number): string {
-  const byte = index < 4 ? `(i32.and (i32.shr_u $crc ${index * 8}) 255)` : `(i32.load8_u offset=${INPUT + index} $at)`;
-  return `(i32.load offset=${(SLICES - 1 - index) * 1024} (i32.shl ${byte} 2))`;
-}
-
-/** The main loop of `advanceCrc`. The entries that depend on the state come last, so that the others need not wait. */
-const getKernel = defineKernel(
-  `(func (param $crc i32) (param $size i32) (result i32) (local $at i32)
-    (loop $next
-      (local.set $crc (i32.xor $crc (i32.load offset=${INPUT} $at)))
-      (local.set $crc ${Array.from({ length: SLICES }, (_, at) => loadEntry(at)).reduceRight((all, one) => `(i32.xor ${all} ${one})`)})
-      (br_if $next (i32.lt_u (local.tee $at (i32.add $at ${SLICES})) $size)))
-    $crc)`,
-  INPUT + PART_BYTES,
-  (memory) => {
-    const view = new DataView(memory.buffer);
-    for (let at = 0; at < CASTAGNOLI.length; at++) view.setInt32(at * 4, CASTAGNOLI[at] as number, true);
-  },
-);
+const getKernel = defineKernel(binary, INPUT + PART_BYTES, (memory) => {
+  const view = new DataView(memory.buffer);
+  for (let at = 0; at < CASTAGNOLI.length; at++) view.setInt32(at * 4, CASTAGNOLI[at] as number, true);
+});
 
 export const crc32c = (bytes: Uint8Array): number => crc32cIn(toDataView(bytes), 0, bytes.length);
 

@@ -1,5 +1,4 @@
 import { usesShortcuts } from "../shortcuts";
-import { assemble } from "./assemble";
 
 /** A function in WebAssembly. Its memory is shared by all callers, so nothing in it is valid after an `await`. */
 export interface Kernel {
@@ -11,9 +10,12 @@ export interface Kernel {
 declare const WebAssembly:
   | {
       Module: new (bytes: Uint8Array) => object;
-      Instance: new (module: object) => { exports: { run: Kernel["run"]; memory: { buffer: ArrayBuffer } } };
+      Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer };
+      Instance: new (module: object, imports: object) => { exports: Pick<Kernel, "run"> };
     }
   | undefined;
+
+const PAGE_BYTES = 65_536;
 
 const getters: (() => Kernel | undefined)[] = [];
 
@@ -23,10 +25,11 @@ export const compileKernels = (): readonly (Kernel | undefined)[] => getters.map
 /**
  * Returns a getter that compiles the function on first use. It gives undefined where the runtime has no WebAssembly,
  * no SIMD or no address space for the memory, so every caller needs a path in JavaScript too.
+ * @param binary the NAME.wasm.json that `npm run build` assembles from NAME.wat
  * @param prepare writes constant data into the new memory
  */
 export function defineKernel(
-  source: string,
+  binary: { readonly base64: string },
   memoryBytes: number,
   prepare?: (memory: Uint8Array) => void,
 ): () => Kernel | undefined {
@@ -34,7 +37,7 @@ export function defineKernel(
   const getKernel = () => {
     if (!usesShortcuts()) return undefined;
     if (!compiled) {
-      compiled = { kernel: instantiate(assemble(source, memoryBytes)) };
+      compiled = { kernel: instantiate(Buffer.from(binary.base64, "base64"), memoryBytes) };
       if (compiled.kernel) prepare?.(compiled.kernel.memory);
     }
     return compiled.kernel;
@@ -43,10 +46,11 @@ export function defineKernel(
   return getKernel;
 }
 
-function instantiate(bytes: Uint8Array): Kernel | undefined {
+function instantiate(bytes: Uint8Array, memoryBytes: number): Kernel | undefined {
   if (typeof WebAssembly === "undefined") return undefined;
   try {
-    const { run, memory } = new WebAssembly.Instance(new WebAssembly.Module(bytes)).exports;
+    const memory = new WebAssembly.Memory({ initial: Math.ceil(memoryBytes / PAGE_BYTES) });
+    const { run } = new WebAssembly.Instance(new WebAssembly.Module(bytes), { kernel: { memory } }).exports;
     return { run, memory: new Uint8Array(memory.buffer) };
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-// What the JSON kernel and its callers agree on.
+// What kernel.wat and its callers agree on.
 
 /** The kinds of values, as bits. An absent member has none. `escaped` is a string whose bytes are not its text. */
 export const KIND = { text: 1, escaped: 2, number: 4, boolean: 8, null: 16, object: 32, list: 64 } as const;
@@ -19,6 +19,8 @@ export const MAX_CELLS = 256 * 1024;
 export const MAX_PLAN_BYTES = 1024 * 1024;
 /** Entries of the table that finds duplicate names. */
 export const SEEN_ENTRIES = 1 << 17;
+/** Names that collide more often leave their record to the parser, so that the time stays linear. */
+export const MAX_PROBES = 64;
 
 /** An entry of the plan's hash table, in byte offsets. `parent` is 0 in a free entry. The kernel writes `next`. */
 export const ENTRY = {

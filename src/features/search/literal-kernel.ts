@@ -1,7 +1,8 @@
 import type { SearchLiteral } from "../../core/contract/search";
 import { defineKernel } from "../../core/wasm/kernel";
+import binary from "./literal-kernel.wasm.json";
 
-/** How many leading bytes of each pattern the filter looks at. */
+/** How many leading bytes of each pattern the filter looks at. literal-kernel.wat has a line for each. */
 const DEPTH = 6;
 const POSITIONS = Array.from({ length: DEPTH }, (_, at) => at);
 /** The memory has a table of 16 bytes for each position, and then the window of the input. */
@@ -9,24 +10,7 @@ const WINDOW = DEPTH * 16;
 /** Small enough that copying it again after each match costs little. */
 const WINDOW_BYTES = 16 * 1024;
 
-/** For 16 starts at once: the bits of the patterns that allow the low four bits of the byte at `position`. */
-const lookUp = (position: number) =>
-  `(i8x16.swizzle $table${position} (v128.and (v128.load offset=${WINDOW + position} $at) $low))`;
-
-/** Returns the first start from `$at` on that passes the filter, or a position from `$size` on. */
-const getKernel = defineKernel(
-  `(func (param $at i32) (param $size i32) (result i32)
-    (local $low v128) (local $passed v128) ${POSITIONS.map((at) => `(local $table${at} v128)`).join(" ")}
-    ${POSITIONS.map((at) => `(local.set $table${at} (v128.load ${at * 16}))`).join(" ")}
-    (local.set $low (i8x16.splat 15))
-    (loop $next
-      (local.set $passed ${POSITIONS.map(lookUp).reduce((all, one) => `(v128.and ${all} ${one})`)})
-      (if (v128.any_true $passed) (then
-        (return (i32.add $at (i32.ctz (i8x16.bitmask (i8x16.ne $passed (i8x16.splat 0))))))))
-      (br_if $next (i32.lt_u (local.tee $at (i32.add $at 16)) $size)))
-    $size)`,
-  WINDOW + WINDOW_BYTES + DEPTH + 16,
-);
+const getKernel = defineKernel(binary, WINDOW + WINDOW_BYTES + DEPTH + 16);
 
 /**
  * Compiles a finder that filters 16 positions at a time with SIMD, like Hyperscan's "Teddy", and calls `occursAt` for

@@ -1,19 +1,10 @@
 import { defineKernel } from "../../../core/wasm/kernel";
+import binary from "./special-bytes.wasm.json";
 
-/** Max bytes that are marked at once; their bits follow them in the memory. */
+/** Max bytes that are marked at once; their bits follow them in the memory. special-bytes.wat has the same number. */
 const MAX_BYTES = 4 * 1024 * 1024;
 
-const getKernel = defineKernel(
-  `(func (param $size i32) (local $at i32) (local $bytes v128)
-    (loop $next
-      (local.set $bytes (v128.load $at))
-      (i32.store16 (i32.add (i32.shr_u $at 3) ${MAX_BYTES})
-        ;; As signed numbers, the bytes beyond ASCII are below the space too.
-        (i8x16.bitmask (v128.or (i8x16.lt_s $bytes (i8x16.splat 0x20))
-          (v128.or (i8x16.eq $bytes (i8x16.splat 0x5c)) (i8x16.eq $bytes (i8x16.splat 0x7f))))))
-      (br_if $next (i32.lt_u (local.tee $at (i32.add $at 16)) $size))))`,
-  MAX_BYTES + MAX_BYTES / 8 + 4,
-);
+const getKernel = defineKernel(binary, MAX_BYTES + MAX_BYTES / 8 + 4);
 
 /**
  * Marks the control characters, backslashes and bytes beyond ASCII in a block, with one bit for each byte. The marks stay in
