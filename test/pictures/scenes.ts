@@ -53,7 +53,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await kafka.expand("local", "Topics");
     await (await kafka.row("local", "Topics", "clicks")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("clicks", (rows) => rows.length > 5);
-    await resize(workbench, 830, 1_200);
+    await resize(workbench, 830, 1_320);
     await fitView(workbench, "HDFS", 6);
     await fitView(workbench, "Redis", 9);
     await shoot(workbench, "trees", "window");
@@ -64,7 +64,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await view.expand("local", "db0", "shop:");
     await (await view.row("local", "db0", "shop:", "events")).locator(".monaco-icon-label").click();
     await new SearchPanel(workbench).has("entries", (rows) => rows.length > 5);
-    await resize(workbench, 606, 1_280);
+    await resize(workbench, 606, 1_420);
     await shoot(workbench, "browse", "window");
   },
 
@@ -98,7 +98,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Lock Status", "local");
     await panel.open("shop:lock:price-import");
-    await resize(workbench, 680, 1_300);
+    await resize(workbench, 690, 1_300);
     await shoot(workbench, "locks", "editor");
   },
 
@@ -166,7 +166,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await frame.getByRole("button", { name: "Show Changes", exact: true }).first().click();
     await frame.getByRole("heading", { name: /5 findings/ }).waitFor();
     await frame.getByText("Checking the rules").waitFor({ state: "hidden" });
-    await resize(workbench, 640);
+    await resize(workbench, 730);
     await shoot(workbench, "changes", "editor");
   },
 
@@ -177,7 +177,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await workbench.quickInput.widget.locator(".monaco-list-row", { hasText: /local.*kafka/i }).click();
     await panel.row("session-replay").getByText("Stalled", { exact: true }).waitFor({ timeout: STALL_TIMEOUT_MS });
     await panel.open("session-replay");
-    await resize(workbench, 860, 1_300);
+    await resize(workbench, 728, 1_300);
     await shoot(workbench, "lag", "editor");
   },
 
@@ -192,7 +192,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     if (await consent.isVisible()) await consent.click();
     await lock.waitFor();
     await sleep(CHART_MS);
-    await resize(workbench, 1_180, 1_140);
+    await resize(workbench, 1_215, 1_140);
     await shoot(workbench, "overview", "editor");
   },
 };
