@@ -91,6 +91,7 @@ export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, read
       { value: "oldest", beside: { entries: true }, isMet: isSingle },
     ],
     values: [narrow(true)],
+    query: [narrow(`{ status: "${NO_MATCH}" }`)],
     limit: [limit],
     cursor: [cursor],
   },
