@@ -9,7 +9,7 @@ import { reduceToPalette } from "./palette-png";
 import type { Shop } from "./shop";
 
 /** Time for a view to follow a new size of the window. */
-const LAYOUT_MS = 1_500;
+export const LAYOUT_MS = 1_500;
 const TREE_ROW_HEIGHT = 22;
 
 /** The part of the window that a picture shows. */

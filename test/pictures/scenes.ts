@@ -6,7 +6,7 @@ import { LagPanel } from "../ui/lag-panel";
 import { LocksPanel } from "../ui/locks-panel";
 import { SearchPanel } from "../ui/search-panel";
 import type { OpenedWorkbench } from "../workbench/browser";
-import { fitView, resize, shoot } from "./camera";
+import { fitView, LAYOUT_MS, resize, shoot } from "./camera";
 import type { Shop } from "./shop";
 
 type Scene = (workbench: OpenedWorkbench, shop: Shop) => Promise<void>;
@@ -192,7 +192,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     if (await consent.isVisible()) await consent.click();
     await lock.waitFor();
     await sleep(CHART_MS);
-    await resize(workbench, 1_215, 1_140);
+    // The number of findings varies, so the window ends below the servers wherever they are.
+    await resize(workbench, 1_600, 1_140);
+    await sleep(LAYOUT_MS);
+    const servers = await frame.locator(".tiles").boundingBox();
+    if (!servers) throw new Error("The servers are not visible.");
+    await resize(workbench, Math.ceil(servers.y + servers.height) + 30, 1_140);
     await shoot(workbench, "overview", "editor");
   },
 };
