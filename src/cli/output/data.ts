@@ -3,7 +3,7 @@ import { hexdump, isReadable, shown, utf8 } from "../../core/bytes";
 import { timestamp } from "../../core/text";
 import { decodedJson } from "../../core/values/decoded-json";
 import { withIsoDates } from "../../core/values/extended-dates";
-import { flattenFields } from "../../features/search/readable-fields";
+import { tabulateFields } from "../../features/search/readable-fields";
 import { exactJson, toDecoded } from "../../observer/operations/exact-json";
 import type { ProfileList } from "../../observer/operations/profiles";
 import { escapeJson, printNote } from "./messages";
@@ -167,12 +167,10 @@ function formatHits(hits: readonly ApiHit<string>[], { out }: Terminal): readonl
 
 /** The results of a query, with a column for each field. */
 function formatResults(hits: readonly ApiHit<string>[], { out }: Terminal): readonly string[] {
-  const rows = hits.map(({ value }) => flattenFields(toDecoded(value)));
-  const names = [...new Set(rows.flatMap((row) => [...row.keys()]))];
-  const cells = rows.map((row) => names.map((name) => row.get(name)));
+  const { header, lines } = tabulateFields(hits.map(({ value }) => toDecoded(value)));
   return formatTable(
-    listValueColumns(names, cells, (row) => row),
-    cells,
+    listValueColumns(header, lines, (row) => row),
+    lines,
     out,
   );
 }

@@ -63,3 +63,16 @@ export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
   add(toReadableValue(value), []);
   return fields;
 }
+
+interface FieldTable {
+  readonly header: readonly string[];
+  /** A cell is undefined if its value lacks the field. */
+  readonly lines: readonly (readonly (FlatField | undefined)[])[];
+}
+
+/** A table with a line for each value, and a column for each field that any of them has. */
+export function tabulateFields(values: readonly Decoded[]): FieldTable {
+  const rows = values.map(flattenFields);
+  const header = [...new Set(rows.flatMap((row) => [...row.keys()]))];
+  return { header, lines: rows.map((row) => header.map((name) => row.get(name))) };
+}

@@ -2,7 +2,7 @@ import { formatAddress } from "../../core/address";
 import type { SearchHit } from "../../core/contract/search";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
-import { flattenFields } from "../../features/search/readable-fields";
+import { tabulateFields } from "../../features/search/readable-fields";
 import { exportedMatch } from "../operations/export-hit";
 import { getParts } from "../search/hit-parts";
 import type { ExportedRows } from "./exported-rows";
@@ -21,9 +21,7 @@ export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
 
 /** Documents or rows. Their CSV has a column for each field, and their JSON is that of all other hits. */
 export function exportedFields(hits: readonly SearchHit[]): ExportedRows {
-  const rows = hits.map((hit) => flattenFields(getParts(hit)?.value ?? null));
-  const header = [...new Set(rows.flatMap((row) => [...row.keys()]))];
-  const lines = rows.map((row) => header.map((name) => row.get(name)));
+  const { header, lines } = tabulateFields(hits.map((hit) => getParts(hit)?.value ?? null));
   return { header, lines, isTyped: true, jsonLines: () => exportedHits(hits).jsonLines?.() ?? "" };
 }
 
