@@ -1,15 +1,16 @@
 import { getOrCreate } from "../../core/collections/group-by";
 import type { PartitionSample } from "../../core/contract/lag";
-import { type Elsewhere, type GroupFacts, isShare, isTail, knownRecord, stuckTimeoutFor } from "./facts";
+import { type Elsewhere, type GroupFacts, isShare, isTail, knownRecord, quietFor, stuckTimeoutFor } from "./facts";
 import { at, type GroupHistory, knownAt } from "./history";
 
 interface Progress {
   partitions: number;
   caughtUp: number;
   isBusy: boolean;
+  isCommitting: boolean;
 }
 
-const noProgress = (): Progress => ({ partitions: 0, caughtUp: 0, isBusy: false });
+const noProgress = (): Progress => ({ partitions: 0, caughtUp: 0, isBusy: false, isCommitting: false });
 
 /** The progress of each member of a group. It is computed on first use, which a healthy group never makes. */
 export class MemberProgress {
@@ -28,8 +29,8 @@ export class MemberProgress {
     this.byMember ??= this.summarize();
     const own = this.byMember.get(member);
     const of = own && own.partitions > 1 ? "member" : "group";
-    const { caughtUp, isBusy } = own && of === "member" ? own : this.ofGroup;
-    return { of, caughtUp, isBusy };
+    const { caughtUp, isBusy, isCommitting } = own && of === "member" ? own : this.ofGroup;
+    return { of, caughtUp, isBusy, isCommitting };
   }
 
   private summarize(): ReadonlyMap<string, Progress> {
@@ -42,6 +43,7 @@ export class MemberProgress {
         progress.partitions++;
         if (isCaughtUp) progress.caughtUp++;
         progress.isBusy ||= isBusy;
+        progress.isCommitting ||= isBusy && this.hasJustCommitted(row);
       }
     }
     return byMember;
@@ -56,6 +58,12 @@ export class MemberProgress {
     if (lag === 0n || isTail(knownRecord(history, row, sample))) return true;
     const hasMoved = (knownAt(history.committedSince, row) ?? knownAt(history.zeroAt, row)) !== undefined;
     return hasMoved && !this.hasStood(row);
+  }
+
+  private hasJustCommitted(row: number): boolean {
+    const { history, group } = this;
+    const seenAt = knownAt(history.committedSince, row) ?? at(history.watchedSince, row);
+    return group.takenAt - seenAt <= quietFor(knownAt(history.gap, row), group.limits);
   }
 
   private hasStood(row: number): boolean {

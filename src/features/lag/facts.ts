@@ -44,6 +44,8 @@ export interface Elsewhere {
   readonly caughtUp: number;
   /** true: it has recently committed in a backlog, so it may not have got to this partition yet */
   readonly isBusy: boolean;
+  /** Whether those commits still go on. After a pause in sampling, `isBusy` gives it the benefit of the doubt for minutes. */
+  readonly isCommitting: boolean;
 }
 
 export interface GroupFacts {

@@ -371,3 +371,28 @@ describe("a topic that a group has left", () => {
     assert.equal((await watch({ at: withOld([100, 9_000]) }, 30)).at(-1), "STOPPED");
   });
 });
+
+describe("a silent partition after four minutes in which nobody looked", () => {
+  async function readVerdict(at: Case["at"]): Promise<string> {
+    const { clock, monitor, begin } = simulate({ at });
+    await begin();
+    for (const pause of [4 * MINUTE, 20 * SECOND, 20 * SECOND]) {
+      await monitor.once(NEVER);
+      await clock.pass(pause);
+    }
+    const { state, text } = billing(await monitor.once(NEVER))?.partitions[0]?.verdict ?? assert.fail();
+    return `${state}: ${say(text)}`;
+  }
+  const hangs = (seconds: number): Point => backlog(Math.min(seconds, 10), 0, 9_000);
+
+  it("does not say that its consumer is working if that has hung meanwhile", async () => {
+    assert.match(
+      await readVerdict((s) => owned({ a: [hangs(s), hangs(s)] })),
+      /^SILENT: .* No commit for at least 40 s/,
+    );
+  });
+
+  it("says so if the consumer still commits elsewhere", async () => {
+    assert.match(await readVerdict((s) => owned({ a: [hangs(s), backlog(s, 0, 9_000)] })), /^SILENT: .* is working/);
+  });
+});

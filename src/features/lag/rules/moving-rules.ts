@@ -59,6 +59,8 @@ const keepsGrowing = (facts: Facts): boolean =>
 
 const isSilent = (facts: Facts): boolean => waited(facts) > quiet(facts);
 
+const isWorkingElsewhere = (facts: Facts): boolean => isBusyElsewhere(facts) && facts.elsewhere?.isCommitting === true;
+
 const course = (facts: Facts) => ({
   spanMs: facts.seen?.course?.span ?? null,
   samples: facts.seen?.course?.points ?? null,
@@ -89,7 +91,7 @@ export const SILENT: Rule = {
   state: "SILENT",
   holds: isSilent,
   rule: (facts) =>
-    isBusyElsewhere(facts)
+    isWorkingElsewhere(facts)
       ? text("A partition is not considered stalled while its consumer commits in a backlog on other partitions.")
       : text(
           "There are unread records, and nothing was committed for more than {0}. The consumer may be processing a large batch; after {1} without a commit the partition is considered stalled.",
@@ -104,7 +106,7 @@ export const SILENT: Rule = {
     complete: rounded(Math.min(1, waited(facts) / stallTimeout(facts))),
   }),
   text: (facts) =>
-    isBusyElsewhere(facts)
+    isWorkingElsewhere(facts)
       ? text("Its consumer is working through other partitions; {0}.", formatBacklog(facts))
       : text("No commit for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
   silentFor: waited,
