@@ -63,8 +63,11 @@ class Entry {
  */
 export class SessionPool {
   private readonly entries = new Map<string, Entry>();
-  private readonly listeners = new Listeners<[connection: Connection]>();
-  /** Called whenever the state of a connection changes. Returns the way to stop listening. */
+  private readonly listeners = new Listeners<[connection: Connection, closedFrom?: ConnectionState]>();
+  /**
+   * Called whenever the state of a connection changes. After `close`, it also gets the state that was ended. Returns the
+   * way to stop listening.
+   */
   readonly onDidChange = this.listeners.add;
   /** kept after a session ends, as long as the profile has the connection */
   private readonly sentLogs = new Map<string, SentLog>();
@@ -149,7 +152,7 @@ export class SessionPool {
     const entry = this.entries.get(entryKey(connection));
     if (!entry) return;
     this.entries.set(entry.key, this.newEntry(entry.connection, entry));
-    this.listeners.fire(entry.connection);
+    this.listeners.fire(entry.connection, entry.state);
     await this.release(entry);
   }
 

@@ -54,7 +54,7 @@ export class Sessions {
   }
 
   /** Returns a function that removes the listener. */
-  onDidChangeState(listener: (connection: Connection) => void): () => void {
+  onDidChangeState(listener: (connection: Connection, closedFrom?: ConnectionState) => void): () => void {
     return this.pool.onDidChange(listener);
   }
 

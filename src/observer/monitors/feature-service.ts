@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { connectionKey, type SessionPool } from "../../connections/session-pool";
+import { type ConnectionState, connectionKey, type SessionPool } from "../../connections/session-pool";
 import { type Address, root } from "../../core/address";
 import { Listeners } from "../../core/collections/listeners";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
@@ -32,7 +32,6 @@ interface Entry<K extends FeatureId, M> {
   readonly monitor: M;
   connection: Connection | undefined;
   historyKey: object | undefined;
-  state: string;
   /** the source of the last session, for look-ups that need no server */
   source?: Source<K>;
 }
@@ -51,7 +50,10 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
   private readonly stopListening: () => void;
 
   constructor(protected readonly parts: ServiceParts<K, M>) {
-    this.stopListening = parts.pool.onDidChange((connection) => this.connectionChanged(connection));
+    this.stopListening = parts.pool.onDidChange((connection, closedFrom) => {
+      const entry = this.entries.get(connectionKey({ profile: connection.profile.id, connection: connection.name }));
+      if (entry) followConnection(entry.monitor, connection, parts.pool.state(connection), closedFrom);
+    });
   }
 
   connections(): readonly Connection[] {
@@ -168,29 +170,30 @@ export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
       address,
     );
     const connection = pool.connection(address);
-    const { state } = connection ? pool.state(connection) : { state: "closed" };
-    const entry: Entry<K, M> = { address, monitor, connection, historyKey: pool.historyKey(address), state };
+    const entry: Entry<K, M> = { address, monitor, connection, historyKey: pool.historyKey(address) };
     entry.monitor.adjust = (snapshot) => this.adjust(snapshot);
     this.entries.set(key, entry);
     return entry;
   }
+}
 
-  private connectionChanged(connection: Connection): void {
-    const entry = this.entries.get(connectionKey({ profile: connection.profile.id, connection: connection.name }));
-    if (!entry) return;
-    const before = entry.state;
-    entry.state = this.parts.pool.state(connection).state;
-    if (entry.state !== "closed") entry.monitor.setDisconnected(undefined);
-    else if (before === "connected") entry.monitor.setDisconnected(disconnected(connection));
-    else if (before === "failed") entry.monitor.refresh();
-  }
+/** Stops a monitor after “Disconnect”, and resumes it with the next session. Closing a failed connection is a retry. */
+export function followConnection<S>(
+  monitor: Monitor<S>,
+  connection: Connection,
+  { state }: ConnectionState,
+  closedFrom?: ConnectionState,
+): void {
+  if (state !== "closed") monitor.setDisconnected(undefined);
+  else if (closedFrom?.state === "connected") monitor.setDisconnected(disconnected(connection));
+  else if (closedFrom?.state === "failed") monitor.refresh();
 }
 
 /** The fields that configure a feature, such as `locks.conventions`. Its history does not apply to other values. */
 const pickOwnFields = (feature: FeatureId, connection: Connection | undefined) =>
   Object.entries(connection?.values ?? {}).filter(([name]) => name.startsWith(`${feature}.`));
 
-export const disconnected = ({ profile, name }: Connection): Failure =>
+const disconnected = ({ profile, name }: Connection): Failure =>
   new Failure({
     code: "closed",
     what: text("{0} was disconnected.", verbatim(`${profile.name} › ${name}`)),
