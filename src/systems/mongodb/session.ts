@@ -35,7 +35,7 @@ import { createPages } from "./page/source";
 import { readCountedDocuments } from "./query/counted-documents";
 import { SearchedDocuments } from "./query/searched-documents";
 import { withLoggedForms } from "./search";
-import { collectionsPage, databaseNode, databasesPage, findBareCollection, findCollection } from "./tree/collections";
+import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
 import { documentNode, searchedName } from "./tree/documents";
 import { collectionFacts, documentFacts } from "./tree/facts";
 import { isQuery, parseQuery } from "./tree/filter";
@@ -184,15 +184,16 @@ export async function openSession(connection: Connection, context: SessionContex
       health.close();
     },
   } satisfies Session;
-  // The statistics in the row of a collection take longer than an indexed lookup, and a search needs none.
-  const find: Session["find"] = (address, signal) => {
-    const target = parseTarget(address);
-    return isCollection(target) ? findBareCollection(queries, address, target, signal) : session.find(address, signal);
-  };
-  const searchedSession = { ...session, find };
-  const walk = new WalkSearch(searchedSession, {
+  const walk = new WalkSearch(session, {
     name: searchedName,
     counted: "mongodb.document",
+    async hasFolder(address, signal) {
+      const target = parseTarget(address);
+      if (!isCollection(target)) return undefined;
+      return (await queries.collections(target.db, signal)).some(({ name }) =>
+        Buffer.from(name).equals(target.collection),
+      );
+    },
     items(folder) {
       const target = parseTarget(folder);
       if (!isCollection(target)) return undefined;

@@ -8,7 +8,7 @@ import { WalkSearch } from "../../kit/search/walk-search";
 import { parseRowSet } from "../tree/target";
 import type { View } from "../tree/view";
 import { readBulkRows } from "./bulk-rows";
-import { buildNode, chainPages } from "./items";
+import { chainPages } from "./items";
 import { readSearchedRows } from "./searched-rows";
 import { readStatementRows } from "./statement-rows";
 
@@ -22,24 +22,16 @@ export function createSearch(
   decoder: ValueDecoder | undefined,
   timeout: () => number,
 ): SearchSource {
-  const searched: SearchedSession = {
-    ...session,
-    // The walk only asks whether the place exists. The columns tell that of a table, and are needed anyway.
-    async find(address, signal) {
-      const target = parseRowSet(address);
-      if (!target) return session.find(address, signal);
-      const found =
-        target.partition === undefined
-          ? (await view.schema.columns(target.keyspace, target.table, signal)) &&
-            buildNode(address, "cassandra.table", target.table)
-          : await session.find(address, signal);
-      // A partition that is a single row is listed, too, so that a statement applies to it.
-      return found && { ...found, expandable: true };
-    },
-  };
-  const walk = new WalkSearch(searched, {
+  const walk = new WalkSearch(session, {
     together: 4,
     counted: "cassandra.row",
+    async hasFolder(address, signal) {
+      const target = parseRowSet(address);
+      if (!target) return undefined;
+      // A partition is a folder even if it is a single row, so that a statement applies to it.
+      if (target.partition !== undefined) return Boolean(await session.find(address, signal));
+      return Boolean(await view.schema.columns(target.keyspace, target.table, signal));
+    },
     items(folder) {
       const target = parseRowSet(folder);
       if (!target) return undefined;

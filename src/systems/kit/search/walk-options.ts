@@ -79,6 +79,11 @@ export interface WalkOptions {
   readonly name?: (node: Node) => Uint8Array;
   /** The kind of the rows that a count includes, if the system has others with a document. */
   readonly counted?: string;
+  /**
+   * Whether the searched folder exists; undefined leaves that to `find`. The row from `find` can have statistics, which
+   * take longer than an indexed lookup.
+   */
+  readonly hasFolder?: (address: Address, signal: AbortSignal) => Promise<boolean | undefined>;
   /** Reads the items of a folder for a count; undefined if the folder is listed by `children`. */
   readonly bulk?: (folder: Address, request: BulkRequest) => ReadBulkPage | undefined;
   /** Lists the items of a folder for a search; undefined if the folder is listed by `children`. */

@@ -252,9 +252,10 @@ export class Walk {
     }
     const maskName = await this.screen?.maskNames(address, signal);
     if (address === this.top && begins && address.path.length) {
-      const node = await this.session.find(address, signal);
+      const hasFolder = await this.options.hasFolder?.(address, signal);
+      const node = hasFolder === undefined ? await this.session.find(address, signal) : undefined;
       if (node?.readable && !node.expandable) return { ...buildPage([node]), maskName };
-      if (!node && address.path.at(-1) !== "") throw nothingAt(address);
+      if (!hasFolder && !node && address.path.at(-1) !== "") throw nothingAt(address);
     }
     const { session, sink } = this;
     const { filter: given, limit = PAGE, statement, table } = this.selection;

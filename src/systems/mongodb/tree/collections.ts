@@ -67,17 +67,6 @@ export async function findCollection(
   return (await collectionNodes(queries, { ...address, path: address.path.slice(0, -1) }, db, found, signal))[0];
 }
 
-/** Like `findCollection`, without its statistics. */
-export async function findBareCollection(
-  queries: Queries,
-  address: Address,
-  { db, collection }: CollectionName,
-  signal: AbortSignal,
-): Promise<Node | undefined> {
-  const found = (await queries.collections(db, signal)).find(({ name }) => Buffer.from(name).equals(collection));
-  return found && collectionNode({ ...address, path: address.path.slice(0, -1) }, found, undefined);
-}
-
 async function collectionNodes(
   queries: Queries,
   parent: Address,
