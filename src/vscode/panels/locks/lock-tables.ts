@@ -162,11 +162,11 @@ export function clientTable(holders: readonly Holder[], write: TableWriter): Sec
       "clients",
       text("Holder Connections"),
       [
-        write.column("address", text("Address"), { grow: 2, minWidth: 120 }),
-        write.column("name", text("Name"), { grow: 3, minWidth: 120, isName: true }),
-        write.column("library", text("Library"), { grow: 1, minWidth: 90 }),
-        write.figures("age", text("Connected For"), 90),
-        write.column("command", text("Last Command"), { grow: 1, minWidth: 90 }),
+        write.column("address", text("Address"), { grow: 2, minWidth: 140 }),
+        write.column("name", text("Name"), { grow: 2, minWidth: 110, isName: true }),
+        write.column("library", text("Library"), { grow: 1, minWidth: 80 }),
+        write.figures("age", text("Connected For"), 112),
+        write.column("command", text("Last Command"), { grow: 1, minWidth: 112 }),
         write.column("holder", text("Holder"), { grow: 2, minWidth: 120, priority: 1 }),
       ],
       rows.map(({ id, client }) => ({
