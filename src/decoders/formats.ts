@@ -15,7 +15,11 @@ export interface ValueFormat {
   readonly load: () => Promise<DecodeValue>;
 }
 
-const format = (id: string, load: () => Promise<DecodeValue>): ValueFormat => ({ id, load });
+/** The decoder is kept, because a search asks for it with each value, and even a repeated `import` takes time. */
+function format(id: string, load: () => Promise<DecodeValue>): ValueFormat {
+  let decode: DecodeValue | undefined;
+  return { id, load: async () => (decode ??= await load()) };
+}
 
 const plain = () => import("./values/plain");
 const encoded = (name: string) => async (): Promise<DecodeValue> => {
