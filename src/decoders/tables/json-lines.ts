@@ -1,12 +1,15 @@
+import { utf8 } from "../../core/bytes";
 import { gap } from "../../core/coverage";
-import { text } from "../../core/text";
-import { isNotJson } from "../../core/values/not-json";
+import { type Text, text } from "../../core/text";
+import { type Decoded, Tagged } from "../../core/values/decoded";
+import { isNotJson, NOT_JSON } from "../../core/values/not-json";
+import { DecodeError, LimitError } from "../budget";
 import { type ByteSource, rowPage, type Table, type TextOptions } from "../table";
+import { parseNonFiniteJson } from "../values/json";
 import type { Row } from "./blocks";
 import { JsonColumns } from "./text/json-columns";
 import { jsonRecords } from "./text/json-records";
 import { scanJsonLines } from "./text/json-scan";
-import { readJsonRecord } from "./text/json-value";
 import { OddRows } from "./text/odd-rows";
 import { openText } from "./text/text-file";
 import { TextRows } from "./text/text-rows";
@@ -59,4 +62,20 @@ export async function openJsonLines(
       ? (request, stop) => scanJsonLines({ file, records, fields, inspect }, request, stop)
       : undefined,
   };
+}
+
+const DAMAGED = text("Some JSON records are truncated or malformed, so their fields are missing.");
+
+/** A record that is no JSON is shown as it is: logs have such lines between others. */
+function readJsonRecord(record: Buffer, warn: (why: Text) => void): Decoded {
+  const loose = record.toString();
+  const source = loose.includes("\ufffd") ? utf8(record) : loose;
+  try {
+    if (source !== undefined) return parseNonFiniteJson(source);
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    if (error instanceof LimitError) warn(error.why);
+    else if (/^\s*\{\s*("|$)/.test(source ?? "")) warn(DAMAGED);
+  }
+  return new Tagged(NOT_JSON, loose);
 }

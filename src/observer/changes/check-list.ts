@@ -6,7 +6,8 @@ import { lockLeft } from "./checks/lock-left";
 import { stillHasFormat, undecodable } from "./checks/undecodable";
 import { UNREAD_WORK } from "./checks/unread-work";
 import { noExpiry, similarName, stillExists, stillLacksExpiry } from "./checks/with-mark";
-import { WRONG_VALUES } from "./checks/wrong-values";
+import { stillHasSymptom } from "./checks/wrong-values/recheck";
+import { wrongValues } from "./checks/wrong-values/value-check";
 
 /** In the order in which their findings are listed. */
 export const CHECKS: readonly ListedCheck[] = [
@@ -18,5 +19,10 @@ export const CHECKS: readonly ListedCheck[] = [
   JOBS,
   ...UNREAD_WORK,
   ...FAILED_WORK,
-  ...WRONG_VALUES,
+  {
+    rules: ["missing-value", "changed-shape", "wrong-unit", "undecodable", "duplicate-record"],
+    check: wrongValues,
+    recheck: stillHasSymptom,
+    isStrictOnly: true,
+  },
 ];

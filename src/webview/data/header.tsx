@@ -2,13 +2,13 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { FilterBox } from "../shared/controls";
 import { CountChips, CountMenu } from "../shared/count-controls";
 import type { Fact, Heading } from "../shared/heading";
+import { Icon } from "../shared/icons";
 import { PageHeader } from "../shared/page-header";
 import { figure } from "../shared/text";
 import { CountLine, listColumnNames, toCountProps } from "./count-status";
 import { showsGroups, type TableProps } from "./model";
 import type { DataFrame } from "./protocol";
 import { SearchLine } from "./search-status";
-import { TextOptions } from "./text-options";
 
 /** The facts about the table, the search box, and the actions for the whole table. */
 export function Header({ model, state, frame }: TableProps) {
@@ -145,5 +145,32 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
         event.stopPropagation();
       }}
     />
+  );
+}
+
+/** How a text table was read. Each option is a button that changes it. */
+function TextOptions({ model, frame: { options = [], chosen, words } }: Omit<TableProps, "state">) {
+  if (options.length === 0) return null;
+  return (
+    <div class="tools data-options" role="toolbar" aria-label={words.textOptions}>
+      {options.map(({ name, label, value, isChosen }) => (
+        <button
+          key={name}
+          type="button"
+          class="text-button"
+          aria-haspopup="listbox"
+          title={isChosen ? words.chosen : words.detected}
+          onClick={() => model.send({ type: "option", name })}
+        >
+          <span class="muted">{label}:</span> {isChosen ? <strong>{value}</strong> : value}
+          <Icon name="chevron-down" />
+        </button>
+      ))}
+      {chosen !== undefined && options.some(({ isChosen }) => isChosen) ? (
+        <button type="button" class="link" onClick={() => model.send({ type: "remember" })}>
+          {words.remember}
+        </button>
+      ) : null}
+    </div>
   );
 }

@@ -7,7 +7,7 @@ import { Ticking } from "./cell";
 import { moment } from "./format";
 import { usePanel } from "./hooks";
 import type { LinesProps, PanelProps } from "./model";
-import { LiveSwitch } from "./search/live-switch";
+import { EVERYTHING } from "./search/choices";
 
 /** The heading of a panel, with the controls that all panels share: the state of the updates, and the “…” menu. */
 export function Header(props: LinesProps) {
@@ -102,5 +102,39 @@ function StatusLine({ state: { status, taken, choices }, frame }: PanelProps) {
       {panel.utc ? <span>{words.utc}</span> : null}
       {isLate ? <Ticking at={nextAt} say={(duration) => fill(words.nextIn, duration)} /> : null}
     </span>
+  );
+}
+
+/** The buttons in the header that keep a search current: Live, and beside it Notify on Match or Refresh Now. */
+function LiveSwitch({ model, state, frame: { words, profiler, withoutLive } }: PanelProps) {
+  const { search = EVERYTHING, notifies = false } = state.choices;
+  const { live, count } = search;
+  return (
+    <>
+      {(count && !profiler) || (withoutLive && !live) ? null : (
+        <button
+          type="button"
+          class="text-button"
+          aria-pressed={live}
+          onClick={() => model.search({ ...search, live: !live })}
+        >
+          <Icon name={live ? "live" : "play"} />
+          {words.live}
+        </button>
+      )}
+      {live && !withoutLive && !profiler ? (
+        <button
+          type="button"
+          class="icon-button notify"
+          aria-label={words.notify}
+          aria-pressed={notifies}
+          title={`${words.notify}\n${words.notifyHelp}`}
+          onClick={() => model.choose({ notifies: !notifies })}
+        >
+          <Icon name="bell" />
+        </button>
+      ) : null}
+      {live || profiler ? null : <IconButton icon="refresh" label={words.now} onPress={() => model.search()} />}
+    </>
   );
 }

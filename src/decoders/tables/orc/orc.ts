@@ -1,3 +1,5 @@
+import type { Gap } from "../../../core/contract/coverage";
+import { gap } from "../../../core/coverage";
 import { count, text, verbatim } from "../../../core/text";
 import { Budget, DecodeError, metadataTooLarge } from "../../budget";
 import { lz4Block } from "../../compression/lz4";
@@ -7,7 +9,6 @@ import { unzstd } from "../../compression/zstd";
 import type { ByteSource, Column, Table } from "../../table";
 import { rowPage } from "../../table";
 import { orcFields } from "../lake/stored-fields";
-import { encryptedColumns, maskedGap } from "./encryption";
 import { Fields } from "./fields";
 import { OrcReader } from "./reader";
 import { type Decompress, damagedFooter, MAX_FOOTER_BYTES, unpackFooter } from "./streams";
@@ -130,3 +131,11 @@ function chunkDecoder(kind: number): { readonly codec: string; readonly decompre
 
 /** Bytes that come out of a chunk: writers take 64 KB to 256 KB, and the format allows 8 MB. */
 const MAX_CHUNK_BYTES = 8 * 1024 * 1024;
+
+/** The ids of the columns at which an encrypted subtree starts: `Footer.encryption.variants.root`. */
+const encryptedColumns = (footer: Fields): readonly number[] =>
+  footer.messages(10).flatMap((encryption) => encryption.messages(3).map((variant) => variant.number(1)));
+
+/** Readers without the key get a masked copy of such a column, which looks like data. */
+const maskedGap = (name: string): Gap =>
+  gap(text("Column “{0}” is encrypted. It shows masks, such as null or a hash, instead of the values.", name));
