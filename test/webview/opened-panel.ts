@@ -28,6 +28,8 @@ export interface PanelOptions {
   readonly kept?: unknown;
   /** its script and its style sheet in dist/ */
   readonly bundle?: "panel" | "data";
+  /** Further CSS rules. */
+  readonly style?: string;
 }
 
 /** The built panel in a browser, under the policy of its page, with the webview's API put in for VS Code's. */
@@ -41,6 +43,7 @@ export class Panels {
     height = 800,
     kept,
     bundle = "panel",
+    style = "",
   }: PanelOptions = {}): Promise<OpenedPanel> {
     this.browser ??= await chromium.launch(chromiumOptions(this.scratch));
     const context = await this.browser.newContext({
@@ -50,7 +53,7 @@ export class Panels {
     });
     const page = await context.newPage();
     const panel = new OpenedPanel(context, page);
-    await page.route(`${ORIGIN}/`, (route) => route.fulfill({ contentType: "text/html", body: pageOf(bundle) }));
+    await page.route(`${ORIGIN}/`, (route) => route.fulfill({ contentType: "text/html", body: pageOf(bundle, style) }));
     await page.addInitScript(
       `${IN_PAGE}; applyKept(${JSON.stringify(kept ?? null)}); applyTheme(${themeArguments(theme)})`,
     );
@@ -65,10 +68,10 @@ export class Panels {
   }
 }
 
-const pageOf = (bundle: string): string =>
+const pageOf = (bundle: string, style: string): string =>
   html({
     script: readFileSync(join(REPOSITORY, "dist", `${bundle}.js`), "utf8"),
-    style: readFileSync(join(REPOSITORY, "dist", `${bundle}.css`), "utf8"),
+    style: readFileSync(join(REPOSITORY, "dist", `${bundle}.css`), "utf8") + style,
     nonce: "dGVzdA",
     locale: "en",
     title: "Consumer Lag",

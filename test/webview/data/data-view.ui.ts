@@ -262,6 +262,16 @@ describe("the Data view", () => {
     assert.ok((await panel.page.evaluate<number>(covered)) <= 0);
   });
 
+  it("fits a column to digits that are wider on the page than on a canvas", async () => {
+    const id = "1700000000000-11111";
+    const rows = async () => ({ rows: [[id, "last"]], end: true, coverage: coverageOf(0) });
+    // The spacing stands in for the tabular digits of fonts such as Inter, which a machine may lack.
+    await open({ ...tableOf(1, columnsOf(2)), rows }, { style: "body { letter-spacing: 2px }" });
+    await sees(id);
+    const cell = panel.page.locator("td.data-cell > .text", { hasText: id });
+    assert.equal(await cell.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth), 0);
+  });
+
   it("is where it was after a reload of the window", async () => {
     await open(tableOf(1_000, columnsOf(6)), { kept: { row: 700, column: 1 } });
     await active("r700 c1");
