@@ -85,7 +85,7 @@ export class TraceQuestions {
     const names = traced.map(({ place }) => place.connection).join(", ");
     const question = localize(text("Read the values in {0} › {1} to show how they change?", profile, names));
     const traces = [...new Set(traced.map(({ trace }) => localize(trace)))].join("\n");
-    const detail = localize(text("{0} “Names Only” compares names, sizes and expiry instead.", traces));
+    const detail = localize(text("{0} “Names Only” compares names, sizes and other metadata instead.", traces));
     const [read, namesOnly] = [{ title: l10n.t("Read Values") }, { title: l10n.t("Names Only") }];
     // The mark is taken in any case, so “Cancel” would be the wrong word.
     const later = { title: l10n.t("Not Now"), isCloseAffordance: true };
