@@ -116,7 +116,7 @@ function consumers(): Command[] {
   return [
     consumer("web-analytics", CLICKS.topic, { config: { "group.protocol": "consumer" } }),
     consumer("recommendations", CLICKS.topic, { rate: 1, config: FEW }),
-    // Keeps up for two minutes, then hangs.
+    // Reads slowly for two minutes, then hangs.
     consumer("session-replay", CLICKS.topic, { rate: 1, commits: 24, config: FEW }),
     consumer("ab-tests", CLICKS.topic, { commits: 0 }),
     consumer("search-index", CATALOGUE.topic, {
