@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 
@@ -7,6 +7,11 @@ import { oneAtATime } from "./start-lock";
 import { encodeTrustStore, readTrustedCertificates, TRUST_STORE_PASSWORD } from "./trust-store";
 
 const run = promisify(execFile);
+
+const HUGE_PAGES_FILE = "/sys/kernel/mm/transparent_hugepage/enabled";
+/** Whether Linux gives huge pages only on request. Elsewhere, Java refuses the option, warns of it or does not need it. */
+const MAY_REQUEST_HUGE_PAGES =
+  existsSync(HUGE_PAGES_FILE) && readFileSync(HUGE_PAGES_FILE, "utf8").includes("[madvise]");
 
 /**
  * Options for Maven and for what it fetches: these programs spend most of their time on starting. Verifying the
@@ -19,6 +24,7 @@ export const QUICK_JVM: readonly string[] = [
   "-XX:MetaspaceSize=128m",
   "-XX:+UnlockDiagnosticVMOptions",
   "-XX:-BytecodeVerificationRemote",
+  ...(MAY_REQUEST_HUGE_PAGES ? ["-XX:+UseTransparentHugePages"] : []),
 ];
 
 /** `groupId:artifactId:version` */

@@ -1,7 +1,7 @@
 // Loads TypeScript from the output of compile.ts. A module keeps its source's path, so `__dirname` and worker threads
 // work as usual.
 const { existsSync, readFileSync } = require("node:fs");
-const { enableCompileCache, SourceMap } = require("node:module");
+const { SourceMap } = require("node:module");
 const { join, relative } = require("node:path");
 
 const REPOSITORY = join(__dirname, "..", "..", "..");
@@ -13,6 +13,8 @@ const toCompiledPath = (file) => join(COMPILED, relative(REPOSITORY, file)).repl
 
 function loadCompiled(module, file) {
   module._compile(readFileSync(toCompiledPath(file), "utf8"), file, "commonjs");
+  // esbuild exports through getters, which slow down every call between modules. No module reassigns an export.
+  module.exports = Object.defineProperty({ ...module.exports }, "__esModule", { value: true });
 }
 
 /** Gives a stack trace the lines of the sources. Node's own source maps would be parsed for every loaded module. */
@@ -24,6 +26,5 @@ exports.mapStack = (stack) =>
     return origin.lineNumber ? `${file}:${origin.lineNumber}:${origin.columnNumber}` : frame;
   });
 
-enableCompileCache(join(COMPILED, "bytecode"));
 require.extensions[".ts"] = loadCompiled;
 require.extensions[".tsx"] = loadCompiled;
