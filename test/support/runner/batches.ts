@@ -49,7 +49,12 @@ export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/upgrades/git-install.servers.ts": 100,
   "test/losses/losses.servers.ts": 80,
   "test/shortcuts/stores.servers.ts": 60,
-  "test/shortcuts/caches.servers.ts": 60,
+  "test/shortcuts/caches.servers.ts": 100,
+  "test/systems/kafka/edits/cut.servers.ts": 100,
+  "test/observer/monitors/trouble-board.servers.ts": 50,
+  "test/upgrades/runs.servers.ts": 60,
+  "test/vscode/panels/search/holes/topics.servers.ts": 30,
+  "test/vscode/panels/search/topic-page.servers.ts": 20,
   "test/systems/hdfs/health/high-availability.servers.ts": 80,
   "test/systems/hdfs/edits/no-loss.servers.ts": 60,
   "test/features/lag/protocols.servers.ts": 80,
@@ -58,6 +63,8 @@ export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/host/logins.host.ts": 45,
   "test/package.test.ts": 20,
 };
+/** A unit test is outside the core because it is slow. */
+const SLOW_UNIT_SECONDS = 7;
 const CHECK_SECONDS = 20;
 /** Longer batches would leave a core idle at the end of a run. */
 const MAX_BATCH_SECONDS = 100;
@@ -115,8 +122,8 @@ function checkBatch(name: string): Batch {
 }
 
 function estimateSeconds(files: readonly TestFile[]): number {
-  const parts = files.flatMap(({ path, stage, needs }) => [
-    FILE_SECONDS[path] ?? STAGE_SECONDS[stage],
+  const parts = files.flatMap(({ path, stage, needs, core }) => [
+    FILE_SECONDS[path] ?? (stage === "unit" && !core ? SLOW_UNIT_SECONDS : STAGE_SECONDS[stage]),
     ...(stage === "servers" ? needs.map((need) => NEED_SECONDS[need] ?? 0) : []),
   ]);
   return parts.reduce((sum, seconds) => sum + seconds, 0);

@@ -1,6 +1,6 @@
 // The test runner: selects files, gets what they declare, runs them, and prints the total.
 import { mkdtempSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ARCHIVES_VARIABLE } from "../../../dev/servers/class-archive";
 import { refuseLaunches } from "../../../dev/servers/process";
@@ -8,7 +8,8 @@ import { readTally, TALLY_VARIABLE } from "../../../dev/servers/tally";
 import { installWorkbench } from "../../../dev/workbench/install";
 import { fetchNode, OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
 import { audit } from "./audit";
-import { type Batch, CORE_WEIGHT, planBatches } from "./batches";
+import { type Batch, planBatches } from "./batches";
+import { CAPACITY, RESERVE } from "./capacity";
 import { COMPILED_VARIABLE, compileSources } from "./compile";
 import { runBatch, runScript } from "./processes";
 import { provideFor, unmetResult } from "./requirements";
@@ -17,10 +18,6 @@ import { runBatches } from "./run-batches";
 import { findTestFiles, select, type TestFile, usesBrowser } from "./selection";
 import { SharedServers } from "./shared-servers";
 
-/** With more, the memory of the servers is the limit. */
-const MAX_CAPACITY = 4 * CORE_WEIGHT;
-/** One more than the cores hold, so that they stay busy while a test waits. */
-const CAPACITY = Math.min(availableParallelism() * CORE_WEIGHT + 1, MAX_CAPACITY);
 /** How many files must start their own Kafka or HDFS. Writing class archives would only slow down a small run. */
 const MIN_FILES_FOR_ARCHIVES = 5;
 /** Parallel checkers repeat each other's work, and tests keep the other cores busy. */
@@ -47,8 +44,10 @@ async function runTests(args: readonly string[]): Promise<void> {
   if (oldest.length > 0) await fetchNode(OLDEST_EDITOR_NODE).catch(() => {});
   const withOwnJvms = files.filter(({ needs }) => needs.includes("own:kafka") || needs.includes("own:hdfs"));
   if (withOwnJvms.length >= MIN_FILES_FOR_ARCHIVES) process.env[ARCHIVES_VARIABLE] = join(scratch, "classes");
-  const parallel = batches.filter(({ alone }) => !alone);
   const serial = batches.filter(({ alone }) => alone);
+  // A serial batch leaves a core idle. The core's unit tests can have it, since they use neither a server nor dist/.
+  const fillers = serial.length > 0 && oldest.every(({ core }) => core) ? batches.filter(({ node }) => node) : [];
+  const parallel = batches.filter((batch) => !batch.alone && !fillers.includes(batch));
 
   // Downloads and starts overlap with checks and unit tests. The batch that needs one reports its failure.
   const workbench = batches.some(({ stage }) => usesBrowser(stage)) && installWorkbench({ signal, log: console.log });
@@ -66,11 +65,11 @@ async function runTests(args: readonly string[]): Promise<void> {
     compileSources(compiled),
   ]);
   const audited = check ? audit() : undefined;
-  Object.assign(results, await runBatches(parallel, CAPACITY, run));
+  Object.assign(results, await runBatches(parallel, CAPACITY, run, RESERVE));
   if (audited) results["npm audit"] = await audited;
   // Even idle servers take processor time from the tests that need a quiet machine.
   await servers.stop();
-  Object.assign(results, await runBatches(serial, 1, run));
+  Object.assign(results, ...(await Promise.all([runBatches(serial, 1, run), runBatches(fillers, 1, run)])));
 }
 
 /** Returns the files whose needs can be met, and records a result for the others. */
@@ -93,6 +92,8 @@ async function stop(): Promise<void> {
 async function main(): Promise<void> {
   process.env[TALLY_VARIABLE] = tallyFile;
   process.env[COMPILED_VARIABLE] = compiled;
+  // Mocha, the command line and VS Code's server each start many times, and can reuse their bytecode.
+  process.env.NODE_COMPILE_CACHE = join(scratch, "bytecode");
   // tsc and esbuild are short-lived Go programs, which by default collect their garbage whenever the heap has doubled.
   process.env.GOGC ??= "400";
   process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));

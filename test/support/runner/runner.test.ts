@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { setImmediate as tick } from "node:timers/promises";
 import { FILE_SECONDS, planBatches } from "./batches";
 import { type Problems, unmetResult } from "./requirements";
@@ -100,6 +101,26 @@ describe("the test runner", () => {
   it("starts no job while the capacity is used up", async () => {
     assert.deepEqual(await overlaps(2, "a:1", "b:1", "c:9", "d:1"), ["a", "ab", "bc", "d"]);
     assert.deepEqual(await overlaps(1, "A:1:x", "b:2", "C:1:y"), ["A", "b", "C"]);
+  });
+
+  it("starts one more job each time that the machine is idle, until the reserve is used up", async () => {
+    const jobs = Array.from({ length: 5 }, () => ({ weight: 1, locks: [], exclusive: false }));
+    const readings = [false, true, false, true, true];
+    const counts: number[] = [];
+    const end = new EventEmitter();
+    const ended = once(end, "end");
+    let started = 0;
+    const run = async () => {
+      started++;
+      await ended;
+    };
+    const isIdle = async () => {
+      counts.push(started);
+      if (!readings.length) end.emit("end");
+      return tick(readings.shift() ?? false);
+    };
+    await schedule(jobs, 1, run, { capacity: 2, isIdle });
+    assert.deepEqual([counts.slice(0, 6), started], [[1, 1, 2, 2, 3, 3], 5]);
   });
 
   it("overlaps jobs with a common lock only if none is exclusive, and keeps their order", async () => {
