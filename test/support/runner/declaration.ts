@@ -34,7 +34,7 @@ export interface Declaration {
   readonly optional: readonly Need[];
   /** Whether `npm test` runs the file. */
   readonly core: boolean;
-  /** Whether it runs last, with nothing beside it but the unit tests on the oldest Node. */
+  /** Whether nothing else may run at the same time. */
   readonly alone: boolean;
   /** Whether the file needs its shared servers for itself, because it compares or changes a whole server. */
   readonly exclusive: boolean;

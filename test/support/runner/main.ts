@@ -44,10 +44,8 @@ async function runTests(args: readonly string[]): Promise<void> {
   if (oldest.length > 0) await fetchNode(OLDEST_EDITOR_NODE).catch(() => {});
   const withOwnJvms = files.filter(({ needs }) => needs.includes("own:kafka") || needs.includes("own:hdfs"));
   if (withOwnJvms.length >= MIN_FILES_FOR_ARCHIVES) process.env[ARCHIVES_VARIABLE] = join(scratch, "classes");
+  const parallel = batches.filter(({ alone }) => !alone);
   const serial = batches.filter(({ alone }) => alone);
-  // A serial batch leaves a core idle. The core's unit tests can have it, since they use neither a server nor dist/.
-  const fillers = serial.length > 0 && oldest.every(({ core }) => core) ? batches.filter(({ node }) => node) : [];
-  const parallel = batches.filter((batch) => !batch.alone && !fillers.includes(batch));
 
   // Downloads and starts overlap with checks and unit tests. The batch that needs one reports its failure.
   const workbench = batches.some(({ stage }) => usesBrowser(stage)) && installWorkbench({ signal, log: console.log });
@@ -69,7 +67,7 @@ async function runTests(args: readonly string[]): Promise<void> {
   if (audited) results["npm audit"] = await audited;
   // Even idle servers take processor time from the tests that need a quiet machine.
   await servers.stop();
-  Object.assign(results, ...(await Promise.all([runBatches(serial, 1, run), runBatches(fillers, 1, run)])));
+  Object.assign(results, await runBatches(serial, 1, run));
 }
 
 /** Returns the files whose needs can be met, and records a result for the others. */
