@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { OwnNeighbour } from "../../../dev/servers/neighbours/neighbour";
 import { rabbitmqctl } from "../../../dev/servers/neighbours/rabbitmq";
-import { amqpPort } from "../../../dev/servers/neighbours/rabbitmq-shop";
+import { amqpPort, callManagement } from "../../../dev/servers/neighbours/rabbitmq-shop";
 import { child } from "../../../src/core/address";
 import type { Answers } from "../../../src/core/contract/edit";
 import type { Values } from "../../../src/core/contract/system";
@@ -129,6 +129,21 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     await broker.reject("work", 2, "source");
     assert.match(await move("source", { to: "work", route: "original" }), /could reach other queues/);
     for (const queue of ["source", "bystander"]) assert.deepEqual(await broker.drainNumbers(queue), [0, 1]);
+  });
+
+  it("leaves no copies in a quorum queue whose last messages are all acknowledged at once", async () => {
+    const overview = JSON.stringify(await callManagement(server().port, "GET", "overview"));
+    // With RabbitMQ 4's default delivery limit, the messages would move one at a time.
+    const noLimit = overview.includes('"rabbitmq_version":"3.') ? {} : { "x-delivery-limit": -1 };
+    await broker.put("queues/%2F/unlimited", { durable: true, arguments: { ...QUORUM, ...noLimit } });
+    await broker.counted("unlimited");
+    // Whether the server drops acknowledgements depends on its timing, so one move proves little.
+    for (const _ of numbers(5)) {
+      await broker.fill("unlimited", 101, { persistent: true });
+      assert.equal(await move("unlimited", { to: "target" }), "Moved 101 messages to target.");
+      assert.deepEqual(await broker.drainNumbers("target"), numbers(101));
+      assert.deepEqual(await broker.drainNumbers("unlimited"), []);
+    }
   });
 
   for (const to of Object.keys(DROPPING))

@@ -10,6 +10,13 @@ import type { Republisher } from "./republisher";
 const MAX_BATCH_MESSAGES = 100;
 const MAX_BATCH_BYTES = 4 * 1024 * 1024;
 
+/**
+ * While 32 acks await a quorum queue, the server holds further ones back, and drops them if the channel closes
+ * (rabbitmq-server#10327). Those messages would be in both queues. Each `basic.get` waits for the acks before it,
+ * so at most two batches are pending.
+ */
+const MAX_QUORUM_BATCH_MESSAGES = 16;
+
 /** Skipped messages stay unacknowledged until the move ends, which takes memory on the server. */
 const MAX_SKIPPED = 1_000;
 
@@ -76,6 +83,7 @@ export class Mover {
     const hasDeliveryLimit = source.deliveryLimit !== undefined;
     // In a batch, each requeue would count as a delivery, and a later message could overtake a rejected one.
     const isSerial = hasDeliveryLimit || this.routes.targets.some(({ overflow }) => overflow?.startsWith("reject"));
+    const maxSize = source.type === "quorum" ? MAX_QUORUM_BATCH_MESSAGES : MAX_BATCH_MESSAGES;
     try {
       if (hasDeliveryLimit && this.routes.usesDefaultExchange) await this.channel.assertMayPublish();
       let size = 1;
@@ -87,7 +95,7 @@ export class Mover {
         const total = this.total ?? 0;
         progress(this.handled / Math.max(1, total));
         const fitting = Math.floor((MAX_BATCH_BYTES * size) / Math.max(1, bytes));
-        if (!isSerial) size = Math.max(1, Math.min(MAX_BATCH_MESSAGES, fitting, total - this.handled));
+        if (!isSerial) size = Math.max(1, Math.min(maxSize, fitting, total - this.handled));
       }
     } catch (error) {
       if (!isFailure(error)) throw error;
