@@ -219,6 +219,31 @@ describe("a management API that", () => {
     );
   });
 
+  for (const [title, samples] of Object.entries({
+    "reports counts from before the end of an edit is asked until they are current": [
+      { messages_ready: 150, messages_unacknowledged: 100, consumers: 0 },
+      { messages_ready: 0, messages_unacknowledged: 50, consumers: 0 },
+      { messages_ready: 0, messages_unacknowledged: 0, consumers: 0 },
+    ],
+    "reports messages that consumers still hold after an edit is asked once": [
+      { messages_ready: 0, messages_unacknowledged: 50, consumers: 1 },
+    ],
+    "has no statistics to wait for after an edit is asked once": [{ messages_ready: 3, messages_unacknowledged: 0 }],
+  }))
+    it(title, async () => {
+      let isPurged = false;
+      let polls = 0;
+      const answer: RequestListener = ({ method, url }, response) => {
+        const queue = isPurged ? (samples[polls++] ?? samples.at(-1)) : { ...samples[0], messages_ready: 251 };
+        isPurged ||= method === "DELETE";
+        response.end(url?.endsWith("overview") ? OVERVIEW : JSON.stringify(queue));
+      };
+      await answering(answer, (port) =>
+        using(openToEdit(port), (session) => new SessionEditor(session).do("purge", queueAt("a"))),
+      );
+      assert.equal(polls, samples.length);
+    });
+
   it("is asked to change something only by an edit that is applied", async () => {
     const asked: string[] = [];
     const queue = { name: "a", vhost: "/", messages_ready: 0 };

@@ -64,9 +64,9 @@ export function changeFailure(error: unknown, name: string): Failure {
   return new Failure({ code, what, why, fix, unconfirmed: true, cause: error });
 }
 
-/** milliseconds between two looks, and after which the row is shown as it is: servers count every 5 s */
-const LOOK = 250;
-const COUNTED = 6_000;
+const POLL_MS = 250;
+/** One round of the default statistics. A count can take two, but a busy queue would delay every result that long. */
+const MAX_RECOUNT_WAIT_MS = 6_000;
 
 /**
  * Waits until the server has counted the messages again. Before that, the row would look as if nothing had been done.
@@ -74,17 +74,19 @@ const COUNTED = 6_000;
  */
 export async function recounted(
   { api, signal }: RabbitEditContext,
-  before: QueueTarget,
+  { vhost, name }: Queue,
   left: number,
   progress: (step: EditStep) => void,
 ): Promise<void> {
   progress({ text: text("Waiting for updated queue statistics") });
   try {
-    for (let waited = 0; waited < COUNTED; waited += LOOK) {
-      await sleep(LOOK, undefined, { signal });
-      const fields = await findQueue(api, before.vhost, before.name, signal);
-      const { ready } = queueIn(fields ?? {});
-      if (ready === left || ready !== before.ready) return;
+    for (let waited = 0; waited < MAX_RECOUNT_WAIT_MS; waited += POLL_MS) {
+      await sleep(POLL_MS, undefined, { signal });
+      const { ready = 0, unacknowledged, consumers } = queueIn((await findQueue(api, vhost, name, signal)) ?? {});
+      // Only statistics have the number of consumers. Without them, there is nothing to wait for.
+      if (consumers === undefined) return;
+      // A count from the middle of a move is too high, or still has the messages that the move was holding.
+      if (ready <= left && (consumers > 0 || !unacknowledged)) return;
     }
   } catch {
     // It was stopped, or the server is gone: what was done is done.
