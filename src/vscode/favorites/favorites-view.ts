@@ -13,6 +13,7 @@ import { parseAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Profiles } from "../../observer/profiles";
 import { SECTION } from "../settings";
+import { guardFirstLoad } from "../tree/first-load";
 import type { Favorites } from "./favorites";
 
 /** The view at the top of the sidebar, shown while there are favorites. It reads nothing from servers. */
@@ -30,7 +31,7 @@ export class FavoritesView implements TreeDataProvider<StoredFavorite>, Disposab
       this.changed.fire(undefined);
     };
     this.subscriptions = [
-      window.registerTreeDataProvider(`${SECTION}.favoritesView`, this),
+      window.registerTreeDataProvider(`${SECTION}.favoritesView`, guardFirstLoad(this)),
       favorites.onDidChange(update),
       { dispose: profiles.onDidChange(update) },
       // No event reports the changes of another window.

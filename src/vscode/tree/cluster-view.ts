@@ -15,6 +15,7 @@ import { localize } from "../localize";
 import { SECTION, settings } from "../settings";
 import { ClusterTree } from "./cluster-tree";
 import { ExpandedRows } from "./expanded-rows";
+import { guardFirstLoad } from "./first-load";
 import { formatAge } from "./items";
 import { addressOfRow, connectionOf, isRow, type Overlay, type Row } from "./rows";
 import type { TreeServices } from "./tree-services";
@@ -50,7 +51,7 @@ export class ClusterView implements Disposable {
       new ExpandedRows(state, system.id),
     );
     this.view = window.createTreeView(`${SECTION}.${system.id}`, {
-      treeDataProvider: this.tree,
+      treeDataProvider: guardFirstLoad(this.tree),
       showCollapseAll: true,
       canSelectMany: system.edits?.some(({ many }) => many) ?? false,
       dragAndDropController: drop,

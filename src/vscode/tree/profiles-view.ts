@@ -21,6 +21,7 @@ import { localize } from "../localize";
 import { SECTION } from "../settings";
 import { PRESERVE_FOCUS, SHOW_SERVER } from "../uris";
 import type { ClusterView } from "./cluster-view";
+import { guardFirstLoad } from "./first-load";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "./items";
 import { type Extra, toNode } from "./rows";
 import type { TreeServices } from "./tree-services";
@@ -51,7 +52,7 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
     trouble: TroubleRows,
   ) {
     const { observer, profiles } = services;
-    const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: this });
+    const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: guardFirstLoad(this) });
     const refresh = () => this.changed.fire(undefined);
     this.listTrouble = trouble.showIn(view, (row) => (row.type === "profile" ? row.profile : undefined));
     this.subscriptions = [

@@ -14,6 +14,7 @@ import { same } from "../../core/collections/same";
 import { connectionLabel } from "../../systems/index";
 import { SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
+import { guardFirstLoad } from "./first-load";
 import { formatAge } from "./items";
 import { combinedBadge } from "./overlays";
 import { type ProfileRow, profileRows, profileTreeItem } from "./profiles-view";
@@ -36,7 +37,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     trouble: TroubleRows,
   ) {
     const view = window.createTreeView(`${SECTION}.tree`, {
-      treeDataProvider: this,
+      treeDataProvider: guardFirstLoad(this),
       showCollapseAll: true,
       canSelectMany: true,
       dragAndDropController: {
