@@ -1,5 +1,13 @@
 name: test
-on: [push, pull_request]
+on:
+  push: { branches: [main] }
+  pull_request:
+  schedule: [{ cron: "17 2 * * *" }]
+  workflow_dispatch:
+concurrency:
+  # A new commit cancels the run of its pull request. Each push to main tests its own changes, so it has its own group.
+  group: ${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
 permissions:
   contents: read
 defaults:
@@ -7,33 +15,37 @@ defaults:
     # PowerShell can drop the `--` before the arguments of an npm script.
     shell: bash
 jobs:
-  # Together, `servers` and `editor` run what .ci/run does.
-  servers:
+  # A push runs the core and the tests of what it changes. At night, two jobs together run what .ci/run does.
+  linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        tests: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+          && '["core changed"]' || '["check audit unit servers faults oldest", "host ui"]') }}
+    env:
+      CLUSTER_OBSERVER_TEST_BASE: ${{ github.event.pull_request.base.sha || (!github.event.created && !github.event.forced && github.event.before) || 'HEAD' }}
     steps:
       - uses: actions/checkout@v5
+        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with: { node-version: "${{ matrix.node }}" }
-      - run: sudo -E env "PATH=$PATH" npm test -- check unit servers faults oldest
-  editor:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24]
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: "${{ matrix.node }}" }
-      - run: sudo -E env "PATH=$PATH" npm test -- host ui
+        with: { node-version: 24, cache: npm }
+      - uses: actions/cache@v4
+        with:
+          path: |
+            .local/lib
+            .local/workbench
+            .local/node-*
+          key: downloads-${{ matrix.tests }}-${{ hashFiles('dev/servers/**', 'dev/workbench/code-server/**') }}
+          restore-keys: downloads-
+      - run: sudo -E env "PATH=$PATH" npm test -- ${{ matrix.tests }}
+      # The caches are saved without root.
+      - run: sudo chown -R "$USER" .local ~/.npm
   # On the Node of VS Code 1.101, the oldest supported version.
   unit:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:
@@ -48,6 +60,7 @@ jobs:
       - run: npm run package
   # The extension host of desktop VS Code: with real servers on Linux, and the tests that need none elsewhere.
   desktop:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:

@@ -1,4 +1,4 @@
-// @needs own:redis own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper kafka hdfs python
+// @needs own:redis own:cassandra own:memcached own:mongodb own:rabbitmq own:zookeeper kafka hdfs python @reuse:all
 
 import { describeAddresses } from "../scenarios/addresses";
 import { describeBaselines } from "../scenarios/baselines";

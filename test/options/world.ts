@@ -1,10 +1,11 @@
 // Servers of all eight systems with the same three orders, so that one value of an option tells them apart everywhere.
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { SUPERUSER } from "../../dev/servers/hdfs-configuration";
 import { kafkaClient } from "../../dev/servers/kafka-client";
-import { cassandra, startCassandra, withCql } from "../../dev/servers/neighbours/cassandra";
+import { cassandra, withCql } from "../../dev/servers/neighbours/cassandra";
 import { memcached, stored, tellMemcached } from "../../dev/servers/neighbours/memcached";
 import { mongodb, tellMongodb } from "../../dev/servers/neighbours/mongodb";
 import { type Neighbour, type Place, startOwn } from "../../dev/servers/neighbours/neighbour";
@@ -14,6 +15,7 @@ import { zookeeper } from "../../dev/servers/neighbours/zookeeper";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 import { fillBullQueue } from "../support/bull-queue";
+import { isReused, reuseServer } from "../support/reused-servers";
 import { Files } from "../systems/hdfs/files";
 import { ownServer, writer } from "../systems/redis/own-server";
 import { zkCli } from "../systems/zookeeper/tools";
@@ -68,7 +70,7 @@ const FILLS: readonly (readonly [Neighbour, (place: Place) => Promise<unknown>])
       ),
   ],
   [
-    { ...cassandra, start: startCassandra, connection: (port) => ({ servers: [`localhost:${port}`] }) },
+    { ...cassandra, connection: (port) => ({ servers: [`localhost:${port}`] }) },
     ({ port }) =>
       withCql(port, async (client) => {
         await client.execute(
@@ -144,7 +146,7 @@ export async function startWorld(stops: (() => unknown)[]): Promise<World> {
   const redis = await ownServer();
   stops.push(redis.stop);
   const neighbours = FILLS.map(async ([neighbour, fill]) => {
-    const place = await startOwn(neighbour);
+    const place = await (isReused(neighbour.id) ? reuseServer(neighbour.id) : startOwn(neighbour));
     stops.push(place.stop);
     await fill(place);
     return { system: neighbour.id, ...neighbour.connection(place.port) };

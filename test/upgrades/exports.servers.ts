@@ -1,11 +1,9 @@
-// @needs own:redis own:mongodb kafka
+// @needs own:redis own:mongodb kafka @reuse:mongodb
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BSON, MongoClient } from "mongodb";
-import { mongodb } from "../../dev/servers/neighbours/mongodb";
-import { startOwn } from "../../dev/servers/neighbours/neighbour";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
 import { createShopClient } from "../../dev/shop/topics";
@@ -15,6 +13,7 @@ import { openImportFile } from "../../src/observer/transfer/import-file";
 import { planImport } from "../../src/observer/transfer/plan-import";
 import { eventually } from "../support/eventually";
 import { applyPlan } from "../support/export-files";
+import { reuseServer } from "../support/reused-servers";
 import { NEVER } from "../support/session";
 import { describeMongodb } from "../systems/mongodb/own-server";
 import { ownServer, writer } from "../systems/redis/own-server";
@@ -105,7 +104,7 @@ function describeExports(release: string): void {
 
   describeMongodb("of MongoDB", () => {
     it("gives the documents byte for byte", async () => {
-      const server = await startOwn(mongodb);
+      const server = await reuseServer("mongodb");
       const url = `mongodb://127.0.0.1:${server.port}`;
       const driver = new MongoClient(url, { serverSelectionTimeoutMS: 600_000 });
       const toHex = (bytes: unknown) => Buffer.from(bytes as Uint8Array).toString("hex");

@@ -1,4 +1,5 @@
 // The systems whose values are bytes or text without types of their own.
+
 import { Partitioners } from "kafkajs";
 import { memcached, stored, tellMemcached } from "../../../dev/servers/neighbours/memcached";
 import { startOwn } from "../../../dev/servers/neighbours/neighbour";
@@ -9,6 +10,7 @@ import { newTopics } from "../../../dev/servers/new-topics";
 import { redisCli } from "../../../dev/servers/redis";
 import { servers } from "../../../dev/servers/shared";
 import { createShopClient } from "../../../dev/shop/topics";
+import { reuseServer } from "../../support/reused-servers";
 import { ownServer, writer } from "../../systems/redis/own-server";
 import {
   DECODED,
@@ -113,7 +115,7 @@ export const zookeeperSubject: Subject = {
 /** A search reads queues, but not their messages, which that would mark as redelivered. */
 export const rabbitmqSubject: Subject = {
   async prepare(onEnd) {
-    const server = await startOwn(rabbitmq);
+    const server = await reuseServer("rabbitmq");
     onEnd(() => server.stop());
     const queues = {
       low: { "x-max-length": 9 },

@@ -1,4 +1,4 @@
-// @needs kafka hdfs own:redis own:memcached own:mongodb own:cassandra own:rabbitmq own:zookeeper
+// @needs kafka hdfs own:redis own:memcached own:mongodb own:cassandra own:rabbitmq own:zookeeper @reuse:all
 
 // The promise of Search, in every system that offers it: a value of each type is found as the system's own shell
 // prints it, and values are ordered by value. Where that cannot be kept, the result is partial and says why.

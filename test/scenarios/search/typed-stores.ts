@@ -1,12 +1,13 @@
 // The systems whose values have types, which their shells print in other ways than JSON does.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BSON, MongoClient } from "mongodb";
 import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
-import { cassandra, cassandraProblem, withCql } from "../../../dev/servers/neighbours/cassandra";
+import { cassandraProblem, withCql } from "../../../dev/servers/neighbours/cassandra";
 import { mongodb, mongodbProblem } from "../../../dev/servers/neighbours/mongodb";
-import { startOwn } from "../../../dev/servers/neighbours/neighbour";
 import { servers } from "../../../dev/servers/shared";
+import { reuseServer } from "../../support/reused-servers";
 import { Files } from "../../systems/hdfs/files";
 import { DECODED, PACKED, type Sample, type Subject } from "./subject";
 
@@ -57,7 +58,7 @@ const BSON_VALUES: Readonly<Record<string, readonly [value: unknown, printed: st
 export const mongodbSubject: Subject = {
   problem: mongodbProblem(),
   async prepare(onEnd) {
-    const server = await startOwn(mongodb);
+    const server = await reuseServer("mongodb");
     onEnd(() => server.stop());
     const connection = mongodb.connection(server.port);
     const driver = await MongoClient.connect(`${connection.url}`, { serverSelectionTimeoutMS: 600_000 });
@@ -126,7 +127,7 @@ const CQL_VALUES: readonly (readonly [type: string, literal: string, printed: st
 export const cassandraSubject: Subject = {
   problem: cassandraProblem(),
   async prepare(onEnd) {
-    const server = await startOwn(cassandra);
+    const server = await reuseServer("cassandra");
     onEnd(() => server.stop());
     const columns = CQL_VALUES.map(([type], at) => `c${at} ${type}`);
     const ordered = { low: "'09:30:32', 45m", mid: "'09:45:00', 1h30m", high: "'18:00:00.5', 10h", top: "null, 2d" };

@@ -9,7 +9,7 @@ interface Report {
 /**
  * Runs `npm audit` for the shipped packages. If the registry does not support it, it counts as skipped.
  */
-export async function audit(): Promise<Result> {
+export async function runAudit(): Promise<Result> {
   const args = ["audit", "--omit=dev", "--json"];
   const printed = await new Promise<string>((resolve) => {
     execFile("npm", args, { timeout: 60_000, shell: process.platform === "win32" }, (_, stdout) => resolve(stdout));

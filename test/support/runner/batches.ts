@@ -91,7 +91,7 @@ function groupFiles(files: readonly TestFile[]): Batch[] {
   for (const file of files) {
     const key = `${file.core} ${batchKey(file)}`;
     const fits = (members: readonly TestFile[]) =>
-      usesWorkbench(file.stage) || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
+      usesWorkbench(file.stage) || file.reuse || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
     const open = groups.find((group) => group.key === key && fits(group.members));
     if (open) open.members.push(file);
     else groups.push({ key, stage: file.stage, members: [file] });
@@ -133,6 +133,7 @@ function batchKey(file: TestFile): string {
   // Starting an extension host takes longer than most of its suites.
   if (file.stage === "host") return file.stage;
   if (usesWorkbench(file.stage)) return `${file.stage} ${file.window ?? file.path}`;
+  if (file.reuse) return `${file.stage} ${file.reuse}`;
   const own = file.needs.filter((need) => need.startsWith("own:"));
   return [file.stage, file.alone, file.exclusive, ...sharedServersOf([file]), ...own].join(" ");
 }

@@ -38,12 +38,14 @@ export interface Declaration {
   readonly alone: boolean;
   /** Whether the file needs its shared servers for itself, because it compares or changes a whole server. */
   readonly exclusive: boolean;
+  /** From `@reuse:<name>`. Server tests with the same name run in one process, so they can share `reuseServer`'s servers. */
+  readonly reuse?: string;
   /** From `@window:<name>`. Workbench files with the same name run in one process, so they can share a window. */
   readonly window?: string;
 }
 
 const KEYWORDS = ["nothing", "@core", "@alone", "@exclusive"];
-const WINDOW = /^@window:([\w-]+)$/;
+const GROUP = /^@(window|reuse):[\w-]+$/;
 
 /** Returns undefined if the source has no declaration. Throws on an unknown word. */
 export function parseDeclaration(path: string, source: string): Declaration | undefined {
@@ -53,16 +55,18 @@ export function parseDeclaration(path: string, source: string): Declaration | un
     const name = word.replace(/\?$/, "");
     if (Object.hasOwn(NEEDS, name)) return name as Need;
     throw new Error(
-      `${path}: unknown word "${word}" after @needs. Use ${[...Object.keys(NEEDS), ...KEYWORDS, "@window:<name>"].join(", ")}.`,
+      `${path}: unknown word "${word}" after @needs. Use ${[...Object.keys(NEEDS), ...KEYWORDS, "@window:<name>", "@reuse:<name>"].join(", ")}.`,
     );
   };
+  const findName = (prefix: string) => words.find((word) => word.startsWith(prefix))?.slice(prefix.length);
   return {
-    needs: words.filter((word) => !KEYWORDS.includes(word) && !WINDOW.test(word)).map(requireNeed),
+    needs: words.filter((word) => !KEYWORDS.includes(word) && !GROUP.test(word)).map(requireNeed),
     optional: words.filter((word) => word.endsWith("?")).map(requireNeed),
     core: words.includes("@core"),
     alone: words.includes("@alone"),
     exclusive: words.includes("@exclusive"),
-    window: words.map((word) => WINDOW.exec(word)?.[1]).find(Boolean),
+    reuse: findName("@reuse:"),
+    window: findName("@window:"),
   };
 }
 

@@ -3,16 +3,23 @@
 const { existsSync, readFileSync } = require("node:fs");
 const { SourceMap } = require("node:module");
 const { join, relative } = require("node:path");
+const { pathToFileURL } = require("node:url");
 
 const REPOSITORY = join(__dirname, "..", "..", "..");
 const COMPILED = process.env.CLUSTER_OBSERVER_TEST_COMPILED;
 /** The path, line and column of a frame in a stack trace. */
 const FRAME = /(?<=\(|at )((?:[A-Z]:)?[^():\n]+\.tsx?):(\d+):(\d+)/g;
 
+const HAS_COVERAGE = Boolean(process.env.NODE_V8_COVERAGE);
+// Child processes run bundles, or sources that tsx has compiled, so their counts would not fit these source maps.
+delete process.env.NODE_V8_COVERAGE;
+
 const toCompiledPath = (file) => join(COMPILED, relative(REPOSITORY, file)).replace(/\.tsx?$/, ".js");
 
 function loadCompiled(module, file) {
-  module._compile(readFileSync(toCompiledPath(file), "utf8"), file, "commonjs");
+  const compiled = toCompiledPath(file);
+  const link = HAS_COVERAGE ? `//# sourceMappingURL=${pathToFileURL(compiled)}.map` : "";
+  module._compile(readFileSync(compiled, "utf8") + link, file, "commonjs");
   // esbuild exports through getters, which slow down every call between modules. No module reassigns an export.
   module.exports = Object.defineProperty({ ...module.exports }, "__esModule", { value: true });
 }

@@ -7,10 +7,11 @@ import { refuseLaunches } from "../../../dev/servers/process";
 import { readTally, TALLY_VARIABLE } from "../../../dev/servers/tally";
 import { installWorkbench } from "../../../dev/workbench/install";
 import { fetchNode, OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
-import { audit } from "./audit";
+import { runAudit } from "./audit";
 import { type Batch, planBatches } from "./batches";
 import { CAPACITY, RESERVE } from "./capacity";
 import { COMPILED_VARIABLE, compileSources } from "./compile";
+import { buildReportArguments, COVERAGE_VARIABLE } from "./coverage";
 import { runBatch, runScript } from "./processes";
 import { provideFor, unmetResult } from "./requirements";
 import { failed, hasFailures, type Result, type Results, summarize, summarizeCosts } from "./results";
@@ -38,7 +39,7 @@ const { signal } = stopping;
 
 async function runTests(args: readonly string[]): Promise<void> {
   if (args.includes("desktop")) process.env.VSCODE_VERSION ||= "stable";
-  const { check, files, oldest } = select(args, findTestFiles());
+  const { check, audit, files, oldest } = select(args, findTestFiles());
   const batches = planBatches(await runnable(files), check ? Object.keys(CHECKS) : [], await runnable(oldest));
   // Once, before several batches need it. They report a failure.
   if (oldest.length > 0) await fetchNode(OLDEST_EDITOR_NODE).catch(() => {});
@@ -62,12 +63,22 @@ async function runTests(args: readonly string[]): Promise<void> {
     runScript("build", ["scripts/build.mjs", "--no-maps"], signal),
     compileSources(compiled),
   ]);
-  const audited = check ? audit() : undefined;
+  const audited = audit ? runAudit() : undefined;
   Object.assign(results, await runBatches(parallel, CAPACITY, run, RESERVE));
   if (audited) results["npm audit"] = await audited;
   // Even idle servers take processor time from the tests that need a quiet machine.
   await servers.stop();
   Object.assign(results, await runBatches(serial, 1, run));
+}
+
+/** Without arguments, it runs the stages whose code runs in Mocha's own process. */
+async function measureCoverage(args: readonly string[]): Promise<void> {
+  const counts = join(scratch, "coverage");
+  process.env[COVERAGE_VARIABLE] = counts;
+  // V8's counts are less precise for functions from the cache.
+  delete process.env.NODE_COMPILE_CACHE;
+  await runTests(args.length ? args : ["unit", "servers"]);
+  results.coverage = await runScript("coverage", buildReportArguments(counts), signal);
 }
 
 /** Returns the files whose needs can be met, and records a result for the others. */
@@ -99,7 +110,8 @@ async function main(): Promise<void> {
     process.on(name, () => void stop().finally(() => process.exit(130)));
   }
   try {
-    await runTests(process.argv.slice(2)).finally(stop);
+    const args = process.argv.slice(2);
+    await (args[0] === "coverage" ? measureCoverage(args.slice(1)) : runTests(args)).finally(stop);
   } catch (error) {
     results["npm test"] = failed(error instanceof Error ? error.message : String(error));
   }

@@ -9,6 +9,7 @@ import { fetchNode } from "../../../scripts/setup/node.mjs";
 import { buildHostSuites } from "../host-suites";
 import type { Batch } from "./batches";
 import { MOCHA } from "./compile";
+import { COVERAGE_VARIABLE } from "./coverage";
 import { failed, hasFailures, PASSED, type Result, type Results } from "./results";
 
 /** How long all files of one extension host may run. */
@@ -53,7 +54,11 @@ async function commandOf({ stage, paths, node }: Batch): Promise<Command> {
   }
   return {
     args: [...(stage === "faults" ? [] : CHEAP_COLLECTION), ...MOCHA, ...paths],
-    env: { CLUSTER_OBSERVER_TEST_ENDS: "1", ...(node && { CLUSTER_OBSERVER_TEST_NAME_NODE: "1" }) },
+    env: {
+      NODE_V8_COVERAGE: process.env[COVERAGE_VARIABLE],
+      CLUSTER_OBSERVER_TEST_ENDS: "1",
+      ...(node && { CLUSTER_OBSERVER_TEST_NAME_NODE: "1" }),
+    },
     node: node && (await fetchNode(node)),
   };
 }

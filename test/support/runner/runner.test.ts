@@ -26,8 +26,9 @@ describe("the test runner", () => {
 
   it("selects by stage and path, and rejects an argument that selects nothing", () => {
     const all = [file("redis/a", "redis"), file("redis/b", "redis", "ui"), file("kafka/c", "kafka @core")];
-    assert.deepEqual(select(["servers", "redis/"], all), { check: false, files: [all[0]], oldest: [] });
-    assert.deepEqual(select([], all), { check: true, files: [all[2]], oldest: [] });
+    assert.deepEqual(select(["servers", "redis/"], all), { check: false, audit: false, files: [all[0]], oldest: [] });
+    assert.deepEqual(select([], all), { check: true, audit: false, files: [all[2]], oldest: [] });
+    assert.deepEqual(select(["all"], all), { check: true, audit: true, files: all, oldest: [] });
     assert.throws(() => select(["redis/", "hdfs/"], all), /No test file matches hdfs\//);
     assert.throws(() => select(["server"], all), /Unknown stage server/);
   });
@@ -71,6 +72,14 @@ describe("the test runner", () => {
     assert.deepEqual(
       batches.map(({ paths, servers }) => `${paths}: ${servers}`),
       ["a: ", "b,c: redis"],
+    );
+  });
+
+  it("runs the files that reuse servers in one process, however long they take", () => {
+    const needs = { a: "own:rabbitmq kafka @reuse:all", b: "own:rabbitmq", c: "own:rabbitmq own:cassandra @reuse:all" };
+    assert.deepEqual(
+      planBatches(Object.entries(needs).map(([path, words]) => file(path, words))).map(({ paths }) => paths),
+      [["a", "c"], ["b"]],
     );
   });
 

@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { filesEnding } from "../files";
+import { listChangedPaths, readImports, selectChanged } from "./changed";
 import { type Declaration, parseDeclaration } from "./declaration";
 
 const STAGES = ["unit", "servers", "host", "ui", "faults", "load"] as const;
 export type Stage = (typeof STAGES)[number];
-const NAMES: readonly string[] = ["core", "rest", "all", "check", "oldest", "desktop", ...STAGES];
+const NAMES: readonly string[] = ["core", "rest", "all", "changed", "check", "audit", "oldest", "desktop", ...STAGES];
 
 export interface TestFile extends Declaration {
   /** Relative to the repository, with forward slashes. */
@@ -14,8 +15,10 @@ export interface TestFile extends Declaration {
 }
 
 export interface Selection {
-  /** Whether types, lint and audit run. */
+  /** Whether types and lint run. */
   readonly check: boolean;
+  /** Whether `npm audit` runs. A new advisory can fail it without any change, so it is not part of the core. */
+  readonly audit: boolean;
   readonly files: readonly TestFile[];
   /** The unit tests that run on the Node of the oldest supported VS Code: those of the core, or the named ones. */
   readonly oldest: readonly TestFile[];
@@ -64,10 +67,11 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   if (names.length === 0) names.push(parts.length ? "all" : "core");
   if (names.includes("all")) names.push("core", "rest");
   const matching = all.filter(({ path }) => parts.length === 0 || parts.some((part) => path.includes(part)));
+  const changed = names.includes("changed") ? selectChanged(listChangedPaths(), all, readImports()) : [];
   const files = matching.filter(
     (file) =>
       names.includes(file.stage) ||
-      (file.stage !== "load" && names.includes(file.core ? "core" : "rest")) ||
+      (file.stage !== "load" && (names.includes(file.core ? "core" : "rest") || changed.includes(file))) ||
       (names.includes("desktop") && runsOnDesktop(file, platform)),
   );
   const oldest = matching.filter(
@@ -78,7 +82,9 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   if (names.includes("desktop") && !files.some(({ stage }) => stage === "host")) {
     throw new Error("No test file runs in desktop VS Code on this system.");
   }
-  return { check: names.includes("check") || (names.includes("core") && parts.length === 0), files, oldest };
+  const hasWhole = (name: string) => names.includes(name) && parts.length === 0;
+  const check = names.includes("check") || hasWhole("core") || hasWhole("changed");
+  return { check, audit: names.includes("audit") || hasWhole("rest"), files, oldest };
 }
 
 /** The host tests of the core. The server launchers are proven only on Linux, so elsewhere a file must need nothing. */

@@ -1,14 +1,14 @@
-// @needs own:mongodb
+// @needs own:mongodb @reuse:mongodb
 
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { MongoClient } from "mongodb";
-import { mongodb } from "../../../../dev/servers/neighbours/mongodb";
-import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
+import type { OwnNeighbour } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import { getPartFile } from "../../../../src/observer/checkpoints/checkpoint-store";
 import { Checkpoints, confirmationOf, itemsOf, warningsOf } from "../../../support/checkpoints";
 import { told } from "../../../support/editor";
+import { reuseServer } from "../../../support/reused-servers";
 import { Tunnel } from "../../../support/tunnel";
 import { describeMongodb } from "../own-server";
 
@@ -33,7 +33,7 @@ describeMongodb("restoring MongoDB", () => {
     shop().command({ collMod: "items", validator: { name: { $exists: true } }, validationLevel: "moderate" });
 
   before(async () => {
-    [server, other] = await Promise.all([startOwn(mongodb), startOwn(mongodb)]);
+    [server, other] = await Promise.all([reuseServer("mongodb"), reuseServer("mongodb")]);
     driver = await MongoClient.connect(`mongodb://127.0.0.1:${server.port}`, { serverSelectionTimeoutMS: 600_000 });
   });
   beforeEach(async () => {

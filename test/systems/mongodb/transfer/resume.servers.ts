@@ -1,9 +1,8 @@
-// @needs own:mongodb
+// @needs own:mongodb @reuse:mongodb
 
 import assert from "node:assert/strict";
 import { MongoClient, ObjectId } from "mongodb";
-import { mongodb } from "../../../../dev/servers/neighbours/mongodb";
-import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
+import type { OwnNeighbour } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import type { ImportOptions } from "../../../../src/core/contract/transfer";
 import { inEnglish } from "../../../../src/core/text";
@@ -12,6 +11,7 @@ import { createPlainObserver } from "../../../../src/observer/plain-host";
 import { planImport } from "../../../../src/observer/transfer/plan-import";
 import { planned, told } from "../../../support/editor";
 import { applyPlan, useExportFiles } from "../../../support/export-files";
+import { reuseServer } from "../../../support/reused-servers";
 import { NEVER } from "../../../support/session";
 import { describeMongodb } from "../own-server";
 
@@ -31,7 +31,7 @@ describeMongodb("resuming an import of documents without an _id", () => {
   }
 
   before(async () => {
-    server = await startOwn(mongodb);
+    server = await reuseServer("mongodb");
     const url = `mongodb://127.0.0.1:${server.port}`;
     driver = await MongoClient.connect(url, { serverSelectionTimeoutMS: 600_000 });
     const profiles = [{ name: "p", access: "edit", connections: [{ system: "mongodb", url }] }];

@@ -1,11 +1,10 @@
-// @needs own:mongodb
+// @needs own:mongodb @reuse:mongodb
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import fc from "fast-check";
 import { BSON, MongoClient } from "mongodb";
-import { mongodb } from "../../../../dev/servers/neighbours/mongodb";
-import { type OwnNeighbour, startOwn } from "../../../../dev/servers/neighbours/neighbour";
+import type { OwnNeighbour } from "../../../../dev/servers/neighbours/neighbour";
 import { child, root } from "../../../../src/core/address";
 import type { ImportInput, ImportOptions } from "../../../../src/core/contract/transfer";
 import { NO_OUTCOME } from "../../../../src/core/edits/edit-plan";
@@ -18,6 +17,7 @@ import { planImport } from "../../../../src/observer/transfer/plan-import";
 import { CutProxy } from "../../../support/cut-proxy";
 import { planned, told } from "../../../support/editor";
 import { applyPlan, useExportFiles } from "../../../support/export-files";
+import { reuseServer } from "../../../support/reused-servers";
 import { NEVER } from "../../../support/session";
 import { describeMongodb } from "../own-server";
 import { anyDocument } from "./documents";
@@ -46,7 +46,7 @@ describeMongodb("exports, imports and checkpoints of a real MongoDB", () => {
       .map((fields, index) => ({ _id: index % 2 ? index : `${index}`, ...fields }));
 
   before(async () => {
-    server = await startOwn(mongodb);
+    server = await reuseServer("mongodb");
     proxy = await new CutProxy(server.port).start();
     driver = await MongoClient.connect(`mongodb://127.0.0.1:${server.port}`, { serverSelectionTimeoutMS: 600_000 });
     const profile = (name: string, access: string, port = server.port) => ({

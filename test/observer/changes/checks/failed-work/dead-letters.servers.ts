@@ -1,11 +1,9 @@
-// @needs own:redis own:mongodb own:rabbitmq
+// @needs own:redis own:mongodb own:rabbitmq @reuse:all
 
 import assert from "node:assert/strict";
 import { MongoClient } from "mongodb";
-import { mongodb } from "../../../../../dev/servers/neighbours/mongodb";
-import { startOwn } from "../../../../../dev/servers/neighbours/neighbour";
-import { rabbitmq } from "../../../../../dev/servers/neighbours/rabbitmq";
 import { withApi } from "../../../../support/change-lines";
+import { reuseServer } from "../../../../support/reused-servers";
 import { connected } from "../../../../systems/rabbitmq/connected";
 import { ownServer, writer } from "../../../../systems/redis/own-server";
 
@@ -56,7 +54,7 @@ describe("new dead letters", () => {
   });
 
   it("are the documents that a collection of MongoDB has gained", async () => {
-    const server = await startOwn(mongodb);
+    const server = await reuseServer("mongodb");
     cleanUps.push(() => server.stop());
     const url = `mongodb://127.0.0.1:${server.port}`;
     const client = await MongoClient.connect(url, { directConnection: true });
@@ -72,7 +70,7 @@ describe("new dead letters", () => {
   });
 
   it("are the messages that RabbitMQ or a program has moved to a queue for them", async () => {
-    const server = await startOwn(rabbitmq);
+    const server = await reuseServer("rabbitmq");
     cleanUps.push(() => server.stop());
     const letters = await listLetters("rabbitmq", `http://127.0.0.1:${server.port}`, () =>
       connected(server, async (channel) => {
