@@ -8,6 +8,7 @@ import second from "./releases/2d283405/api.json";
 import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
 import sixth from "./releases/5075f3ba/api.json";
+import seventh from "./releases/a87cd2b1/api.json";
 import third from "./releases/e4db4f64/api.json";
 import fifth from "./releases/e8ff8c8a/api.json";
 
@@ -21,6 +22,10 @@ describe("the API after an upgrade", () => {
   before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+  });
+
+  it("returns everything that a87cd2b1 returned", () => {
+    assertExtends(results, seventh, "results");
   });
 
   it("returns everything that 5075f3ba returned", () => {

@@ -14,6 +14,7 @@ for (const [release, doubt, leftOut] of [
   ["e8ff8c8a", /from version 0.4.0/, []],
   // Its parts have the identity of the server that was recorded, and its restore left out `session:*`.
   ["5075f3ba", /another identity/, [LEFT_OUT]],
+  ["a87cd2b1", /another identity/, [LEFT_OUT]],
 ] as const)
   it(`a checkpoint of ${release} is restored after a yes to its unknown server, and so is its undo copy`, async () => {
     const server = await ownServer();

@@ -40,7 +40,8 @@ async function importExport(
   }
 }
 
-for (const release of ["e8ff8c8a", "5075f3ba"]) describe(`an export of ${release}`, () => describeExports(release));
+for (const release of ["e8ff8c8a", "5075f3ba", "a87cd2b1"])
+  describe(`an export of ${release}`, () => describeExports(release));
 
 function describeExports(release: string): void {
   it("gives Redis keys of each type, also one in several lines", async () => {

@@ -9,16 +9,22 @@ import fourthCli from "./releases/74dac142/cli.json";
 import fourthMcp from "./releases/74dac142/mcp.json";
 import sixthCli from "./releases/5075f3ba/cli.json";
 import sixthMcp from "./releases/5075f3ba/mcp.json";
+import seventhCli from "./releases/a87cd2b1/cli.json";
+import seventhMcp from "./releases/a87cd2b1/mcp.json";
 import fifthCli from "./releases/e8ff8c8a/cli.json";
 import fifthMcp from "./releases/e8ff8c8a/mcp.json";
 
 for (const [program, releases, call] of [
   [
     "the command line",
-    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli },
+    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli, a87cd2b1: seventhCli },
     (server: OwnServer) => cliCalls(server, runMain),
   ],
-  ["the MCP server", { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp }, toolCalls],
+  [
+    "the MCP server",
+    { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp, a87cd2b1: seventhMcp },
+    toolCalls,
+  ],
 ] as const) {
   describe(`${program} after an upgrade`, () => {
     let results: Record<string, unknown>;

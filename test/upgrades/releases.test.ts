@@ -10,6 +10,7 @@ import { checkProfiles } from "../../src/connections/profile-check";
 import { securityOf } from "../../src/connections/secret-keys";
 import {
   CONSENT_KEY,
+  LAST_RESULT_KEY,
   LOCK_HOLDS_KEY,
   MARK_OFFERED_KEY,
   PROFILER_CONFIRMED_KEY,
@@ -21,7 +22,9 @@ import { verbatim } from "../../src/core/text";
 import type { Subscription } from "../../src/features/subscription";
 import { Consent } from "../../src/observer/consent";
 import { StoredHolds } from "../../src/observer/monitors/stored-holds";
+import { readLastResult } from "../../src/observer/runs/last-result";
 import { systems } from "../../src/systems/index";
+import { KeptFields } from "../../src/vscode/panels/kept-fields";
 import { keptChoices, keptSearch } from "../../src/vscode/panels/messages";
 import { Watches } from "../../src/vscode/panels/watches";
 import { Secrets } from "../../src/vscode/profiles/secrets";
@@ -35,6 +38,8 @@ import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
 import sixthNames from "./releases/5075f3ba/manifest.json";
 import sixth from "./releases/5075f3ba/stored.json";
+import seventhNames from "./releases/a87cd2b1/manifest.json";
+import seventh from "./releases/a87cd2b1/stored.json";
 import thirdNames from "./releases/e4db4f64/manifest.json";
 import third from "./releases/e4db4f64/stored.json";
 import fifthNames from "./releases/e8ff8c8a/manifest.json";
@@ -100,8 +105,9 @@ describe("an upgrade", () => {
     ["74dac142", { ...fourth, panel: fourth.panels.lag }, fourthNames],
     // It has no other watches, panels or addresses than the release before it.
     ["e8ff8c8a", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, fifthNames],
-    // It stores connections as the release before it does.
+    // These store connections as the release before them does.
     ["5075f3ba", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, sixthNames],
+    ["a87cd2b1", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, seventhNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {
@@ -247,6 +253,24 @@ describe("an upgrade", () => {
     const rows = new ExpandedRows({ get: <T>(key: string) => state.get(key) as T, update: async () => {} }, "redis");
     assert.deepEqual(rows.listRestored(), sixth.workspaceState["redis.expandedRows"]);
     assert.ok(sixth.globalState[PROFILER_CONFIRMED_KEY]);
+  });
+
+  describe("from a87cd2b1", () => {
+    it("restores a page of each kind, with its tab, columns, order and query", () => {
+      const kinds = seventh.pages.map(({ tab }) => `onWebviewPanel:clusterObserver.${tab.kind}`);
+      assert.deepEqual(new Set(kinds), new Set(seventhNames.panels));
+      for (const state of seventh.pages) assert.deepEqual(keptChoices(state), state.choices);
+    });
+
+    it("keeps the columns that were chosen for a page", () => {
+      const state = new Map(Object.entries(seventh.workspaceState));
+      const memento = { get: <T>(key: string) => state.get(key) as T, update: async () => {} };
+      assert.deepEqual(new KeptFields(memento, "entries cluster://shop/redis/0/cart").read(), ["product", "quantity"]);
+    });
+
+    it("reads the last result of Changes whole", () => {
+      assert.deepEqual(readLastResult(seventh.workspaceState[LAST_RESULT_KEY]), seventh.workspaceState.lastResult);
+    });
   });
 
   it("merges the watches that both releases stored for one lock", () => {

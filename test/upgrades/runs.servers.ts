@@ -17,13 +17,14 @@ import { testHost } from "../observer/test-host";
 import { NEVER } from "../support/session";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { placeOrders, RUN_NAME, RUN_PLACES, type RunServers } from "./recorded-run";
-import stored from "./releases/5075f3ba/stored.json";
+import sixth from "./releases/5075f3ba/stored.json";
+import seventh from "./releases/a87cd2b1/stored.json";
 import { buildSavedProfile } from "./saved-data";
 
 /** The number of orders in the recorded run, and one that no recorded file allows. */
 const [USUAL, TOO_MANY] = [4, 40];
 
-describe("what 5075f3ba has stored of a run", () => {
+describe("what releases have stored of a run", () => {
   let redis: OwnServer;
   let own: RunServers;
   let profile: object;
@@ -49,10 +50,16 @@ describe("what 5075f3ba has stored of a run", () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  for (const kind of ["written", "merged", "edited"])
-    it(`passes the same run, and fails a larger one, in the ${kind} baseline`, async () => {
+  for (const [release, kind] of [
+    ["5075f3ba", "written"],
+    ["5075f3ba", "merged"],
+    ["5075f3ba", "edited"],
+    ["a87cd2b1", "written"],
+    ["a87cd2b1", "merged"],
+  ] as const)
+    it(`passes the same run, and fails a larger one, in the ${kind} baseline of ${release}`, async () => {
       const file = join(folder, `${kind}.baseline.yaml`);
-      copyFileSync(join(__dirname, "releases", "5075f3ba", "baselines", `${kind}.baseline.yaml`), file);
+      copyFileSync(join(__dirname, "releases", release, "baselines", `${kind}.baseline.yaml`), file);
       const content = readFileSync(file, "utf8");
       const run = (flag: string, count: number) =>
         runMain([
@@ -66,25 +73,29 @@ describe("what 5075f3ba has stored of a run", () => {
       assert.equal(readFileSync(file, "utf8"), content);
     });
 
-  it("is the previous run of the same launch", async () => {
-    const observer = createObserver(
-      testHost({
-        sources: (setting) => (setting === "profiles" ? [{ origin: "user", value: [profile] }] : []),
-        previousRuns: { load: () => stored.workspaceState[PREVIOUS_RUNS_KEY], store: async () => {} },
-      }),
-    );
-    const places = RUN_PLACES.map((path) => parseAddress(`cluster://shop/${path}`) ?? assert.fail());
-    async function countDifferent(orders: number): Promise<number> {
-      const mark = await takeMark(observer, places, { allowTrace: () => true }, NEVER);
-      await placeOrders(own, nextId(), orders);
-      const { previousRun, shapes } = await mark.compare({ shapes: { runName: RUN_NAME } }, NEVER);
-      return compareRun(previousRun ?? assert.fail("It was not found."), shapes ?? assert.fail()).patterns.length;
-    }
-    try {
-      // Orders, customers, events, sessions and the topic.
-      assert.deepEqual([await countDifferent(USUAL), await countDifferent(TOO_MANY)], [0, 5]);
-    } finally {
-      await observer.dispose();
-    }
-  });
+  for (const [release, stored] of [
+    ["5075f3ba", sixth],
+    ["a87cd2b1", seventh],
+  ] as const)
+    it(`is the previous run of the same launch in ${release}`, async () => {
+      const observer = createObserver(
+        testHost({
+          sources: (setting) => (setting === "profiles" ? [{ origin: "user", value: [profile] }] : []),
+          previousRuns: { load: () => stored.workspaceState[PREVIOUS_RUNS_KEY], store: async () => {} },
+        }),
+      );
+      const places = RUN_PLACES.map((path) => parseAddress(`cluster://shop/${path}`) ?? assert.fail());
+      async function countDifferent(orders: number): Promise<number> {
+        const mark = await takeMark(observer, places, { allowTrace: () => true }, NEVER);
+        await placeOrders(own, nextId(), orders);
+        const { previousRun, shapes } = await mark.compare({ shapes: { runName: RUN_NAME } }, NEVER);
+        return compareRun(previousRun ?? assert.fail("It was not found."), shapes ?? assert.fail()).patterns.length;
+      }
+      try {
+        // Orders, customers, events, sessions and the topic.
+        assert.deepEqual([await countDifferent(USUAL), await countDifferent(TOO_MANY)], [0, 5]);
+      } finally {
+        await observer.dispose();
+      }
+    });
 });

@@ -23,18 +23,23 @@ import { openImportFile } from "../../src/observer/transfer/import-file";
 import { systems } from "../../src/systems/index";
 import { NEVER } from "../support/session";
 import sixth from "./releases/5075f3ba/stored.json";
+import seventh from "./releases/a87cd2b1/stored.json";
 import stored from "./releases/e8ff8c8a/stored.json";
 import { buildSavedProfile, SAVED } from "./saved-data";
+
+const openStore = (release: string) =>
+  new CheckpointStore(join(__dirname, "releases", release, CHECKPOINTS_FOLDER), {
+    id: "file:///home/ada/shop",
+    name: "shop",
+  });
 
 for (const [release, undoKeys, ports] of [
   ["e8ff8c8a", 10, {}],
   ["5075f3ba", 11, sixth.checkpointPorts],
+  ["a87cd2b1", 11, seventh.checkpointPorts],
 ] as const)
   describe(`the checkpoints of ${release}`, () => {
-    const store = new CheckpointStore(join(__dirname, "releases", release, CHECKPOINTS_FOLDER), {
-      id: "file:///home/ada/shop",
-      name: "shop",
-    });
+    const store = openStore(release);
 
     it("lists a checkpoint and its undo copy, as this workspace's", async () => {
       const { checkpoints, unreadable } = await store.list();
@@ -77,6 +82,16 @@ for (const [release, undoKeys, ports] of [
       );
     });
   });
+
+describe("a restore that a87cd2b1 did not finish", () => {
+  it("continues with its first undo copy, and leaves out the same places", async () => {
+    const store = openStore("a87cd2b1");
+    const [undoCopy = assert.fail(), checkpoint = assert.fail()] = (await store.list()).checkpoints;
+    assert.equal((await store.findFirstAttempt(checkpoint))?.id, undoCopy.id);
+    const [redis] = await store.findChoices(checkpoint);
+    assert.deepEqual(redis?.excluded?.map(formatAddress), ["cluster://shop/redis/0/session:/"]);
+  });
+});
 
 describe("an upgrade from e8ff8c8a", () => {
   const profiles = [buildSavedProfile()];

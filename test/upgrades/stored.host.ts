@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Memento, Uri } from "vscode";
-import { DRAFTS_FOLDER } from "../../src/connections/stored";
-import { formatAddress, parseAddress, root } from "../../src/core/address";
+import { type ExtensionContext, type Memento, Uri } from "vscode";
+import { DRAFTS_FOLDER, JSON_TYPES_KEY, RUNNING_EDITS_KEY, type StoredEdit } from "../../src/connections/stored";
+import { child, formatAddress, parseAddress, root } from "../../src/core/address";
 import { verbatim } from "../../src/core/text";
 import { createPlainObserver } from "../../src/observer/plain-host";
 import { systems } from "../../src/systems/index";
+import { ConsoleFiles } from "../../src/vscode/console/console-files";
 import { draftTarget, draftUri } from "../../src/vscode/documents/draft-uri";
 import { DraftFiles } from "../../src/vscode/drafts/draft-files";
 import { Favorites } from "../../src/vscode/favorites/favorites";
@@ -17,6 +18,7 @@ import { TraceQuestions } from "../../src/vscode/panels/changes/trace-questions"
 import type { FeatureHost } from "../../src/vscode/panels/context";
 import { decodedTarget, sourceUri } from "../../src/vscode/uris";
 import fourth from "./releases/74dac142/stored.json";
+import seventh from "./releases/a87cd2b1/stored.json";
 import third from "./releases/e4db4f64/stored.json";
 
 const readOnlyMemento = (state: Readonly<Record<string, unknown>>): Memento => ({
@@ -65,6 +67,27 @@ for (const [release, stored] of [
     });
   });
 }
+
+describe("stored data after an upgrade from a87cd2b1", () => {
+  it("opens a console with its earlier commands", async () => {
+    const storage = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+    const files = new ConsoleFiles({ storageUri: Uri.file(storage) } as ExtensionContext);
+    try {
+      mkdirSync(join(storage, "consoles"));
+      for (const { file, content } of seventh.consoles) writeFileSync(join(storage, file), content);
+      assert.match((await files.open(child(root("shop", "redis"), "0"))).getText(), /^LLEN cart$/m);
+    } finally {
+      files.dispose();
+      rmSync(storage, { recursive: true, force: true });
+    }
+  });
+
+  it("has unfinished edits, and the types that open as JSON, under the same keys", () => {
+    const [edit]: readonly StoredEdit[] = seventh.workspaceState[RUNNING_EDITS_KEY];
+    assert.deepEqual(parseAddress(edit?.address ?? "")?.path, ["0", "order:", ""]);
+    assert.deepEqual(seventh.globalState[JSON_TYPES_KEY], ["list"]);
+  });
+});
 
 describe("marks after an upgrade from 74dac142", () => {
   it("read values where the user has allowed it", async () => {
