@@ -104,6 +104,8 @@ export interface ItemPage {
   readonly isAbsent?: boolean;
   /** What limits the meaning of later changes, although the scan has no gap for it. */
   readonly caveat?: Text;
+  /** What the server cannot show, although nothing suggests that it happened. A comparison without changes says it. */
+  readonly blindSpot?: Text;
   /** Files of this or an earlier page that a writer has not closed. */
   readonly openFiles?: readonly Address[];
 }

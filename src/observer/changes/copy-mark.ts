@@ -51,6 +51,7 @@ interface Scan {
   /** IDs of the files that a writer has not closed. */
   readonly open: ReadonlySet<string>;
   readonly caveat?: Text;
+  readonly blindSpot?: Text;
   readonly lastSequence?: bigint;
 }
 
@@ -132,6 +133,7 @@ class CopyMark implements PlaceMark {
   readonly coverage: Coverage;
   readonly root: ItemSource["root"];
   readonly caveat?: Text;
+  readonly blindSpot?: Text;
   /** The source for the documents of each caller. A call through the session costs more than converting a value. */
   private readonly converters = new WeakMap<AbortSignal, Pick<ItemSource, "toDocument">>();
 
@@ -145,6 +147,7 @@ class CopyMark implements PlaceMark {
     this.coverage = marked.coverage;
     this.root = place.root;
     this.caveat = marked.caveat;
+    this.blindSpot = marked.blindSpot;
   }
 
   *listMarked(type?: string): Iterable<MarkedItem> {
@@ -317,6 +320,7 @@ async function scanAll(
   let gaps: readonly Gap[] = [];
   let [read, isAbsent] = [0, false];
   let caveat: Text | undefined;
+  let blindSpot: Text | undefined;
   let lastSequence: bigint | undefined;
   const end = (cut?: Gap): Scan => {
     if (cut) {
@@ -331,6 +335,7 @@ async function scanAll(
       isAbsent,
       open,
       caveat,
+      blindSpot,
       lastSequence,
     };
   };
@@ -350,6 +355,7 @@ async function scanAll(
       for (const file of page.openFiles ?? []) open.add(toId(file));
       isAbsent ||= page.isAbsent === true;
       caveat ??= page.caveat;
+      blindSpot ??= page.blindSpot;
       lastSequence ??= page.lastSequence;
       for (const item of page.items) {
         const cut = take(item);

@@ -127,7 +127,9 @@ export class Mark {
       checked: [...new Set(CHECKS.flatMap((check) => places.flatMap((one) => one.list("applied", [check]))))],
       consumed: places.flatMap((one) => one.list("consumed")),
       queues: places.flatMap((one) => one.list("queues")),
-      caveats: [...new Set(places.flatMap(({ mark, changes }) => (changes.length && mark.caveat) || []))],
+      caveats: [
+        ...new Set(places.flatMap(({ mark, changes }) => (changes.length ? mark.caveat : mark.blindSpot) ?? [])),
+      ],
       unchecked: ofWarnings.gaps.filter(({ why }) => !gaps.some((other) => same(other.why, why))),
     };
   }

@@ -22,6 +22,7 @@ export interface PlaceMark {
   readonly nameItem?: ItemSource["nameItem"];
   readonly root?: ItemSource["root"];
   readonly caveat?: ItemPage["caveat"];
+  readonly blindSpot?: ItemPage["blindSpot"];
   /** The first marked items whose last name passes a test. It is much faster than `listMarked`. */
   findKeys?(test: (name: string) => boolean, max: number, signal: AbortSignal): Promise<readonly MarkedItem[]>;
   /** Marks the same place as it is now. It reads values only if this mark did, and never the contents of files. */

@@ -93,7 +93,7 @@ export async function exportSummary<Link>(call: Call<Link>, report: SummarizedRe
     signal,
   );
   const unchecked = coverageOf(0, ...report.unchecked);
-  const hint = [...report.settingProblems, report.storeProblem]
+  const hint = [...(report.caveats ?? []), ...report.settingProblems, report.storeProblem]
     .flatMap((problem) => (problem ? render(problem) : []))
     .join("\n");
   return {

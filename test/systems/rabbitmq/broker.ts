@@ -32,6 +32,17 @@ export class Broker {
     });
   }
 
+  /** Waits until a queue has so many ready messages. */
+  async holds(queue: string, length: number): Promise<void> {
+    await connected(this.server(), (channel) =>
+      eventually(
+        `${length} in ${queue}`,
+        () => channel.checkQueue(queue),
+        ({ messageCount }) => messageCount === length,
+      ),
+    );
+  }
+
   /** Consumes all ready messages. */
   drain(queue: string): Promise<GetMessage[]> {
     return connected(this.server(), async (channel) => {
@@ -47,14 +58,14 @@ export class Broker {
   }
 
   /** Rejects the first messages, and waits until the dead-letter queue has them. */
-  reject(queue: string, length: number, deadLetterQueue: string): Promise<void> {
+  reject(queue: string, length: number, deadLetterQueue: string, total = length): Promise<void> {
     return connected(this.server(), async (channel) => {
       for (const _ of numbers(length))
         channel.reject((await channel.get(queue)) || assert.fail(`${queue} is empty`), false);
       await eventually(
         "dead letters",
         () => channel.checkQueue(deadLetterQueue),
-        ({ messageCount }) => messageCount === length,
+        ({ messageCount }) => messageCount === total,
       );
     });
   }

@@ -46,15 +46,6 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
       .then((outcome) => told(outcome).join(" "), errorMessage);
   }
 
-  const holds = (queue: string, length: number) =>
-    connected(server(), (channel) =>
-      eventually(
-        `${length} in ${queue}`,
-        () => channel.checkQueue(queue),
-        ({ messageCount }) => messageCount === length,
-      ),
-    );
-
   const drainRoutes = async (queue: string) =>
     (await broker.drain(queue)).map(({ fields, content }) => `${fields.exchange}/${fields.routingKey} ${content}`);
 
@@ -108,7 +99,7 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
       peek?.messages.every(({ isRedelivered }) => !isRedelivered),
       "the pages took no message",
     );
-    await holds("invoices.dlq", 12);
+    await broker.holds("invoices.dlq", 12);
   });
 
   it("shows the counts, consumers and bindings of a queue to a read-only profile", () =>
@@ -176,10 +167,10 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
   it("sends each to its own queue, and keeps what has no origin or no room, also at the delivery limit", async () => {
     await broker.fill("shared.dlq", 1, { messageId: "stray" });
     await broker.fill("faxes", 5);
-    await holds("shared.dlq", 4);
+    await broker.holds("shared.dlq", 4);
     await broker.drain("faxes");
-    await broker.fill("calls", 2, { expiration: 0 });
-    await holds("shared.dlq", 6);
+    await broker.fill("calls", 2);
+    await broker.reject("calls", 2, "shared.dlq", 6);
     const report = await sendBack("shared.dlq");
     for (const part of [
       "2 messages back to faxes",
@@ -190,10 +181,10 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
     ])
       assert.ok(report.includes(part), report);
     for (const _ of numbers(2)) {
-      await holds("shared.dlq", 2);
+      await broker.holds("shared.dlq", 2);
       await sendBack("shared.dlq");
     }
-    await holds("shared.dlq", 2);
+    await broker.holds("shared.dlq", 2);
     for (const queue of ["calls", "faxes"]) assert.deepEqual(await broker.drainNumbers(queue), [0, 1]);
     assert.deepEqual((await broker.drainNumbers("shared.dlq")).sort(), [0, 2]);
   });

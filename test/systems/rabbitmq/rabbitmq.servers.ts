@@ -14,6 +14,8 @@ import { edits } from "./editing";
 import { isHealthyAlone } from "./health/single-node";
 import { logsIn, type SecuredRabbit } from "./login";
 import { comparesWithMark } from "./marking";
+import { namesOtherProtocols } from "./other-protocols";
+import { returnsFaithfully } from "./returning";
 import { saysWhatIsHidden } from "./visibility";
 
 // The one that is installed (Debian 12: 3.10), and a new one.
@@ -56,6 +58,8 @@ for (const version of [undefined, "4.2.5"]) {
     describe("when it is edited", () => edits(() => server));
     describe("when an edit could lose messages", () => losesNoMessages(() => server));
     describe("with dead letters", () => handlesDeadLetters(() => server));
+    describe("when dead letters return", () => returnsFaithfully(() => server));
+    if (version) describe("with a client of AMQP 1.0", () => namesOtherProtocols(() => server));
     // Only one version, since this waits twice for the statistics.
     if (!version) describe("when it is marked", () => comparesWithMark(() => server));
     describe("with TLS and a login", () => logsIn(() => server));

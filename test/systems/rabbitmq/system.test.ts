@@ -5,10 +5,11 @@ import fc from "fast-check";
 import { child, formatAddress } from "../../../src/core/address";
 import { isFailure } from "../../../src/core/failure";
 import { Amqp } from "../../../src/systems/rabbitmq/client/amqp";
+import { nameIfUncounted } from "../../../src/systems/rabbitmq/client/protocols";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { nameIn, readName } from "../../../src/systems/rabbitmq/tree/target";
 import { askEverything } from "../../support/contract";
-import { planned, SessionEditor } from "../../support/editor";
+import { planned, SessionEditor, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { facts, NEVER, openSystem, say, sessionContext, using } from "../../support/session";
 import { opened, queueAt, TOP } from "./opened";
@@ -356,3 +357,58 @@ describe("an AMQP port that", () => {
 
 it("a RabbitMQ that is not there is refused", () =>
   assert.rejects(openSystem(rabbitmq, "rabbitmq", { url: "http://127.0.0.1:1" }, {}), { code: "refused" }));
+
+// The test servers end at 4.2. These responses follow rabbit_fifo.erl and rabbit_quorum_queue.erl of 4.3.
+describe("a peek at a quorum queue", () => {
+  /** The inputs, the plan and the report, for a message that has reached the delivery limit. */
+  function peek(version: string, args: object = {}, policy: object = {}): Promise<string> {
+    const queue = {
+      type: "quorum",
+      consumers: 0,
+      delivery_limit: 2,
+      arguments: args,
+      effective_policy_definition: policy,
+    };
+    const messages = [{ payload: "1", properties: { headers: { "x-delivery-count": 2 } } }];
+    return answering(
+      ({ method }, response) =>
+        response.end(JSON.stringify(method === "POST" ? messages : { ...queue, rabbitmq_version: version })),
+      (port) =>
+        using(openToEdit(port), async (session) => {
+          const editor = new SessionEditor(session);
+          const inputs = (await editor.form("peek", queueAt("q"))).map(({ name }) => name);
+          const plan = await editor.plan("peek", queueAt("q"), {
+            count: "1",
+            ...(inputs.includes("atLimit") && { atLimit: "drop" }),
+          });
+          return [...inputs, planned(plan), ...told(await plan.apply(() => {}, NEVER))].join(" ");
+        }),
+    );
+  }
+
+  it("counts against the delivery limit only before RabbitMQ 4.3", async () => {
+    for (const version of ["3.13.7", "4.2.5", "custom"])
+      assert.match(await peek(version), /^atLimit.*1 message was then dropped/);
+    for (const version of ["4.3.0-rc.1", "4.10.0", "5.0.0"])
+      assert.doesNotMatch(await peek(version, { "x-delivery-limit": 0 }), /limit|dropped/i);
+  });
+
+  it("names a delayed retry, whose type is the policy's and whose delay is the lower one", async () => {
+    const retry = (type: string) => ({ "x-delayed-retry-type": type, "x-delayed-retry-min": 30_000 });
+    for (const type of ["all", "returned"]) assert.match(await peek("4.3.0", retry(type)), /withholds.*at least 30/);
+    assert.doesNotMatch(await peek("4.3.0", retry("failed")), /withholds/);
+    assert.doesNotMatch(await peek("4.3.0", retry("all"), { "delayed-retry-type": "disabled" }), /withholds/);
+    assert.match(await peek("4.3.0", retry("all"), { "delayed-retry-min": 20_000 }), /at least 20/);
+  });
+});
+
+describe("RabbitMQ's message counters", () => {
+  it("lack a protocol from the release in which it became native", () => {
+    const protocols = ["AMQP 0-9-1", "Direct 0-9-1", "STOMP 1.2", "AMQP 1-0", "Web MQTT 3-1-1", "stream"];
+    const list = (version: string) => protocols.filter((protocol) => nameIfUncounted(protocol, version));
+    assert.deepEqual(
+      ["3.10.8", "3.12.0", "4.0.1"].map(list),
+      [5, 4, 3].map((first) => protocols.slice(first)),
+    );
+  });
+});

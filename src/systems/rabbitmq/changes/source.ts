@@ -3,13 +3,15 @@ import { type Address, child, segmentText } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { ItemName, ItemPage, ItemSource, ScannedItem } from "../../../core/contract/changes";
 import type { Gap } from "../../../core/contract/coverage";
-import { gap, placeGap } from "../../../core/coverage";
+import { gap, missingGap, placeGap } from "../../../core/coverage";
 import { throwIfAborted } from "../../../core/deadline";
 import { orUnknown } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { encodeMetadata, toMetadataDocument } from "../../kit/metadata-value";
 import { type Api, countIn, type Fields, textIn } from "../client/api";
+import { listUncounted } from "../client/protocols";
 import { POLICY, type Queue, queueIn } from "../client/queues";
+import { hasFeature, readVersion } from "../client/version";
 import type { Visibility } from "../client/visibility";
 import { findDeadLetterSources, toQueueId } from "../dead-letters/sources";
 import { describeChange, keepsCounters, listColumns, QUEUE_COUNTERS, readCounters, VHOST_COUNTERS } from "./counters";
@@ -26,6 +28,10 @@ const NO_STATISTICS = gap(
 /** Nothing shows a message that came and went since the server last collected its statistics. */
 const NOT_AWAITED = text(
   "RabbitMQ updates its counters every few seconds, so messages from just before the mark may count as changes.",
+);
+/** A program that has ended has no connection that would reveal its protocol. */
+const OTHER_PROTOCOLS = text(
+  "RabbitMQ does not count messages over AMQP 1.0 or MQTT. They show only if they change the length of a queue.",
 );
 
 const queueInUse = (address: Address, name: string): Gap =>
@@ -86,7 +92,13 @@ export function rabbitChanges(api: Api, visibility: Visibility, top: Address): I
       gaps.push(placeGap(child(top, name), text("The user has no permissions for the virtual host {0}.", shown(name))));
     if (silent) gaps.push(gap(text("Some queues did not report their length."), { count: silent, unit: "items" }));
     const isAbsent = scope.name === undefined ? !queues && !exchanges : items.length === 0;
-    return { items, gaps, unlisted: hidden.map(({ name }) => child(top, name)), isAbsent };
+    const page = { items, gaps, unlisted: hidden.map(({ name }) => child(top, name)), isAbsent };
+    if (!hasCounters) return page;
+    const version = await readVersion(api, signal);
+    // A mark with a time limit leaves the connections to the comparison.
+    const uncounted = mayLag ? [] : await listUncounted(api, version, scope.vhost, signal).catch(orUnknown);
+    if (uncounted?.length) return { ...page, gaps: [...gaps, ...uncounted.map(missingGap)] };
+    return hasFeature(version, "nativeAmqp10") ? { ...page, blindSpot: OTHER_PROTOCOLS } : page;
   }
 
   return {

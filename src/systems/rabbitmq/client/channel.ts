@@ -33,11 +33,15 @@ export class Channel {
   constructor(readonly connection: Amqp) {}
 
   /** The current number of ready messages. The management API's is several seconds old. */
-  countReady(queue: string): Promise<number> {
+  async countReady(queue: string): Promise<number> {
+    return (await this.readCounts(queue)).ready;
+  }
+
+  readCounts(queue: string): Promise<{ readonly ready: number; readonly consumers: number }> {
     return this.connection.request("queue.declare (passive)", async () => {
       this.connection.send("queue.declare", RESERVED, short(queue), PASSIVE, NO_ARGUMENTS);
       const { payload } = await this.connection.receive(RECEIVED.declared);
-      return payload.readUInt32BE(payload.length - 8);
+      return { ready: payload.readUInt32BE(payload.length - 8), consumers: payload.readUInt32BE(payload.length - 4) };
     });
   }
 

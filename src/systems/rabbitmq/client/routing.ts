@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import { hasCode } from "../../../core/failure";
 import { type Api, type Fields, fieldsIn, textIn } from "./api";
 import { findQueue } from "./queues";
@@ -6,6 +7,10 @@ export interface Route {
   /** "" is the default exchange */
   readonly exchange: string;
   readonly key: string;
+  /** Further routing keys, which consumers see in the header CC. */
+  readonly cc?: readonly string[];
+  /** A further routing key, which the server hides from consumers. */
+  readonly bcc?: string;
 }
 
 export interface Destinations {
@@ -15,8 +20,7 @@ export interface Destinations {
 }
 
 /** A route whose key may be unknown. It then matches the topic pattern `pattern`, or is any key. */
-export interface PossibleRoute {
-  readonly exchange: string;
+export interface PossibleRoute extends Omit<Route, "key"> {
   readonly key?: string;
   readonly pattern?: string;
 }
@@ -37,31 +41,43 @@ export const findDestinations = (
   vhost: string,
   route: PossibleRoute,
   signal: AbortSignal,
-): Promise<Destinations> =>
-  followRoute(route, {
-    hasQueue: async (name) => (await findQueue(api, vhost, name, signal)) !== undefined,
-    readExchange: async (name) => ({
-      exchange: await api.object("GET /api/exchanges/{vhost}/{exchange}", [vhost, name], signal),
-      bindings: await api.list("GET /api/exchanges/{vhost}/{exchange}/bindings/source", [vhost, name], signal),
-    }),
-  });
+): Promise<Destinations> => followRoute(route, createTopology(api, vhost, signal));
+
+/** Asks the server for each exchange and queue when it is first needed. */
+export function createTopology(api: Api, vhost: string, signal: AbortSignal): Topology {
+  const queues = new Map<string, Promise<boolean>>();
+  const exchanges = new Map<string, ReturnType<Topology["readExchange"]>>();
+  return {
+    hasQueue: (name) =>
+      getOrCreate(queues, name, async () => (await findQueue(api, vhost, name, signal)) !== undefined),
+    readExchange: (name) =>
+      getOrCreate(exchanges, name, async () => ({
+        exchange: await api.object("GET /api/exchanges/{vhost}/{exchange}", [vhost, name], signal),
+        bindings: await api.list("GET /api/exchanges/{vhost}/{exchange}/bindings/source", [vhost, name], signal),
+      })),
+  };
+}
+
+/** The known keys by which an exchange routes a message. */
+export const listKeys = ({ key, cc = [], bcc }: PossibleRoute): readonly string[] =>
+  [key, ...cc, bcc].filter((one) => one !== undefined);
 
 /** Follows bindings and alternate exchanges. A binding that cannot be evaluated (headers, plugins) counts as a match. */
 export async function followRoute(route: PossibleRoute, topology: Topology): Promise<Destinations> {
-  const { key } = route;
+  const keys = listKeys(route);
   const queues = new Set<string>();
   const exchanges = new Set([route.exchange]);
   let isExact = true;
   for (const name of exchanges) {
     if (name === "") {
-      if (key && (await topology.hasQueue(key))) queues.add(key);
+      for (const key of keys) if (key && (await topology.hasQueue(key))) queues.add(key);
       continue;
     }
     try {
       const { exchange, bindings } = await topology.readExchange(name, route);
       let isRouted = false;
       for (const binding of bindings) {
-        const match = matches(textIn(exchange, "type"), textIn(binding, "routing_key"), route);
+        const match = matches(textIn(exchange, "type"), textIn(binding, "routing_key"), keys, route.pattern);
         if (match === false) continue;
         if (match) isRouted = true;
         else isExact = false;
@@ -80,10 +96,10 @@ export async function followRoute(route: PossibleRoute, topology: Topology): Pro
   return { queues: [...queues], isExact };
 }
 
-function matches(type: string, bound: string, { key, pattern = "#" }: PossibleRoute): boolean | undefined {
+function matches(type: string, bound: string, keys: readonly string[], pattern = "#"): boolean | undefined {
   if (type === "fanout" || (type === "topic" && bound === "#")) return true;
   if (type !== "direct" && type !== "topic") return undefined;
-  if (key !== undefined) return type === "direct" ? bound === key : matchesTopic(bound, key);
+  if (keys.length) return keys.some((key) => (type === "direct" ? bound === key : matchesTopic(bound, key)));
   return (type === "direct" ? matchesTopic(pattern, bound) : mayOverlap(pattern, bound)) ? undefined : false;
 }
 

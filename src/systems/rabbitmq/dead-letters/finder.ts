@@ -1,11 +1,9 @@
 import type { DeadLetters } from "../../../core/contract/lag";
-import { withDeadline } from "../../../core/deadline";
-import { isFailure, orFailure } from "../../../core/failure";
 import { classifyName, holdsRetries } from "../../../core/frameworks/dead-letters";
-import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Api } from "../client/api";
 import { type Queue, queuesOfVhost } from "../client/queues";
+import { readBriefly } from "../client/read-briefly";
 import type { PeekedMessages } from "../edits/conventions";
 import { nameIn } from "../tree/target";
 import { summarizeReasons } from "./reasons";
@@ -14,8 +12,6 @@ import { type DeadLetterSources, findDeadLetterSources, toQueueId } from "./sour
 /** Bindings rarely change, and the server lists all of them. */
 const CACHE_TTL_MS = 30_000;
 const MAX_CACHED = 5;
-/** How long a view waits for the routes. Without them, it shows a dead-letter queue like any other. */
-const TIMEOUT_MS = 2_000;
 
 /** Tells the views of one session which queues hold dead letters. It reads no message. */
 export class DeadLetterFinder {
@@ -69,14 +65,12 @@ export class DeadLetterFinder {
   }
 }
 
-async function readBriefly<T>(signal: AbortSignal, read: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
-  const result = await withDeadline(text("Bindings"), TIMEOUT_MS, signal, read).catch(orFailure(signal));
-  return isFailure(result) ? undefined : result;
-}
-
 /** Dead-lettering also serves for delays and retries. Messages that wait for their turn there have not failed. */
 function collectsFailures(target: Queue, sources: readonly Queue[]): boolean {
   if (target.type === "stream" || holdsRetries(target.name)) return false;
+  // The queue behind a delay queue is often named after the mechanism, as in `orders.dlx`.
+  if (sources.every(({ name, consumers, delivered }) => holdsRetries(name) && consumers === 0 && !delivered))
+    return false;
   const evidence = classifyName({ path: target.name });
   const isNamed = evidence === "certain" || evidence === "likely";
   // A policy for all queues gives the dead-letter queue itself a route.

@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { count, duration, plural, type Text, text } from "../../../core/text";
+import { nameSources } from "../../../core/wording/dead-letter-text";
 import { invalid } from "../../kit/edits";
 import { countIn, type Fields, fieldsIn, isDots, numberIn, settingIn } from "../client/api";
 import { needQueue, type Queue, queueIn } from "../client/queues";
 import { type Destinations, findDestinations } from "../client/routing";
+import { hasFeature, readVersion } from "../client/version";
 import { nameIn } from "../tree/target";
 import type { RabbitEditContext } from "./context";
 
@@ -23,6 +25,15 @@ export interface QueueLimits extends Queue {
   readonly hasRetention: boolean;
   /** the server deletes the queue by itself */
   readonly isTemporary: boolean;
+  /** The argument x-max-priority of a classic queue. */
+  readonly maxPriority?: number;
+  /** The least time for which a quorum queue withholds a message after `basic.nack`. */
+  readonly retryDelayMs?: number;
+}
+
+/** A queue that messages are taken from. */
+export interface SourceQueue extends QueueLimits {
+  readonly serverVersion: string;
 }
 
 const POLL_MS = 250;
@@ -82,8 +93,11 @@ function parseLimits(fields: Fields): QueueLimits {
     numberIn(args, "x-delivery-limit"),
     numberIn(policy, "delivery-limit"),
   ].filter((limit): limit is number => limit !== undefined && limit >= 0);
+  const retryType = isQuorum && (policy["delayed-retry-type"] ?? setting("delayed-retry-type"));
   return {
     ...common,
+    maxPriority: numberIn(args, "x-max-priority"),
+    retryDelayMs: retryType === "all" || retryType === "returned" ? settingIn(fields, "delayed-retry-min") : undefined,
     maxLength,
     maxBytes,
     readyBytes: countIn(fields, "message_bytes_ready"),
@@ -119,10 +133,22 @@ export function assertRoom(queue: QueueLimits, incoming: number, ready = queue.r
   );
 }
 
-/** Reads a queue that messages will be taken from. Rejects if they cannot be taken, or not be requeued. */
-export async function readSource(context: RabbitEditContext, queue: Queue): Promise<QueueLimits> {
+/**
+ * Reads a queue that messages will be taken from. Rejects if they cannot be taken, or not be requeued.
+ * @param requeue how messages are put back; the result has a delivery limit only if that counts against it
+ */
+export async function readSource(
+  context: RabbitEditContext,
+  queue: Queue,
+  requeue: "close" | "nack" = "close",
+): Promise<SourceQueue> {
   const isQuorum = queue.type === "quorum";
-  const source = await readLimits(context, queue, isQuorum ? MAX_POLICY_WAIT_MS : 0);
+  const [limits, serverVersion] = await Promise.all([
+    readLimits(context, queue, isQuorum ? MAX_POLICY_WAIT_MS : 0),
+    readVersion(context.api, context.signal),
+  ]);
+  const isUncounted = requeue === "nack" && hasFeature(serverVersion, "uncountedNack");
+  const source = { ...limits, serverVersion, deliveryLimit: isUncounted ? undefined : limits.deliveryLimit };
   if (source.type === "stream")
     throw invalid(
       text("{0} is a stream.", source.shownName),
@@ -150,6 +176,23 @@ export async function deadLetterQueues(
   if (!route) return { queues: [], isExact: true };
   const { queues, isExact } = await findDestinations(api, vhost, { ...route, key: route.key ?? key }, signal);
   return { queues: queues.filter((name) => name !== queue.name), isExact };
+}
+
+/** Whether a new message with this priority can be delivered before others that already wait. */
+export function mayOvertake({ type, maxPriority, serverVersion }: SourceQueue, priority: number | undefined): boolean {
+  if (type !== "quorum") return Boolean(maxPriority && priority);
+  if (hasFeature(serverVersion, "strictPriorities")) return priority !== 0;
+  return hasFeature(serverVersion, "quorumPriorities") && (priority ?? 0) > 4;
+}
+
+/** Warns of what a message without a TTL does to a delay queue: only the message at the head can expire. */
+export function delayNotes(queues: readonly QueueLimits[]): readonly Text[] {
+  const idle = queues.filter(
+    ({ consumers, deadLetterRoute, ttlMs }) => !consumers && deadLetterRoute && ttlMs === undefined,
+  );
+  if (!idle.length) return [];
+  const names = nameSources(idle.map(({ shownName }) => shownName));
+  return [text("If {0} is a delay queue, a message without a TTL stops it: those behind it cannot expire.", names)];
 }
 
 export const expiryNotes = ({ shownName, ttlMs }: QueueLimits): readonly Text[] =>

@@ -1,18 +1,25 @@
+import { shown } from "../../../core/bytes";
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { count, duration, joinSentences, type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
+import { MOVE_ID } from "../client/content-header";
 import type { Queue } from "../client/queues";
+import { hasFeature } from "../client/version";
 import type { RabbitEditContext } from "./context";
 import {
   assertPolicyKnown,
   deadLetterQueues,
   expiryNotes,
   mayDrop,
+  mayOvertake,
   type QueueLimits,
   readLimits,
   readSource,
+  type SourceQueue,
 } from "./limits";
+
+const MAX_PRIORITY = 255;
 
 export interface MoveOptions {
   readonly to: string;
@@ -21,7 +28,7 @@ export interface MoveOptions {
 }
 
 export interface Move extends MoveOptions {
-  readonly source: QueueLimits;
+  readonly source: SourceQueue;
   readonly target: QueueLimits;
   readonly destroys: Loss;
   readonly sideEffects: readonly Text[];
@@ -34,7 +41,7 @@ export async function checkMove(context: RabbitEditContext, queue: Queue, option
 
 export async function checkTarget(
   context: RabbitEditContext,
-  source: QueueLimits,
+  source: SourceQueue,
   options: MoveOptions,
 ): Promise<Move> {
   const { to, useOriginalRoute, renameUserId } = options;
@@ -54,8 +61,23 @@ export async function checkTarget(
         "No binding of the dead-letter exchange of {0} is known to match: messages that are rejected there can be lost.",
         shownName,
       ),
+    !useOriginalRoute &&
+      keepsDeadLetters &&
+      target.deadLetterRoute?.key === undefined &&
+      queues.some((name) => name !== source.name) &&
+      text(
+        "With that key, messages that are rejected in {0} go to: {1}.",
+        shownName,
+        queues
+          .toSorted()
+          .map((name) => shown(name))
+          .join(", "),
+      ),
+    target.deadLetterRoute !== undefined &&
+      mayOvertake(source, MAX_PRIORITY) &&
+      text("Messages that can overtake others by priority get the header {0}, so that none is sent twice.", MOVE_ID),
     text(
-      "A CC header is renamed to x-original-CC. Delivery counts restart, and so does a per-message TTL unless dead-lettering has removed it.",
+      "A CC header that could route copies is renamed to x-original-CC. Delivery counts restart, and so does a per-message TTL unless dead-lettering has removed it.",
     ),
     renameUserId && text("Another user's user_id becomes the header x-original-user-id."),
     target.type === "stream" && text("A stream may not preserve headers that are tables or arrays, such as x-death."),
@@ -82,24 +104,33 @@ function refusalReason(
   return undefined;
 }
 
-export function possibleLoss({ deliveryLimit, shownName }: QueueLimits, targets: readonly QueueLimits[]): Loss {
-  const risks = [
+export function possibleLoss(
+  { deliveryLimit, shownName, serverVersion }: SourceQueue,
+  targets: readonly QueueLimits[],
+): Loss {
+  const known = [
     deliveryLimit !== undefined &&
       text(
         "If the move is interrupted, {0} drops or dead-letters the one message in transit if it has reached the delivery limit of {1}.",
         shownName,
         count(deliveryLimit),
       ),
-    ...targets.flatMap((target) => [
+    // A converted message looks like any other, and its publisher may be gone, so this cannot be ruled out.
+    hasFeature(serverVersion, "messageContainers") &&
+      text(
+        "Messages that were published with AMQP 1.0 or MQTT are converted to AMQP 0-9-1. They can lose properties, such as subject, and the types of others can change.",
+      ),
+  ].filter((risk) => risk !== false);
+  const risks = targets
+    .flatMap((target) => [
       target.overflow === "drop-head" &&
         text(
           "{0} gets no more than its limit allows, but drops its oldest messages if others publish meanwhile.",
           target.shownName,
         ),
       ...expiryNotes(target),
-    ]),
-  ].filter((risk) => risk !== false);
-  // A delivery limit alone puts at most one message at risk.
-  if (risks.length === (deliveryLimit === undefined ? 0 : 1)) return knownLoss(...risks);
-  return unknownLoss(risks.reduce(joinSentences), text("It depends on other publishers and consumers."));
+    ])
+    .filter((risk) => risk !== false);
+  if (!risks.length) return knownLoss(...known);
+  return unknownLoss([...known, ...risks].reduce(joinSentences), text("It depends on other publishers and consumers."));
 }

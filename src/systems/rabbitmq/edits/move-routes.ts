@@ -1,21 +1,25 @@
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import type { ContentHeader } from "../client/content-header";
-import { findDestinations } from "../client/routing";
-import type { RabbitEditContext } from "./context";
+import type { Route } from "../client/routing";
 import { assertRoom, type QueueLimits } from "./limits";
 import type { Move } from "./move-checks";
-import { queueFull, type Router, type TargetRoute } from "./mover";
+import { queueFull, type Router } from "./mover";
+import type { TargetRoute } from "./republisher";
+import { describeDiversion, type ReturnChecks, withAndWithoutCc } from "./return-checks";
+
+const MOVE_DIRECTLY = text("Move again and choose “Directly to the Queue”.");
 
 /** Decides how each message of a move is published. */
 export class MoveRoutes implements Router {
   readonly targets: readonly QueueLimits[];
   readonly usesDefaultExchange: boolean;
-  private readonly verified = new Set<string>();
+  private readonly routes = new Map<string, Promise<TargetRoute | Failure>>();
 
   constructor(
-    private readonly context: RabbitEditContext,
+    private readonly checks: ReturnChecks,
     private readonly move: Move,
   ) {
     this.targets = [move.target];
@@ -30,18 +34,24 @@ export class MoveRoutes implements Router {
   async find(header: ContentHeader): Promise<TargetRoute | Failure> {
     const { to, target, useOriginalRoute } = this.move;
     if (!useOriginalRoute) return { exchange: "", key: to, target };
-    const route = header.originalRoute(to);
-    const fix = text("Move again and choose “Directly to the Queue”.");
-    if (!route) return invalid(text("A message has no x-death entry for {0}.", target.shownName), fix);
-    const id = JSON.stringify(route);
-    if (this.verified.has(id)) return { ...route, target };
-    const { queues, isExact } = await findDestinations(this.context.api, target.vhost, route, this.context.signal);
-    if (!isExact || queues.length !== 1 || queues[0] !== to)
-      return invalid(
-        text("The original route of a message could reach other queues, or miss {0}.", target.shownName),
-        fix,
-      );
-    this.verified.add(id);
-    return { ...route, target };
+    const death = header.findDeath(to);
+    if (!death) return invalid(text("A message has no x-death entry for {0}.", target.shownName), MOVE_DIRECTLY);
+    return (
+      (await this.checks.checkExpiry(target, death)) ??
+      getOrCreate(this.routes, JSON.stringify(death.route), () => this.choose(death.route))
+    );
+  }
+
+  private async choose(original: Route): Promise<TargetRoute | Failure> {
+    const { target } = this.move;
+    for (const route of withAndWithoutCc(original)) {
+      if (!(await this.checks.reachesOnly(target, route))) continue;
+      if (await this.checks.keepsDeadLetterQueues(target, original, route)) return { ...route, target };
+      return invalid(describeDiversion(target), MOVE_DIRECTLY);
+    }
+    return invalid(
+      text("The original route of a message could reach other queues, or miss {0}.", target.shownName),
+      MOVE_DIRECTLY,
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
@@ -12,11 +13,12 @@ import {
   recounted,
   settingsChanged,
 } from "./context";
-import { assertRoom, readSource } from "./limits";
+import { assertRoom, delayNotes, readSource } from "./limits";
 import { checkMove, type Move } from "./move-checks";
 import { MoveRoutes } from "./move-routes";
 import { Mover } from "./mover";
 import { Republisher } from "./republisher";
+import { ReturnChecks } from "./return-checks";
 
 const TARGET: EditInput = {
   name: "to",
@@ -82,7 +84,13 @@ export const moving: RabbitEditKind = {
   },
 };
 
-function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext> {
+/** @param limit what a stopped move has left, so that its continuation ignores messages that have arrived since */
+function plan(
+  queue: QueueTarget,
+  planned: Move,
+  moveId = randomUUID(),
+  limit?: number,
+): CheckedDraft<RabbitEditContext> {
   const { shownName, vhost, address, ready } = queue;
   const { destroys, sideEffects, to } = planned;
   const { shownName: target, consumers } = planned.target;
@@ -104,6 +112,7 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
             ),
           ]
         : []),
+      ...delayNotes([planned.target]),
       text(
         "Each is removed from {0} only after {1} has confirmed it. If the connection breaks, some may be in both.",
         shownName,
@@ -120,10 +129,17 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
         move.source,
         await api.object("GET /api/whoami", [], signal),
         move.renameUserId,
+        moveId,
       );
-      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, new MoveRoutes(context, move));
+      const routes = new MoveRoutes(new ReturnChecks(context, vhost), move);
+      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, routes, limit);
       const message = text("{0} to {1}", shownName, target);
-      const { moved, left = 0, failed } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
+      const {
+        moved,
+        left = 0,
+        failed,
+        warnings,
+      } = await mover.run(signal, (fraction) => progress({ text: message, fraction }));
       if (moved) context.peeked.forgetPeek(vhost, queue.name);
       if (moved) await recounted(context, queue, left, progress);
       return {
@@ -131,10 +147,11 @@ function plan(queue: QueueTarget, planned: Move): CheckedDraft<RabbitEditContext
           moved || !failed.length
             ? [plural(moved, "Moved 1 message to {1}.", "Moved {0} messages to {1}.", target)]
             : [],
+        warnings,
         failed,
         left: left > 0 ? [plural(left, "1 message is still in {1}.", "{0} messages are still in {1}.", shownName)] : [],
         changed: [address, child(top, vhost, "queues", to)],
-        ...(left > 0 && !failed.length ? { rest: plan({ ...queue, ready: left }, move) } : {}),
+        ...(left > 0 && !failed.length ? { rest: plan({ ...queue, ready: left }, move, moveId, left) } : {}),
       };
     },
   };

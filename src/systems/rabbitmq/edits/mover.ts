@@ -1,11 +1,11 @@
 import { Failure, isFailure } from "../../../core/failure";
-import { plural, text } from "../../../core/text";
+import { plural, type Text, text } from "../../../core/text";
 import { nameSources } from "../../../core/wording/dead-letter-text";
+import type { Amqp } from "../client/amqp";
 import type { Channel, Delivery } from "../client/channel";
 import type { ContentHeader } from "../client/content-header";
-import type { Route } from "../client/routing";
 import type { QueueLimits } from "./limits";
-import type { Republisher } from "./republisher";
+import type { Republisher, TargetRoute } from "./republisher";
 
 const MAX_BATCH_MESSAGES = 100;
 const MAX_BATCH_BYTES = 4 * 1024 * 1024;
@@ -20,10 +20,9 @@ const MAX_QUORUM_BATCH_MESSAGES = 16;
 /** Skipped messages stay unacknowledged until the move ends, which takes memory on the server. */
 const MAX_SKIPPED = 1_000;
 
-export interface TargetRoute extends Route {
-  readonly target: QueueLimits;
-  /** A further routing key, which the server removes from the message. */
-  readonly bcc?: string;
+/** What a move needs of a channel. */
+export interface MoveChannel extends Omit<Channel, "connection" | "readCounts"> {
+  readonly connection: Pick<Amqp, "request" | "close">;
 }
 
 /** Decides where each message of a move goes. */
@@ -41,6 +40,13 @@ export interface Router {
 export const queueFull = ({ shownName }: QueueLimits): Failure =>
   new Failure({ code: "unavailable", what: text("The queue {0} accepts no more messages.", shownName) });
 
+const overtaken = (): Failure =>
+  new Failure({
+    code: "changed",
+    what: text("Messages with a higher priority fail again, and get ahead of the others."),
+    fix: text("Fix or stop the consumer, and try again."),
+  });
+
 export interface MoveResult {
   /** The moved messages by their target. */
   readonly arrived: ReadonlyMap<QueueLimits, number>;
@@ -49,6 +55,7 @@ export interface MoveResult {
   /** messages that were there at the start and were not moved; absent if unknown */
   readonly left?: number;
   readonly failed: readonly Failure[];
+  readonly warnings: readonly Text[];
 }
 
 /** Runs one move. A message is acknowledged in the source only after the target has confirmed it. */
@@ -57,6 +64,8 @@ export class Mover {
   private readonly arrived = new Map<QueueLimits, number>();
   /** The reason for each message that was skipped. */
   private readonly skipped: Failure[] = [];
+  /** Messages that this move has sent, and then met in the source again. They are held like skipped ones. */
+  private cameBack = 0;
   /** Fixed at the start, so that the move ends although new messages arrive. */
   private total: number | undefined;
   /** published messages of the current batch */
@@ -66,7 +75,7 @@ export class Mover {
   private readonly failed: Failure[] = [];
 
   constructor(
-    private readonly channel: Channel,
+    private readonly channel: MoveChannel,
     private readonly publisher: Republisher,
     private readonly routes: Router,
     private readonly limit = Number.POSITIVE_INFINITY,
@@ -106,7 +115,17 @@ export class Mover {
     const { moved, arrived, total } = this;
     const failed = [...new Map([...this.failed, ...this.skipped].map((one) => [one.message, one])).values()];
     const isUnknown = total === undefined || failed.some(({ unconfirmed }) => unconfirmed);
-    return { moved, arrived, failed, left: isUnknown ? undefined : total - moved };
+    const warnings = this.cameBack
+      ? [
+          plural(
+            this.cameBack,
+            "At least 1 message has failed again, and is back in {1}.",
+            "At least {0} messages have failed again, and are back in {1}.",
+            source.shownName,
+          ),
+        ]
+      : [];
+    return { moved, arrived, failed, warnings, left: isUnknown ? undefined : total - moved };
   }
 
   private async checkRoom(): Promise<void> {
@@ -138,13 +157,18 @@ export class Mover {
         this.total ??= Math.min(this.limit, remaining + 1);
         this.isAtRisk = source.deliveryLimit !== undefined && header.deliveryCount >= source.deliveryLimit;
         bytes += header.bodyBytes;
+        const mayHold = !this.isAtRisk && this.skipped.length + this.cameBack < MAX_SKIPPED;
+        if (publisher.hasPublished(header)) {
+          this.cameBack++;
+          if (!mayHold) refusal ??= overtaken();
+          continue;
+        }
         const route = refusal ?? publisher.check(header) ?? (await routes.find(header, this.isAtRisk).catch(asRefusal));
         if (!isFailure(route)) {
           this.inTransit++;
-          const sequence = await channel.publish(route, publisher.encode(header, route.bcc), body);
+          const sequence = await channel.publish(route, publisher.encode(header, route), body);
           pending.set(sequence, { tag, target: route.target });
-        } else if (routes.skips && !refusal && !this.isAtRisk && this.skipped.length < MAX_SKIPPED)
-          this.skipped.push(route);
+        } else if (routes.skips && !refusal && mayHold) this.skipped.push(route);
         else refusal = route;
       } else if (event.kind === "confirm") {
         for (const [sequence, { tag, target }] of pending) {

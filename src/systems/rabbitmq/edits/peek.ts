@@ -2,7 +2,7 @@ import type { Answers, EditInput } from "../../../core/contract/edit";
 import type { PeekedMessage } from "../../../core/contract/queues";
 import { NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
-import { count, plural, text } from "../../../core/text";
+import { count, duration, plural, text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedJson } from "../../../core/values/decoded-json";
 import { DocumentDecoder, formatText, UNDECODED } from "../../kit/decoded-value";
@@ -17,7 +17,7 @@ import {
   settingsChanged,
 } from "./context";
 import type { MessageContent } from "./conventions";
-import { deadLetterQueues, mayDrop, readSource } from "./limits";
+import { deadLetterQueues, mayDrop, readSource, type SourceQueue } from "./limits";
 
 const MAX_MESSAGES = 1_000;
 
@@ -53,14 +53,14 @@ const AT_LIMIT: EditInput = {
 /** Shows messages by taking them and putting them back, which is the only way that there is. */
 export const peeking: RabbitEditKind = {
   async form(context, addresses) {
-    const source = await readSource(context, await queueAt(context, addresses));
+    const source = await readSource(context, await queueAt(context, addresses), "nack");
     const mayLose = source.deliveryLimit !== undefined && (await deadLetterQueues(context, source)).queues.length === 0;
     return mayLose ? [AT_LIMIT, { ...COUNT, onlyIf: ({ atLimit }) => atLimit === "drop" }] : [COUNT];
   },
 
   async draft(context, addresses, answers) {
     const queue = await queueAt(context, addresses);
-    const deliveryLimit = await checkDeliveryLimit(context, queue, answers);
+    const { deliveryLimit, retryDelayMs } = await checkSource(context, queue, answers);
     const { vhost, name, shownName, address } = queue;
     const wanted = Number(checked(answers, [COUNT], "count"));
     return {
@@ -76,12 +76,23 @@ export const peeking: RabbitEditKind = {
               ),
               text("A message's delivery count is only visible after it is fetched."),
             ),
-      sideEffects: [text("RabbitMQ marks them as redelivered, and consumers may receive them in a different order.")],
+      sideEffects: [
+        text("RabbitMQ marks them as redelivered, and consumers may receive them in a different order."),
+        ...(retryDelayMs
+          ? [
+              text(
+                "The queue delays retries, so it withholds them from consumers for at least {0}.",
+                duration(retryDelayMs),
+              ),
+            ]
+          : []),
+      ],
       writes: [],
       detail: [],
       button: text("Peek"),
       async run(now) {
-        if ((await checkDeliveryLimit(now, queue, answers)) !== deliveryLimit) throw settingsChanged();
+        const source = await checkSource(now, queue, answers);
+        if (source.deliveryLimit !== deliveryLimit || source.retryDelayMs !== retryDelayMs) throw settingsChanged();
         const body = JSON.stringify({ count: wanted, ackmode: "ack_requeue_true", encoding: "auto" });
         const messages = await now.api
           .exact("POST /api/queues/{vhost}/{queue}/get", [vhost, name], now.signal, { body })
@@ -123,16 +134,12 @@ export const peeking: RabbitEditKind = {
   },
 };
 
-/** Resolves to the delivery limit. Rejects if a message that exceeds it has no queue to go to, unless the user accepts that. */
-async function checkDeliveryLimit(
-  context: RabbitEditContext,
-  queue: QueueTarget,
-  { atLimit }: Answers,
-): Promise<number | undefined> {
-  const source = await readSource(context, queue);
+/** Rejects if a message that exceeds the delivery limit has no queue to go to, unless the user accepts that. */
+async function checkSource(context: RabbitEditContext, queue: QueueTarget, { atLimit }: Answers): Promise<SourceQueue> {
+  const source = await readSource(context, queue, "nack");
   const { deliveryLimit, shownName } = source;
   if (deliveryLimit === undefined || atLimit === "drop" || (await deadLetterQueues(context, source)).queues.length)
-    return deliveryLimit;
+    return source;
   throw invalid(
     mayDrop(shownName),
     text(

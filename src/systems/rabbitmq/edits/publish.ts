@@ -11,7 +11,7 @@ import { exchangeLabel } from "../tree/nodes";
 import { nameIn, requireTarget } from "../tree/target";
 import { changeFailure, type RabbitEditContext, type RabbitEditKind, settingsChanged } from "./context";
 import { compareMessage, contentTypeNotes } from "./conventions";
-import { expiryNotes } from "./limits";
+import { delayNotes, expiryNotes } from "./limits";
 import { assertRoomNow, checkPublish } from "./publish-checks";
 import {
   HEADERS_INPUT,
@@ -126,7 +126,9 @@ export async function planPublish(
       ...headerPreviews(headers),
     ],
     warnings: [
-      ...(expiration === undefined ? [] : [text("The message expires after {0}.", duration(Number(expiration)))]),
+      ...(expiration === undefined
+        ? delayNotes(queues)
+        : [text("The message expires after {0}.", duration(Number(expiration)))]),
       ...(is === "queue" ? [] : [text("Routing key: {0}.", key || '""')]),
       ...(is === "exchange" && queues.length && destroys.kind === "nothing"
         ? [text("It reaches {0}.", abbreviateNames(queues.map((queue) => queue.shownName)))]

@@ -2,16 +2,25 @@ import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { Fields } from "../client/api";
 import type { ContentHeader } from "../client/content-header";
+import type { Route } from "../client/routing";
 import { tagsIn } from "../client/tags";
-import type { QueueLimits } from "./limits";
+import { mayOvertake, type QueueLimits, type SourceQueue } from "./limits";
+
+export interface TargetRoute extends Route {
+  readonly target: QueueLimits;
+}
 
 /** Prepares the properties of moved messages for the user who publishes them again. */
 export class Republisher {
-  /** @param user the response of /api/whoami */
+  /**
+   * @param user the response of /api/whoami
+   * @param moveId stays the same when a stopped move is continued
+   */
   constructor(
-    readonly source: QueueLimits,
+    readonly source: SourceQueue,
     private readonly user: Fields,
     private readonly renameUserId: boolean,
+    private readonly moveId: string,
   ) {}
 
   /** Why this user cannot publish a message, if that is so. */
@@ -26,11 +35,20 @@ export class Republisher {
     });
   }
 
-  encode(header: ContentHeader, bcc?: string): Buffer {
+  hasPublished(header: ContentHeader): boolean {
+    return header.moveId === this.moveId;
+  }
+
+  /**
+   * A message gets the move's ID only if it can fail again and overtake those that still wait. Nothing else tells it
+   * from a twin: RabbitMQ 4 starts x-death anew, and its times are whole seconds.
+   */
+  encode(header: ContentHeader, route?: TargetRoute): Buffer {
     return header.forRepublish({
       renameUserId: this.hasForeignUserId(header),
       dropDeliveryCount: this.source.type === "quorum",
-      bcc,
+      route,
+      moveId: route?.target.deadLetterRoute && mayOvertake(this.source, header.priority) ? this.moveId : undefined,
     });
   }
 

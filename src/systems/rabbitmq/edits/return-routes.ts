@@ -4,12 +4,12 @@ import { type Failure, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import type { ContentHeader } from "../client/content-header";
-import { findQueue } from "../client/queues";
-import { findDestinations, type Route } from "../client/routing";
-import type { RabbitEditContext } from "./context";
-import { deadLetterQueues, type QueueLimits } from "./limits";
+import type { Route } from "../client/routing";
+import type { QueueLimits } from "./limits";
 import type { Move } from "./move-checks";
-import { queueFull, type Router, type TargetRoute } from "./mover";
+import { queueFull, type Router } from "./mover";
+import type { TargetRoute } from "./republisher";
+import { describeDiversion, type ReturnChecks, withAndWithoutCc } from "./return-checks";
 
 const USE_MOVE = text("Use “Move Messages…” to choose a queue for it.");
 
@@ -24,7 +24,7 @@ export class ReturnRoutes implements Router {
 
   /** @param origins the queues that the user has confirmed by their names, or why one of them cannot take messages */
   constructor(
-    private readonly context: RabbitEditContext,
+    private readonly checks: ReturnChecks,
     private readonly origins: ReadonlyMap<string, Move | Failure>,
   ) {
     this.targets = [...origins.values()].flatMap((origin) => (isFailure(origin) ? [] : origin.target));
@@ -36,8 +36,8 @@ export class ReturnRoutes implements Router {
 
   async find(header: ContentHeader, isAtRisk: boolean): Promise<TargetRoute | Failure> {
     const name = header.deadLetteredBy;
-    const original = name === undefined ? undefined : header.originalRoute(name);
-    if (name === undefined || !original)
+    const death = name === undefined ? undefined : header.findDeath(name);
+    if (name === undefined || !death)
       return invalid(text("A message has no x-death header, so it is unknown where it came from."), USE_MOVE);
     const origin = this.origins.get(name);
     if (!origin)
@@ -49,42 +49,30 @@ export class ReturnRoutes implements Router {
     const { target } = origin;
     const room = this.room.get(target) ?? Number.POSITIVE_INFINITY;
     if (room <= 0) return queueFull(target);
-    this.room.set(target, room - 1);
     // A refused publish would requeue the message, and only the permission for the default exchange was tested.
-    const wanted = isAtRisk ? { ...original, exchange: "" } : original;
-    return getOrCreate(this.routes, JSON.stringify([name, wanted]), () => this.choose(target, wanted));
+    const wanted = isAtRisk ? { ...death.route, exchange: "" } : death.route;
+    const route =
+      (await this.checks.checkExpiry(target, death)) ??
+      (await getOrCreate(this.routes, JSON.stringify([name, wanted]), () => this.choose(origin, wanted)));
+    if (!isFailure(route)) this.room.set(target, room - 1);
+    return route;
   }
 
   /** Keeps as much of the route as possible: consumers dispatch by the key, and the next rejection is routed by it. */
-  private async choose(target: QueueLimits, original: Route): Promise<TargetRoute | Failure> {
-    const { api, signal } = this.context;
-    const { vhost, name } = target;
-    const { key } = original;
-    if (await this.reachesOnly(target, original)) return { ...original, target };
-    const direct = { exchange: "", key: name, target };
-    if (key === name) return direct;
-    // The default exchange delivers to the queues that the key and the BCC header name.
-    if (key === "" || !(await findQueue(api, vhost, key, signal))) return { ...direct, key, bcc: name };
-    const { queues, isExact } = await deadLetterQueues(this.context, target, name);
-    if (queues.length && isExact) return direct;
+  private async choose({ source, target }: Move, original: Route): Promise<TargetRoute | Failure> {
+    const { checks } = this;
+    const { name } = target;
+    // The default exchange delivers to the queues that the key and the headers CC and BCC name.
+    const byName = { ...original, exchange: "", bcc: original.key === name ? undefined : name };
+    for (const route of [original, byName, { exchange: "", key: name }].flatMap(withAndWithoutCc))
+      if (
+        (await checks.reachesOnly(target, route)) &&
+        (await checks.keepsDeadLetterQueues(target, original, route, source.name))
+      )
+        return { ...route, target };
     return invalid(
-      text(
-        "With its routing key, a message would also reach the queue {0}. With another key, {1} could lose it at the next rejection.",
-        shown(key),
-        target.shownName,
-      ),
-      USE_MOVE,
-    );
-  }
-
-  private async reachesOnly({ vhost, name }: QueueLimits, route: Route): Promise<boolean> {
-    const { api, signal } = this.context;
-    if (route.exchange === "") return false;
-    const { queues, isExact } = await findDestinations(api, vhost, route, signal);
-    if (!isExact || queues.length !== 1 || queues[0] !== name) return false;
-    // Clients cannot publish to an internal exchange.
-    return (
-      (await api.object("GET /api/exchanges/{vhost}/{exchange}", [vhost, route.exchange], signal)).internal !== true
+      describeDiversion(target),
+      text("Give that queue a dead-letter routing key, or use “Move Messages…”."),
     );
   }
 }

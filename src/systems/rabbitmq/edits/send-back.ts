@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
@@ -22,6 +23,7 @@ import { USER_ID } from "./move";
 import { checkTarget, type Move, possibleLoss } from "./move-checks";
 import { Mover } from "./mover";
 import { Republisher } from "./republisher";
+import { ReturnChecks } from "./return-checks";
 import { ReturnRoutes } from "./return-routes";
 
 const COUNT: EditInput = {
@@ -89,11 +91,12 @@ async function checkOrigins(context: RabbitEditContext, queue: Queue, names: rea
   return { source, origins, renameUserId, risks: { destroys, sideEffects: [...effects.values()] } };
 }
 
-/** @param limit the confirmed number, which also keeps a message that fails again from being sent in circles */
+/** @param limit the confirmed number, which ends the run before the messages that fail again and join the end of the queue */
 function plan(
   queue: QueueTarget & { readonly ready: number },
   planned: Awaited<ReturnType<typeof checkOrigins>>,
   limit: number,
+  moveId = randomUUID(),
 ): CheckedDraft<RabbitEditContext> {
   const { vhost, name, shownName, address, ready } = queue;
   const names = [...planned.origins.keys()];
@@ -116,7 +119,9 @@ function plan(
       ...[...planned.origins].flatMap(([origin, refusal]) =>
         isFailure(refusal) ? text("The messages from {0} stay: {1}", shown(origin), refusal.why ?? refusal.what) : [],
       ),
-      text("A message stays if its queue is full, gone or unknown."),
+      text(
+        "A message stays if its queue is full, gone or unknown, if it could stop a delay queue, or if its next rejection would lead elsewhere.",
+      ),
       text("If the connection breaks, some may be in both queues."),
     ],
     detail: [
@@ -130,14 +135,16 @@ function plan(
       const { api, openAmqp, signal, top, peeked } = context;
       const { source, origins, risks, renameUserId } = await checkOrigins(context, queue, names, planned.renameUserId);
       if (!isDeepStrictEqual(risks, planned.risks)) throw settingsChanged();
-      const publisher = new Republisher(source, await api.object("GET /api/whoami", [], signal), renameUserId);
-      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, new ReturnRoutes(context, origins), limit);
+      const publisher = new Republisher(source, await api.object("GET /api/whoami", [], signal), renameUserId, moveId);
+      const routes = new ReturnRoutes(new ReturnChecks(context, vhost), origins);
+      const mover = new Mover(new Channel(await openAmqp(vhost)), publisher, routes, limit);
       const step = text("{0} to {1}", shownName, to);
       const {
         moved,
         arrived,
         left = 0,
         failed,
+        warnings,
       } = await mover.run(signal, (fraction) => progress({ text: step, fraction }));
       if (moved) {
         peeked.forgetPeek(vhost, name);
@@ -148,6 +155,7 @@ function plan(
       );
       return {
         done: moved || left || failed.length ? done : [text("No message was sent back.")],
+        warnings,
         failed:
           moved && left ? failed.map((failure, at) => (at ? failure : leadWithCount(failure, moved, left))) : failed,
         left:
@@ -162,7 +170,7 @@ function plan(
               ]
             : [],
         changed: [address, ...[...arrived.keys()].map((target) => child(top, vhost, "queues", target.name))],
-        ...(left > 0 && !failed.length && { rest: plan({ ...queue, ready: ready - moved }, planned, left) }),
+        ...(left > 0 && !failed.length && { rest: plan({ ...queue, ready: ready - moved }, planned, left, moveId) }),
       };
     },
   };

@@ -1,24 +1,29 @@
 import { type Address, child } from "../../../core/address";
 import { shown } from "../../../core/bytes";
+import type { Missing } from "../../../core/contract/lag";
 import type { OverviewSource, Route, RouteEnd } from "../../../core/contract/overview";
 import { type Failure, formatReason, isFailure } from "../../../core/failure";
-import { type Text, text, verbatim } from "../../../core/text";
+import { joinSentences, type Text, text, verbatim } from "../../../core/text";
 import { known } from "../../kit/health";
 import { buildGauge, orRefusal } from "../../kit/metrics";
 import { RecentCache } from "../../kit/recent-cache";
 import { type Api, countIn, type Fields, numberIn, textIn } from "../client/api";
+import { listUncounted } from "../client/protocols";
 import { deadLetterRouteIn, POLICY } from "../client/queues";
+import { readBriefly } from "../client/read-briefly";
+import { versionIn } from "../client/version";
 import type { Visibility } from "../client/visibility";
 import { nameIn } from "../tree/target";
 
-/** Routes rarely change, and the server lists all queues for them. */
-const ROUTES_TTL_MS = 30_000;
+/** Routes and protocols rarely change, and the server lists all queues or connections for them. */
+const CACHE_TTL_MS = 30_000;
 
 /** Without the tag, the server counts only the user's own virtual hosts and connections, and does not say so. */
 const HIDDEN = { what: text("Other users and virtual hosts"), why: text("The user needs the tag “monitoring”.") };
 
 export function rabbitOverview(api: Api, visibility: Visibility, top: Address): OverviewSource {
-  const recent = new RecentCache<readonly Route[] | Failure>(ROUTES_TTL_MS);
+  const recent = new RecentCache<readonly Route[] | Failure>(CACHE_TTL_MS);
+  const protocols = new RecentCache<readonly Missing[]>(CACHE_TTL_MS);
   return {
     async sample(signal) {
       const [overview, seesAll, routes] = await Promise.all([
@@ -32,13 +37,23 @@ export function rabbitOverview(api: Api, visibility: Visibility, top: Address): 
       // Without a queue, the server leaves out the totals of messages.
       const seesNoQueue = countIn(overview, "object_totals.queues") === 0;
       const none = seesNoQueue && seesAll ? 0 : undefined;
-      const rate = seesNoQueue && !seesAll ? undefined : findRate(overview);
+      const version = versionIn(overview);
+      const list = (inner: AbortSignal) => listUncounted(api, version, undefined, inner);
+      const uncounted = await protocols.load("", signal, async () => (await readBriefly(signal, list)) ?? []);
+      const counted = seesNoQueue && !seesAll ? undefined : findRate(overview);
+      // A rate of 0 would say that the server is idle.
+      const rate = counted === 0 && uncounted.length ? undefined : counted;
       const connections = seesAll ? countIn(overview, "object_totals.connections") : undefined;
-      const version = textIn(overview, "rabbitmq_version");
       return {
         about: version ? [verbatim(shown(version))] : [],
         metrics: [
-          buildGauge("published", text("Published"), rate, describe("message_stats.publish"), "rate"),
+          buildGauge(
+            "published",
+            text("Published"),
+            rate,
+            joinSentences(text("RabbitMQ may count only AMQP 0-9-1 and STOMP."), describe("message_stats.publish")),
+            "rate",
+          ),
           total("ready", text("Ready"), "queue_totals.messages_ready", none),
           total("unacknowledged", text("Unacked"), "queue_totals.messages_unacknowledged", none),
           total("consumers", text("Consumers"), "object_totals.consumers"),
@@ -47,6 +62,7 @@ export function rabbitOverview(api: Api, visibility: Visibility, top: Address): 
         routes: known(routes),
         missing: [
           ...(seesAll ? [] : [HIDDEN]),
+          ...uncounted,
           ...(isFailure(routes) ? [{ what: text("Bindings"), why: formatReason(routes) }] : []),
         ],
       };

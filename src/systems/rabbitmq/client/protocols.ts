@@ -1,0 +1,34 @@
+// Only channels of AMQP 0-9-1 feed `message_stats`, so counters and rates lack other protocols (rabbitmq-server#16528).
+import type { Missing } from "../../../core/contract/lag";
+import { text } from "../../../core/text";
+import { type Api, textIn } from "./api";
+import { hasFeature } from "./version";
+
+/** The name of a connection's protocol, if it bypasses those channels. STOMP and the older plugins use one. */
+export function nameIfUncounted(protocol: string, version: string): string | undefined {
+  if (/AMQP 1\b/.test(protocol) && hasFeature(version, "nativeAmqp10")) return "AMQP 1.0";
+  if (protocol.includes("MQTT") && hasFeature(version, "nativeMqtt")) return "MQTT";
+  return protocol === "stream" ? "RabbitMQ Streams" : undefined;
+}
+
+/**
+ * The traffic that is not counted, by the open connections that the user may see.
+ * @param vhost absent: of all virtual hosts
+ */
+export async function listUncounted(
+  api: Api,
+  version: string,
+  vhost: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly Missing[]> {
+  const names = await api.longList("GET /api/connections", signal, { query: { columns: "vhost,protocol" } }, (row) =>
+    vhost === undefined || row.vhost === vhost ? nameIfUncounted(textIn(row, "protocol"), version) : undefined,
+  );
+  return [...new Set(names)]
+    .filter((name) => name !== undefined)
+    .sort()
+    .map((name) => ({
+      what: text("Messages over {0}", name),
+      why: text("A client uses this protocol, and RabbitMQ does not count what it publishes or consumes."),
+    }));
+}
