@@ -1,6 +1,8 @@
 import { type Address, formatAddress } from "./address";
+import { findMapping, withMapping } from "./address-mapping";
 import { textWithoutSecrets } from "./secrets/known-secrets";
 import {
+  type AddressMapping,
   type Argument,
   advise,
   english,
@@ -58,6 +60,8 @@ export interface FailureParts {
   /** the field of the connection to correct, which Test Connection offers to edit */
   readonly field?: string;
   readonly link?: FailureLink;
+  /** the address map to offer. It is attached to `what`, so that a gap or finding with that sentence has it too. */
+  readonly mapping?: AddressMapping;
   readonly cause?: unknown;
 }
 
@@ -72,6 +76,7 @@ export class Failure extends Error implements FailureParts {
   readonly misuse: boolean;
   readonly field?: string;
   readonly link?: FailureLink;
+  readonly mapping?: AddressMapping;
 
   constructor({
     code,
@@ -84,7 +89,8 @@ export class Failure extends Error implements FailureParts {
     ...parts
   }: FailureParts) {
     const reader = english();
-    const what = textWithoutSecrets(parts.what);
+    const mapping = parts.mapping ?? findMapping(parts.what, parts.why, parts.fix);
+    const what = withMapping(textWithoutSecrets(parts.what), mapping);
     const why = parts.why && textWithoutSecrets(parts.why);
     const fix = parts.fix && textWithoutSecrets(parts.fix);
     super(
@@ -98,6 +104,7 @@ export class Failure extends Error implements FailureParts {
     this.fix = fix;
     this.field = field;
     this.link = link;
+    this.mapping = mapping;
     this.unconfirmed = unconfirmed;
     this.outage = outage;
     this.misuse = misuse;

@@ -31,6 +31,16 @@ export interface Message {
   readonly message: string;
   readonly args: readonly Argument[];
   readonly advice?: Advice;
+  /** what may make the node reachable that the sentence is about; see `address-mapping.ts` */
+  readonly mapping?: AddressMapping;
+}
+
+/** Entries that are proposed for a connection's address map. */
+export interface AddressMapping {
+  /** the field of the connection, such as `hostMap` */
+  readonly field: string;
+  /** from the announced `host:port` to the proposed one, which is empty if only the user can know it */
+  readonly entries: Readonly<Record<string, string>>;
 }
 
 /** A reader without a window. "connectionString" is the command line without a profile. */

@@ -1,10 +1,11 @@
+import { formatMapping, withMapping } from "../../core/address-mapping";
 import { clip, shown } from "../../core/bytes";
 import type { Server } from "../../core/contract/server";
 import { Failure, type FailureCode, type FailureParts, isFailure } from "../../core/failure";
 import { withoutSecrets } from "../../core/secrets/known-secrets";
-import { advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
+import { type AddressMapping, advise, type Message, type Text, text, type Verbatim, verbatim } from "../../core/text";
 import { nameField } from "../../core/wording/advice";
-import { isLoopback, parseHostPort } from "./fields";
+import { formatHostPort, isLoopback, parseHostPort } from "./fields";
 
 /**
  * A problem with the connection to a server, before the server could respond in its own protocol. `closed` becomes
@@ -97,6 +98,8 @@ export interface DialledServer extends Pick<Server, "fields"> {
   readonly announced?: string;
   /** true: the server has responded at this address, so the address is not at fault */
   readonly hasResponded?: boolean;
+  /** the entries to propose if an announced address fails, also for other nodes; absent: `proposeAddress` for this one */
+  readonly proposed?: AddressMapping["entries"];
 }
 
 /**
@@ -314,24 +317,45 @@ export const checkScheme = ({ host = "url" }: DialledServer["fields"]): Text =>
  * The advice for an address that cannot be reached: correct it, or map it. A cluster in a container or behind NAT
  * announces names that can only be resolved inside it. But it also goes on announcing a node that has just stopped.
  */
-function elsewhere({ fields, announced, hostPort, hasResponded }: DialledServer): Text {
+function elsewhere(dialled: DialledServer): Text {
+  const { fields, announced, hostPort, hasResponded } = dialled;
   if (fields.host) return text("Correct the host in {0}, or check the network and its DNS.", nameField(fields.host));
   if (hasResponded) return text("It has responded at this address before. Check that it is running, and the network.");
   if (announced === undefined) return text("Check that it is running.");
-  const map = fields.map ?? "hostMap";
-  if (hostPort !== undefined && announced !== hostPort)
-    return text(
-      "Check that it is running. The field “{0}” maps {1} to this address: correct it if that is wrong.",
-      map,
-      announced,
-    );
+  const mapping = proposeMapping({ ...dialled, announced });
+  const advice =
+    hostPort !== undefined && announced !== hostPort
+      ? text(
+          "Check that it is running. The field “{0}” maps {1} to this address: correct it if that is wrong.",
+          mapping.field,
+          announced,
+        )
+      : text(
+          "Check that it is running. The cluster advertises this address: if it is only valid there, map it to a reachable one in the field “{0}”, for example {1}.",
+          mapping.field,
+          formatMapping(mapping),
+        );
+  return withMapping(advice, mapping);
+}
+
+/** The map to offer for an announced node. */
+export const proposeMapping = ({
+  fields,
+  announced,
+  proposed,
+}: Pick<DialledServer, "fields" | "proposed"> & { readonly announced: string }): AddressMapping => ({
+  field: fields.map ?? "hostMap",
+  entries: proposed ?? { [announced]: proposeAddress(announced) },
+});
+
+/**
+ * The announced port at the host that the user has named, where containers usually publish it. Empty if that is the
+ * announced address itself.
+ */
+export function proposeAddress(announced: string, host = "localhost"): string {
   const address = parseHostPort(announced);
-  const example = address && !isLoopback(address.host) ? `localhost:${address.port}` : "HOST:PORT";
-  return text(
-    "Check that it is running. The cluster advertises this address: if it is only valid there, map it to a reachable one in the field “{0}”, for example {1}.",
-    map,
-    `{ "${announced}": "${example}" }`,
-  );
+  if (!address || address.host === host || (isLoopback(address.host) && isLoopback(host))) return "";
+  return formatHostPort({ host, port: address.port });
 }
 
 /** The operating system's message for an error, in one line, without the source files of OpenSSL or BoringSSL. */
