@@ -1,4 +1,6 @@
 import type { Address } from "../core/address";
+import { connectionAddress } from "../core/address";
+import { noteConnection } from "../core/address-mapping";
 import { getOrCreate } from "../core/collections/group-by";
 import { Listeners } from "../core/collections/listeners";
 import { same } from "../core/collections/same";
@@ -330,6 +332,7 @@ export class SessionPool {
 
   /** Anything but a `Failure` is a bug of this extension, so the log gets its stack. */
   private asFailure(error: unknown, connection: Connection): Failure {
+    noteConnection(error, connectionAddress(connection));
     if (isFailure(error)) return blamePasswordCommand(error, connection.values);
     this.log(`${entryKey(connection)}: unexpected: ${error instanceof Error ? error.stack : String(error)}`);
     return unexpected(error, text("{0}: an unexpected error occurred.", title(connection)));

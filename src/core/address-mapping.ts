@@ -1,6 +1,9 @@
 // A proposed address map is attached to the sentence that reports a node as unreachable. A failure often becomes part
 // of a gap, a finding or another failure, and only its sentences get there.
-import type { AddressMapping, Argument, Text } from "./text";
+import type { Address } from "./address";
+import { type AddressMapping, type Argument, advise, type Text, text } from "./text";
+
+export const MAP_ADDRESSES = text("Map Addresses…");
 
 export const withMapping = (sentence: Text, mapping: AddressMapping | undefined): Text =>
   mapping && "message" in sentence ? { ...sentence, mapping } : sentence;
@@ -23,3 +26,32 @@ export function formatMapping({ entries }: AddressMapping): string {
   const pairs = Object.entries(entries).map(([announced, reached]) => `"${announced}": "${reached || "HOST:PORT"}"`);
   return `{ ${pairs.join(", ")} }`;
 }
+
+/** The entries as they are typed into the box of the field. */
+export const formatSuggestion = ({ entries }: AddressMapping): string =>
+  Object.entries(entries)
+    .map(([announced, reached]) => `${announced}=${reached}`)
+    .join(", ");
+
+/** The advice for reasons that have lost the fix of their failure, such as those of gaps: one line, or none. */
+export function listMappingAdvice(reasons: readonly Text[]): readonly Text[] {
+  const mapping = findMapping(...reasons);
+  if (!mapping) return [];
+  const cause = "The cluster advertises addresses that may be valid only in its own network.";
+  const advice = text(
+    "The cluster advertises addresses that may be valid only in its own network. If the nodes are running, map them in the field “{0}”.",
+    mapping.field,
+    formatMapping(mapping),
+  );
+  return [advise(advice, { outside: `${cause} If the nodes are running, map them in a profile: "{0}": {1}.` })];
+}
+
+const connections = new WeakMap<Error, Address>();
+
+/** Records whose failure this is, so that a notification far from the call can offer its mapping. */
+export function noteConnection(error: unknown, connection: Address): void {
+  if (error instanceof Error && !findConnection(error)) connections.set(error, connection);
+}
+
+export const findConnection = (error: unknown): Address | undefined =>
+  error instanceof Error ? (connections.get(error) ?? findConnection(error.cause)) : undefined;

@@ -1,4 +1,5 @@
 import { type Address, findCommonPlace } from "./address";
+import { listMappingAdvice } from "./address-mapping";
 import type { Amount, Coverage, Gap } from "./contract/coverage";
 import type { Missing } from "./contract/lag";
 import type { SearchStep } from "./contract/search";
@@ -71,8 +72,10 @@ function widenPlace(kept: Gap, other: Gap | undefined): Gap {
 }
 
 /** What a result lacks, apart from what is still being read. */
-export const warningLines = ({ gaps }: Coverage): readonly Text[] =>
-  gaps.filter(({ state }) => state !== "scanning").map(gapText);
+export function warningLines({ gaps }: Coverage): readonly Text[] {
+  const lines = gaps.filter(({ state }) => state !== "scanning").map(gapText);
+  return [...lines, ...listMappingAdvice(lines)];
+}
 
 /** The `warningLines` as one paragraph; undefined if there are none. */
 export function coverageWarning(coverage: Coverage): Text | undefined {

@@ -1,5 +1,6 @@
 import {
   type CancellationToken,
+  commands,
   env,
   type LogOutputChannel,
   l10n,
@@ -7,11 +8,14 @@ import {
   ProgressLocation,
   window,
 } from "vscode";
+import type { Address } from "../core/address";
+import { findConnection, formatSuggestion, MAP_ADDRESSES } from "../core/address-mapping";
 import { shown } from "../core/bytes";
 import { errorMessage, hasCode, isFailure, paragraph } from "../core/failure";
 import { withoutSecrets } from "../core/secrets/known-secrets";
 import { escapeMarkup } from "./escape-markup";
 import { localize } from "./localize";
+import { SECTION } from "./settings";
 import { openDocument, toUri } from "./uris";
 
 /** Shows a notification. Resolves with the button that was pressed. */
@@ -57,23 +61,38 @@ export interface Action {
   run(): Promise<unknown>;
 }
 
-/** The button for the link of a failure, if it has one. */
-export function toLinkAction(error: unknown): Action | undefined {
-  const link = isFailure(error) ? error.link : undefined;
+/** Asks for the address map of a connection, with proposed entries, and saves it. */
+export async function askMapping(connection: Address, field: string, suggestion: string): Promise<void> {
+  await commands.executeCommand(`${SECTION}.fillIn`, toUri(connection), field, suggestion);
+}
+
+/** The button for the address map or the link of a failure, if it has one. */
+export function toLinkAction(error: unknown, connection = findConnection(error)): Action | undefined {
+  if (!isFailure(error)) return undefined;
+  const { link, mapping } = error;
+  if (mapping && connection?.connection)
+    return {
+      title: localize(MAP_ADDRESSES),
+      run: () => askMapping(connection, mapping.field, formatSuggestion(mapping)),
+    };
   return link && { title: localize(link.title), run: () => openDocument(toUri(link.address)) };
 }
 
 /** Reports a failed command and offers the log. A cancelled command is not an error. */
-export async function report(error: unknown, log: LogOutputChannel, action = toLinkAction(error)): Promise<void> {
+export async function report(error: unknown, log: LogOutputChannel, action?: Action): Promise<void> {
   if (hasCode(error, "cancelled")) return;
   log.error(explain(error));
+  const actions = [action, toLinkAction(error)].filter((one) => one !== undefined);
   const showLog = l10n.t("Show Log");
   const chosen = await window.showErrorMessage(
     escapeMarkup(explain(error)),
-    ...(action ? [action.title] : []),
+    ...actions.map(({ title }) => title),
     showLog,
   );
-  if (action && chosen === action.title) await action.run().catch((next: unknown) => report(next, log));
+  await actions
+    .find(({ title }) => title === chosen)
+    ?.run()
+    .catch((next: unknown) => report(next, log));
   if (chosen === showLog) log.show();
 }
 

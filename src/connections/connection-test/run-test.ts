@@ -10,7 +10,7 @@ import type { ConnectionAccess } from "../access";
 import { type SessionHost, SessionPool } from "../session-pool";
 import { Prerequisites } from "./prerequisites";
 import { testServer, tlsHandshake } from "./server-steps";
-import { buildFieldFixes, explainFailure, type FieldFix, runStep, type Step, type TestRun } from "./steps";
+import { explainFailure, type FieldFix, runStep, type Step, type TestRun } from "./steps";
 
 export interface TestedConnection {
   readonly system: System;
@@ -67,7 +67,8 @@ async function testLogin(subject: TestedConnection, servers: readonly Server[], 
       if (isFailure(error)) ({ code } = error);
       const { problem, fixes } = explainFailure(error);
       const candidates = [...fixes, ...loginFixes(subject, code), ...hostFixes(servers, code)];
-      return { problem, fixes: buildFieldFixes(...candidates.map(({ field }) => field)) };
+      const isFirst = (fix: FieldFix) => candidates.find(({ field }) => field === fix.field) === fix;
+      return { problem, fixes: candidates.filter(isFirst) };
     },
   );
   const [first] = servers;

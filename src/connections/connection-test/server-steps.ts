@@ -16,7 +16,16 @@ import {
 } from "../../systems/kit/network-failure";
 import type { Dialer } from "../dialer/dialer";
 import type { Route } from "../dialer/route";
-import { buildFieldFixes, explainFailure, type Outcome, type Problem, runStep, type Step, type TestRun } from "./steps";
+import {
+  buildFieldFixes,
+  explainFailure,
+  type Outcome,
+  type Problem,
+  runStep,
+  type Step,
+  type TestRun,
+  toMappingFix,
+} from "./steps";
 
 export interface RoutedServer extends Server {
   /** absent for a direct connection */
@@ -102,7 +111,7 @@ function connectProblem(server: RoutedServer, error: unknown, ms: number): Probl
   const fixes = host
     ? buildFieldFixes(host)
     : map
-      ? [{ field: map, suggestion: `${server.announced ?? hostPort}=` }]
+      ? [toMappingFix({ field: map, entries: server.proposed ?? { [server.announced ?? hostPort]: "" } })]
       : undefined;
   if (isFailure(error) && error.field) return explainFailure(error);
   if (isFailure(error) && error.code !== "timeout") return { ...explainFailure(error), fixes };

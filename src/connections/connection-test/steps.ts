@@ -1,8 +1,9 @@
+import { formatSuggestion } from "../../core/address-mapping";
 import type { Fact } from "../../core/contract/system";
 import { endable, withDeadline } from "../../core/deadline";
 import { asFailure, type FailureParts } from "../../core/failure";
 import { textWithoutSecrets } from "../../core/secrets/known-secrets";
-import type { Text } from "../../core/text";
+import type { AddressMapping, Text } from "../../core/text";
 import type { ConnectionAccess } from "../access";
 
 export interface Step {
@@ -69,9 +70,14 @@ export type Problem = Pick<Step, "problem" | "fixes">;
 
 /** A failure in its own words, with the field that it names. */
 export function explainFailure(error: unknown): Required<Problem> {
-  const { what, why, fix, field } = asFailure(error);
-  return { problem: { what, why, fix }, fixes: buildFieldFixes(field) };
+  const { what, why, fix, field, mapping } = asFailure(error);
+  return { problem: { what, why, fix }, fixes: mapping ? [toMappingFix(mapping)] : buildFieldFixes(field) };
 }
+
+export const toMappingFix = (mapping: AddressMapping): FieldFix => ({
+  field: mapping.field,
+  suggestion: formatSuggestion(mapping),
+});
 
 /** Never suggests to switch TLS off: whoever answers in plain text may be an attacker who wants the login. */
 export const buildFieldFixes = (...names: readonly (string | undefined)[]): readonly FieldFix[] =>

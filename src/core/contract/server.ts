@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { Text } from "../text";
+import type { AddressMapping, Text } from "../text";
 
 /**
  * Opens a socket over the route of a connection, and completes the TLS handshake if there is one. The signal applies until
@@ -50,6 +50,8 @@ export interface Server extends Destination {
   readonly role: Text;
   /** as the server announced it, where the profile's map leads elsewhere */
   readonly announced?: string;
+  /** the entries to offer for the map if the server cannot be reached, also for other nodes */
+  readonly proposed?: AddressMapping["entries"];
   /** the fields of the connection that fix problems with this server */
   readonly fields: ServerFields;
 }

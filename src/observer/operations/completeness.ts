@@ -1,4 +1,5 @@
 import type { ApiCompleteness, ApiDecoded, ApiMissing, ApiOrigin, ApiPage } from "../../api";
+import { listMappingAdvice } from "../../core/address-mapping";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { DocumentPart } from "../../core/contract/document";
 import type { Missing } from "../../core/contract/lag";
@@ -10,7 +11,8 @@ import { hasTruncatedMember } from "../../systems/kit/document-part";
 /** `complete` and `why` of a result that has no `coverage`. */
 export function apiCompleteness(gaps: readonly (Gap | undefined)[], render: RenderText): ApiCompleteness {
   const coverage = coverageOf(0, ...gaps);
-  return { complete: isComplete(coverage), ...explain(coverage.gaps.map(gapText), render) };
+  const lines = coverage.gaps.map(gapText);
+  return { complete: isComplete(coverage), ...explain([...lines, ...listMappingAdvice(lines)], render) };
 }
 
 /** `complete`, `coverage` and `why` of a result that a cursor continues. Reading that is in progress has no `why`. */

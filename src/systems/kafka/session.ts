@@ -51,7 +51,7 @@ export async function openSession(connection: Connection, context: SessionContex
     ...base,
     run,
     registry,
-    clusterFor: (permit) => new Cluster({ ...options, permit }),
+    clusterFor: (permit) => cluster.separate(permit),
   };
 
   const session = {

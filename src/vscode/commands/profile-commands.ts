@@ -82,7 +82,8 @@ export function profileCommands(
       addAndReveal((setup) => setup.addConnection(target?.type === "profile" ? target.profile.id : undefined)),
     importConnections: () => addAndReveal((setup) => setup.importConnections()),
     editProfile: onProfile(async ({ id }) => (await setup()).editProfile(id)),
-    fillIn: async (document: Uri, field: string) => (await setup()).changeField(addressOfUri(document), field),
+    fillIn: async (document: Uri, field: string, suggestion?: string) =>
+      (await setup()).changeField(addressOfUri(document), field, suggestion),
     removeProfile: onProfile(async (profile) => {
       const detail = l10n.t("Only the entry in the settings is removed. Nothing changes on the servers.");
       const question = l10n.t("Remove the profile “{0}”?", profile.name);

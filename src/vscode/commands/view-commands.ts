@@ -2,6 +2,7 @@ import { ConfigurationTarget, commands, l10n, type Uri, window, workspace } from
 import { formatAddress } from "../../core/address";
 import { shown } from "../../core/bytes";
 import type { Connection } from "../../core/contract/system";
+import { Failure } from "../../core/failure";
 import { systems } from "../../systems/index";
 import { type Command, requireRow } from "../command-kit/command";
 import { copyValue } from "../command-kit/copy-value";
@@ -50,8 +51,11 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     copyAddress: async (row: Row) => copyName(formatAddress(addressOfRow(row))),
     copyLink: async (row: Row) => copyName(linkTo(addressOfRow(row), services.extension).toString()),
     explain: async (row: Row) => {
-      if (row.type !== "note" || row.note.kind !== "failure") return;
-      await offerTest(services, connectionOf(row), row.note.failure, () => requireView(row).refresh(row));
+      if (row.type !== "note") return;
+      const { note } = row;
+      const gap = note.kind === "partial" && new Failure({ code: "unreachable", what: note.partial.why });
+      const failure = note.kind === "failure" ? note.failure : gap;
+      if (failure) await offerTest(services, connectionOf(row), failure, () => requireView(row).refresh(row));
     },
   };
   return {

@@ -1,5 +1,6 @@
 import { l10n, window, workspace } from "vscode";
 import { type Address, formatAddress } from "../../core/address";
+import { noteConnection } from "../../core/address-mapping";
 import { groupBy } from "../../core/collections/group-by";
 import type {
   Answers,
@@ -180,7 +181,7 @@ export class EditRunner {
   private async plan(edit: EditAction, at: Address, planner: Planner): Promise<EditPlan> {
     const { observer } = this.services;
     const connection = edit.reads || !at.connection ? undefined : requireEditable(observer, at);
-    const plan = await withStepsIfSlow(l10n.t("{0}: planning", formatTitle(edit)), planner);
+    const plan = await withStepsIfSlow(l10n.t("{0}: planning", formatTitle(edit)), planner).catch(rethrowAt(at));
     return connection ? guardPlan(observer, at, connection, plan) : plan;
   }
 
@@ -211,7 +212,8 @@ export class EditRunner {
     showSteps = withSteps,
   ): Promise<T> {
     const title = formatTitle(edit);
-    const outcome = await this.running.track(title, at, () => showSteps(title, apply));
+    const outcome = await this.running.track(title, at, () => showSteps(title, apply)).catch(rethrowAt(at));
+    for (const failure of outcome.failed) noteConnection(failure, at);
     const { done, failed, left, lastCopy } = outcome;
     const figures = `${done.length} done, ${failed.length} failed, ${left.length} left`;
     this.services.log.info(`${at.profile}/${at.connection}: ${edit.id}: ${figures}`);
@@ -268,7 +270,7 @@ export class EditRunner {
   private async tell(edit: EditAction, outcome: EditOutcome, actions: readonly Action[]): Promise<void> {
     const { severity, lines, hasDetails } = summarizeOutcome(outcome, localize);
     if (lines.length === 0) return;
-    const link = toLinkAction(outcome.failed.find((failure) => failure.link));
+    const link = toLinkAction(outcome.failed.find((failure) => failure.link ?? failure.mapping));
     const openLink = link && {
       title: link.title,
       // The button closes the notification, which is shown again for its other buttons.
@@ -301,3 +303,11 @@ export const formatTitle = ({ title }: EditAction): string => localize(title).re
 
 /** The edit behind the editor's own “Save”, which no system lists. */
 const SAVING: EditAction = { id: "save", title: text("Save") };
+
+/** Edits do not run in the session pool, which records the connection of other failures. */
+const rethrowAt =
+  (at: Address) =>
+  (error: unknown): never => {
+    noteConnection(error, at);
+    throw error;
+  };

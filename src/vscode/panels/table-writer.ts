@@ -1,3 +1,4 @@
+import type { Address } from "../../core/address";
 import { clip } from "../../core/bytes";
 import { countBy } from "../../core/collections/group-by";
 import type { Missing } from "../../core/contract/lag";
@@ -8,6 +9,7 @@ import { countIgnored, type Leveled } from "../../features/rules/level";
 import type { Section, Sentence } from "../../webview/panel/protocol/sections";
 import type { Cell, Column, Facet, Row } from "../../webview/panel/protocol/table";
 import type { Action, Fact, Tone } from "../../webview/shared/heading";
+import { writeMappingLink } from "./failure-link";
 import type { Table } from "./kind";
 
 /** Shown for what does not exist or does not apply. */
@@ -174,8 +176,13 @@ export class TableWriter {
     return { ...this.figures(id, label, minWidth, help), optional: true };
   }
 
-  missing(missing: readonly Missing[]): Table["missing"] {
-    return missing.map(({ what, why }) => ({ text: this.say(text("{0}: {1}", what, why)), tone: "warning" }));
+  /** @param place their connection, in a panel that has several */
+  missing(missing: readonly Missing[], place?: Address): Table["missing"] {
+    return missing.map(({ what, why }) => ({
+      text: this.say(text("{0}: {1}", what, why)),
+      tone: "warning",
+      ...writeMappingLink(why, (label) => this.say(label), place),
+    }));
   }
 
   /**

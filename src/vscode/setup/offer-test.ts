@@ -1,4 +1,5 @@
 import { l10n, window } from "vscode";
+import { connectionAddress } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { hasCode } from "../../core/failure";
 import { escapeMarkup } from "../escape-markup";
@@ -17,7 +18,7 @@ export async function offerTest(
   services.log.error(explain(error));
   const again = l10n.t("Try Again");
   const test = l10n.t("Test Connection");
-  const link = toLinkAction(error);
+  const link = toLinkAction(error, connectionAddress(connection));
   const buttons = [...(link ? [link.title] : []), ...(retry ? [again] : []), test];
   const chosen = await window.showErrorMessage(escapeMarkup(explain(error)), ...buttons);
   if (link && chosen === link.title) await link.run();

@@ -15,8 +15,8 @@ export type Setup = ReturnType<typeof createSetup>;
 export const createSetup = (services: Services) => ({
   addProfile: () => new ProfileWizard(services, emptyDraft()).run(),
   editProfile: async (profileId: string) => void (await wizardFor(services, profileId)?.run()),
-  changeField: async ({ profile, connection }: Address, field: string) =>
-    void (await wizardFor(services, profile)?.change(connection, field)),
+  changeField: async ({ profile, connection }: Address, field: string, suggestion?: string) =>
+    void (await wizardFor(services, profile)?.change(connection, field, suggestion)),
   addConnection: (profileId?: string) => addConnection(services, profileId),
   importConnections: () => importConnections(services),
   findLocalServers: () => lookOnLocalhost(services),

@@ -1,6 +1,7 @@
 import { l10n, MarkdownString, ThemeColor, ThemeIcon, TreeItem, TreeItemCollapsibleState, version } from "vscode";
 import type { Color } from "../../connections/profile-fields";
 import type { ConnectionState } from "../../connections/session-pool";
+import { findMapping } from "../../core/address-mapping";
 import { shown } from "../../core/bytes";
 import type { Fact, Node, Tone } from "../../core/contract/system";
 import { type Failure, type FailureCode, formatReason, isFailure } from "../../core/failure";
@@ -243,6 +244,8 @@ function noteLook(note: Note): NoteLook {
 
 function partialLook(partial: Extract<Note, { kind: "partial" }>["partial"]): NoteLook {
   const message = localize(partial.why);
+  const warning = { label: message, icon: "warning", color: "list.warningForeground", tooltip: message };
+  if (partial.state !== "scanning" && findMapping(partial.why)) return { ...warning, command: "explain" };
   switch (partial.state) {
     case "scanning":
       return { label: message, icon: "loading~spin" };
@@ -255,7 +258,7 @@ function partialLook(partial: Extract<Note, { kind: "partial" }>["partial"]): No
         title: message,
       };
     case "final":
-      return { label: message, icon: "warning", color: "list.warningForeground", tooltip: message };
+      return warning;
   }
 }
 

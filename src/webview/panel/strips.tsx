@@ -66,7 +66,10 @@ export function MissingStrip({ missing, onAction }: MissingStripProps) {
             ))}
           </ul>
         ) : (
-          <span class="text">{missing[0]?.text}</span>
+          <>
+            <span class="text">{missing[0]?.text}</span>
+            <TrailingLink link={missing[0]?.link} onAction={onAction} />
+          </>
         )}
       </div>
     </div>

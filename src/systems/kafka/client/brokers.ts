@@ -11,6 +11,7 @@ import { fetchBrokerConfig } from "./configs";
 import { type Broker, type ClusterMetadata, clusterOperations, fetchMetadata } from "./metadata";
 import { responseFailure } from "./protocol/errors";
 import releases from "./protocol/releases.json";
+import { OtherClusterFailure } from "./routing/route-failures";
 
 export interface Brokers {
   readonly metadata: ClusterMetadata;
@@ -159,12 +160,17 @@ async function releaseInSettings(cluster: Cluster, id: number): Promise<Release 
   return version === undefined ? undefined : { version, orNewer: setting?.source !== "default" };
 }
 
-/** The brokers that the cluster announces, at the addresses where they can be reached from here. */
+/** The brokers that the cluster announces, at the addresses where they can be reached. Rejects if one leads to another cluster. */
 export async function announcedServers(cluster: Cluster, values: Values): Promise<readonly Server[]> {
   const { brokers } = await fetchMetadata(cluster, []);
+  const { failures } = await cluster.each(cluster.brokers, (id, one) =>
+    one.askNode(id, "ApiVersions", CLIENT_SOFTWARE),
+  );
+  for (const failure of failures.values()) if (failure instanceof OtherClusterFailure) throw failure;
   return brokers.map((broker) => ({
     role: text("Kafka broker {0}", broker.id),
-    ...brokerDestination(broker, values),
+    ...brokerDestination(cluster.locate(broker.id) ?? broker, values),
+    proposed: cluster.proposeMap(broker.id),
     announced: formatHostPort(broker),
     fields: ANNOUNCED_FIELDS,
   }));

@@ -2,11 +2,26 @@ import { Failure } from "../../../core/failure";
 import { advise, type Message, size, type Text, text } from "../../../core/text";
 import { type DialledServer, explainFault, protocolIn, requestFailure, serverWords } from "../../kit/network-failure";
 import { MECHANISMS } from "../connection/login-fields";
+import { ANNOUNCED_FIELDS, BROKERS_FIELDS } from "../fields";
 import type { Mechanism } from "./mechanism";
 import { FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
 import { MalformedError } from "./protocol/schema";
 
 export type DialledBroker = DialledServer & { readonly server: Message };
+
+/**
+ * A broker as named in failures.
+ * @param hostPort `host:port` of the connection
+ * @param announced what the cluster says about it; absent for an address of the profile
+ */
+export function brokerAt(
+  hostPort: string,
+  announced?: { readonly id: number; readonly address: string },
+): DialledBroker {
+  if (!announced) return { server: text("Kafka at {0}", hostPort), hostPort, fields: BROKERS_FIELDS };
+  const server = text("Kafka broker {0} at {1}", announced.id, hostPort);
+  return { server, hostPort, announced: announced.address, fields: ANNOUNCED_FIELDS };
+}
 
 export interface Circumstances extends Pick<Mechanism, "advice"> {
   /**

@@ -2,12 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure, hasCode, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import type { HostPort } from "../../kit/fields";
 import { compareNames } from "../../kit/paging";
 import type { Cluster } from "./cluster";
 import { DelayFailure } from "./delays";
 import type { ItemCache } from "./protocol/decode";
 import { ErrorCode, responseFailure } from "./protocol/errors";
+import { buildMetadataRequest, readTopicId, WITHOUT_CREATING } from "./protocol/metadata-request";
 import type { Fields } from "./protocol/schema";
 
 export interface ClusterMetadata {
@@ -77,16 +77,8 @@ export function partitionsLed(topics: readonly Topic[]): ReadonlyMap<number, num
   return led;
 }
 
-/** The first version in which a server can be told not to create missing topics. */
-const WITHOUT_CREATING = 4;
-
 /** A request for the brokers alone. */
-export const METADATA_OF_NOTHING = {
-  topics: [],
-  allowAutoTopicCreation: false,
-  includeClusterAuthorizedOperations: false,
-  includeTopicAuthorizedOperations: false,
-};
+export const METADATA_OF_NOTHING = buildMetadataRequest([]);
 
 /**
  * The brokers and topics of the cluster.
@@ -112,8 +104,7 @@ export async function fetchUnsortedMetadata(
   names: readonly string[] | "all",
   cache?: ItemCache,
 ): Promise<UnsortedMetadata> {
-  const topics = names === "all" ? null : names.map((name) => ({ name, topicId: NO_ID }));
-  const fields = { ...METADATA_OF_NOTHING, topics };
+  const fields = buildMetadataRequest(names);
   const found = new Map<string, Topic>();
   const take = (item: Fields) => {
     const topic = cache ? getOrCreate(cachedTopics, item, () => readTopic(item)) : readTopic(item);
@@ -121,13 +112,11 @@ export async function fetchUnsortedMetadata(
   };
   const response = await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", cache, take });
   const metadata = readMetadata(response, found);
-  cluster.announce(new Map<number, HostPort>(metadata.brokers.map((broker) => [broker.id, broker])));
+  cluster.announce(metadata, names === "all");
   return metadata;
 }
 
 const cachedTopics = new WeakMap<Fields, Topic>();
-
-const NO_ID = Buffer.alloc(16).toString("base64url");
 
 function readMetadata(response: Fields, topics: ReadonlyMap<string, Topic>): UnsortedMetadata {
   return {
@@ -144,10 +133,9 @@ function readMetadata(response: Fields, topics: ReadonlyMap<string, Topic>): Uns
 }
 
 function readTopic(topic: Fields): Topic {
-  const id = topic.optionalString("topicId");
   return {
     name: topic.optionalString("name") ?? "",
-    id: id === NO_ID ? undefined : id,
+    id: readTopicId(topic),
     internal: topic.boolean("isInternal", false),
     error: topic.number("errorCode"),
     partitions: topic
@@ -266,13 +254,12 @@ const DESCRIBE_CONFIGS = 1 << 10;
 /** The topics whose configuration the user may not read. Unlike a denied request, this question is not logged. */
 export async function findDeniedConfigs(cluster: Cluster, names: readonly string[]): Promise<ReadonlySet<string>> {
   const denied = new Set<string>();
-  const topics = names.map((name) => ({ name, topicId: NO_ID }));
   const take = (topic: Fields) => {
     // Without Describe, which every listed topic has, the server does not report permissions.
     const bits = topic.number("topicAuthorizedOperations", NOT_TOLD);
     if (bits & DESCRIBE && !(bits & DESCRIBE_CONFIGS)) denied.add(topic.optionalString("name") ?? "");
   };
-  const fields = { ...METADATA_OF_NOTHING, topics, includeTopicAuthorizedOperations: true };
+  const fields = { ...buildMetadataRequest(names), includeTopicAuthorizedOperations: true };
   await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });
   return denied;
 }

@@ -7,7 +7,7 @@ import { type Text, text, verbatim } from "../../../core/text";
 import { type EditKind, invalid } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
 import type { CallContext, RunCall } from "../call-context";
-import type { Cluster } from "../client/cluster";
+import type { Cluster, Recipient } from "../client/cluster";
 import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
 import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../client/protocol/errors";
 import type { Fields, Struct } from "../client/protocol/schema";
@@ -33,7 +33,13 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
    * @param read reads the answer; if it is malformed, the outcome is uncertain, too
    * @param minVersion the lowest version of the API that can be used
    */
-  send<T>(broker: number, api: EditApi, fields: Struct, read: (response: Fields) => T, minVersion?: number): Promise<T>;
+  send<T>(
+    broker: Recipient,
+    api: EditApi,
+    fields: Struct,
+    read: (response: Fields) => T,
+    minVersion?: number,
+  ): Promise<T>;
   /** The sink connector that reads with a group, if Kafka Connect tells. */
   findSink(group: string): Promise<Connector | undefined>;
   /** milliseconds that the broker may take, less than our own timeout, so that its answer arrives in time */
@@ -227,9 +233,7 @@ export async function askController<T extends Verdict>(
   minVersion?: number,
 ): Promise<T> {
   try {
-    const { brokers, controllerId } = await context.look((cluster) => fetchMetadata(cluster, []));
-    // With KRaft, any broker forwards the request; with ZooKeeper, only the controller accepts it.
-    const broker = brokers.some(({ id }) => id === controllerId) ? controllerId : (brokers[0]?.id ?? controllerId);
+    const broker = await context.look(findController);
     const verdict = await context.send(broker, api, { ...fields, timeoutMs: context.brokerTimeout }, read, minVersion);
     if (!verdict.error) return verdict;
     throw MAY_BE_DONE.includes(verdict.error)
@@ -238,6 +242,13 @@ export async function askController<T extends Verdict>(
   } catch (error) {
     throw notDone(error, refused);
   }
+}
+
+/** With KRaft, any broker forwards a request to the controller; with ZooKeeper, only the controller accepts it. */
+async function findController(cluster: Cluster): Promise<Recipient> {
+  const { brokers, controllerId } = await fetchMetadata(cluster, []);
+  if (cluster.versions("DescribeQuorum")) return "any";
+  return brokers.some(({ id }) => id === controllerId) ? controllerId : (brokers[0]?.id ?? controllerId);
 }
 
 /** milliseconds between the attempts */

@@ -1,4 +1,4 @@
-import { formatAddress } from "../../../core/address";
+import { type Address, connectionAddress, formatAddress } from "../../../core/address";
 import { same } from "../../../core/collections/same";
 import type { Finding } from "../../../core/contract/health";
 import { count, joinSentences, type LocaleContext, size, type Text, text, verbatim } from "../../../core/text";
@@ -7,6 +7,7 @@ import type { Health, HealthSnapshot, JudgedBalance } from "../../../features/he
 import { connectionLabel } from "../../../systems/index";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { Row } from "../../../webview/panel/protocol/table";
+import { findMappingButton } from "../failure-link";
 import type { Details } from "../kind";
 import { type Cause, collapse, withoutButton, writeCause } from "../monitors/cause";
 import { appendIgnored, NONE, TableWriter } from "../table-writer";
@@ -21,10 +22,11 @@ export function healthDetails(
   actions: readonly string[],
 ): Details {
   const write = new TableWriter(reader);
-  const cause: Cause = health ? explainHealth(health) : { finding: text("Loading…"), tone: "muted" };
+  const place = connectionAddress(connection);
+  const cause: Cause = health ? explainHealth(health, place) : { finding: text("Loading…"), tone: "muted" };
   return {
     title: connectionLabel(connection),
-    sections: [writeCause(cause, connection.name, write), ...(health ? listEvidence(health, write) : [])],
+    sections: [writeCause(cause, connection.name, write), ...(health ? listEvidence(health, place, write) : [])],
     actions: withoutButton(actions, cause),
   };
 }
@@ -36,10 +38,11 @@ function findCulprit({ level, findings, isUnread }: Health): Finding | undefined
   return causes.find(({ rule }) => rule === "node-down") ?? causes[0];
 }
 
-function explainHealth(health: Health): Cause {
+function explainHealth(health: Health, place: Address): Cause {
   const { level, headline, ignored, isUnread } = health;
   const culprit = findCulprit(health);
   const address = culprit?.address;
+  const mapping = findMappingButton([culprit?.text, culprit?.fix], place);
   return {
     finding: appendIgnored(isUnread && culprit ? culprit.text : headline, ignored),
     tone: level === "unknown" ? "info" : STATES[level].tone,
@@ -49,10 +52,11 @@ function explainHealth(health: Health): Cause {
     }),
     ...(address && { button: { id: "revealFinding", label: text("Show in Tree"), row: formatAddress(address) } }),
     ...((isUnread || level === "unknown") && { button: { id: "test", label: text("Test Connection") } }),
+    ...(mapping && { button: mapping }),
   };
 }
 
-function listEvidence(health: HealthSnapshot, write: TableWriter): Section[] {
+function listEvidence(health: HealthSnapshot, place: Address, write: TableWriter): Section[] {
   const { missing, nodes, balance } = health;
   const culprit = findCulprit(health);
   const findings = health.findings.filter((finding) => finding !== culprit);
@@ -61,7 +65,9 @@ function listEvidence(health: HealthSnapshot, write: TableWriter): Section[] {
     ...(critical ? [write.facts("critical", [[text("Critical nodes"), critical]])] : []),
     ...(findings.length ? [write.sentences("findings", text("Findings"), findingLines(findings, write))] : []),
     // Without nodes, the only finding already says why nothing was read.
-    ...(missing.length && nodes.length ? [write.sentences("missing", text("Not Read"), write.missing(missing))] : []),
+    ...(missing.length && nodes.length
+      ? [write.sentences("missing", text("Not Read"), write.missing(missing, place))]
+      : []),
     ...(nodes.length ? [healthDiagram(health, write)] : []),
     ...balance
       .filter(({ shares }) => shares.length > 1)

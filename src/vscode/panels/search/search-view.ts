@@ -8,7 +8,7 @@ import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol/search";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import { buildGroupsView } from "../../count/groups-view";
-import { writeFailureLink } from "../failure-link";
+import { writeFailureLink, writeMappingLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
 import type { PlacesSnapshot } from "./panel-search";
 import { getUnitWords } from "./units";
@@ -30,8 +30,13 @@ function limitText(hits: readonly SearchHit[], order: SearchRequest["order"]): T
     : text("Showing the newest {0}.", count(hits.length));
 }
 
+/** Whether a part could not be read, so that the absence of hits says nothing. */
+export const hasUnreadPart = ({ state, searched }: SearchSnapshot): boolean =>
+  state === "failed" || searched.some(({ problem, from, to }) => problem !== undefined && from === to);
+
 /** "9 records". If the only place has stopped at its limit, it says which ones they are, unless they have holes. */
 export function summarizeHits({ hits, places, order, unit }: PlacesSnapshot): Text {
+  if (!hits.length && places.some(hasUnreadPart)) return text("Incomplete");
   let found = getUnitWords(unit).count(hits.length);
   if (places.length === 1 && places[0]?.state === "enough" && !places[0].hasHoles) {
     if (!areRecords(hits)) found = text("First {0}", found);
@@ -111,6 +116,7 @@ export async function searchView(
         ...(all > 0n ? { progress: Number(read) / Number(all) } : {}),
         ...(reason ? { why: write.say(reason) } : {}),
         ...writeFailureLink(link, (title) => write.say(title)),
+        ...writeMappingLink(reason, (title) => write.say(title), address),
         canContinue,
         ...(place.asksAboutTrace && { traceAt: address.connection }),
       };

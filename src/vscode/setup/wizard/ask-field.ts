@@ -80,6 +80,9 @@ function prompt(field: Field): string {
 function proposed(field: Field, value: Value | undefined, suggestion: Suggestion | undefined): string {
   const now = formatValue(field, value);
   if (typeof suggestion !== "string") return now;
-  const adds = field.type === "list" || field.type === "map";
-  return adds && now ? `${now}, ${suggestion}` : suggestion;
+  if (!now || (field.type !== "list" && field.type !== "map")) return suggestion;
+  // An entry that the user has written stays, to be corrected in place.
+  const keyOf = (entry: string) => entry.split("=")[0]?.toLowerCase();
+  const known = new Set(now.split(", ").map(keyOf));
+  return [now, ...suggestion.split(", ").filter((entry) => !known.has(keyOf(entry)))].join(", ");
 }

@@ -19,7 +19,7 @@ import {
   newConnection,
   toDraft,
 } from "./draft";
-import { saveDraft } from "./save-draft";
+import { keepSecrets, saveDraft } from "./save-draft";
 import { runSteps, type Step } from "./steps";
 
 interface Item extends QuickPickItem {
@@ -48,7 +48,11 @@ export class ProfileWizard {
     const connection = this.draft.connections.find(({ name, system }) => (name ?? system.id) === connectionName);
     const field = connection?.system.fields.find(({ name }) => name === fieldName);
     if (!connection || !field) return false;
-    return runSteps(this.steps(connection).change(field, () => this.save(), suggestion));
+    const save: Step = async () => {
+      if (field.type === "map") await keepSecrets(this.services, connection);
+      return this.save();
+    };
+    return runSteps(this.steps(connection).change(field, save, suggestion));
   }
 
   /**

@@ -1,6 +1,6 @@
 import { saveProfile } from "../../profiles/profile-settings";
 import type { Services } from "../../services";
-import { checkDraft, type Draft, toRawProfile } from "./draft";
+import { checkDraft, type Draft, type DraftConnection, toRawProfile } from "./draft";
 
 /** Writes a draft's secrets to secret storage, and the rest to the settings. */
 export async function saveDraft({ consent, secrets }: Services, draft: Draft): Promise<void> {
@@ -17,4 +17,17 @@ export async function saveDraft({ consent, secrets }: Services, draft: Draft): P
       await secrets.set(connection.system, known, field, secret);
   }
   await saveProfile(toRawProfile(draft), draft.origin, draft.replaces);
+}
+
+/**
+ * Takes the stored secrets into the draft of a connection whose addresses the user has mapped. In a workspace's
+ * settings they are bound to all fields, and would be lost.
+ */
+export async function keepSecrets({ consent, secrets }: Services, connection: DraftConnection): Promise<void> {
+  const { system, before } = connection;
+  if (!before?.foreign || !consent.isAllowed(before)) return;
+  for (const { name, type } of system.fields) {
+    const stored = type === "secret" && (await secrets.get(system, before, name));
+    if (stored) connection.secrets[name] ??= stored;
+  }
 }

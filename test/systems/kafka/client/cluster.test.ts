@@ -45,16 +45,11 @@ describe("a broker of a cluster", () => {
     });
   });
 
-  it("that announces a name of its own network is named, with the way out", async () => {
-    const values = await cluster("kafka.invalid", 9092);
+  it("that is the only one is reached where it has responded, whatever it announces", async () => {
+    const values = await cluster("kafka.invalid", 9092, { ListOffsets: () => offsets(0n) });
     await withSession(values, {}, async (session) => {
-      const reading = session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
-      await assert.rejects(reading, {
-        code: "unresolvable",
-        message: /broker 1 at kafka\.invalid:9092.*“hostMap”.*\{ "kafka\.invalid:9092"/,
-      });
-      const topics = await session.children(at("topics"), { limit: 5 }, NEVER);
-      assert.equal(topics.nodes[0]?.label, "orders", "what is known is shown");
+      const page = await session.children(at("topics", "orders", "0"), { limit: 5 }, NEVER);
+      assert.deepEqual(page, { nodes: [], coverage: coverageOf(0) });
     });
   });
 

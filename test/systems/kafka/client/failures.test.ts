@@ -3,8 +3,7 @@ import { Socket } from "node:net";
 import fc from "fast-check";
 import { Failure } from "../../../../src/core/failure";
 import { text } from "../../../../src/core/text";
-import { brokerAt, firstResponse } from "../../../../src/systems/kafka/client/cluster";
-import { connectionFailure } from "../../../../src/systems/kafka/client/failures";
+import { brokerAt, connectionFailure } from "../../../../src/systems/kafka/client/failures";
 import {
   FrameError,
   LoginError,
@@ -12,6 +11,7 @@ import {
   SocketClosedError,
 } from "../../../../src/systems/kafka/client/protocol/errors";
 import { MalformedError } from "../../../../src/systems/kafka/client/protocol/schema";
+import { firstResponse } from "../../../../src/systems/kafka/client/routing/first-response";
 import { FramedSocket } from "../../../../src/systems/kafka/client/transport/framed-socket";
 import { RequestGuard } from "../../../../src/systems/kafka/client/transport/request-guard";
 import { NEVER } from "../../../support/session";

@@ -79,7 +79,7 @@ export class MemoryCluster {
     return { responses, failures };
   }
 
-  announcedAddress = (id: number): string => `localhost:${id}`;
+  formatBrokerAddress = (id: number): string => `localhost:${id}`;
   announce(): void {}
 
   /** Metadata and DescribeConfigs */

@@ -13,7 +13,14 @@ export interface LinkOptions extends Omit<BrokerTransportOptions, "largest" | "o
   readonly broker: DialledBroker;
 }
 
+/** One of the two sockets of a link. */
+export type Channel = Message<unknown>["channel"];
+
+export const chooseChannel = (name: ApiName): Channel => (name === "Fetch" ? 1 : 0);
+
 export interface RequestOptions {
+  /** absent: the usual one for the request */
+  readonly channel?: Channel;
   /** the lowest version that can be used */
   readonly minVersion?: number;
   /** a list of a large answer that is processed item by item */
@@ -95,7 +102,7 @@ export class Link {
   private message(
     api: Api,
     fields: Struct,
-    { minVersion, pieces }: RequestOptions,
+    { minVersion, pieces, channel = chooseChannel(api.name) }: RequestOptions,
     signal: AbortSignal,
   ): Message<Fields> {
     const version = commonVersion(api, this.versions(api.name), minVersion);
@@ -128,7 +135,7 @@ export class Link {
         return new Fields(await decodeInPieces(api.response, bytes, layout, pieces, signal));
       },
       throttle: (response) => Math.min(LONGEST_THROTTLE, response.number("throttleTimeMs", 0)),
-      channel: api.name === "Fetch" ? 1 : 0,
+      channel,
     };
   }
 
