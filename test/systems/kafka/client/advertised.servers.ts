@@ -68,7 +68,7 @@ describe("brokers that advertise an address which means something else here", ()
     const replicaAssignment = nodes.map((_, partition) => ({ partition, replicas: [partition + 1] }));
     const topics = ["orders", "old-of-single", "old-of-pair"].map((topic) => ({ topic, replicaAssignment }));
     await admin.createTopics({ topics, waitForLeaders: false });
-    await eventually(() => admin.fetchTopicOffsets("orders"));
+    await eventually(async () => void (await admin.fetchTopicOffsets("orders")));
     await producer.connect();
     await producer.send({ topic: "orders", messages: nodes.map((_, partition) => ({ partition, value: name })) });
     await Promise.all([admin.disconnect(), producer.disconnect()]);

@@ -198,6 +198,11 @@ describe("the table of a search", () => {
     );
   });
 
+  it("does not count the records of a partition that it could not read", async () => {
+    const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: 0n, problem: { verbatim: "Refused." } }];
+    assert.equal((await table(snapshot([], { searched, state: "paused" }))).summary, "Incomplete");
+  });
+
   it("says what a live search waits for", () => {
     const searched = [{ what: "orders/2", address: TOPIC, from: 0n, to: 0n }];
     const noRows = (more: Partial<SearchSnapshot>) => searchFrame(english(), false, snapshot([], more)).noRows;

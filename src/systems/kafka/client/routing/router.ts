@@ -35,6 +35,7 @@ const STAND_IN_SHARE = 0.3;
 export class Router {
   isClosed = false;
   private readonly links = new Map<string, RoutedLink>();
+  private readonly listedFor = new WeakSet<Link>();
   private readonly listing = new SharedTask<void>();
 
   constructor(
@@ -139,8 +140,10 @@ export class Router {
     if (brokerIds.has(channel)) return;
     const { identity, identified } = this.directory;
     let id = await identifyBroker(link, channel, identity.led, signal);
-    if (id === undefined) {
+    // Listing all topics is costly, and a gateway would cause it at every request to a broker that is down.
+    if (id === undefined && !this.listedFor.has(link)) {
       await this.listTopics(signal);
+      this.listedFor.add(link);
       id = await identifyBroker(link, channel, identity.led, signal);
     }
     if (id === undefined) return;
