@@ -7,7 +7,7 @@ import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protoc
 import { OPEN_RULE } from "../../webview/panel/protocol/sections";
 import type { CellEdit } from "../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../webview/panel/search/choices";
-import { OPEN_LINK, writeFailureLink } from "./failure-link";
+import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
@@ -29,6 +29,7 @@ interface PanelHost {
   /** Runs an action that may take a while, and reports its failure to the user. */
   attempt(work: () => Promise<void>): void;
   openDocument(address: Address): Promise<void>;
+  askMapping?(connection: Address, field: string, suggestion: string): Promise<void>;
   openRule(rule: string): Promise<void>;
   deliver(records: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
 }
@@ -244,8 +245,14 @@ export class PanelController<S> {
     const { snapshot } = this.state;
     const linked = action === OPEN_LINK && parseAddress(row);
     if (linked) this.host.attempt(() => this.host.openDocument(linked));
+    else if (action === OFFER_MAPPING) this.host.attempt(() => this.offerMapping(row));
     else if (action === OPEN_RULE) this.host.attempt(() => this.host.openRule(row));
     else this.host.attempt(() => this.kind.act(action, row, this.connection, snapshot, this.view().reader));
+  }
+
+  private async offerMapping(row: string): Promise<void> {
+    await this.host.askMapping?.(...readMappingRow(row, this.connection));
+    this.refresh();
   }
 
   private edit({ row, column, before, text }: CellEdit): void {
@@ -421,6 +428,7 @@ function toStatus<S>({ status, nextAt, failure }: MonitorState<S>, reader: Local
     ...(failure.why ? { why: render(failure.why, reader) } : {}),
     ...(failure.fix ? { fix: render(failure.fix, reader) } : {}),
     ...writeFailureLink(failure.link, (title) => render(title, reader)),
+    ...writeMappingLink(failure.what, (title) => render(title, reader)),
   };
   return { state: status, ...(nextAt === undefined ? {} : { nextAt }), ...(problem ? { problem } : {}) };
 }

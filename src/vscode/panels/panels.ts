@@ -6,6 +6,7 @@ import type { Choices } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
 import { deliverRows } from "../deliver-rows";
 import { localize, reader } from "../localize";
+import { askMapping } from "../notifications";
 import { SECTION } from "../settings";
 import { openDocument, toUri } from "../uris";
 import { WEBVIEW_OPTIONS } from "../webview-html";
@@ -205,6 +206,7 @@ export class Panels<S> implements Disposable {
         reader: (timeZone) => ({ ...reader(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => void work().catch(report),
         openDocument: (address) => openDocument(toUri(address)),
+        askMapping,
         openRule: (rule) => openRule(extension.extensionUri, rule, tab.panel.viewColumn),
         deliver: (records, to, format) => deliverRows(records, to, format, title),
       },

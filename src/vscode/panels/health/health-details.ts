@@ -42,7 +42,7 @@ function explainHealth(health: Health, place: Address): Cause {
   const { level, headline, ignored, isUnread } = health;
   const culprit = findCulprit(health);
   const address = culprit?.address;
-  const mapping = findMappingButton([culprit?.text, culprit?.fix], place);
+  const mapping = culprit?.rule !== "node-down" && findMappingButton([culprit?.text, culprit?.fix], place);
   return {
     finding: appendIgnored(isUnread && culprit ? culprit.text : headline, ignored),
     tone: level === "unknown" ? "info" : STATES[level].tone,

@@ -15,7 +15,7 @@ import { describeForm } from "./form-titles";
 import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
-import { hasMoreHits, listProblems, listSeenFields, searchView, summarizeHits } from "./search-view";
+import { hasMoreHits, hasUnreadPart, listProblems, listSeenFields, searchView, summarizeHits } from "./search-view";
 import { getUnitWords } from "./units";
 
 /** what can be done with a hit; only records can be sent again */
@@ -142,6 +142,7 @@ function keyWidth(snapshot: PlacesSnapshot | undefined): number {
 
 function explainNoRows(snapshot: PlacesSnapshot | undefined): Text {
   const { places = [], wanted, unit } = snapshot ?? {};
+  if (places.some(hasUnreadPart)) return text("Nothing to show, but not everything could be read.");
   if (places.some(({ state, canContinue }) => canContinue || state === "searching")) return text("No match so far.");
   const live = places.filter((place) => place.live);
   if (!live.length) {

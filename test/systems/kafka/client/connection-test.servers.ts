@@ -66,7 +66,7 @@ describe("the way to a real Kafka", () => {
     ];
     for (const values of variants) {
       const steps = await tested(kafka, { ...values, ssl: true, ca: authority.file("ca.crt") });
-      assert.deepEqual(steps.filter(({ state }) => state === "failed").map(line), []);
+      assert.deepEqual(steps.filter(({ state }) => state === "failed").map(said), []);
     }
   });
 
