@@ -304,4 +304,37 @@ describe("the page of a collection, in the single tree", () => {
     await view.pane.waitFor({ state: "detached" });
     await (await workbench.view("Redis")).find(["shop", "db0"]);
   });
+
+  it("saves an element's document after an append, but not over an equal element after a shift", async () => {
+    const type = async (typed: string) => {
+      await workbench.page.locator(".monaco-editor .view-lines").first().click();
+      await workbench.page.keyboard.press("ControlOrMeta+A");
+      await workbench.page.keyboard.insertText(typed);
+      await workbench.page.locator(".tab.active.dirty").waitFor();
+    };
+    const save = () => workbench.page.keyboard.press("ControlOrMeta+S");
+    const open = async (index: number, content: string) => {
+      await workbench.runCommand("Cluster Observer: Go to Address…");
+      await workbench.quickInput.answer(`cluster://shop/redis/0/work/${index}`);
+      await workbench.editorText(content);
+    };
+    await client.rpush("work", "a", "twin", "middle", "twin");
+    await open(2, "middle");
+    await type("b");
+    await client.rpush("work", "c");
+    await save();
+    await workbench.dialog("Save");
+    await workbench.page.locator(".tab.active.dirty").waitFor({ state: "detached" });
+    await workbench.runCommand("View: Close Editor");
+    await open(1, "twin");
+    await type("mine");
+    await client.lpop("work", 2);
+    await save();
+    await workbench.dismiss("may have shifted");
+    await type("again");
+    await save();
+    await workbench.dismiss("newer");
+    assert.deepEqual(await client.lrange("work", 0, -1), ["b", "twin", "c"]);
+    await workbench.runCommand("View: Revert and Close Editor");
+  });
 });

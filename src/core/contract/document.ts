@@ -38,6 +38,11 @@ export interface DocumentPart {
   readonly writable?: boolean;
   /** true: `edits.write` changes only the fields that differ from `loaded`, and accepts changes of others meanwhile */
   readonly savesByField?: boolean;
+  /**
+   * Tells the value from an equal one that may take its address, as in a list that shifts. `edits.write` gets it as the
+   * `part` of the address, and rejects with "changed" if it no longer holds.
+   */
+  readonly anchor?: string;
   /** true: the value is null, not merely empty */
   readonly isNull?: boolean;
   /** for the raw bytes of a value: the context that `Session.decoder` needs */

@@ -22,7 +22,7 @@ interface CachedPart {
   readonly isDeleted?: boolean;
   /** when these bytes were first read: the modification time for VS Code */
   readonly since: number;
-  /** the version that an editor has loaded last, if it `savesByField` */
+  /** the version that an editor has loaded last, if it `savesByField` or has an `anchor` */
   readonly shown?: Pick<CachedPart, "part" | "since">;
 }
 
@@ -146,13 +146,15 @@ export class DocumentCache {
   /** Notes that an editor loads the present version. */
   markShown(uri: Uri): void {
     const reading = this.known.get(uri.toString());
-    const shown = reading?.part.savesByField ? { part: reading.part, since: reading.since } : undefined;
+    const shown =
+      reading?.part.savesByField || reading?.part.anchor ? { part: reading.part, since: reading.since } : undefined;
     if (reading) this.known.set(uri.toString(), { ...reading, shown });
   }
 
   /**
    * Prepares VS Code's comparison before a save, which usually has to see the server's version. A value that is saved by
-   * field has the version that was edited instead, once: if its own comparison finds a conflict, the next save shows that.
+   * field or has an anchor has the version that was edited instead, once: if its own comparison finds a conflict, the next
+   * save shows that.
    */
   prepareSave(uri: Uri): void {
     const shown = this.known.get(uri.toString())?.shown;
@@ -201,7 +203,7 @@ export class DocumentCache {
     const address = addressOfUri(uri);
     const range = { offset: 0, length: settings.previewSize(), lines: true };
     const part = await this.sessions.read(address, range, signal);
-    const same = before && Buffer.from(before.part.bytes).equals(part.bytes);
+    const same = before && before.part.anchor === part.anchor && Buffer.from(before.part.bytes).equals(part.bytes);
     const since = same ? before.since : Math.max(now, (before?.since ?? 0) + 1);
     const reading = { part, takenAt: now, since, shown: this.known.get(key)?.shown };
     this.known.set(key, reading);

@@ -96,7 +96,7 @@ export class Saving {
   /** A field that a program keeps writing never passes the comparison, so a conflict leads to a plan without it. */
   private async writeOrOverwrite(address: Address, content: Uint8Array, loaded: DocumentPart): Promise<boolean> {
     try {
-      return await this.write(address, content, loaded.bytes);
+      return await this.write(loaded.anchor ? { ...address, part: loaded.anchor } : address, content, loaded.bytes);
     } catch (error) {
       const mayOverwrite = loaded.savesByField && hasCode(error, "changed");
       if (mayOverwrite && (await this.write({ ...address, part: ANY_VERSION }, content, loaded.bytes))) return true;
@@ -118,10 +118,10 @@ export const canBeSaved = ({ writable, bytes }: DocumentPart): boolean => writab
 /**
  * The size that VS Code is told for a value that can be saved. Before it saves, VS Code compares time and size with
  * what it loaded, also after a restart. A change that keeps the length would go unnoticed and be overwritten, so a
- * fraction below a half, computed from the bytes, is added to the size.
+ * fraction below a half, computed from the bytes and the anchor, is added to the size.
  */
-export function sizeToCompare(bytes: Uint8Array): number {
-  const print = createHash("sha256").update(bytes).digest().readUInt32BE();
+export function sizeToCompare({ bytes, anchor = "" }: DocumentPart): number {
+  const print = createHash("sha256").update(bytes).update(anchor).digest().readUInt32BE();
   return bytes.length + print / 2 ** 33;
 }
 

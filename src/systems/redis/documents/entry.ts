@@ -12,6 +12,7 @@ import type { KeyReader } from "../values/key-reader";
 import type { MemberWriter } from "../values/member-writer";
 import { readType } from "../values/read-type";
 import { readContent } from "../values/stored-entry";
+import { readSurrounded } from "../values/surroundings";
 import { isCollection } from "../values/types";
 import { readStreamEntry } from "./stream";
 
@@ -32,13 +33,17 @@ export async function findEntry(reader: KeyReader, address: Address, { name }: E
   };
 }
 
-/** The exact bytes of a field, a list element or a member, or a stream entry as JSON. */
+/**
+ * The exact bytes of a field, a list element or a member, or a stream entry as JSON.
+ * @param mayBeSaved whether to read an element's neighbors too, which only a save needs
+ */
 export async function readEntry(
   reader: KeyReader,
   members: MemberWriter,
   address: Address,
   { name }: EntryTarget,
   range: Range,
+  mayBeSaved: boolean,
 ): Promise<DocumentPart> {
   const type = await readType(reader);
   const value = isCollection(type) ? await readContent(reader, type, name) : undefined;
@@ -46,11 +51,20 @@ export async function readEntry(
   if (type === "stream") return readPiece(address.part, range, () => readStreamEntry(reader, members, name.toString()));
   if (type === "set" || type === "zset")
     return { ...partOfBytes(name, address.part, range), source: keyValue(reader.key) };
-  const bytes = typeof value === "number" ? await readLongField(reader, name, value) : value;
+  const fits = typeof value !== "number" && value.length <= range.length;
+  const element = type === "list" && mayBeSaved && fits && (await readSurrounded(reader, Number(`${name}`)));
+  if (element === undefined) throw nothingAt(address);
+  const stored = element ? element.content : value;
+  const bytes = typeof stored === "number" ? await readLongField(reader, name, stored) : stored;
   if (!bytes) throw nothingAt(address);
   const documentPart = partOfBytes(bytes, address.part, range);
   const writable = typeof value !== "number" && documentPart.bytes.length === bytes.length;
-  return { ...documentPart, source: keyValue(reader.key), ...(writable && { writable }) };
+  return {
+    ...documentPart,
+    source: keyValue(reader.key),
+    ...(writable && { writable }),
+    ...(element && { anchor: `@${element.surroundings}` }),
+  };
 }
 
 export async function readLongField(reader: KeyReader, name: Buffer, length: number): Promise<Buffer | undefined> {

@@ -74,7 +74,7 @@ export class KeyDocuments {
     if (target.kind !== "key") throw new Failure({ code: "invalid", what: ONLY_KEYS });
     const reader = new KeyReader(route, target.db, target.key, signal);
     const members = new MemberWriter(target.key, signal, range.decoded ? decoder : undefined);
-    if (entry) return readEntry(reader, members, address, entry, range);
+    if (entry) return readEntry(reader, members, address, entry, range, range.lines === true && this.access === "edit");
     const { writable, ...read } = await readKey(reader, members, address.part, range, this.opened.namesOnly);
     const source = keyValue(target.key);
     const decodable = read.decodable || (read.language !== undefined && decoder?.hasRule(source));

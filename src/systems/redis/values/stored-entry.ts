@@ -17,7 +17,7 @@ export interface StoredEntry {
   /** of a stream entry: names and values in turn */
   readonly fields?: readonly Buffer[];
   readonly position?: number;
-  /** Of an element that has an equal one: see `surroundings.ts`. */
+  /** Of a list's element: see `surroundings.ts`. */
   readonly surroundings?: string;
 }
 

@@ -67,6 +67,43 @@ describe("edits of one entry", () => {
     assert.deepEqual(await client.lrange("l", 0, -1), ["first", "x", "", "last"]);
   });
 
+  it("does not take a new, equal element for one that was unique", async () => {
+    await client.rpush("k", "X", "a", "b");
+    const target = await entry("k", "0");
+    await client.lpush("k", "c", "X");
+    for (const edit of ["changeEntry", "deleteEntry"])
+      assert.match(await saidBy(editor.do(edit, target, { value: "NEW" })), /^changed.*may have shifted/);
+    assert.deepEqual(await client.lrange("k", 0, -1), ["X", "c", "X", "a", "b"]);
+  });
+
+  /** Opens the document of an element of `k`, and returns its address as the editor saves it. */
+  async function openElement(index: number): Promise<Address> {
+    const address = child(keyAt(0, "k"), `${index}`);
+    const { anchor } = await editor.session.read(address, { offset: 0, length: 1_000, lines: true }, NEVER);
+    return { ...address, part: anchor };
+  }
+
+  it("does not save an element's document over an equal one, before or after the plan", async () => {
+    await client.rpush("k", "a", "X", "b", "X", "c");
+    const element = await openElement(1);
+    const plan = await editor.save(element, "NEW", Buffer.from("X"));
+    await client.lpop("k", 2);
+    await assert.rejects(editor.save(element, "NEW", Buffer.from("X")), /may have shifted/);
+    await assert.rejects(apply(plan), /may have shifted/);
+    assert.deepEqual(await client.lrange("k", 0, -1), ["b", "X", "c"]);
+  });
+
+  it("changes an element at any index, and then saves it, while others are appended", async () => {
+    await client.rpush("k", ...Array(202).fill("old"));
+    for (const index of [201, 200, 199, 5, 0]) {
+      const [row, element] = [await entry("k", `${index}`), await openElement(index)];
+      await client.rpush("k", "later");
+      await editor.do("changeEntry", row, { value: "changed" });
+      await apply(await editor.save(element, "saved", Buffer.from("changed")));
+      assert.equal(await client.lindex("k", index), "saved");
+    }
+  });
+
   it("changes members, scores and streams", async () => {
     await client.expire("s", 1_000);
     await editor.do("changeEntry", await entry("s", "one"), { value: "two" });

@@ -54,7 +54,9 @@ export async function saveEntryPlan(
   content: Uint8Array,
   loaded: Uint8Array,
 ): Promise<Draft> {
-  const entry = await readEdited(context, [{ ...address, part: computeVersion(Buffer.from(loaded)) }]);
+  const [, surroundings = ""] = address.part?.split("@") ?? [];
+  const part = `${computeVersion(Buffer.from(loaded))}@${surroundings}`;
+  const entry = await readEdited(context, [{ ...address, part }]);
   return { ...(await valuePlan(context, entry, () => Buffer.from(content))), button: text("Save") };
 }
 

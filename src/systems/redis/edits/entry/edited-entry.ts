@@ -53,13 +53,16 @@ async function unchangedContent(reader: KeyReader, entry: Named, version: string
   if (mayOverwrite && version === ANY_VERSION) return content;
   const [own, surroundings] = version.split("@");
   const isSame = content !== undefined && computeVersion(content, entry.type) === own;
-  if (isSame && (!surroundings || (await hasSurroundings(reader, surroundings)))) return content;
+  if (isSame && (!surroundings || (await hasSurroundings(reader, Number(`${entry.name}`), surroundings))))
+    return content;
   throw new Failure({
     code: "changed",
     what:
       content === undefined
         ? text("Nothing was changed: {0} no longer exists.", entryName(entry))
-        : text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
+        : isSame
+          ? text("Nothing was changed: {0} has other neighbors now, so the list may have shifted.", entryName(entry))
+          : text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
     fix: mayOverwrite
       ? text("Refresh, and try again. To overwrite a value that keeps changing, double-click its cell in the table.")
       : text("Refresh, review the change, and try again."),
