@@ -120,7 +120,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await assertAccessible(panel.frame);
   });
 
-  it("retries the checked jobs after editing was allowed, and then removes all others", async () => {
+  it("retries the checked jobs after editing was allowed, and removes the matching ones and then all", async () => {
     const ask = async (...command: string[]) => (await redisCli(server, ["-n", "1", ...command])).trim();
     await check("card declined for order 2");
     await check("card declined for order 7");
@@ -135,8 +135,18 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     assert.equal(await ask("LRANGE", "bull:invoices:wait", "0", "1"), "8\n3");
     await tab(/^Waiting\s*9/).waitFor();
     await workbench.runCommand("Notifications: Clear All Notifications");
+    const filter = panel.frame.getByRole("textbox", { name: "Filter jobs" });
+    await filter.fill("declined for order 1");
+    await panel.frame.getByRole("button", { name: "Retry 3 Matching…" }).waitFor();
+    await workbench.picture("jobs-matching");
+    await panel.press("Remove 3 Matching…");
+    assert.match(await workbench.dialog("Remove"), /Remove 3 jobs from the queue “invoices”\?/);
+    await tab(/^Failed\s*7/).waitFor();
+    assert.equal(await ask("EXISTS", "bull:invoices:2", "bull:invoices:11", "bull:invoices:12"), "0");
+    await workbench.runCommand("Notifications: Clear All Notifications");
+    await filter.fill("");
     await panel.press("Remove All…");
-    assert.match(await workbench.dialog("Remove"), /Remove 10 jobs from the queue “invoices”\?/);
+    assert.match(await workbench.dialog("Remove"), /Remove 7 jobs from the queue “invoices”\?/);
     await panel.frame.getByText("The queue holds no failed jobs.").waitFor();
     assert.equal(await ask("ZCARD", "bull:invoices:failed"), "0");
     await workbench.runCommand("Notifications: Clear All Notifications");
@@ -147,6 +157,12 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await panel.open("mailers (jobs)");
     await panel.details.getByRole("button", { name: /^Pending\s*40/ }).click();
     await tab(/^All Pending\s*40/, true).waitFor();
+    const filter = panel.frame.getByRole("textbox", { name: "Filter pending entries" });
+    await filter.fill("worker-1");
+    await panel.frame.getByRole("button", { name: "Claim 40 Matching…" }).waitFor();
+    await panel.press("Acknowledge 40 Matching…");
+    assert.match(await workbench.dialog("Cancel"), /Acknowledge 40 entries\?/);
+    await filter.fill("");
     await check("3");
     await check("12");
     await panel.row("12").getByText("worker-1").click();

@@ -4,6 +4,7 @@ import { figure, fill } from "../shared/text";
 import { Ticking } from "./cell";
 import { FacetMenus } from "./facets";
 import { FieldMenu } from "./field-menu";
+import { isNarrowed } from "./lines";
 import type { LinesProps } from "./model";
 import type { Scan } from "./protocol/messages";
 import { TrailingLink } from "./trailing-link";
@@ -75,9 +76,27 @@ function Extent({ model, state: { taken, store }, frame: { words, locale, isGrou
   );
 }
 
-/** The buttons for the checked rows, or else those of the table. A checked row that a filter hides is not acted on. */
-function Buttons({ model, state: { checked }, frame: { words, locale, toolbar, selection }, lines }: LinesProps) {
-  const rows = checked?.size ? lines.map(({ row }) => row.id).filter((id) => checked.has(id)) : [];
+/**
+ * The buttons for the checked rows, or else for those that match the filter, or else those of the table. A checked row
+ * that a filter hides is not acted on.
+ */
+function Buttons({
+  model,
+  state: { checked, choices },
+  frame: { words, locale, toolbar, selection },
+  lines,
+}: LinesProps) {
+  const listed = selection ? lines.map(({ row }) => row.id) : [];
+  const rows = listed.filter((id) => checked?.has(id));
+  const onMatching = selection?.flatMap(({ id, matching }) => (matching ? { id, ...matching } : []));
+  if (rows.length === 0 && onMatching?.length && isNarrowed(choices))
+    return (listed.length ? onMatching : []).map(({ id, label, title }) => (
+      <ActionButton
+        key={id}
+        action={{ title, label: fill(label, figure(listed.length, locale)) }}
+        onPress={() => model.post({ type: "actionOnAll", action: id, rows: listed })}
+      />
+    ));
   if (!selection || rows.length === 0)
     return toolbar?.map((action) => (
       <ActionButton key={action.id} action={action} onPress={() => model.act(action.id, "")} />

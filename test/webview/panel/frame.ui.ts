@@ -48,7 +48,16 @@ const frame: Frame = {
     { id: "index", label: "Index", align: "end", grow: 0 },
     { id: "value", label: "Value", holdsFields: true },
   ],
-  selection: [{ id: "retry", label: "Retry {0} Jobs…", labelForOne: "Retry Job…", isPrimary: true }],
+  selection: [
+    {
+      id: "retry",
+      label: "Retry {0} Jobs…",
+      labelForOne: "Retry Job…",
+      isPrimary: true,
+      matching: { label: "Retry {0} Matching…" },
+    },
+  ],
+  toolbar: [{ id: "retryAll", label: "Retry All…" }],
 };
 
 describe("the frame of a page", () => {
@@ -126,6 +135,19 @@ describe("the frame of a page", () => {
     await panel.said("choices", (said) => said.choices.tab === "waiting" && said.choices.filter === "");
     await send(rows, { frame: { ...frame, tabs: { all: tabs, selected: "waiting" } } });
     assert.equal(await find("input:checked").count(), 0);
+  });
+
+  it("offers only the matching rows while a filter is set, and says if others are not loaded", async () => {
+    await open();
+    await send(rows, { isPartial: true });
+    await find('[data-index="0"] input').click();
+    await find(".filter input").fill("door");
+    await button("Retry 3 Matching…").click();
+    assert.deepEqual(await panel.said("actionOnAll"), { type: "actionOnAll", action: "retry", rows: ["1", "2", "3"] });
+    await panel.page.getByText("Only the 5 loaded rows are filtered.").waitFor();
+    await find(".filter input").fill("absent");
+    await panel.page.getByText("Nothing matches the filter.").waitFor();
+    assert.equal(await find(".tools-end button").count(), 0);
   });
 
   it("opens the suggested row once, and unfolds a range of its code", async () => {

@@ -13,8 +13,8 @@ export type JobsSnapshot = ListSnapshot<Job, JobState>;
 
 export const COPY_JOB = "copyJob";
 
-/** The labels for the open job, for one and several checked jobs, and for all of a state. */
-type ActionWords = Readonly<Record<"open" | "one" | "several" | "all", Text> & { icon: string }>;
+/** The labels for the open job, for one and several checked jobs, for those that match the filter, and for all of a state. */
+type ActionWords = Readonly<Record<"open" | "one" | "several" | "matching" | "all", Text> & { icon: string }>;
 
 export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
   retry: {
@@ -22,6 +22,7 @@ export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
     open: text("Retry…"),
     one: text("Retry 1 Job…"),
     several: text("Retry {0} Jobs…"),
+    matching: text("Retry {0} Matching…"),
     all: text("Retry All…"),
   },
   runNow: {
@@ -29,6 +30,7 @@ export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
     open: text("Run Now…"),
     one: text("Run 1 Job Now…"),
     several: text("Run {0} Jobs Now…"),
+    matching: text("Run {0} Matching Now…"),
     all: text("Run All Now…"),
   },
   remove: {
@@ -36,6 +38,7 @@ export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
     open: text("Remove…"),
     one: text("Remove…"),
     several: text("Remove…"),
+    matching: text("Remove {0} Matching…"),
     all: text("Remove All…"),
   },
 };

@@ -11,7 +11,16 @@ import { TableWriter } from "../table-writer";
 import { COPY_JOB, JOB_ACTION_WORDS, type JobsSnapshot, offerActions, toActionOnAll } from "./job-actions";
 import { formatJobCount, STATE_LABELS } from "./job-states";
 import { listJobColumns } from "./job-table";
-import { buildLagAction, buildOpenAction, describeAge, describeVerdict, getSubjectId, LIST_ACTIONS } from "./list-page";
+import {
+  buildLagAction,
+  buildOpenAction,
+  describeAge,
+  describeMatching,
+  describeVerdict,
+  getSubjectId,
+  LIST_ACTIONS,
+  ON_WHOLE_TAB,
+} from "./list-page";
 
 /** Max workers in a tooltip. */
 const MAX_NAMES = 20;
@@ -50,16 +59,17 @@ export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: J
       buildOpenAction(write),
     ],
     ...(buttons.length > 0 && {
-      selection: buttons.map(({ id, one, several }) => ({
+      selection: buttons.map(({ id, one, several, matching }) => ({
         id,
         label: write.say(several),
         labelForOne: write.say(one),
+        matching: describeMatching(matching, snapshot, write),
         isPrimary: id !== "remove",
       })),
       toolbar: buttons.map(({ id, all }) => ({
         id: toActionOnAll(id),
         label: write.say(all),
-        title: write.say(text("Applies to the whole tab, including rows that are filtered out or not loaded.")),
+        title: write.say(ON_WHOLE_TAB),
       })),
     }),
     filterLabel: write.say(text("Filter jobs")),

@@ -50,6 +50,15 @@ export const buildOpenAction = (write: TableWriter): Action => ({
   isDefault: true,
 });
 
+/** The tooltip of a button that is shown while no filter is set. */
+export const ON_WHOLE_TAB = text("Applies to the whole tab, including rows that are not loaded.");
+
+/** The words of a button for the rows that match the filter, which sees only the loaded ones. */
+export function describeMatching(label: Text, snapshot: AnyList | undefined, write: TableWriter) {
+  const title = text("Rows that are not loaded stay as they are, even if they would match.");
+  return { label: write.say(label), ...(snapshot?.list?.hasMore && { title: write.say(title) }) };
+}
+
 /** The verdict, if it is or may be trouble. */
 export function describeVerdict(group: GroupLag | undefined, write: TableWriter): readonly Fact[] {
   if (!group) return [];

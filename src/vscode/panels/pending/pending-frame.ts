@@ -7,7 +7,15 @@ import type { ListSnapshot } from "../../../features/lag/list-feed";
 import { streamFigures } from "../../../features/lag/snapshot";
 import type { Fact, Tabs } from "../../../webview/shared/heading";
 import { toActionOnAll } from "../jobs/job-actions";
-import { buildLagAction, buildOpenAction, describeAge, describeVerdict, LIST_ACTIONS } from "../jobs/list-page";
+import {
+  buildLagAction,
+  buildOpenAction,
+  describeAge,
+  describeMatching,
+  describeVerdict,
+  LIST_ACTIONS,
+  ON_WHOLE_TAB,
+} from "../jobs/list-page";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
 
@@ -31,7 +39,7 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
   const onAll = ({ id }: Edit, label: Text) => ({
     id: toActionOnAll(id),
     label: write.say(label),
-    title: write.say(text("Applies to the whole tab, including rows that are filtered out or not loaded.")),
+    title: write.say(ON_WHOLE_TAB),
   });
   const badge = write.say(text("Group of the stream {0}", shownPath([stream])));
   return {
@@ -66,11 +74,12 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
     ],
     ...(snapshot?.list?.items.size && {
       selection: [
-        toAction(ACKNOWLEDGE),
+        { ...toAction(ACKNOWLEDGE), matching: describeMatching(text("Acknowledge {0} Matching…"), snapshot, write) },
         {
           id: CLAIM.id,
           label: write.say(text("Claim {0} Entries…")),
           labelForOne: write.say(text("Claim 1 Entry…")),
+          matching: describeMatching(text("Claim {0} Matching…"), snapshot, write),
           isPrimary: true,
         },
       ],

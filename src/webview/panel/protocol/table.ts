@@ -163,6 +163,8 @@ export interface Fields {
 /** A button for the checked rows. In its label, `{0}` stands for their number. */
 export interface SelectionAction extends Action {
   readonly labelForOne?: string;
+  /** Its words while a filter is set and no row is checked. It then takes the matching rows, and replaces `Frame.toolbar`. */
+  readonly matching?: Pick<Action, "label" | "title">;
 }
 
 /** A text that the user has typed into a cell. */
