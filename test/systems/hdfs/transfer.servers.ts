@@ -91,6 +91,16 @@ describe("checkpoints and copies of a real HDFS", () => {
     assert.equal(await files.content(...trash, "later", "deep", "new"), "run");
   });
 
+  it("knows the newest saved file by its ID after it was renamed and touched", async () => {
+    await write("n/newest");
+    const checkpoint = await saves.save(at("n", "p"));
+    await move("n/newest", "n/renamed");
+    const later = `${Date.now() + 3_600_000}`;
+    await files.set("SETTIMES", path("n/renamed"), { modificationtime: later, accesstime: later });
+    await saves.restore(checkpoint);
+    assert.deepEqual(await names("n"), ["renamed"]);
+  });
+
   it("fetches the files of an undo from the trash, also beside namesakes and after HDFS has aged the trash", async () => {
     await write("u/old");
     const checkpoint = await saves.save(at("u", "p"));

@@ -353,6 +353,27 @@ describe("restoring Redis", () => {
       assert.deepEqual(await takeSnapshot(client), original);
     });
 
+  it("makes room on a full server by deleting only the keys that it replaces", async () => {
+    await client.mset({
+      ...toKeys("key:", 300, "v".repeat(5_000)),
+      "theirs:a": "saved",
+      lasting: "saved",
+      log: "saved",
+    });
+    const checkpoint = await saves.save(DB);
+    await client.del(Object.keys(toKeys("key:", 300)));
+    await client
+      .multi()
+      .del("log")
+      .set("theirs:a", "run")
+      .pexpire("lasting", DAY_MS)
+      .rpush("log", ...range(1_600).map(() => "x".repeat(5_000)))
+      .exec();
+    await client.config("SET", "maxmemory", (await readUsedMemory()) - 1_000_000, "maxmemory-policy", "noeviction");
+    await saves.restore(checkpoint, { excluded: [namespaceAt(DB, "theirs:")] });
+    assert.deepEqual([await client.mget("theirs:a", "lasting"), await client.strlen("log")], [["run", "saved"], 5]);
+  });
+
   it("keeps a list that cannot be read consistently, as the plan says", async () => {
     await client.rpush("q", ...range(50_000));
     const checkpoint = await saves.save(DB);
@@ -468,6 +489,19 @@ describe("restoring Redis", () => {
       await saves.restore(checkpoint, { acceptServer });
       assert.match(why, /does not tell its identity/);
       assert.equal(await client.get("a"), "old");
+    });
+
+    it("writes nothing if the undo copy would come from the other server", async () => {
+      const checkpoint = await saves.save(DB);
+      await client.set("a", "precious");
+      const plan = await saves.plan(checkpoint);
+      tunnel.target = other.port;
+      saves.changeProfile({ connections: toConnections({ delimiter: "." }) });
+      await assert.rejects(saves.plan(checkpoint), /another identity/);
+      // The session now reads the other server, while the connection that writes would reach the right one.
+      tunnel.target = server.port;
+      await assert.rejects(saves.apply(plan), /Another server now responds at this address/);
+      assert.deepEqual([await client.get("a"), await saves.listUndoCopies()], ["precious", []]);
     });
 
     it("writes nothing if only new connections lead to the other server", async () => {

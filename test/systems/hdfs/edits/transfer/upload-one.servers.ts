@@ -1,6 +1,7 @@
 // @needs hdfs @core
 
 import assert from "node:assert/strict";
+import { appendFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { servers } from "../../../../../dev/servers/shared";
@@ -71,6 +72,17 @@ describe("an upload that fails half-way", () => {
       assert.equal(outcome.failed[0]?.code, "notFound");
       assert.match(told(outcome).join(), /^The directory \/upload-one\.servers\/gone no longer exists\./);
       assert.ok(!(await files.names(TOP)).includes("gone"));
+    }));
+
+  it("does not take the beginning of a growing file for all of it", () =>
+    withFolder(async (folder) => {
+      const source = join(folder, "log");
+      await writeFile(source, "first");
+      await files.mkdir(TOP, "growing");
+      proxy.spoil = (asked) => void (asked.startsWith("PUT CREATE") && appendFileSync(source, " second"));
+      const outcome = await spoilt.do("upload", at(TOP, "growing"), { files: [source] });
+      assert.match(told(outcome).join(), /log changed during the upload/);
+      assert.deepEqual(await files.names(TOP, "growing"), []);
     }));
 
   it("says that something was left only where it was", () =>

@@ -33,6 +33,10 @@ describe("the plan of a reset", () => {
     assert.deepEqual(then({ to: "shift", by: -3n }, at(15n)), [12n, false]);
   });
 
+  it("goes to offset 0, and not to the end, for a time before the first record", () => {
+    assert.deepEqual(then({ to: "time", at: 5n }, at(15n, 0n, 20n, 0n)), [0n, false]);
+  });
+
   it("stays inside of what is kept", () => {
     assert.deepEqual(then({ to: "offset", offset: 5n }, at(15n)), [10n, true]);
     assert.deepEqual(then({ to: "offset", offset: 50n }, at(15n)), [20n, true]);
