@@ -318,6 +318,7 @@ describe("the page of a collection, in the single tree", () => {
       await workbench.quickInput.answer(`cluster://shop/redis/0/work/${index}`);
       await workbench.editorText(content);
     };
+    await workbench.runCommand("View: Close All Editors");
     await client.rpush("work", "a", "twin", "middle", "twin");
     await open(2, "middle");
     await type("b");

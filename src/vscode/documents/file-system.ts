@@ -49,7 +49,7 @@ export class ClusterFileSystem implements FileSystemProvider {
       const { part, since } = await this.documents.open(uri);
       void this.openingTabs.content(uri, part, node.tabular).catch((error) => this.openingTabs.failure(uri, error));
       const file = { type: FileType.File, ctime: 0, mtime: part.modified ?? since, size: part.bytes.length };
-      if (this.saving.mayWrite(uri)) return { ...file, size: sizeToCompare(part.bytes) };
+      if (this.saving.mayWrite(uri)) return { ...file, size: sizeToCompare(part) };
       return { ...file, permissions: FilePermission.Readonly };
     });
   }

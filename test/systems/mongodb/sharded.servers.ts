@@ -58,6 +58,18 @@ describeMongodb("edits on a sharded MongoDB", () => {
     assert.deepEqual(await stored(1), [{ tenant: "a" }, { tenant: "b" }]);
   });
 
+  it("refuses a shared _id whose documents do not fit into one response", async () => {
+    await pymongo(
+      port,
+      'db.items.insert_many([{"_id": 5, "tenant": t, "s": "x" * 9000000} for t in "ab"]).acknowledged',
+    );
+    try {
+      await assert.rejects((await open(port)).delete("items", 5), /Several documents/);
+    } finally {
+      await tellMongodb(port, "shop", { delete: "items", deletes: [{ q: { _id: 5 }, limit: 0 }] });
+    }
+  });
+
   it("lists, finds and opens each of the documents that share an _id", async () => {
     const ids = [10, 11, 12];
     for (const id of ids) for (const tenant of id === 11 ? ["a"] : ["a", "b"]) await add(id, tenant);
