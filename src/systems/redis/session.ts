@@ -6,7 +6,7 @@ import { describeIdleReset } from "../kit/search/trace";
 import { RedisChanges } from "./changes/source";
 import { withChannels } from "./channels/session";
 import { tryCommands } from "./client/rights";
-import { clusterServers } from "./client/servers";
+import { listTestedNodes } from "./client/tested-nodes";
 import { RedisConsole } from "./console/source";
 import { findEntry } from "./documents/entry";
 import { KeyDocuments } from "./documents/key-documents";
@@ -108,7 +108,7 @@ export async function openSession(connection: Connection, context: SessionContex
       return documents.read(address, range, signal);
     },
     rights: (signal) => tryCommands(opened.node, opened.home, signal),
-    servers: async (signal) => clusterServers(connection.values, await opened.deployment.nodes(signal)),
+    servers: (signal) => listTestedNodes(opened, connection.values, signal),
     async close() {
       tree.keyspaces.close();
       commands.close();

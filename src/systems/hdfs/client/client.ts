@@ -8,6 +8,7 @@ import { serverWords } from "../../kit/network-failure";
 import type { Authenticator, Authorization } from "../auth/authenticator";
 import { type LoginRequest, type ReadResponse, sendWithLogin } from "../auth/send-with-login";
 import type { Call } from "./call";
+import { DataNodeCheck } from "./datanode-check";
 import type { Endpoint } from "./endpoint";
 import { protocolFailure, type ServerName } from "./failures";
 import type { NameNodes } from "./namenodes";
@@ -50,11 +51,12 @@ export class Client {
     private readonly authenticator: Authenticator,
     /** maps announced DataNodes to addresses that can be reached from here */
     readonly hostMap: HostMap = new Map(),
+    readonly dataNodes = new DataNodeCheck(),
   ) {}
 
   /** A client for the same user with another transport. */
   by(transport: Transport, namenodes = this.namenodes): Client {
-    return new Client(transport, namenodes, this.authenticator, this.hostMap);
+    return new Client(transport, namenodes, this.authenticator, this.hostMap, this.dataNodes);
   }
 
   /** The NameNode that answered last. */

@@ -1,5 +1,6 @@
 import { Failure, isFailure } from "../../../core/failure";
 import { type Message, type Text, text } from "../../../core/text";
+import type { AnnouncedServer } from "../../kit/announced-nodes";
 import { checkScheme, explainFault, requestFailure, systemWords } from "../../kit/network-failure";
 
 /** The server that a failure is about. */
@@ -13,6 +14,8 @@ export interface ServerName {
   readonly writes?: boolean;
   /** true: the server has answered before, so its address is right */
   readonly known?: boolean;
+  /** the entries for the host map, if a DataNode cannot be reached */
+  readonly proposed?: AnnouncedServer["proposed"];
 }
 
 export const formatServerName = ({ host, role }: ServerName): Message =>
@@ -36,15 +39,19 @@ export function connectionFailure(cause: unknown, server: ServerName): Failure {
   });
 }
 
+export function dialledDataNode(server: ServerName): AnnouncedServer {
+  const { host, announced = host, known, proposed } = server;
+  const fields = { map: "hostMap", ca: "ca" };
+  return { server: formatServerName(server), fields, hostPort: host, announced, hasResponded: known, proposed };
+}
+
 /**
  * The most common problem: the NameNode announces a host name that cannot be resolved outside of the cluster. The
  * NameNode itself works, so the code is always "unavailable".
  */
 function dataNodeFailure(cause: unknown, server: ServerName): Failure {
-  const { host, announced = host, known, writes } = server;
-  const fields = { map: "hostMap", ca: "ca" };
-  const dialled = { server: formatServerName(server), fields, hostPort: host, announced, hasResponded: known };
-  const fault = requestFailure(cause, dialled, { unknown: { what: systemWords(cause) } });
+  const { host, writes } = server;
+  const fault = requestFailure(cause, dialledDataNode(server), { unknown: { what: systemWords(cause) } });
   return new Failure({
     code: "unavailable",
     what: writes

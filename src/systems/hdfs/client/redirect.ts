@@ -54,7 +54,7 @@ export function askNameNode<T>(
   return client.ask(request, call, follow, (status) => [200, 302, 303, 307].includes(status));
 }
 
-export function askDataNode<T>(
+export async function askDataNode<T>(
   client: Client,
   { method, operation, path }: Operation,
   redirect: Redirect,
@@ -64,7 +64,11 @@ export function askDataNode<T>(
 ): Promise<T> {
   const { gateway, ...address } = redirect;
   const server: ServerName = { host: formatHostPort(address.origin), role: "DataNode" };
-  const request = { method, operation, role: server.role, ...address, body };
+  // Only a NameNode's own redirect has this parameter. That of a gateway leads to the gateway, under any of its names.
+  if (address.announced && /[?&]namenoderpcaddress=/.test(address.target))
+    await client.dataNodes.verify(client, address.announced, call, method !== "GET");
+  const nameNode = mapNameNode(client.namenodes.current, client.hostMap);
+  const request = { method, operation, role: server.role, ...address, nameNode, body };
   const use = async (message: Message) => {
     const { statusCode: status } = message;
     if (status !== 200 && status !== 201) throw await client.explainBadResponse(message, server, showPath(path));

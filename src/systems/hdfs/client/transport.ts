@@ -1,6 +1,7 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { size } from "../../../core/text";
+import { proposeEntries } from "../../kit/announced-nodes";
 import { formatHostPort } from "../../kit/fields";
 import { readUpTo } from "../../kit/http/body";
 import { type HttpRequest, HttpTransport } from "../../kit/http/transport";
@@ -18,6 +19,8 @@ export interface Request {
   readonly origin: Origin;
   /** only for a DataNode, whose `origin` is already mapped: its address in the redirect */
   readonly announced?: Origin;
+  /** for a DataNode: where the NameNode is reached, whose host is proposed for the host map */
+  readonly nameNode?: Origin;
   readonly role: ServerName["role"];
   /** path and query, percent-encoded, sent exactly as they are */
   readonly target: string;
@@ -68,7 +71,8 @@ export class Transport {
       outcome = "done";
       return result;
     } catch (error) {
-      throw connectionFailure(error, server);
+      const proposed = request.nameNode && proposeEntries([server.announced ?? host], request.nameNode);
+      throw connectionFailure(error, { ...server, proposed });
     } finally {
       this.context.log(
         `${request.operation} at ${server.host}: ${outcome}, ${Math.round(performance.now() - begin)} ms`,

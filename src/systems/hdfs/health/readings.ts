@@ -37,6 +37,7 @@ export interface Heartbeat {
 }
 
 export interface NameNodeInfo {
+  readonly blockPoolId?: string;
   readonly clusterId?: string;
   /** the NameNode's explanation; empty if safe mode is off */
   readonly safeMode: string;

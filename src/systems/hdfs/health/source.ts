@@ -23,10 +23,11 @@ const SETTINGS_TTL_MS = 300_000;
 /** Takes three steps: the state of the profile's NameNodes, their details, and the nodes that those name. */
 export class HdfsHealth implements HealthSource {
   private readonly recentSettings: RecentCache<Settings | Failure>;
-  /** These three outlive the NameNodes that reported them, so that an outage can be explained. */
+  /** These four outlive the NameNodes that reported them, so that an outage can be explained. */
   private readonly lastSettings = new Map<Endpoint, Settings>();
   private readonly rpcAddresses = new Map<Endpoint, string | undefined>();
   private witnesses: readonly Origin[] = [];
+  private identity: Pick<NameNodeInfo, "clusterId" | "blockPoolId"> | undefined;
   private readonly journalContacts = new JournalContacts();
 
   constructor(
@@ -56,9 +57,10 @@ export class HdfsHealth implements HealthSource {
     const { matches, strays } = matchMembers(own, members, (endpoint, web) => servlets.leadsTo(endpoint, web));
     const info = bestInfo(own);
     if (info) this.witnesses = pickWitnesses(info.dataNodes, staleMs);
+    if (info) this.identity = { clusterId: info.clusterId, blockPoolId: info.blockPoolId };
     const needsWitnesses = matches.some(({ reading }) => !reading || isFailure(reading.report));
 
-    const readingMatches = Promise.all(matches.map((match) => this.readMatch(match, own, info, signal)));
+    const readingMatches = Promise.all(matches.map((match) => this.readMatch(match, own, signal)));
     const readJournals = async () => {
       // If the profile's NameNodes are down, only the others name the JournalNodes.
       const nodes = (info ?? bestInfo(await readingMatches))?.journalNodes ?? [];
@@ -69,7 +71,7 @@ export class HdfsHealth implements HealthSource {
     };
     const [found, heartbeats, [responding, epoch]] = await Promise.all([
       readingMatches,
-      readHeartbeats(servlets, needsWitnesses ? this.witnesses : [], signal),
+      readHeartbeats(servlets, needsWitnesses ? this.witnesses : [], this.identity?.blockPoolId, signal),
       readJournals(),
     ]);
     const nameNodes = found.map(({ service, ...node }) => ({
@@ -120,12 +122,7 @@ export class HdfsHealth implements HealthSource {
   }
 
   /** Reads a NameNode that the profile does not name. */
-  private async readMatch(
-    { reading, member }: Match,
-    own: readonly EndpointReading[],
-    known: NameNodeInfo | undefined,
-    signal: AbortSignal,
-  ) {
+  private async readMatch({ reading, member }: Match, own: readonly EndpointReading[], signal: AbortSignal) {
     const { servlets } = this;
     const service = member?.service
       ? formatHostPort(member.service)
@@ -138,7 +135,8 @@ export class HdfsHealth implements HealthSource {
       const info = await readInfo(servlets, server, inner);
       // A name such as localhost means another machine here than in the cluster.
       const isKnown = own.some((one) => !isFailure(one.report) && one.report.rpcAddress === status.rpcAddress);
-      if (!isKnown && (!known || known.clusterId === info.clusterId)) return { ...status, info };
+      const { clusterId, blockPoolId } = this.identity ?? info;
+      if (!isKnown && clusterId === info.clusterId && blockPoolId === info.blockPoolId) return { ...status, info };
       throw new Failure({ code: "unreachable", what: text("From here, {0} leads to another NameNode.", id) });
     });
     return { id, isInProfile: false, report, service };

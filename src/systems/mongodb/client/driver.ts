@@ -12,6 +12,7 @@ import { supplySockets } from "./driver-sockets";
 import { dialledServer, type Target, wrongProtocol } from "./failures";
 import { type Guard, guardedConnection, type RawCall } from "./guarded-connection";
 import { scram } from "./scram";
+import { parseSetIdentity, type SetIdentity } from "./set-identity";
 
 export interface DriverOptions extends Pick<Guard, "permit" | "log"> {
   readonly dial: Dial;
@@ -19,10 +20,14 @@ export interface DriverOptions extends Pick<Guard, "permit" | "log"> {
   readonly timeout: () => number;
   readonly password?: SecretSource;
   readonly credentials?: Credentials;
+  /** true: later sockets must reach the same process as the first, since only that one is verified */
+  readonly isPinned?: boolean;
 }
 
 /** The official driver, bound to one server. */
 export class Driver {
+  /** from the first handshake */
+  identity: SetIdentity | undefined;
   private readonly client: MongoClient;
   private readonly db: Db;
   private readonly calls = new WeakMap<AbortSignal, RawCall>();
@@ -31,11 +36,17 @@ export class Driver {
 
   constructor(
     private readonly server: Target,
-    { dial, timeout, password, credentials, permit, log }: DriverOptions,
+    { dial, timeout, password, credentials, permit, log, isPinned }: DriverOptions,
   ) {
     const closed = this.closed.signal;
     const dialled = dialledServer(server);
-    const connectionType = guardedConnection({ server, permit, log, calls: this.calls, closed });
+    const onHello = (response: Buffer) => {
+      const identity = parseSetIdentity(response);
+      this.identity ??= identity;
+      if (isPinned && identity.processId !== this.identity.processId)
+        throw new Failure(explainFault("closed", dialled));
+    };
+    const connectionType = guardedConnection({ server, permit, log, calls: this.calls, closed, onHello });
     supplySockets(connectionType, {
       open: () =>
         withDeadline(dialled.server, timeout(), closed, (signal) => dial(server, signal)).catch((error: unknown) => {

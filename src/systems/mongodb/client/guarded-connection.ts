@@ -30,13 +30,17 @@ export interface Guard {
   readonly calls: WeakMap<AbortSignal, RawCall>;
   /** Closes all sockets. `MongoClient.close` misses those that are still in their handshake. */
   readonly closed: AbortSignal;
+  /** Gets the first response on each socket, before the login. It throws to close the socket. */
+  readonly onHello: (response: Buffer) => void;
 }
 
 /** The class for the driver's connections. It applies the allow-list, the sent log and the response limits to each socket. */
-export function guardedConnection({ server, permit, log, calls, closed }: Guard): typeof Connection {
+export function guardedConnection({ server, permit, log, calls, closed, onHello }: Guard): typeof Connection {
   const dialled = dialledServer(server);
   return class extends Connection {
     private pending: { readonly check: ResponseCheck; readonly call?: RawCall; response?: Buffer } | undefined;
+
+    private isGreeted = false;
 
     constructor(socket: Socket, options: unknown) {
       super(socket, options);
@@ -87,6 +91,8 @@ export function guardedConnection({ server, permit, log, calls, closed }: Guard)
         pending.response = response;
         if (pending.call) pending.call.response = response;
         else checkHandshake(response);
+        if (!this.isGreeted) onHello(response);
+        this.isGreeted = true;
         // The driver sees a bare success, so it decodes no documents and never repeats a command.
         yield { raw, parse: () => (pending.call ? OK : response) };
       }

@@ -7,6 +7,7 @@ import { RecentCache } from "../../kit/recent-cache";
 import type { Location } from "../client/location";
 import { resolveLocation } from "../client/srv";
 import { type Ask, type HealthOptions, ServerClients } from "./clients";
+import { MemberCheck } from "./member-check";
 import type { Reporter, ServerReading } from "./reading";
 import { replicaSetSample } from "./replica-set";
 import {
@@ -31,12 +32,14 @@ const FSYNC_LOCK = { currentOp: 1, $ownOps: true, opid: -1 };
 /** Reads one server's view of the deployment. The others are only asked while it is not the primary, or does not tell. */
 export class MongodbHealth implements HealthSource {
   private readonly clients: ServerClients;
+  private readonly check: MemberCheck;
   private readonly locations = new RecentCache<Location>(DNS_TTL_MS);
   /** of the previous sample: it leads to the members even if the listed servers are down */
   private previous: Reporter | undefined;
 
   constructor(private readonly options: HealthOptions) {
     this.clients = new ServerClients(options);
+    this.check = new MemberCheck(this.clients, options);
   }
 
   async sample(signal: AbortSignal): Promise<HealthSample> {
@@ -89,15 +92,18 @@ export class MongodbHealth implements HealthSource {
   /** Widens the search until a server accepts writes. */
   private async survey(location: Location, signal: AbortSignal): Promise<Survey> {
     const previous = this.previous?.hello;
+    const listed = location.hosts.map(formatHostPort);
     // As in server selection, an announced server only gets the login if it is in the replica set that announced it.
     const survey = new Survey(
       this.clients,
+      this.check,
+      listed,
       signal,
       location.options.get("replicaset") || previous?.setName || undefined,
     );
     if (this.previous && previous?.role === "primary") await survey.ask([this.previous.address]);
     const remembered = previous && !location.isDirect ? announcedBy(previous) : [];
-    if (!survey.hasWritable) await survey.ask([...location.hosts.map(formatHostPort), ...remembered]);
+    if (!survey.hasWritable) await survey.ask([...listed, ...remembered]);
     if (!survey.hasWritable && !location.isDirect) await survey.ask(survey.announced);
     // The servers may have been replaced by another deployment.
     if (!survey.reporter && survey.contacts.some(({ hello }) => isFailure(hello) && hello.code === "invalid"))

@@ -1,7 +1,9 @@
 import { isFailure } from "../../../core/failure";
 import { formatHostPort, parseHostPort } from "../../kit/fields";
 import { MAX_SERVERS, wrongReplicaSet } from "../client/select-server";
+import { parseSetIdentity } from "../client/set-identity";
 import type { ServerClients } from "./clients";
+import type { MemberCheck } from "./member-check";
 import type { Contact, Reporter } from "./reading";
 import { announcedBy, type Hello, parseHello } from "./responses";
 
@@ -12,6 +14,9 @@ export class Survey {
   /** @param setName members of other replica sets are ignored; absent: the first listed member decides */
   constructor(
     private readonly clients: ServerClients,
+    private readonly check: MemberCheck,
+    /** the servers of the URL */
+    private readonly listed: readonly string[],
     private readonly signal: AbortSignal,
     private setName: string | undefined,
   ) {}
@@ -48,17 +53,22 @@ export class Survey {
       .slice(0, MAX_SERVERS - this.found.size)
       // `hello` is missing before MongoDB 4.2.10, and its old name works everywhere.
       .map(async ([address, host]) => {
-        const hello = await this.clients.ask(host, { ismaster: 1 }, parseHello, this.signal);
-        return { address, host, hello };
+        const read = await this.clients.ask(host, { ismaster: 1 }, parseGreeting, this.signal);
+        return { address, host, ...(isFailure(read) ? { hello: read, identity: undefined } : read) };
       });
-    for (const { address, host, hello } of await Promise.all(asking)) {
+    for (const { address, host, hello, identity } of await Promise.all(asking)) {
       if (!isFailure(hello) && hello.kind === "member") this.setName ??= hello.setName;
       const { setName } = this;
       const isForeign = setName && !isFailure(hello) && hello.kind !== "unconfigured" && hello.setName !== setName;
       this.found.set(address, { address, hello: isForeign ? wrongReplicaSet(host, setName) : hello });
+      if (isForeign || !identity || isFailure(hello) || hello.kind !== "member") continue;
+      if (this.listed.includes(address)) await this.check.trust(host, identity, this.signal);
+      else this.found.set(address, { address, hello: (await this.check.verify(host, identity, this.signal)) ?? hello });
     }
   }
 }
+
+const parseGreeting = (response: Buffer) => ({ hello: parseHello(response), identity: parseSetIdentity(response) });
 
 function rank({ kind, role, primary }: Hello): number {
   if (role === "primary") return 0;

@@ -4,13 +4,15 @@ import { Failure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { formatHostPort, type HostPort, parseHostPort } from "../../kit/fields";
 import type { Command } from "../allowed";
+import type { Announcement } from "./announcement";
 import type { Outcome } from "./client";
+import { ClusterIdentity, type ListedNode } from "./cluster-identity";
 import { listReplicas } from "./cluster-replicas";
 import type { Deployment, KeyCommand, ServerNode } from "./deployment";
 import { ifRefused, withFallback } from "./refusals";
 import { arrayIn, numberIn, type Reply, redirection, textIn } from "./replies";
 
-export type NodeMaker = (server: HostPort) => ServerNode;
+export type NodeMaker = (announcement: Announcement) => ServerNode;
 
 interface SlotRange {
   readonly first: number;
@@ -30,6 +32,7 @@ const STEPS: ReadonlySet<string> = new Set(["WATCH", "MULTI", "EXEC"]);
 export class ClusterDeployment implements Deployment {
   readonly mode = "cluster";
   private readonly known = new Map<string, ServerNode>();
+  private readonly identity = new ClusterIdentity();
   private slots: readonly SlotRange[] | undefined;
 
   /** @param seed the node of the profile's URL, whose address is `origin` */
@@ -37,8 +40,10 @@ export class ClusterDeployment implements Deployment {
     private readonly seed: ServerNode,
     private readonly origin: HostPort,
     private readonly make: NodeMaker,
-  ) {
-    this.known.set(seed.hostPort, seed);
+  ) {}
+
+  announce(address: HostPort): Announcement {
+    return this.identity.announce(address);
   }
 
   async nodes(signal: AbortSignal): Promise<readonly ServerNode[]> {
@@ -127,7 +132,7 @@ export class ClusterDeployment implements Deployment {
   }
 
   close(): void {
-    for (const node of this.known.values()) node.close();
+    for (const node of [this.seed, ...this.known.values()]) node.close();
   }
 
   private async send(
@@ -171,11 +176,18 @@ export class ClusterDeployment implements Deployment {
   private async read(signal: AbortSignal): Promise<readonly SlotRange[]> {
     let failure: unknown;
     // Nodes that did not answer before are asked last, since they would use up the time.
-    const nodes = [...new Set(this.known.values())].sort((one, other) => Number(one.away) - Number(other.away));
+    const nodes = [...new Set([this.seed, ...this.known.values()])].sort(
+      (one, other) => Number(one.away) - Number(other.away),
+    );
     for (const node of nodes) {
       try {
         const ask = (subcommand: string) => node.callAmong(nodes.length, 0, ["CLUSTER", subcommand], signal);
         const slots = await withFallback(ask("SLOTS"), () => ask("NODES").then(slotsInNodes));
+        // During an outage, the seed is an announced node, and not the one at the URL.
+        if (node === this.seed && !node.route)
+          await this.identity.identifySeed((command) => node.callAmong(nodes.length, 0, command, signal));
+        const listed = arrayIn(slots).flatMap((range) => this.listNodes(range));
+        if (listed.length) this.identity.update(listed);
         const ranges = arrayIn(slots).map((range) => this.range(range));
         if (ranges.length) return ranges;
         failure = new Failure({
@@ -196,6 +208,16 @@ export class ClusterDeployment implements Deployment {
     return { first: numberIn(first), last: numberIn(last), node: this.nodeAt(master) };
   }
 
+  private listNodes(range: Reply): readonly ListedNode[] {
+    return arrayIn(range)
+      .slice(2)
+      .map((endpoint, index) => ({
+        id: textIn(arrayIn(endpoint)[2] ?? "") || undefined,
+        address: this.addressAt(endpoint),
+        isMaster: index === 0,
+      }));
+  }
+
   private nodeAt(endpoint: Reply | undefined): ServerNode {
     return this.node(this.addressAt(endpoint));
   }
@@ -211,10 +233,12 @@ export class ClusterDeployment implements Deployment {
     const name = formatHostPort(server);
     const known = this.known.get(name);
     if (known) return known;
-    const node = this.make(server);
-    const same = this.known.get(node.hostPort);
-    this.known.set(name, same ?? node);
-    return same ?? node;
+    const made = this.make(this.announce(server));
+    // A forwarded port may have the number that another node announces.
+    const isSeed = [name, made.hostPort].includes(this.seed.hostPort) && this.identity.isSeed(server) !== false;
+    const node = isSeed ? this.seed : made;
+    this.known.set(name, node);
+    return node;
   }
 }
 
@@ -227,7 +251,7 @@ function slotsInNodes(reply: Reply): Reply {
       const [, host = "", port = ""] = /^([^@]*):(\d+)/.exec(fields[1] ?? "") ?? [];
       return fields.slice(8).flatMap((range) => {
         const [, first, last] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
-        return first === undefined ? [] : [[first, last ?? first, [host, port]]];
+        return first === undefined ? [] : [[first, last ?? first, [host, port, fields[0] ?? ""]]];
       });
     });
 }

@@ -1,9 +1,10 @@
 import type { SessionContext, Values } from "../../../core/contract/system";
 import { Failure, isFailure } from "../../../core/failure";
-import { text, verbatim } from "../../../core/text";
+import { text } from "../../../core/text";
 import { secretSource } from "../../kit/connection/secret-source";
-import { fieldText, formatHostPort, type HostPort, mapHostPort, toHostMap } from "../../kit/fields";
+import { fieldText, formatHostPort } from "../../kit/fields";
 import type { Permit } from "../allowed";
+import type { Announcement } from "./announcement";
 import { Client, type ClientOptions } from "./client";
 import { ClusterDeployment } from "./cluster";
 import { type Deployment, type KeyAccess, ServerNode, Standalone } from "./deployment";
@@ -11,8 +12,10 @@ import { dialRedis } from "./dial";
 import { toFailure } from "./failures";
 import { HangUps } from "./hang-ups";
 import { type Identity, identify, knowsNamesOnly, mayNoTouch, readRole } from "./identity";
+import { NodeRoute } from "./node-route";
 import { isProfiled } from "./own-name";
-import { arrayIn, infoIn, textIn } from "./replies";
+import { infoIn } from "./replies";
+import { Sentinels } from "./sentinels";
 import { isLocation, type Location, otherSentinels, parseUrl, serverAt } from "./servers";
 
 /** The fields that hold a login. */
@@ -26,6 +29,8 @@ const SENTINEL_LOGIN: LoginFields = { user: "sentinelUser", password: "sentinelP
 
 /** Number of unused connections to databases of one server that stay open. */
 const MAX_IDLE_CONNECTIONS = 4;
+
+type OwnOptions = Pick<ClientOptions, "onLost" | "hangUps" | "setupOnly">;
 
 /** Creates nodes that connect to a server with the settings of the profile. */
 class Connector {
@@ -46,10 +51,9 @@ class Connector {
     private readonly maxIdle = MAX_IDLE_CONNECTIONS,
   ) {}
 
-  /** The node for an announced address, mapped if the profile says so. */
-  node(server: HostPort): ServerNode {
-    const reached = mapHostPort(server, toHostMap(this.values.natMap));
-    return this.serverAt({ ...this.location, socket: undefined, ...reached });
+  node(announcement: Announcement): ServerNode {
+    const route = new NodeRoute(announcement, this.values, this.location);
+    return this.make(route.location, SERVER_LOGIN, this.lost, route);
   }
 
   serverAt(location: Location): ServerNode {
@@ -60,21 +64,21 @@ class Connector {
     return this.make(location, SENTINEL_LOGIN, () => {});
   }
 
-  private make(location: Location, login: LoginFields, lost: (failure: Failure) => void): ServerNode {
-    const target = serverAt(this.values, location);
-    const hostPort = formatHostPort(target);
-    const server = text("Redis at {0}", hostPort);
+  private make(
+    location: Location,
+    login: LoginFields,
+    lost: (failure: Failure) => void,
+    route?: NodeRoute,
+  ): ServerNode {
     const access = {
-      openSocket: (signal: AbortSignal) => dialRedis(target, this.context, signal),
       user: fieldText(this.values[login.user]),
       password: secretSource(this.context, login.password),
     };
     const timeout = () => this.context.timeout();
-    const connect = async (
-      db: number,
-      signal: AbortSignal,
-      own: Pick<ClientOptions, "onLost" | "hangUps" | "setupOnly">,
-    ) => {
+    const connectAt = async (at: Location, dialShare: number, db: number, signal: AbortSignal, own: OwnOptions) => {
+      const target = serverAt(this.values, at);
+      const hostPort = formatHostPort(target);
+      const server = text("Redis at {0}", hostPort);
       const { noTouch, readOnly, context, hear } = this;
       const permit = this.permits?.();
       context.log(`connect to ${hostPort}, database ${db}`);
@@ -86,6 +90,7 @@ class Connector {
             server,
             hostPort,
             node: formatHostPort(location),
+            openSocket: (inner) => dialRedis(target, { ...context, timeout: () => timeout() * dialShare }, inner),
             ...access,
             db,
             timeout,
@@ -103,6 +108,10 @@ class Connector {
         throw toFailure(error, server);
       }
     };
+    const connect = (db: number, signal: AbortSignal, own: OwnOptions) =>
+      route?.open((at, dialShare) => connectAt(at, dialShare, db, signal, own), signal) ??
+      connectAt(location, 1, db, signal, own);
+    const server = text("Redis at {0}", formatHostPort(serverAt(this.values, location)));
     const hangUps: HangUps = new HangUps(server, (db, signal) =>
       connect(db, signal, { setupOnly: hangUps.safe, onLost: () => {} }),
     );
@@ -112,7 +121,7 @@ class Connector {
     // Connections of edits and subscriptions have a state (WATCH, SUBSCRIBE), so they are never closed for being
     // unused.
     const idle = this.permits || this.hear ? undefined : this.maxIdle;
-    return new ServerNode(formatHostPort(location), open, hangUps, timeout, idle);
+    return new ServerNode(formatHostPort(location), open, hangUps, timeout, idle, route);
   }
 }
 
@@ -122,6 +131,8 @@ export interface Opened {
   /** the node that answered first */
   readonly node: ServerNode;
   readonly identity: Identity;
+  /** those that have named `node`, if the profile has a `master` */
+  readonly sentinels?: Sentinels;
   /** the database in the URL */
   readonly home: number;
   /** true if reading a value does not count as a use */
@@ -151,7 +162,7 @@ export interface ReplicaConnection {
 export function connectReplica(
   values: Values,
   context: SessionContext,
-  announced: HostPort,
+  announced: Announcement,
   inCluster: boolean,
 ): ReplicaConnection {
   const connector = new Connector(values, requireLocation(values), context, (failure) => context.lost(failure));
@@ -192,9 +203,38 @@ export async function openDeployment(
     hear,
     maxIdle,
   );
-  const node = master
-    ? connector.node(await findMaster(connector, master, [location, ...otherSentinels(values, location)], signal))
-    : connector.serverAt(location);
+  if (!master) return openAt(connector, connector.serverAt(location), location, signal);
+  const sentinels = connectSentinels(values, context, master);
+  const node = connector.node(sentinels.announce(await sentinels.findMaster(signal)));
+  return openAt(connector, node, location, signal, sentinels);
+}
+
+/** Like `openDeployment`, but begins at an announced node instead of the URL. */
+export function openAnnounced(
+  values: Values,
+  context: SessionContext,
+  announcement: Announcement,
+  signal: AbortSignal,
+): Promise<Opened> {
+  const location = requireLocation(values);
+  const connector = new Connector(values, location, context, (failure) => context.lost(failure));
+  return openAt(connector, connector.node(announcement), { ...location, ...announcement.address }, signal);
+}
+
+/** Opens no connection until they are asked. */
+export function connectSentinels(values: Values, context: SessionContext, master: string): Sentinels {
+  const location = requireLocation(values);
+  const connector = new Connector(values, location, context, () => {});
+  return new Sentinels(master, [location, ...otherSentinels(values, location)], (at) => connector.sentinelAt(at));
+}
+
+async function openAt(
+  connector: Connector,
+  node: ServerNode,
+  location: Location,
+  signal: AbortSignal,
+  sentinels?: Sentinels,
+): Promise<Opened> {
   try {
     const identity = await identify(node, location.db, signal);
     connector.noTouch = mayNoTouch(identity);
@@ -202,9 +242,10 @@ export async function openDeployment(
     return {
       deployment: identity.cluster
         ? new ClusterDeployment(node, location, (server) => connector.node(server))
-        : new Standalone(master ? "sentinel" : "standalone", node),
+        : new Standalone(sentinels ? "sentinel" : "standalone", node),
       node,
       identity,
+      sentinels,
       home: location.db,
       noTouch: touched !== undefined && !isFailure(touched),
       countsUses: identity.tells && (await readEvictionPolicy(node, location.db, signal)).includes("lfu"),
@@ -244,50 +285,4 @@ export async function withMaster<T>(
 async function readEvictionPolicy(node: ServerNode, db: number, signal: AbortSignal): Promise<string> {
   const [memory] = await node.batch(db, [["INFO", "memory"]], signal);
   return memory === undefined || isFailure(memory) ? "" : (infoIn(memory).get("maxmemory_policy") ?? "");
-}
-
-/** Asks the Sentinels for the master, one after the other. Rejects if none of them knows it. */
-async function findMaster(
-  connector: Connector,
-  master: string,
-  sentinels: readonly Location[],
-  signal: AbortSignal,
-): Promise<HostPort> {
-  let failure: unknown;
-  for (const server of sentinels) {
-    const node = connector.sentinelAt(server);
-    try {
-      const found = await ask(node, master, sentinels.length, signal);
-      if (found) return found;
-      failure ??= unknownMaster(master, node.hostPort);
-    } catch (error) {
-      if (signal.aborted || !isFailure(error)) throw error;
-      failure ??= error;
-    } finally {
-      node.close();
-    }
-  }
-  throw failure;
-}
-
-/** One of several Sentinels gets a share of the timeout, so that a frozen one leaves time for the next. */
-async function ask(
-  node: ServerNode,
-  master: string,
-  sentinels: number,
-  signal: AbortSignal,
-): Promise<HostPort | undefined> {
-  const reply = await node.callAmong(sentinels, 0, ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", master], signal);
-  if (reply === null) return undefined;
-  const [host, port] = arrayIn(reply).map(textIn);
-  return host && port ? { host, port: Number(port) } : undefined;
-}
-
-function unknownMaster(master: string, sentinel: string): Failure {
-  return new Failure({
-    code: "notFound",
-    what: text("The Sentinel at {0} does not monitor a master named “{1}”.", verbatim(sentinel), master),
-    fix: text("Correct the field “master” in the profile; “SENTINEL MASTERS” lists the names."),
-    field: "master",
-  });
 }

@@ -4,6 +4,7 @@ import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import type { Command } from "../allowed";
+import type { Announcement } from "./announcement";
 import type { Client, Outcome } from "./client";
 import type { HangUps } from "./hang-ups";
 import type { KeyPipeline } from "./key-pipeline";
@@ -39,6 +40,8 @@ export class ServerNode {
     private readonly timeout: () => number,
     /** number of unused connections that stay open */
     private readonly idle = Number.POSITIVE_INFINITY,
+    /** only of a node that a cluster or a Sentinel has announced */
+    readonly route?: { readonly isAtUrl: boolean; explainTimeout(failure: Failure): Failure },
   ) {}
 
   /** true if the last call got no answer: another server may have replaced it */
@@ -115,7 +118,9 @@ export class ServerNode {
 
   private briefly<T>(signal: AbortSignal, ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const timeoutMs = this.timeout() * (this.away ? SHARE_AWAY : SHARE);
-    return withDeadline(text("Redis at {0}", this.hostPort), timeoutMs, signal, ask);
+    return withDeadline(text("Redis at {0}", this.hostPort), timeoutMs, signal, ask).catch((error: unknown) => {
+      throw this.route && isFailure(error) && error.code === "timeout" ? this.route.explainTimeout(error) : error;
+    });
   }
 
   private async noting<T>(signal: AbortSignal, ask: () => Promise<T>): Promise<T> {
@@ -206,6 +211,8 @@ export interface Deployment extends KeyAccess {
   replicas?(signal: AbortSignal): Promise<readonly ServerNode[]>;
   /** In a cluster: reads the announced addresses of the replicas of each master. */
   replicaAddresses?(signal: AbortSignal): Promise<ReadonlyMap<ServerNode, readonly HostPort[]>>;
+  /** In a cluster: how to recognize the node that announces an address. */
+  announce?(address: HostPort): Announcement;
   /** Returns a function that tells which of `nodes` has a key. */
   locate(signal: AbortSignal): Promise<(key: Buffer) => ServerNode>;
   /** Describes which server has which slots; undefined while slots are moving. */

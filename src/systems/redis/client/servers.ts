@@ -12,7 +12,9 @@ import {
   formatHostPort,
   type HostPort,
   isPort,
+  mapHostPort,
   parseHostPort,
+  toHostMap,
 } from "../../kit/fields";
 import { urlCompleter } from "../../kit/web-address";
 
@@ -97,12 +99,29 @@ export function serverAt(
   return mapServer({ role, host, port, ...security, fields }, values);
 }
 
+/** Where an announced address is reached, with the TLS and the database of the connection's URL. */
+export const resolveLocation = (address: HostPort, { tls, db }: Location, values: Values): Location => ({
+  ...mapHostPort(address, toHostMap(values.natMap)),
+  tls,
+  db,
+});
+
+export const isMapped = (announced: HostPort, values: Values): boolean =>
+  [values.natMap, values.hostMap].some((map) => mapHostPort(announced, toHostMap(map)) !== announced);
+
+/** The fields to correct if an announced node cannot be reached. */
+export const announcedFields = (values: Values): Server["fields"] => ({
+  ca: FIELDS.ca,
+  serverName: FIELDS.serverName,
+  map: values.hostMap ? "hostMap" : "natMap",
+});
+
 /** The nodes of a cluster, with the addresses that are used and those that were announced. */
 export function clusterServers(values: Values, nodes: readonly { readonly hostPort: string }[]): readonly Server[] {
   const announced = new Map(Object.entries(values.natMap ?? {}).map(([from, to]) => [String(to), from]));
   const location = parseUrl(String(values.url ?? ""));
   const tls = isLocation(location) && location.tls;
-  const fields = { ca: FIELDS.ca, serverName: FIELDS.serverName, map: values.hostMap ? "hostMap" : "natMap" };
+  const fields = announcedFields(values);
   return nodes.flatMap(({ hostPort }): Server[] => {
     const address = parseHostPort(hostPort);
     if (!address) return [];

@@ -3,10 +3,8 @@ import { Failure, isFailure, isUnanswered, orFailure } from "../../../core/failu
 import { text } from "../../../core/text";
 import { fieldText, formatHostPort } from "../../kit/fields";
 import { probe } from "../../kit/health";
-import { type Opened, openDeployment } from "../client/connect";
-import { isLocation, parseUrl } from "../client/servers";
+import { type Opened, openAnnounced, openDeployment } from "../client/connect";
 import { getHistory } from "./history";
-import { formatUrl, resolveLocation } from "./peers";
 import { redisHealth } from "./source";
 
 /**
@@ -47,17 +45,13 @@ async function openAtFallback(
   context: SessionContext,
   signal: AbortSignal,
 ): Promise<Opened | undefined> {
-  const { values } = connection;
-  const origin = parseUrl(String(values.url ?? ""));
-  if (!isLocation(origin)) return undefined;
-  for (const address of getHistory(connection, context).fallbacks) {
-    const location = resolveLocation(address, origin, values);
-    const open = (inner: AbortSignal) => openDeployment({ ...values, url: formatUrl(location) }, context, inner);
-    const opened = await probe(text("Redis at {0}", formatHostPort(location)), context, signal, open);
-    if (isFailure(opened)) continue;
-    if (opened.identity.cluster) return opened;
-    // Another server has taken over the address.
-    opened.deployment.close();
+  const { fallbacks, cluster } = getHistory(connection, context);
+  for (const address of fallbacks) {
+    // The URL has just failed.
+    const announcement = { ...cluster.announce(address), recognizeAtUrl: undefined };
+    const open = (inner: AbortSignal) => openAnnounced(connection.values, context, announcement, inner);
+    const opened = await probe(text("Redis at {0}", formatHostPort(address)), context, signal, open);
+    if (!isFailure(opened)) return opened;
   }
   return undefined;
 }

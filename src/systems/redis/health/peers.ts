@@ -3,13 +3,14 @@ import type { SessionContext, Values } from "../../../core/contract/system";
 import { cancelled } from "../../../core/deadline";
 import { isFailure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
-import { formatHostPort, type HostPort, mapHostPort, toHostMap } from "../../kit/fields";
+import { formatHostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
 import { type Command, fullName } from "../allowed";
+import type { Announcement } from "../client/announcement";
 import type { Outcome } from "../client/client";
-import { type Opened, openDeployment } from "../client/connect";
+import { type Opened, openAnnounced, openDeployment } from "../client/connect";
 import { Permissions } from "../client/refusals";
-import type { Location } from "../client/servers";
+import { type Location, resolveLocation } from "../client/servers";
 
 /** A connection to one server. It is not the session's, since the short timeout of a probe closes it. */
 export class Peer {
@@ -77,8 +78,12 @@ export class Peers {
     return this.peer(this.origin, this.values, this.context);
   }
 
-  announced(address: HostPort): Peer {
-    return this.peer(resolveLocation(address, this.origin, this.values), this.values, this.context);
+  announced(announcement: Announcement): Peer {
+    const { values, context } = this;
+    const location = resolveLocation(announcement.address, this.origin, values);
+    return this.keep(`announced ${formatHostPort(announcement.address)}`, location, (signal) =>
+      openAnnounced(values, ignoreLosses(context), announcement, signal),
+    );
   }
 
   /** Only for Sentinels in the profile: no others get their password. */
@@ -105,23 +110,21 @@ export class Peers {
   }
 
   private peer(location: Location, values: Values, context: SessionContext, login = "server"): Peer {
-    if (this.isClosed) throw cancelled(text("The operation"));
-    const hostPort = formatHostPort(location);
-    const key = `${login} ${hostPort}`;
-    this.used.add(key);
     const direct = { ...values, url: formatUrl(location), master: "", readFrom: "primary" };
-    // A lost node is part of a sample, and must not end the session.
-    const connect = (signal: AbortSignal) => openDeployment(direct, { ...context, lost: () => {} }, signal);
-    return getOrCreate(this.peers, key, () => new Peer(hostPort, connect));
+    return this.keep(`${login} ${formatHostPort(location)}`, location, (signal) =>
+      openDeployment(direct, ignoreLosses(context), signal),
+    );
+  }
+
+  private keep(key: string, location: Location, connect: (signal: AbortSignal) => Promise<Opened>): Peer {
+    if (this.isClosed) throw cancelled(text("The operation"));
+    this.used.add(key);
+    return getOrCreate(this.peers, key, () => new Peer(formatHostPort(location), connect));
   }
 }
 
-/** Where an announced address is reached, with the TLS and the database of the connection's URL. */
-export const resolveLocation = (address: HostPort, { tls, db }: Location, values: Values): Location => ({
-  ...mapHostPort(address, toHostMap(values.natMap)),
-  tls,
-  db,
-});
+/** A lost node is part of a sample, and must not end the session. */
+const ignoreLosses = (context: SessionContext): SessionContext => ({ ...context, lost: () => {} });
 
-export const formatUrl = ({ host, port, socket, tls, db }: Location): string =>
+const formatUrl = ({ host, port, socket, tls, db }: Location): string =>
   socket ? `unix://${socket}?db=${db}` : `${tls ? "rediss" : "redis"}://${formatHostPort({ host, port })}/${db}`;

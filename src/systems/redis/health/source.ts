@@ -4,9 +4,9 @@ import type { Connection, SessionContext } from "../../../core/contract/system";
 import { isFailure } from "../../../core/failure";
 import { fieldText, type HostPort, parseHostPort } from "../../kit/fields";
 import { SharedTask } from "../../kit/recent-cache";
-import { type Opened, requireLocation } from "../client/connect";
+import { connectSentinels, type Opened, requireLocation } from "../client/connect";
 import { isRefusal } from "../client/refusals";
-import { otherSentinels } from "../client/servers";
+import type { Sentinels } from "../client/sentinels";
 import { readCluster } from "./cluster/read";
 import { clusterParts, loneNodeParts } from "./cluster/sample";
 import { getHistory } from "./history";
@@ -29,18 +29,14 @@ export function redisHealth(opened: Opened | undefined, connection: Connection, 
   const origin = requireLocation(values);
   const top = root(connection.profile.id, connection.name);
   const masterName = fieldText(values.master);
+  const sentinels = opened?.sentinels ?? (masterName && connectSentinels(values, context, masterName));
   const peers = new Peers(values, origin, context);
   const history = getHistory(connection, context);
   const running = new SharedTask<HealthSample>();
   let lastMaster: HostPort | undefined = opened && parseHostPort(opened.node.hostPort);
 
-  async function throughSentinels(name: string, sampling: Sampling): Promise<SampleParts[]> {
-    const read = await readSentinels(
-      name,
-      [peers.origin, ...otherSentinels(values, peers.origin)],
-      lastMaster,
-      sampling,
-    );
+  async function throughSentinels(group: Sentinels, sampling: Sampling): Promise<SampleParts[]> {
+    const read = await readSentinels(group, lastMaster, sampling);
     lastMaster = read.address;
     return sentinelParts(read, top);
   }
@@ -60,7 +56,7 @@ export function redisHealth(opened: Opened | undefined, connection: Connection, 
   async function takeSample(signal: AbortSignal): Promise<HealthSample> {
     const takenAt = Date.now();
     const sampling = { peers, history, context, signal };
-    const parts = await (masterName ? throughSentinels(masterName, sampling) : throughSeed(sampling));
+    const parts = await (sentinels ? throughSentinels(sentinels, sampling) : throughSeed(sampling));
     peers.closeUnused();
     history.counters.prune(performance.now());
     return assemble(takenAt, parts);

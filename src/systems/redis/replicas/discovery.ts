@@ -2,6 +2,7 @@ import type { Values } from "../../../core/contract/system";
 import { formatHostPort, type HostPort, isLoopback, mapHostPort, parseHostPort, toHostMap } from "../../kit/fields";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Deployment, ServerNode } from "../client/deployment";
+import { isMapped } from "../client/servers";
 import { CHECK_INTERVAL_MS } from "./recheck";
 import type { Replication } from "./replication";
 
@@ -44,6 +45,7 @@ export class ReplicaDiscovery {
  */
 export function besidePrimary(announced: HostPort, primary: string, values: Values): HostPort {
   const host = parseHostPort(primary)?.host;
-  const isMapped = [values.natMap, values.hostMap].some((map) => mapHostPort(announced, toHostMap(map)) !== announced);
-  return host && !isLoopback(host) && isLoopback(announced.host) && !isMapped ? { ...announced, host } : announced;
+  return host && !isLoopback(host) && isLoopback(announced.host) && !isMapped(announced, values)
+    ? { ...announced, host }
+    : announced;
 }

@@ -104,7 +104,9 @@ export class ReplicaReads implements Reads {
     const name =
       this.discovery.listAliases(address).find((alias) => this.weights.has(alias)) ?? formatHostPort(address);
     const inCluster = this.context.deployment.mode === "cluster";
-    const connect = (lost: () => void) => connectReplica(this.values, { ...this.session, lost }, address, inCluster);
+    // Outside a cluster, `Replica` compares the replication ID.
+    const announced = this.context.deployment.announce?.(address) ?? { address };
+    const connect = (lost: () => void) => connectReplica(this.values, { ...this.session, lost }, announced, inCluster);
     return new Replica(name, connect, this.context);
   }
 }

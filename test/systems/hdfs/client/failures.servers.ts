@@ -6,7 +6,10 @@ import { freePort, running, signalGroup } from "../../../../dev/servers/process"
 import { servers } from "../../../../dev/servers/shared";
 import { isComplete } from "../../../../src/core/coverage";
 import { type Failure, isFailure } from "../../../../src/core/failure";
+import { hdfs as system } from "../../../../src/systems/hdfs/system";
+import { withPublishedPorts } from "../../../support/published-ports";
 import { NEVER, say } from "../../../support/session";
+import { Tunnel } from "../../../support/tunnel";
 import { Files } from "../files";
 import { at, opened, withSession } from "../opened";
 
@@ -107,6 +110,29 @@ describe("what a real HDFS refuses", () => {
     }
   });
 
+  it("proposes a map for an unreachable DataNode", async () => {
+    const node = await dataNode(`/${TOP}/open`);
+    const port = Number(node.split(":")[1]);
+    await withPublishedPorts(system, { url: hdfs.url }, { [port]: await freePort() }, async (session) => {
+      const { mapping } = await failureOf(session.read(at(TOP, "open"), RANGE, NEVER));
+      // Here, both have the same host, so only the user can know another address.
+      assert.deepEqual(mapping, { field: "hostMap", entries: { [node]: "" } });
+    });
+  });
+
+  it("asks a DataNode of another block pool for no file", async () => {
+    const port = Number((await dataNode(`/${TOP}/open`)).split(":")[1]);
+    const stranger = await new Tunnel(port).start();
+    const requests: string[] = [];
+    stranger.onRequest = (request) => requests.push(request);
+    stranger.rewrite = (response) => response.replace(/BP-\d/g, "BP-0");
+    await withPublishedPorts(system, { url: hdfs.url }, { [port]: stranger.port }, async (session) => {
+      await assert.rejects(session.read(at(TOP, "open"), RANGE, NEVER), /belongs to another cluster.*“hostMap”/);
+      await assert.rejects(async () => session.servers?.(NEVER), /belongs to another cluster/);
+    }).finally(() => stranger.stop());
+    assert.doesNotMatch(requests.join(), /webhdfs/);
+  });
+
   it("is overcome by a host map that leads to the DataNode", async () => {
     const node = await dataNode(`/${TOP}/open`);
     let passed = 0;
@@ -126,7 +152,7 @@ describe("what a real HDFS refuses", () => {
           assert.equal(Buffer.from(bytes).toString(), "content");
         });
       }
-      assert.equal(passed, 2);
+      assert.equal(passed, 4, "each session checks the DataNode, and reads");
     } finally {
       forwarder.close();
     }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { SourceContent } from "../../../../core/contract/file-copy";
 import { Failure, hasCode, isFailure } from "../../../../core/failure";
 import { count, text, verbatim } from "../../../../core/text";
+import { WrongServer } from "../../../kit/announced-nodes";
 import { startTransfer } from "../../client/call";
 import type { Params } from "../../client/client";
 import { protocolFailure, type ServerName } from "../../client/failures";
@@ -94,7 +95,7 @@ function sendFailure(error: unknown, to: Path): Failure {
 
 /** Whether the connection broke, or the server has not closed the file yet. */
 function isBroken(error: unknown): boolean {
-  if (!isFailure(error)) return false;
+  if (!isFailure(error) || error instanceof WrongServer) return false;
   return ["closed", "unavailable", "refused"].includes(error.code) || /lease|recovery/i.test(error.message);
 }
 

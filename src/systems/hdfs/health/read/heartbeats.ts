@@ -1,5 +1,7 @@
 import { isFailure } from "../../../../core/failure";
 import type { Origin } from "../../../kit/web-address";
+import { areOtherPools, findBlockPools } from "../../client/datanode-check";
+import { string } from "../../client/path";
 import type { DataNode, Heartbeat } from "../readings";
 import { parseHeartbeats } from "./parse";
 import type { Servlets } from "./servlets";
@@ -15,18 +17,23 @@ export const pickWitnesses = (nodes: readonly DataNode[], staleMs: number): read
 
 /**
  * NameNodes do not watch each other, but DataNodes send heartbeats to all of them.
+ * @param blockPoolId of this cluster; a DataNode of another one may know a NameNode by the same address
  * @returns the most recent response of each, by its RPC address
  */
 export async function readHeartbeats(
   servlets: Servlets,
   witnesses: readonly Origin[],
+  blockPoolId: string | undefined,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Heartbeat>> {
   const read = async (origin: Origin) => {
     const bean = await servlets.probe(origin, signal, (inner) =>
       servlets.beans({ kind: "dataNode", origin }, "DataNode", "DataNodeInfo::BPServiceActorInfo", inner),
     );
-    return isFailure(bean) ? [] : parseHeartbeats(bean.BPServiceActorInfo);
+    const actors = isFailure(bean) ? undefined : string(bean.BPServiceActorInfo);
+    return !actors || areOtherPools(findBlockPools(blockPoolId ?? ""), findBlockPools(actors))
+      ? []
+      : parseHeartbeats(actors);
   };
   const all = (await Promise.all(witnesses.map(read))).flat();
   return new Map(all.sort(([, one], [, other]) => other.ageMs - one.ageMs));

@@ -1,7 +1,7 @@
 import { formatHostPort, type HostPort, parseHostPort } from "../../../kit/fields";
 import type { Origin } from "../../../kit/web-address";
+import { webOrigin } from "../../client/live-nodes";
 import { integer, type Json, object, own, string } from "../../client/path";
-import { webOrigin } from "../../client/servers";
 import type { Blocks, DataNode, Heartbeat, JournalNode, NameNodeInfo } from "../readings";
 
 /** More than any cluster has. Each JournalNode gets a request. */
@@ -27,6 +27,7 @@ export function* parseInfo(beans: Json, protocol: Origin["protocol"]): Generator
     }
   }
   return {
+    blockPoolId: string(beans.BlockPoolId),
     clusterId: string(beans.ClusterId),
     safeMode,
     txId: parseTxId(beans),

@@ -2,7 +2,7 @@ import { TimeSlice } from "../../../../core/deadline";
 import { known } from "../../../kit/health";
 import { readServer, type Sampling } from "../read-server";
 import { isResponse, type Reading } from "../reading";
-import { buildMembers, type Member } from "./members";
+import { buildMembers, isMaster, type Member } from "./members";
 
 /** Each node that is asked keeps a connection open. */
 export const MAX_NODES = 300;
@@ -20,6 +20,11 @@ export async function readCluster(seed: Reading, sampling: Sampling): Promise<re
   const nodes = known(view?.reading.clusterNodes);
   if (!view || !nodes) return undefined;
   const listed = buildMembers(nodes, view.host);
+  const { cluster } = history;
+  cluster.update(
+    listed.flatMap((one) => (one.address ? [{ id: one.key, address: one.address, isMaster: isMaster(one) }] : [])),
+  );
+  if (view.reading === seed) cluster.seedId = listed.find(({ flags }) => flags.has("myself"))?.key;
   const asked = new Set(
     listed
       .filter(({ flags }) => !flags.has("fail"))
@@ -30,7 +35,10 @@ export async function readCluster(seed: Reading, sampling: Sampling): Promise<re
     if (member.flags.has("myself")) return { ...member, reading: view.reading };
     if (!member.address || !asked.has(member)) return member;
     const topology = member.flags.has("master") && listed.length <= MAX_NODES_FOR_MIGRATIONS ? "own" : undefined;
-    return { ...member, reading: await readServer(peers.announced(member.address), sampling, topology) };
+    return {
+      ...member,
+      reading: await readServer(peers.announced(cluster.announce(member.address)), sampling, topology),
+    };
   };
   const slice = new TimeSlice();
   const reads: Promise<Member>[] = [];
@@ -55,8 +63,8 @@ async function askFallbacks(sampling: Sampling): Promise<{ reading: Reading; hos
   const seed = peers.seed();
   const views = await Promise.all(
     history.fallbacks
-      .map((address) => ({ peer: peers.announced(address), host: address.host }))
-      .filter(({ peer }) => peer !== seed)
+      .map((address) => ({ peer: peers.announced(history.cluster.announce(address)), host: address.host }))
+      .filter(({ peer }) => peer.hostPort !== seed.hostPort)
       .map(async ({ peer, host }) => ({ reading: await readServer(peer, sampling, "all"), host })),
   );
   const usable = views.filter(({ reading }) => known(reading.clusterNodes));

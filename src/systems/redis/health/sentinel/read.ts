@@ -4,7 +4,7 @@ import type { HostPort } from "../../../kit/fields";
 import { probe } from "../../../kit/health";
 import type { Command } from "../../allowed";
 import { isCommandRefused } from "../../client/refusals";
-import type { Location } from "../../client/servers";
+import type { Sentinels } from "../../client/sentinels";
 import type { Peer } from "../peers";
 import { parsed, readServer, type Sampling } from "../read-server";
 import { isResponse, whyUnread } from "../reading";
@@ -17,17 +17,17 @@ import { parseInstances, parseMaster, parseMasterAddress } from "./view";
  * @param lastMaster is read if no Sentinel names a master
  */
 export async function readSentinels(
-  name: string,
-  sentinels: readonly Location[],
+  sentinels: Sentinels,
   lastMaster: HostPort | undefined,
   sampling: Sampling,
 ): Promise<SentinelReading> {
   const { peers } = sampling;
-  const distinct = new Set(sentinels.map((location) => peers.sentinel(location)));
+  const { master: name, locations } = sentinels;
+  const distinct = new Set(locations.map((location) => peers.sentinel(location)));
   const responses = await Promise.all([...distinct].map((peer) => readSentinel(peer, name, sampling)));
   const address = bestResponse(responses)?.address ?? lastMaster;
   if (!address) throw responses[0]?.failure;
-  const reading = await readServer(peers.announced(address), sampling);
+  const reading = await readServer(peers.announced(sentinels.announce(address)), sampling);
   if (!isResponse(reading.info) && !responses.some(({ address }) => address)) throw responses[0]?.failure;
   return { name, responses, address, reading };
 }

@@ -1,5 +1,6 @@
 import { formatHostPort, type HostPort } from "../../../kit/fields";
-import { arrayIn, pairsIn, type Reply, textIn, unexpected } from "../../client/replies";
+import { arrayIn, type Reply, textIn, unexpected } from "../../client/replies";
+import { recordIn } from "../../client/sentinels";
 import { parseBigint, parseCount, parseNodeAddress } from "../parsing";
 
 /** A master, a replica or another Sentinel, as one Sentinel sees it. */
@@ -28,7 +29,6 @@ export interface SentinelView {
 }
 
 const MAX_INSTANCES = 1_000;
-const MAX_FIELDS = 100;
 
 /** Reads SENTINEL GET-MASTER-ADDR-BY-NAME; undefined if the Sentinel does not know the name. */
 export function parseMasterAddress(reply: Reply): HostPort | undefined {
@@ -40,7 +40,7 @@ export function parseMasterAddress(reply: Reply): HostPort | undefined {
 }
 
 export function parseMaster(reply: Reply): MonitoredMaster {
-  const fields = parseFields(reply);
+  const fields = recordIn(reply);
   const instance = parseInstance(fields);
   const quorum = parseCount(fields.get("quorum"));
   if (!instance || quorum === undefined) throw unexpected("a master");
@@ -51,15 +51,8 @@ export function parseMaster(reply: Reply): MonitoredMaster {
 export function parseInstances(reply: Reply): readonly Instance[] {
   const entries = arrayIn(reply);
   if (entries.length > MAX_INSTANCES) throw unexpected("at most 1,000 nodes");
-  return entries.flatMap((entry) => parseInstance(parseFields(entry)) ?? []);
+  return entries.flatMap((entry) => parseInstance(recordIn(entry)) ?? []);
 }
-
-const parseFields = (reply: Reply): ReadonlyMap<string, string> =>
-  new Map(
-    pairsIn(arrayIn(reply).slice(0, 2 * MAX_FIELDS)).flatMap(([name, value]) =>
-      value === null || Array.isArray(value) ? [] : [[textIn(name), textIn(value)]],
-    ),
-  );
 
 function parseInstance(fields: ReadonlyMap<string, string>): Instance | undefined {
   const address = parseNodeAddress(fields.get("ip"), fields.get("port"));

@@ -1,0 +1,46 @@
+// Failures of nodes whose address a cluster has announced. From a laptop, such an address may lead nowhere, or to the
+// servers of another project.
+import { formatMapping } from "../../core/address-mapping";
+import { Failure, type FailureCode } from "../../core/failure";
+import { type AddressMapping, type Text, text } from "../../core/text";
+import { formatHostPort, type HostPort } from "./fields";
+import { type DialledServer, explainFault, proposeAddress, proposeMapping } from "./network-failure";
+
+export type AnnouncedServer = DialledServer & { readonly announced: string };
+
+/** Share of the timeout for the first contact. An address inside Docker is often silent, and the call must outlast it to say so. */
+export const FIRST_CONTACT_SHARE = 0.5;
+
+/** Another server has responded in place of the announced node. The code says that nothing was read or written. */
+export class WrongServer extends Failure {
+  constructor(dialled: AnnouncedServer, what: Text = text("{0} belongs to another cluster.", dialled.server)) {
+    const mapping = proposeMapping(dialled);
+    const fix = text(
+      "Your cluster advertises {0}, which leads to a different server from here. Map it to the right one in the field “{1}”, for example {2}.",
+      dialled.announced,
+      mapping.field,
+      formatMapping(mapping),
+    );
+    super({ code: "refused", what, fix, mapping, field: mapping.field });
+  }
+}
+
+const ADDRESS_FAULTS = ["refused", "unresolvable", "unreachable", "timeout"] as const satisfies readonly FailureCode[];
+
+/** Gives a failure the advice for an announced address, if the address may be its cause. */
+export function withMappingAdvice(failure: Failure, dialled: AnnouncedServer): Failure {
+  const fault = ADDRESS_FAULTS.find((code) => code === failure.code);
+  if (!fault || failure.mapping || (fault === "timeout" && dialled.hasResponded)) return failure;
+  return new Failure({ ...failure, fix: explainFault(fault, dialled).fix });
+}
+
+/**
+ * Proposes each node's port at the host of the user's address. An entry stays empty if several nodes would get the same
+ * address, or if that is the user's address, where another node has responded.
+ */
+export function proposeEntries(announced: readonly string[], own: HostPort): AddressMapping["entries"] {
+  const entries = [...new Set(announced)].map((name) => [name, proposeAddress(name, own.host || undefined)] as const);
+  const taken = [formatHostPort(own), ...entries.map(([, address]) => address)];
+  const isShared = (address: string) => taken.indexOf(address) !== taken.lastIndexOf(address);
+  return Object.fromEntries(entries.map(([name, address]) => [name, isShared(address) ? "" : address]));
+}
