@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 export class SlowProxy {
   /** bytes a second, each way; 0: nothing goes through any more */
   rate = Number.POSITIVE_INFINITY;
-  /** bytes after which each of the next connections is cut, in turn */
+  /** bytes after which each of the next connections is cut, in turn; the check of a DataNode before a file does not count */
   cuts: number[] = [];
   port = 0;
   private server?: Server;
@@ -41,11 +41,12 @@ export class SlowProxy {
       socket.on("close", () => this.sockets.delete(socket));
     }
     client.on("close", () => server.destroy());
-    let left = this.cuts.shift() ?? Number.POSITIVE_INFINITY;
+    let left: number | undefined;
     const pass = async (from: Socket, to: Socket) => {
       for await (const chunk of from as AsyncIterable<Buffer>) {
+        left ??= (chunk.includes("GET /jmx") ? undefined : this.cuts.shift()) ?? Number.POSITIVE_INFINITY;
         for (let at = 0; at < chunk.length; at += 16_384) {
-          const piece = chunk.subarray(at, Math.min(at + 16_384, at + left));
+          const piece: Buffer = chunk.subarray(at, Math.min(at + 16_384, at + left));
           left -= piece.length;
           while (this.rate === 0 && !client.destroyed) await sleep(20);
           if (Number.isFinite(this.rate) && this.rate > 0) await sleep((piece.length / this.rate) * 1_000);

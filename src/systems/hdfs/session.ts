@@ -105,7 +105,7 @@ export async function openSession(connection: Connection, context: SessionContex
     suggest: async (_way, typed, signal) => directory.suggest(root(profile.id, name), typed, call(signal)),
     check,
     rights: async (signal) => describeRights(client, lister, call(signal)),
-    servers: async (signal) => (await dataNodes(client, values, call(signal)).catch(orUnknown)) ?? [],
+    servers: (signal) => dataNodes(client, values, call(signal)),
     async close() {
       directory.clear();
       client.transport.close();

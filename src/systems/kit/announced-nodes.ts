@@ -1,8 +1,8 @@
 // Failures of nodes whose address a cluster has announced. From a laptop, such an address may lead nowhere, or to the
 // servers of another project.
-import { formatMapping } from "../../core/address-mapping";
+import { findMapping, formatMapping, withMapping } from "../../core/address-mapping";
 import { Failure, type FailureCode } from "../../core/failure";
-import { type AddressMapping, type Text, text } from "../../core/text";
+import { type AddressMapping, joinSentences, type Text, text } from "../../core/text";
 import { formatHostPort, type HostPort } from "./fields";
 import { type DialledServer, explainFault, proposeAddress, proposeMapping } from "./network-failure";
 
@@ -32,6 +32,15 @@ export function withMappingAdvice(failure: Failure, dialled: AnnouncedServer): F
   const fault = ADDRESS_FAULTS.find((code) => code === failure.code);
   if (!fault || failure.mapping || (fault === "timeout" && dialled.hasResponded)) return failure;
   return new Failure({ ...failure, fix: explainFault(fault, dialled).fix });
+}
+
+/** Adds their proposed map to a sentence that only counts failed nodes, and says so if a wrong server has responded. */
+export function withNodeCauses(sentence: Text, failures: readonly Failure[]): Text {
+  const wrong = failures.find((failure) => failure instanceof WrongServer);
+  return withMapping(
+    wrong ? joinSentences(wrong.what, sentence) : sentence,
+    findMapping(...failures.map(({ what }) => what)),
+  );
 }
 
 /**

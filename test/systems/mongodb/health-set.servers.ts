@@ -7,7 +7,9 @@ import { SentLog } from "../../../src/core/contract/sent";
 import type { Session, Values } from "../../../src/core/contract/system";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { healthOf } from "../../support/health";
-import { openSystem, using } from "../../support/session";
+import { withPublishedPorts } from "../../support/published-ports";
+import { facts, NEVER, openSystem, using } from "../../support/session";
+import { Tunnel } from "../../support/tunnel";
 import { eventually } from "../../workbench/eventually";
 import { describeMongodb } from "./own-server";
 import { ADMIN_USER, OwnSet } from "./own-set";
@@ -75,6 +77,24 @@ describeMongodb("the health of a MongoDB replica set of three", () => {
       );
       assert.equal(members(health).filter(({ lagUnit }) => lagUnit === "ms").length, 2);
     }
+  });
+
+  it("tells a restricted user's replica set from one with the same name, members and users", async () => {
+    const { primary, first } = await roles();
+    const port = Number(primary.split(":")[1]);
+    const twin = await new Tunnel(port).start();
+    const requests: string[] = [];
+    twin.onRequest = (request) => requests.push(request);
+    twin.rewrite = (response) => response.replace(/(keyId\0).{8}/s, "$1stranger");
+    const use = async (session: Session) => {
+      assert.match(facts(await session.check(NEVER)).Role ?? "", /^secondary/);
+      await healthOf(session);
+    };
+    const values = { url: `mongodb://${first}`, user: "reader" };
+    await withPublishedPorts(mongodb, values, { [port]: twin.port }, use, { secrets: { password } }).finally(() =>
+      twin.stop(),
+    );
+    assert.doesNotMatch(requests.join(), /saslStart/);
   });
 
   it("asks only the primary once it is known, over the sockets that it has", async () => {

@@ -1,6 +1,6 @@
 import type { Server } from "../../../core/contract/server";
 import type { Values } from "../../../core/contract/system";
-import { orFailure } from "../../../core/failure";
+import { isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { WrongServer } from "../../kit/announced-nodes";
 import { formatHostPort } from "../../kit/fields";
@@ -30,10 +30,12 @@ export async function dataNodes(client: Client, values: Values, call: Call): Pro
   );
   const wrong = outcomes.find((outcome) => outcome instanceof WrongServer);
   if (wrong) throw wrong;
-  return origins.map((origin) => {
+  return origins.map((origin, index) => {
     const announced = formatHostPort(origin);
     const destination = dataNodeDestination(mapOrigin(origin, client.hostMap), origin.host, values);
     const role = text("The DataNode {0}", announced);
-    return { role, ...destination, announced, fields: { map: "hostMap", ca: "ca" } };
+    const outcome = outcomes[index];
+    const proposed = isFailure(outcome) ? outcome.mapping?.entries : undefined;
+    return { role, ...destination, announced, proposed, fields: { map: "hostMap", ca: "ca" } };
   });
 }

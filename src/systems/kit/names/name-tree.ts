@@ -7,6 +7,7 @@ import { throwIfAborted } from "../../../core/deadline";
 import { Failure, isFailure, nothingAt } from "../../../core/failure";
 import { listNamePrefixes } from "../../../core/names/stored-forms";
 import { advise, count, size, type Text, text, verbatim } from "../../../core/text";
+import { withNodeCauses } from "../announced-nodes";
 import type { ByteList } from "./byte-list";
 import { countBelow, findOnlyChild, type Names, type Namespace, namesAfter, namesBelow } from "./level";
 import {
@@ -308,8 +309,14 @@ export function labelBelow(whole: Uint8Array, above: number): Pick<Node, "label"
  */
 export const missingNodes = (failures: readonly Failure[]): Gap => ({
   state: "final",
-  why: advise(
-    text("Keys are missing from nodes that did not respond: {0}. Refresh to try again.", count(new Set(failures).size)),
-    { outside: "Keys are missing from nodes that did not respond: {0}. Try again." },
+  why: withNodeCauses(
+    advise(
+      text(
+        "Keys are missing from nodes that did not respond: {0}. Refresh to try again.",
+        count(new Set(failures).size),
+      ),
+      { outside: "Keys are missing from nodes that did not respond: {0}. Try again." },
+    ),
+    failures,
   ),
 });

@@ -1,6 +1,6 @@
 import type { Server } from "../../../core/contract/server";
 import type { Values } from "../../../core/contract/system";
-import { orFailure } from "../../../core/failure";
+import { isFailure, orFailure } from "../../../core/failure";
 import { WrongServer } from "../../kit/announced-nodes";
 import type { Opened } from "./connect";
 import { clusterServers } from "./servers";
@@ -19,8 +19,16 @@ export async function listTestedNodes(
   );
   const wrong = outcomes.find((outcome) => outcome instanceof WrongServer);
   if (wrong) throw wrong;
+  // Only now is it known which nodes have responded.
+  const unreached = outcomes.filter(isFailure).flatMap(({ mapping }) => Object.entries(mapping?.entries ?? {}));
+  const reached = clusterServers(
+    values,
+    nodes.filter(({ away }) => !away),
+  ).map(({ announced }) => announced);
+  const entries = unreached.filter(([name]) => !reached.includes(name));
+  const proposed = entries.length ? Object.fromEntries(entries) : undefined;
   return clusterServers(
     values,
     nodes.filter(({ route }) => !route?.isAtUrl),
-  );
+  ).map((server) => ({ ...server, proposed }));
 }

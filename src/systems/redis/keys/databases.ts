@@ -20,6 +20,8 @@ export interface Databases {
   readonly facts: ReadonlyMap<number, DatabaseFacts>;
   /** number of nodes that did not answer, so that their keys are not counted */
   readonly missing: number;
+  /** one for each of those nodes */
+  readonly failures: readonly Failure[];
 }
 
 /** The databases with keys, over all nodes; or the refusal of INFO. */
@@ -38,7 +40,7 @@ export async function readDatabases({ deployment, home }: Routed, signal: AbortS
       });
     }
   }
-  return { facts: databases, missing: told.missing };
+  return { facts: databases, missing: told.missing, failures: told.failures };
 }
 
 /** Parses the response of `INFO keyspace`, which has a line for each database with keys: `db0:keys=3,expires=1,avg_ttl=2500`. */
@@ -70,7 +72,7 @@ export async function askNodes(
   db: number,
   command: Command,
   signal: AbortSignal,
-): Promise<{ readonly replies: readonly Reply[]; readonly missing: number } | Failure> {
+): Promise<({ readonly replies: readonly Reply[] } & Omit<Databases, "facts">) | Failure> {
   const nodes = await deployment.nodes(signal);
   const outcomes = await Promise.all(
     nodes.map((node) => node.callAmong(nodes.length, db, command, signal).catch(orFailure(signal))),
@@ -80,7 +82,7 @@ export async function askNodes(
   if (refusal) return refusal;
   const replies = outcomes.filter((outcome): outcome is Reply => !isFailure(outcome));
   if (!replies.length && failures[0]) throw failures[0];
-  return { replies, missing: failures.length };
+  return { replies, missing: failures.length, failures };
 }
 
 export const unlessRefused = (databases: Databases | Failure): Databases | undefined =>

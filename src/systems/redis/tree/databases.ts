@@ -4,6 +4,7 @@ import type { Node, Page, PageRequest } from "../../../core/contract/system";
 import { coverageOf, gap } from "../../../core/coverage";
 import { Failure, isFailure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
+import { withNodeCauses } from "../../kit/announced-nodes";
 import { countText, type KeyCount } from "../../kit/names/name-tree";
 import type { Routed } from "../client/connect";
 import { refusalText } from "../client/refusals";
@@ -69,6 +70,9 @@ function describeGap(known: Databases | Failure): Gap | undefined {
   if (!known.missing) return undefined;
   return {
     state: "final",
-    why: text("Keys are not counted on nodes that did not respond: {0}.", count(known.missing)),
+    why: withNodeCauses(
+      text("Keys are not counted on nodes that did not respond: {0}.", count(known.missing)),
+      known.failures,
+    ),
   };
 }

@@ -92,9 +92,13 @@ describe("the health source of HDFS", () => {
   it("sends no credentials to an announced NameNode, and ignores one of another cluster", async () => {
     const requests: IncomingMessage[] = [];
     let ClusterId = "ours";
+    let BlockPoolId: string | undefined;
     const other = await start((request, response) => {
       requests.push(request);
-      serving(() => ({ ...beansWith(3), State: "standby", HostAndPort: "two:8020", ClusterId }))(request, response);
+      serving(() => ({ ...beansWith(3), State: "standby", HostAndPort: "two:8020", ClusterId, BlockPoolId }))(
+        request,
+        response,
+      );
     });
     const settings = {
       "dfs.replication": "3",
@@ -109,7 +113,9 @@ describe("the health source of HDFS", () => {
     const own = await start(serving(() => ({ ...beansWith(3), HostAndPort: "one:8020", ClusterId: "ours" }), settings));
     await withSession({ url: own.url, user: "alice" }, { ...PATIENT, secret: "a-token" }, async (session) => {
       assert.equal((await healthOf(session)).tolerates, 1);
-      ClusterId = "theirs";
+      BlockPoolId = "BP-2-127.0.0.1-2";
+      assert.equal((await healthOf(session)).tolerates, null);
+      [ClusterId, BlockPoolId] = ["theirs", undefined];
       assert.equal((await healthOf(session)).tolerates, null);
     });
     assert.ok(requests.length > 0);

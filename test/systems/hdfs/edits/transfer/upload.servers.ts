@@ -11,6 +11,7 @@ import { hasCode } from "../../../../../src/core/failure";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
 import { SlowProxy } from "../../../../support/slow-proxy";
+import { Tunnel } from "../../../../support/tunnel";
 import { eventually } from "../../../../workbench/eventually";
 import { Files } from "../../files";
 import { at } from "../../opened";
@@ -95,6 +96,32 @@ describe("uploading to a real HDFS", () => {
         steps,
         [...steps].sort((a, b) => a - b),
       );
+    }));
+
+  it("sends nothing to a DataNode of another block pool, which has taken over the address", () =>
+    withFolder(async (folder) => {
+      const tunnel = await new Tunnel(dataPort(hdfs)).start();
+      const mapped = await Editor.open(hdfs, {
+        hostMap: { [`localhost:${dataPort(hdfs)}`]: `127.0.0.1:${tunnel.port}` },
+      });
+      const upload = async (name: string) => {
+        await writeFile(join(folder, name), name);
+        return mapped
+          .do("upload", at(TOP, "pools"), { files: [join(folder, name)] })
+          .then((outcome) => told(outcome).join(), String);
+      };
+      try {
+        await files.mkdir(TOP, "pools");
+        await upload("first");
+        const requests: string[] = [];
+        tunnel.onRequest = (request) => requests.push(request);
+        tunnel.rewrite = (response) => response.replace(/BP-\d/g, "BP-0");
+        assert.match(await upload("second"), /belongs to another cluster/);
+        assert.doesNotMatch(requests.join(), /webhdfs/);
+        assert.deepEqual(await names(`/${TOP}/pools`), ["first"]);
+      } finally {
+        await Promise.all([mapped.close(), tunnel.stop()]);
+      }
     }));
 
   it("compares the checksum", () =>
