@@ -16,8 +16,16 @@ import type { Location } from "./servers";
  */
 type Verdict = "member" | "stranger" | "pending" | "unknown";
 
-/** After a failover, a Sentinel reads the new master's run ID within a few ticks of its timer. */
-const [MAX_ATTEMPTS, PAUSE_MS] = [5, 200];
+/** The server that has responded at the master's address. */
+interface Candidate {
+  readonly runId: string;
+  /** as `performance.now()` */
+  readonly runsSince: number;
+  readonly ask: Ask;
+}
+
+/** A Sentinel connects to a new or restarted master within a second. */
+const [MAX_ATTEMPTS, PAUSE_MS] = [6, 300];
 
 /**
  * The Sentinels of a profile. They name the master, and know the run IDs of its group. The name proves nothing, since
@@ -65,7 +73,7 @@ export class Sentinels {
     const runsSince = performance.now() - Math.max(0, Number(info?.get("uptime_in_seconds")) - 1) * 1_000;
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       if (attempt) await sleep(PAUSE_MS, undefined, { signal }).catch(() => throwIfAborted(signal));
-      const verdicts = await this.askAll(runId, runsSince, signal);
+      const verdicts = await this.askAll({ runId, runsSince, ask }, signal);
       if (verdicts.includes("member")) return;
       if (verdicts.includes("stranger"))
         throw new WrongServer(dialled(), text("{0} is not the master that the Sentinels monitor.", dialled().server));
@@ -80,18 +88,18 @@ export class Sentinels {
   }
 
   /** Stops at the first confirmation, so that a frozen Sentinel does not delay a failover. */
-  private askAll(runId: string, runsSince: number, signal: AbortSignal): Promise<readonly (Verdict | Failure)[]> {
+  private askAll(candidate: Candidate, signal: AbortSignal): Promise<readonly (Verdict | Failure)[]> {
     const confirmed = new AbortController();
     const until = AbortSignal.any([signal, confirmed.signal]);
     const askOne = async (location: Location) => {
-      const verdict = await this.withSentinel(location, until, (ask) => this.judge(ask, runId, runsSince));
+      const verdict = await this.withSentinel(location, until, (ask) => this.judge(ask, candidate));
       if (verdict === "member") confirmed.abort();
       return verdict;
     };
     return Promise.all(this.locations.map((location) => askOne(location).catch(orFailure(signal))));
   }
 
-  private async judge(ask: AskSentinel, runId: string, runsSince: number): Promise<Verdict> {
+  private async judge(ask: AskSentinel, candidate: Candidate): Promise<Verdict> {
     const askedAt = performance.now();
     const record = await ask("MASTER").catch(ifRefused);
     const master = this.learn(record ?? []);
@@ -100,13 +108,17 @@ export class Sentinels {
     // The promoted replica is announced before it gets the master's record. Redis 4 only has SLAVES.
     const replicas = (await ask("REPLICAS").catch(ifRefused)) ?? (await ask("SLAVES").catch(ifRefused));
     for (const replica of arrayIn(replicas ?? [])) this.learn(replica);
-    if (this.runIds.has(runId)) return "member";
-    if (flags.includes("failover_in_progress")) return "pending";
-    // A Sentinel that is connected, but lacks the master's password, never learns the run ID.
-    if (!master.get("runid"))
-      return flags.includes("s_down") && !flags.includes("disconnected") ? "unknown" : "pending";
+    if (this.runIds.has(candidate.runId)) return "member";
+    const hasRunId = master.get("runid") && !flags.includes("failover_in_progress");
     // If it has seen another process while this one was running, this is no restart.
-    return askedAt - Number(master.get("info-refresh")) > runsSince ? "stranger" : "pending";
+    if (hasRunId && askedAt - Number(master.get("info-refresh")) > candidate.runsSince) return "stranger";
+    // After a restart or a failover, the run ID takes up to 10 seconds to arrive.
+    const isLinked = await isSubscribed(ask, candidate).catch(ifRefused);
+    if (isLinked) return "member";
+    if (hasRunId || flags.includes("disconnected")) return "pending";
+    // A Sentinel that lacks the master's password is connected, but calls it down, and never learns its run ID.
+    const isLockedOut = flags.includes("s_down") && !master.get("runid");
+    return isLinked === undefined || isLockedOut ? "unknown" : "pending";
   }
 
   /** Returns the fields of a Sentinel's record of a server, and remembers its run ID. */
@@ -125,12 +137,23 @@ export class Sentinels {
   ): Promise<T> {
     const node = this.connect(location);
     const ask: AskSentinel = (subcommand) =>
-      node.callAmong(this.locations.length, 0, ["SENTINEL", subcommand, this.master], signal);
+      node.callAmong(
+        this.locations.length,
+        0,
+        ["SENTINEL", subcommand, ...(subcommand === "MYID" ? [] : [this.master])],
+        signal,
+      );
     return use(ask, node.hostPort).finally(() => node.close());
   }
 }
 
 type AskSentinel = (subcommand: string) => Promise<Reply>;
+
+/** Whether the Sentinel is a client of the server. It names its connections after its ID, which it tells since Redis 6.2. */
+async function isSubscribed(ask: AskSentinel, server: Candidate): Promise<boolean> {
+  const name = `sentinel-${textIn(await ask("MYID")).slice(0, 8)}-pubsub`;
+  return textIn(await server.ask(["CLIENT", "LIST", "TYPE", "pubsub"])).includes(` name=${name} `);
+}
 
 const MAX_FIELDS = 100;
 

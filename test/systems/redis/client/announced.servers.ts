@@ -185,15 +185,11 @@ describe("a master whose Sentinel is behind a forwarded port", () => {
     );
   });
 
-  it("is not called a stranger after a restart", async () => {
+  it("is read after a restart, as soon as the Sentinel has reconnected", async () => {
     await cli(group.master, "SAVE");
     await group.master.end();
     await group.master.start();
-    assert.match(await readKept().catch(String), /^1$|have not confirmed/);
-    await eventually(
-      "the confirmation",
-      () => readKept().catch(String),
-      (value) => value === "1",
-    );
+    await eventually("the Sentinel", () => cli(group.master, "CLIENT", "LIST", "TYPE", "pubsub"), Boolean);
+    assert.equal(await readKept(), "1");
   });
 });
