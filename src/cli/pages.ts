@@ -32,7 +32,7 @@ export async function* readPages<P extends Page>(
     const page = await (operation === "list" ? finishScan(call, request, scan) : call(request));
     yield page;
     const rows = getRows(operation, page).length;
-    // A search that returns early has paused, at a failure or at its budget. One of keys or files keeps its cursor.
+    // A search that returns early has paused, at a failure or at its budget.
     if (page.cursor === undefined || (operation === "search" ? rows === 0 : page.cursor === cursor)) return;
     cursor = page.cursor;
     left -= rows;

@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { SearchRequest, SearchSource, SearchStep } from "../../../core/contract/search";
+import { addCoverage, coverageOf, gap, searchStatus } from "../../../core/coverage";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import { withFormat } from "../decoded-value";
@@ -12,15 +13,30 @@ import type { WalkOptions } from "./walk-options";
 const CONTINUED = 30 * 60_000;
 const MAX_SEARCHES = 32;
 
+const REUSED = gap(
+  text("The search was continued from an earlier page, so some matches may be missing. Search again."),
+);
+
+interface KeptSearch {
+  readonly walk: Walk;
+  /** A search keeps hits for its next step, so it cannot be continued with another mask. */
+  readonly mask: object | undefined;
+  /** The number of hits that its steps have returned. */
+  returned: number;
+  /** True: a caller has gone back to an earlier cursor, as after a call that failed between two of its steps. */
+  hasSkipped?: boolean;
+}
+
+/** All sessions share it, so that a cursor cannot continue another search after a reconnect. */
+let lastId = 0;
+
 /**
  * Searches everything below a row, using only the methods that every session has. It lists all names first, which is
- * cheap, and then reads the contents. The state of a search stays in this class; a cursor is only its id.
+ * cheap, and then reads the contents. The state of a search stays in this class; a cursor is only its id and the
+ * number of hits before it.
  */
 export class WalkSearch implements SearchSource {
-  private readonly walks = new RecentCache<Walk>(CONTINUED, MAX_SEARCHES);
-  /** A search keeps hits for its next step, so it cannot be continued with another mask. */
-  private readonly masks = new WeakMap<Walk, object | undefined>();
-  private last = 0;
+  private readonly searches = new RecentCache<KeptSearch>(CONTINUED, MAX_SEARCHES);
 
   /** @param createView returns the session as one search sees it */
   constructor(
@@ -32,18 +48,24 @@ export class WalkSearch implements SearchSource {
   ) {}
 
   async search(address: Address, request: SearchRequest, signal: AbortSignal): Promise<SearchStep> {
-    const { cursor = `${++this.last}` } = request;
-    const walk = request.cursor === undefined ? this.begin(address, request) : this.walks.get(cursor);
+    const [id = "", before] = (request.cursor ?? `${++lastId}.0`).split(".");
     const mask = request.filter.mask?.version;
-    if (walk && request.cursor === undefined) this.masks.set(walk, mask);
-    if (!walk || this.masks.get(walk) !== mask) {
+    const search: KeptSearch | undefined =
+      request.cursor === undefined ? { walk: this.begin(address, request), mask, returned: 0 } : this.searches.get(id);
+    if (!search || search.mask !== mask) {
       const what = text("This search has expired and cannot be continued.");
       throw new Failure({ code: "invalid", what, fix: text("Search again.") });
     }
     // Storing a search again also extends its lifetime.
-    this.walks.set(cursor, walk);
-    const { isOver, ...step } = await walk.step(request, signal);
-    return isOver ? step : { ...step, cursor };
+    this.searches.set(id, search);
+    const { isOver, ...step } = await search.walk.step(request, signal);
+    search.hasSkipped ||= Number(before) !== search.returned;
+    search.returned += step.hits.length;
+    return {
+      ...step,
+      ...(search.hasSkipped && searchStatus(addCoverage(step.coverage, coverageOf(0, REUSED)), undefined)),
+      ...(!isOver && { cursor: `${id}.${search.returned}` }),
+    };
   }
 
   private begin(top: Address, request: SearchRequest): Walk {

@@ -94,6 +94,34 @@ const search = (contents: Record<string, string | Buffer>, query: SearchQuery, s
     query,
   );
 
+describe("the cursor of a search through names and contents", () => {
+  const entries = ["a1", "a2", "a3"].map((name) => ({ name, content: Buffer.from("") }));
+  const request = { filter: compileFilter({ text: "a" }), limit: 1 };
+
+  it("has the hits of a canceled step at the next attempt", async () => {
+    const source = searchIn(entries);
+    const { cursor } = await source.search(ROOT, request, NEVER);
+    await assert.rejects(source.search(ROOT, { ...request, cursor }, AbortSignal.abort()), { code: "cancelled" });
+    const { hits } = await source.search(ROOT, { ...request, cursor }, NEVER);
+    assert.deepEqual(hits[0]?.address, child(ROOT, "a2"));
+  });
+
+  it("causes a gap if it is used again after it has returned hits", async () => {
+    const source = searchIn(entries);
+    const { cursor } = await source.search(ROOT, request, NEVER);
+    await source.search(ROOT, { ...request, cursor }, NEVER);
+    const { coverage } = await source.search(ROOT, { ...request, cursor }, NEVER);
+    assert.match(coverage.gaps.map(({ why }) => say(why)).join(), /some matches may be missing/);
+  });
+
+  it("does not continue a search of another session", async () => {
+    const { cursor } = await searchIn(entries).search(ROOT, request, NEVER);
+    const other = searchIn(entries);
+    await other.search(ROOT, request, NEVER);
+    await assert.rejects(other.search(ROOT, { ...request, cursor }, NEVER), /has expired/);
+  });
+});
+
 describe("the results of a search through names and contents", () => {
   it("count the files that were searched, including those found by name, and not those that were skipped", async () => {
     const entries = ["needle", "a", "b"].map((name) => ({ name, content: Buffer.from("hay") }));
