@@ -36,6 +36,7 @@ import { facts, NEVER, openSystem, readForEditor, type SessionOptions, say, usin
 import { assertSurvivesRotation } from "../kit/rotation";
 import { describeChanges } from "./changes";
 import { describeKeyTypes } from "./key-types";
+import { judgeCassandraPaging } from "./paging";
 import { describeQueries } from "./queries";
 import { fillZoo, KEYS, ROWS } from "./zoo";
 
@@ -458,6 +459,9 @@ describe("a real Cassandra", () => {
         }),
     });
   });
+
+  it("gives the rows of one read, for any condition, order, limit and page size", () =>
+    using(open({}, { timeout: 600_000 }), (own) => tell((driver) => judgeCassandraPaging(driver, own))));
 
   describeQueries(
     () => server.port,

@@ -63,9 +63,13 @@ export async function readStatementRows(
       bytes,
       next,
       columns: described,
+      limit: sent,
     } = await sendInTime(view.client, { ...query, ...page }, timeout() * TIME_SHARE, inner);
+    // If a page can hold the whole LIMIT, the server ignores the paging state and starts over. Since more rows follow,
+    // any LIMIT is above both the last page size and the number of rows so far.
+    const belowLimit = Math.max(sent, before + rows.length);
     const wanted =
-      performance.now() - begin < QUICK_MS ? Math.max(page.limit, Math.min(page.limit * 2, MAX_ROWS)) : page.limit;
+      performance.now() - begin < QUICK_MS ? Math.max(sent, Math.min(sent * 2, MAX_ROWS, belowLimit)) : sent;
     const limit = bytes ? Math.min(wanted, Math.ceil((BULK_ROWS.bytes * rows.length) / bytes)) : wanted;
     const columns = withDistinctNames(described ?? { all: [], own: stored.own });
     const names = selected === "all" ? columns.all.map(({ name }) => name) : selected;
@@ -89,7 +93,10 @@ export async function readStatementRows(
   return readPage({ limit: hasAggregate ? BULK_ROWS.rows : FIRST_ROWS }, 0, signal);
 }
 
-async function sendInTime(client: Querier, query: Query, limitMs: number, signal: AbortSignal): Promise<Rows> {
+/** A response with the page size that it was requested with. */
+type SizedRows = Rows & Pick<Query, "limit">;
+
+async function sendInTime(client: Querier, query: Query, limitMs: number, signal: AbortSignal): Promise<SizedRows> {
   const deadline = AbortSignal.timeout(Math.ceil(limitMs));
   try {
     return await send(client, query, AbortSignal.any([signal, deadline]));
@@ -103,9 +110,9 @@ async function sendInTime(client: Querier, query: Query, limitMs: number, signal
   }
 }
 
-async function send(client: Querier, query: Query, signal: AbortSignal): Promise<Rows> {
+async function send(client: Querier, query: Query, signal: AbortSignal): Promise<SizedRows> {
   try {
-    return await client.query(query, 0, signal);
+    return { ...(await client.query(query, 0, signal)), limit: query.limit };
   } catch (error) {
     if (hasCode(error, "tooLarge") && query.limit > 1)
       return send(client, { ...query, limit: Math.ceil(query.limit / 10) }, signal);
