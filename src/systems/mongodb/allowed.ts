@@ -36,19 +36,11 @@ const QUERY_OPTIONS = ["collation", "hint", "let", "maxTimeMS"];
 
 /**
  * The read-only commands. None has `lsid`: a server session would be written to the collection
- * `config.system.sessions`. A query cannot leave a cursor open, write, run JavaScript, or run without a time limit.
+ * `config.system.sessions`. A query cannot write, run JavaScript, run without a time limit, or open a cursor that
+ * never expires.
  */
 const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
-  [
-    "aggregate",
-    {
-      fields: ["pipeline", "cursor", ...QUERY_OPTIONS],
-      accepts(command) {
-        const limit = numberIn(valueAt(documentsIn(valueAt(command, "pipeline")).at(-1), "$limit"));
-        return isBounded(command, limit, numberIn(valueAt(command, "cursor", "batchSize")));
-      },
-    },
-  ],
+  ["aggregate", { fields: ["pipeline", "cursor", ...QUERY_OPTIONS], accepts: isBoundedRead }],
   ["aggregate $collStats", { fields: ["pipeline", "cursor", "maxTimeMS"] }],
   ["authenticate", { fields: ["mechanism"] }],
   ["buildInfo", { fields: [] }],
@@ -71,9 +63,10 @@ const LOOKING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
     "find",
     {
       fields: ["filter", "sort", "projection", "skip", "limit", "batchSize", ...QUERY_OPTIONS],
-      accepts: (command) => isBounded(command, numberAt(command, "limit"), numberAt(command, "batchSize")),
+      accepts: isBoundedRead,
     },
   ],
+  ["getMore", { fields: ["collection", "batchSize"] }],
   ["hello", { fields: [] }],
   [
     "ismaster",
@@ -120,8 +113,6 @@ const EDITING: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ],
 ]);
 
-const numberAt = (command: Buffer, field: string): number => numberIn(valueAt(command, field)) ?? 0;
-
 function acceptsAll(command: Buffer, field: string, accepts: (statement: Buffer) => boolean): boolean {
   const statements = documentsIn(valueAt(command, field));
   return statements.length > 0 && statements.every(accepts);
@@ -135,7 +126,7 @@ function replaces(update: Buffer): boolean {
 }
 
 const CODE = new Set(["$where", "$function", "$accumulator"]);
-/** The stages that write, and the one that keeps a cursor open. */
+/** The stages that write, and the one that never ends. */
 const REFUSED_STAGES = new Set(["$out", "$merge", "$changeStream"]);
 
 /** What a query must not have at any depth: "code" for JavaScript, or the name of a stage. Undefined if it only reads. */
@@ -153,9 +144,9 @@ export function findRefused(document: Buffer): string | undefined {
   return found;
 }
 
-/** The server closes the cursor of a query whose limit fits into the first batch. */
-const isBounded = (command: Buffer, limit = 0, batchSize = 0): boolean =>
-  limit > 0 && batchSize > limit && numberAt(command, "maxTimeMS") > 0 && !findRefused(command);
+function isBoundedRead(command: Buffer): boolean {
+  return (numberIn(valueAt(command, "maxTimeMS")) ?? 0) > 0 && !findRefused(command);
+}
 
 const isStatistics = (command: Buffer): boolean =>
   [STATISTICS, PLAIN_STATISTICS].some(({ bytes }) => valueAt(command, "pipeline")?.bytes.equals(bytes));

@@ -16,6 +16,7 @@ import { allowLooking } from "./allowed";
 import { valueAt } from "./bson/elements";
 import { mongodbChanges } from "./changes/source";
 import { Client } from "./client/client";
+import { Cursors } from "./client/cursors";
 import { isLocation, parseUrl, withTls } from "./client/location";
 import { type CollectionName, Queries } from "./client/queries";
 import { parseReadPreference } from "./client/read-preference";
@@ -61,6 +62,7 @@ export async function openSession(connection: Connection, context: SessionContex
   const decoder = context.decoder?.();
   const client = new Client({ ...options, permit: allowLooking, writes: false });
   const queries = new Queries(client, options.timeout);
+  const cursors = new Cursors(client, () => queries.time());
   const listings = new Listings(queries);
   const lookup = new DocumentLookup(queries);
   const uuids = new LegacyUuids(
@@ -182,6 +184,7 @@ export async function openSession(connection: Connection, context: SessionContex
       client.close();
       primary.close();
       health.close();
+      await cursors.close();
     },
   } satisfies Session;
   const walk = new WalkSearch(session, {
@@ -197,7 +200,7 @@ export async function openSession(connection: Connection, context: SessionContex
     items(folder) {
       const target = parseTarget(folder);
       if (!isCollection(target)) return undefined;
-      const searched = new SearchedDocuments({ queries, listings, lookup, uuids, decoder }, folder, target);
+      const searched = new SearchedDocuments({ queries, cursors, listings, lookup, uuids, decoder }, folder, target);
       return (request, signal) => searched.read(request, signal);
     },
     bulk(folder, request) {

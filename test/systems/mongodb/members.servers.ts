@@ -13,6 +13,7 @@ import { withCount } from "../../support/count";
 import { CutProxy } from "../../support/cut-proxy";
 import { facts, NEVER, openSystem, using } from "../../support/session";
 import { describeMongodb, MEMBER } from "./own-server";
+import { judgeMongodbPaging } from "./paging";
 
 const ITEMS = child(root("p", "mongodb"), "shop", "items");
 
@@ -77,6 +78,9 @@ describeMongodb("a replica set of real MongoDBs", () => {
     assert.equal(await tagged("secondaryPreferred", "west"), primary());
     await assert.rejects(tagged("secondary", "west"), { code: "unavailable", message: /read preference secondary/ });
   });
+
+  it("gives the rows of one read in pages at a secondary", () =>
+    judgeMongodbPaging(`mongodb://${primary?.()}/?replicaSet=rs0&readPreference=secondary&w=2`, 4));
 
   it("is marked at its primary, or says that it was not", async () => {
     assert.ok(secondary);

@@ -12,6 +12,7 @@ import { mongodb } from "../../../src/systems/mongodb/system";
 import { keepsTheContract } from "../../support/contract";
 import { healthOf } from "../../support/health";
 import { facts, NEVER, openSystem, say, using } from "../../support/session";
+import { judgeMongodbPaging } from "./paging";
 
 const SHOP = child(root("p", "mongodb"), "shop");
 const suite = condaCommand() ? describe : describe.skip; // without conda, there is no other version than the machine's own
@@ -73,6 +74,8 @@ suite("MongoDB 4.2", () => {
     const { table } = await search("", '{ _id: "C-2001" }');
     assert.deepEqual(table?.facts.map(say), ["1 document matches", "Index _id_ used"]);
   });
+
+  it("gives the rows of one read in pages", () => judgeMongodbPaging(`mongodb://127.0.0.1:${server.port}`, 4));
 
   it("has a health", async () => {
     const { summary, missing } = await healthOf(session);

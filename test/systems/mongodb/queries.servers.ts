@@ -16,6 +16,7 @@ import { createPlainObserver } from "../../../src/observer/plain-host";
 import { countGroups, runJson, runMain } from "../../cli/run-main";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
+import { describeCursors } from "./cursors";
 import { describeMongodb } from "./own-server";
 
 const COUNT = 12_000;
@@ -190,6 +191,11 @@ describeMongodb("queries that MongoDB answers", () => {
       });
   });
 
+  describeCursors(
+    () => server.port,
+    () => client,
+  );
+
   describe("for an agent", () => {
     const search = async (collection: string, input: object) =>
       (await callTool(observer, "search", { address: `cluster://p/mongodb/clinic/${collection}`, ...input }, NEVER))
@@ -351,14 +357,6 @@ describeMongodb("queries that MongoDB answers", () => {
         const { documents, facts, step } = await readPages("visits", { statement, table: {} });
         assert.deepEqual([documents, facts?.join(), step.state], [await expected, plan, "complete"], statement);
       }
-    });
-
-    it("are partial if the results shift between two requests", async () => {
-      await db.collection("shifting").insertMany(Array.from({ length: 10_100 }, (_, n) => ({ n })));
-      const { step } = await readPages("shifting", { statement: "{}.sort({ n: 1 })" }, () =>
-        db.collection("shifting").deleteOne({ n: 0 }),
-      );
-      assert.match(say(step.why), /some may be missing or repeated/);
     });
 
     it("print a column for each field", async () => {

@@ -7,6 +7,7 @@ import { type Address, child, root } from "../../../src/core/address";
 import { told } from "../../support/editor";
 import { NEVER, say } from "../../support/session";
 import { describeMongodb, startNamedSet } from "./own-server";
+import { judgeMongodbPaging } from "./paging";
 import { listAll, readJson, searchAll } from "./reading";
 import { apply, pymongo, shopEditors } from "./shop-editor";
 
@@ -103,6 +104,11 @@ describeMongodb("edits on a sharded MongoDB", () => {
     await assert.rejects(async () => edits.write?.(shared, Buffer.from("{}"), Buffer.from("{}"), NEVER), /no unique/);
     const { warning, writable } = await session.read(child(items, "10"), { offset: 0, length: 1e6 }, NEVER);
     assert.deepEqual([say(warning), writable], ["Several documents have this _id. This is one of them.", undefined]);
+  });
+
+  it("gives the rows of one read in pages", async () => {
+    await tellMongodb(port, "admin", { shardCollection: "paging.orders", key: { n: "hashed" } });
+    await judgeMongodbPaging(`mongodb://127.0.0.1:${port}`, 6, { isSharded: true });
   });
 
   it("passes the read preference on to the shards, but edits at their primaries", async () => {

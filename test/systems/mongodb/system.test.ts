@@ -65,7 +65,7 @@ const open = (url: string, options = {}) => openSystem(mongodb, "mongodb", { url
 describe("what is sent to MongoDB", () => {
   const find = { filter: {}, limit: 5, batchSize: 6, maxTimeMS: 100, $db: "d" };
 
-  it("is a command that looks, and leaves nothing open", () => {
+  it("is a command that looks, within a time limit", () => {
     const aggregate = { aggregate: "c", pipeline: STATISTICS, cursor: {}, maxTimeMS: 1, $db: "d" };
     const fine: readonly Fields[] = [
       { find: "c", ...find },
@@ -76,8 +76,8 @@ describe("what is sent to MongoDB", () => {
     for (const command of fine) assert.ok(allowLooking(encodeDocument(command)));
     const others: readonly Fields[] = [
       { find: "c", ...find, maxTimeMS: 0 },
-      { find: "c", ...find, limit: 0 },
-      { find: "c", ...find, batchSize: 5 },
+      { find: "c", ...find, noCursorTimeout: true },
+      { getMore: 1n, collection: "c", lsid: { id: 1 } },
       { find: "c", ...find, tailable: true },
       { find: "c", ...find, lsid: { id: 1 } },
       { find: "c", ...find, filter: { $or: [{ a: 1 }, { $where: "sleep(1000)" }] } },

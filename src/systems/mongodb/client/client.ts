@@ -15,6 +15,22 @@ const MAX_PARALLEL_COMMANDS = 8;
 const OPTIONAL_SHARE = 0.5;
 const SERVER_GONE = ["closed", "refused", "unreachable", "unresolvable", "unavailable"] as const;
 
+export const isServerGone = (error: unknown): boolean => SERVER_GONE.some((code) => hasCode(error, code));
+
+/** The server that has run a command, and so has its cursor. Its sockets stay open until it is released. */
+export interface PinnedServer {
+  /** Never sends a command twice. */
+  readonly ask: Client["ask"];
+  release(): void;
+}
+
+interface RunOptions {
+  readonly isRetry?: boolean;
+  /** Set if no other server will do. */
+  readonly pinned?: Lease;
+  readonly onSuccess?: (lease: Lease) => void;
+}
+
 export type ClientOptions = SelectionOptions;
 
 /** A server that is selected or being selected, shared by concurrent calls. */
@@ -26,6 +42,11 @@ interface Lease {
   idleTimer?: NodeJS.Timeout;
 }
 
+function requireSuccess(result: Buffer | Failure): Buffer {
+  if (isFailure(result)) throw result;
+  return result;
+}
+
 /** Sends all commands to one server, until that fails or is left idle. Nothing runs in the background. */
 export class Client {
   private current: Lease | undefined;
@@ -35,9 +56,21 @@ export class Client {
 
   /** Runs one command and returns its answer. Rejects with a failure if the server refuses it. */
   async ask(db: Uint8Array, fields: Fields, signal: AbortSignal): Promise<Buffer> {
-    const result = await this.run(db, fields, signal);
-    if (isFailure(result)) throw result;
-    return result;
+    return requireSuccess(await this.run(db, fields, signal));
+  }
+
+  /** Like `ask`, for a command that may open a cursor. */
+  async askAndPin(db: Uint8Array, fields: Fields, signal: AbortSignal) {
+    let pinned: Lease;
+    const onSuccess = (lease: Lease) => {
+      pinned = this.acquire(lease);
+    };
+    const response = requireSuccess(await this.run(db, fields, signal, { onSuccess }));
+    const server: PinnedServer = {
+      ask: async (...request) => requireSuccess(await this.run(...request, { pinned })),
+      release: () => this.release(pinned),
+    };
+    return { response, server };
   }
 
   /** Runs optional commands in parallel. Returns the answer of each, or why there is none: a refusal, a hang-up, a timeout. */
@@ -68,37 +101,49 @@ export class Client {
     if (this.current) this.retire(this.current);
   }
 
-  private async run(db: Uint8Array, fields: Fields, signal: AbortSignal, isRetry = false): Promise<Buffer | Failure> {
+  private async run(
+    db: Uint8Array,
+    fields: Fields,
+    signal: AbortSignal,
+    options: RunOptions = {},
+  ): Promise<Buffer | Failure> {
     throwIfAborted(signal);
     const { location, login, writes } = this.options;
-    const lease = this.acquire();
-    const mayRetry = lease.hasResponded && !writes && !isRetry;
+    const lease = this.acquire(options.pinned);
+    const mayRetry = lease.hasResponded && !writes && !options.isRetry && !options.pinned;
     try {
       if (!lease.hasResponded) await joined(lease.server, signal);
       const { driver, preference } = await lease.server;
       const response = await driver.send(db, { ...fields, $readPreference: preference }, signal);
       lease.hasResponded = true;
-      if (isTrue(valueAt(response, "ok"))) return response;
+      if (isTrue(valueAt(response, "ok"))) {
+        options.onSuccess?.(lease);
+        return response;
+      }
       const failure = toFailure(response, buildCredentials(location, login) !== undefined);
       if (failure.code === "unavailable") this.retire(lease);
       return failure;
     } catch (error) {
       if (!hasCode(error, "cancelled")) this.retire(lease);
       // The server may have gone since the last call. An edit is never sent twice.
-      if (!mayRetry || !SERVER_GONE.some((code) => hasCode(error, code))) throw error;
+      if (!mayRetry || !isServerGone(error)) throw error;
     } finally {
       this.release(lease);
     }
-    return this.run(db, fields, signal, true);
+    return this.run(db, fields, signal, { ...options, isRetry: true });
   }
 
-  private acquire(): Lease {
+  private acquire(lease = this.select()): Lease {
+    clearTimeout(lease.idleTimer);
+    lease.calls++;
+    return lease;
+  }
+
+  private select(): Lease {
     if (!this.current) {
       const selection = new AbortController();
       this.current = { server: selectServer(this.options, selection.signal), selection, calls: 0 };
     }
-    clearTimeout(this.current.idleTimer);
-    this.current.calls++;
     return this.current;
   }
 

@@ -9,6 +9,7 @@ import { PLAIN_STATISTICS, STATISTICS } from "../allowed";
 import { type BsonValue, documentIn, documentsIn, isTrue, numberIn, stringIn, textIn, valueAt } from "../bson/elements";
 import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import type { Client } from "./client";
+import { buildKill, findCursor } from "./cursors";
 
 export const ADMIN = Buffer.from("admin");
 
@@ -262,15 +263,13 @@ export class Queries {
   /** The documents of the first answer. If there are more, their cursor is closed. */
   async first(db: Uint8Array, command: Fields, signal: AbortSignal): Promise<FirstResponse> {
     const response = await this.ask(db, command, signal);
-    const id = valueAt(response, "cursor", "id");
-    const isComplete = !isTrue(id);
-    if (!isComplete && id) {
-      const [, ...collection] = textIn(valueAt(response, "cursor", "ns")).split(".");
+    const cursor = findCursor(response);
+    if (cursor) {
       // Also if the caller has given up.
       const until = AbortSignal.timeout(this.time());
-      await joined(this.ask(db, { killCursors: collection.join("."), cursors: [id] }, until), signal);
+      await joined(this.ask(db, buildKill(cursor), until), signal);
     }
-    return { documents: documentsIn(valueAt(response, "cursor", "firstBatch")), isComplete };
+    return { documents: documentsIn(valueAt(response, "cursor", "firstBatch")), isComplete: !cursor };
   }
 }
 

@@ -203,7 +203,7 @@ export class BatchReader {
 }
 
 /** The last documents, at least one. */
-export function takeOverlap(documents: readonly Buffer[]): readonly Buffer[] {
+function takeOverlap(documents: readonly Buffer[]): readonly Buffer[] {
   const end = documents.slice(-MAX_OVERLAP.documents);
   let bytes = end.reduce((sum, { length }) => sum + length, 0);
   while (end.length > 1 && bytes > MAX_OVERLAP.bytes) bytes -= end.shift()?.length ?? 0;

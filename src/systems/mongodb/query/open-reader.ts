@@ -10,7 +10,7 @@ import { type Collection, findFilter } from "./narrow";
 import { parseStatement, type Statement } from "./parse-statement";
 import { listFullIndexes } from "./plans";
 import { type Found, Scan, type ScanRequest } from "./scan";
-import { keepsValues, type StatementOptions, StatementReader } from "./statement-reader";
+import { keepsValues, type QueriedCollection, StatementReader } from "./statement-reader";
 
 export interface DocumentReader {
   read(request: ScanRequest & Pick<ItemRequest, "limit">, signal: AbortSignal): Promise<Found>;
@@ -22,7 +22,7 @@ const SORTED = text("Sorted by the server");
 const NEWEST_FIRST = text("Newest first");
 
 export async function openReader(
-  collection: Collection,
+  collection: QueriedCollection,
   request: ItemRequest,
   signal: AbortSignal,
 ): Promise<DocumentReader> {
@@ -40,12 +40,7 @@ export async function openReader(
       filter: await findFilter(collection, request, signal),
       sort: sort && (await toSort(collection, sort, signal)),
     };
-    return readStatement(
-      collection,
-      query,
-      { isStable: !layout.mayRepeat },
-      describe(sort ? SORTED : text("In the order of the view")),
-    );
+    return readStatement(collection, query, describe(sort ? SORTED : text("In the order of the view")));
   }
   if (layout.kind === "timed" && layout.sort) return scanById(collection, false, describe(NEWEST_FIRST));
   if (layout.kind === "timed" || layout.kind === "natural")
@@ -56,11 +51,11 @@ export async function openReader(
   if (!id || id.type === TYPE.objectId) return scanById(collection, true, describe(NEWEST_FIRST));
   if (constraint || filter?.text || layout.mayRepeat || layout.kind !== "indexed" || queries.isFerretDb1)
     return scanById(collection, true, describe(text("Highest _id first")));
-  return readStatement(collection, { sort: { $natural: -1 } }, { isStable: true }, describe(NEWEST_FIRST));
+  return readStatement(collection, { sort: { $natural: -1 } }, describe(NEWEST_FIRST));
 }
 
 async function openTyped(
-  collection: Collection,
+  collection: QueriedCollection,
   typed: Statement,
   wanted: FieldSort | undefined,
   signal: AbortSignal,
@@ -70,24 +65,23 @@ async function openTyped(
   const isSortable = pipeline !== undefined || (!limit && !skip && keepsValues(typed));
   const sort = isSortable && canSort(wanted) ? await toSort(collection, wanted, signal) : undefined;
   const sorted = pipeline ? { pipeline: [...pipeline, encodeDocument({ $sort: sort })] } : { sort };
-  const isStable = !pipeline && !collection.layout.mayRepeat && !typed.sort && !typed.filter;
   return readStatement(
     collection,
     sort ? { ...typed, ...sorted } : typed,
-    { isStable, isDescribed: true },
     {
       facts: [],
       sortable: isSortable ? "any" : [],
       isSorted: sort !== undefined,
       isComputed: projection !== undefined || !keepsValues(typed),
     },
+    { isDescribed: true },
   );
 }
 
 const canSort = (sort: FieldSort | undefined): sort is FieldSort =>
   sort?.field.split(".").every((name) => /^[^$\0[\]]+$/.test(name)) === true;
 
-/** `_id` orders equal values, except where that would keep the server from using an index, which orders them itself. */
+/** `_id` orders equal values, except where that would keep the server from using an index. Paging does not rely on it. */
 async function toSort(
   { queries, name, layout }: Collection,
   { field, descending }: FieldSort,
@@ -109,12 +103,12 @@ function scanById(collection: Collection, isDescending: boolean, table: TableRes
 }
 
 function readStatement(
-  collection: Collection,
+  collection: QueriedCollection,
   statement: Statement,
-  options: StatementOptions,
   table: TableResult,
+  { isDescribed = false } = {},
 ): DocumentReader {
-  const reader = new StatementReader(collection, statement, options);
+  const reader = new StatementReader(collection, statement, isDescribed);
   return {
     async read({ limit }, signal) {
       const found = await reader.read(limit, signal);

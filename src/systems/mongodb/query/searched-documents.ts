@@ -9,6 +9,7 @@ import { listTopNames } from "../../kit/search/bulk-count";
 import { MAX_VALUE_BYTES } from "../../kit/search/read-value";
 import type { Part, PrefetchedCollection } from "../../kit/search/reading";
 import type { ItemPage, ItemRequest } from "../../kit/search/walk-options";
+import type { Cursors } from "../client/cursors";
 import type { CollectionName, Queries } from "../client/queries";
 import { readDecodedJson } from "../documents/documents";
 import type { LegacyUuids } from "../documents/legacy-uuids";
@@ -26,6 +27,7 @@ const PAGE_SIZES = { names: 10_000, contents: 2_000 };
 
 interface Sources {
   readonly queries: Queries;
+  readonly cursors: Cursors;
   readonly listings: Listings;
   readonly lookup: DocumentLookup;
   readonly uuids: LegacyUuids;
@@ -47,13 +49,13 @@ export class SearchedDocuments {
   ) {}
 
   async read(request: ItemRequest, signal: AbortSignal): Promise<ItemPage> {
-    const { queries, listings, lookup, decoder = UNDECODED } = this.sources;
+    const { queries, cursors, listings, lookup, decoder = UNDECODED } = this.sources;
     const { name } = this;
     const { pass, filter, cursor } = request;
     const deadline = performance.now() + queries.time();
     if (!this.opened) {
       const layout = await findLayout(queries, name, signal);
-      this.opened = { layout, reader: await openReader({ queries, name, layout }, request, signal) };
+      this.opened = { layout, reader: await openReader({ queries, cursors, name, layout }, request, signal) };
     }
     const { reader, layout } = this.opened;
     const paths = this.isSelective && !layout.mayRepeat ? filter?.projection?.paths : undefined;

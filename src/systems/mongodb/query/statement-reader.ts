@@ -1,37 +1,46 @@
 // Reads the results of a typed query, or of a sort that a page has asked for.
 //
-// No cursor stays open, so a later request runs the query again and skips what was read. The server may order equal
-// documents differently each time. Such a query therefore reads far ahead, and any shift becomes a gap.
+// They come from one cursor of the server. If that has been closed or lost, the query runs again from its start, and the
+// listed results are left out. `skip` cannot do that: writes shift positions, and each run may order ties differently.
 import { orUnknown } from "../../../core/failure";
 import { count, plural, type Text, text } from "../../../core/text";
 import { BULK_PAGE } from "../../kit/search/bulk-count";
-import { DigestMap } from "../../kit/transfer/digest-map";
-import { type BsonValue, numberIn, readElements, TYPE, valueAt } from "../bson/elements";
+import { type BsonValue, documentIn, isTrue, numberIn, readElements, TYPE, valueAt } from "../bson/elements";
 import { encodeDocument, type Fields, stringValue } from "../bson/write";
-import { identifyKey } from "../documents/id";
-import { digest } from "../documents/locator";
-import { REORDERED, takeOverlap } from "../listing/batches";
+import { type Cursor, type CursorBatch, type Cursors, isCursorLost, isOutOfTime } from "../client/cursors";
+import { REORDERED } from "../listing/batches";
 import { explainEmpty } from "../listing/other-forms";
+import { ListedResults } from "./listed-results";
 import type { Collection } from "./narrow";
 import type { Statement } from "./parse-statement";
 import { describePlan } from "./plans";
 import type { Found } from "./scan";
 
-/** The documents of the first request, by whether their order is stable. A panel keeps no more than the second number. */
-const FIRST_SIZES = { stable: 400, unstable: 10_000 };
-const GROWTH = 10;
-/** A response also ends at 16 MB. */
-const MAX_SIZE = 500_000;
+/** The documents of the first batch, if the caller wants no more. */
+const FIRST_SIZE = 400;
+const GROWTH = 5;
+/** A batch is sized to take this share of the time limit, at the speed of the one before. */
+const BATCH_SHARE = 0.25;
+/**
+ * What the first run of a sort selects. Without a limit, the server would sort all matches, on its disk if they are many.
+ * A panel keeps no more rows, and MongoDB 4.2 sorts at most 32 MB.
+ */
+const TOP = { items: 10_000, bytes: 16 * 1024 * 1024 };
+/** `maxTimeMS` covers all batches of a cursor. A query that uses it up after its first batch runs again with this multiple. */
+const LONG_RUN = 100;
+/** The cursors that may be lost in a row, without a new result, before that is a failure. */
+const MAX_LOSSES = 3;
 /** The rows wait for their count, so it gets only this share of the time limit. */
 const COUNT_SHARE = 0.5;
 /** The stages that pass on stored documents unchanged. */
 const SELECTING_STAGES = ["$match", "$sort", "$skip", "$limit"];
+/** The stages after which another run may have other results, although nobody has touched those. */
+const SLICING_STAGES = ["$skip", "$limit", "$sample"];
 
-export interface StatementOptions {
-  /** True: documents that nobody changes have the same order in each run. */
-  readonly isStable: boolean;
-  /** True: the result says how many documents match, and whether an index was used. */
-  readonly isDescribed?: boolean;
+const READ_AGAIN = text("Read again, so recent writes may be out of order");
+
+export interface QueriedCollection extends Collection {
+  readonly cursors: Cursors;
 }
 
 const isFlag = (value: BsonValue): boolean => value.type === TYPE.boolean || numberIn(value) !== undefined;
@@ -42,106 +51,128 @@ export const keepsValues = ({ projection, pipeline = [], isCount }: Statement): 
   (!projection || readElements(projection).every((field) => isFlag(field) && !field.name.includes("_id."))) &&
   pipeline.every((stage) => SELECTING_STAGES.some((name) => valueAt(stage, name)));
 
-export class StatementReader {
-  /** The number of results before the next new one, and how many of them the next request reads again. */
-  private position = 0;
-  private overlap: readonly string[] = [];
-  private returned = 0;
-  private size: number | undefined;
-  private readonly seenIds = new DigestMap();
-  private readonly hasStoredIds: boolean;
-  /** Known after the first request. */
-  facts: readonly Text[] = [];
+const hasStage = ({ pipeline = [] }: Statement, ...names: readonly string[]): boolean =>
+  pipeline.some((stage) => names.some((name) => valueAt(stage, name)));
 
+export class StatementReader {
+  private readonly hasStoredIds: boolean;
+  private readonly hasUniqueIds: boolean;
+  private readonly isSliced: boolean;
+  private readonly listed: ListedResults;
+  private cursor: Cursor | undefined;
+  /** The size of the next batch; 0 before the first one. */
+  private size = 0;
+  /** The limit that `TOP` adds to the query, until a run has reached it. */
+  private top: number | undefined;
+  /** The number of results of the current run. */
+  private received = 0;
+  private losses = 0;
+  private isLongRun = false;
+  private description: readonly Text[] | undefined;
+
+  /** @param isDescribed true: the facts say how many documents match, and whether an index was used */
   constructor(
-    private readonly collection: Collection,
+    private readonly collection: QueriedCollection,
     private readonly statement: Statement,
-    private readonly options: StatementOptions,
+    private readonly isDescribed: boolean,
   ) {
+    const idFlag = valueAt(statement.projection, "_id");
     this.hasStoredIds = keepsValues(statement) && collection.layout.key === "_id";
+    this.hasUniqueIds = this.hasStoredIds && !collection.layout.mayRepeat && (!idFlag || isTrue(idFlag));
+    this.isSliced = Boolean(statement.skip || statement.limit) || hasStage(statement, ...SLICING_STAGES);
+    this.listed = new ListedResults(this.hasUniqueIds);
+  }
+
+  /** Known after the first request. */
+  get facts(): readonly Text[] {
+    return [...(this.description ?? []), ...(this.listed.isReordered ? [READ_AGAIN] : [])];
   }
 
   /** It can be called again after a rejection. @param wanted the number of hits that the caller is waiting for */
   async read(wanted: number, signal: AbortSignal): Promise<Found> {
-    const { collection, statement, overlap } = this;
-    const { queries, name } = collection;
-    const { isStable, isDescribed } = this.options;
+    const { statement, listed } = this;
+    const isNarrowed = Boolean(statement.filter ?? statement.pipeline);
+    if (!this.size) this.chooseSizes(wanted);
+    const begin = performance.now();
+    const batch = this.cursor?.isOpen ? await this.readMore(this.cursor, signal) : await this.run(signal);
+    // The failed request has used up the time of this call.
+    if (!batch) return { entries: [], isLast: false, isNarrowed };
+    const growth = Math.min(GROWTH, (BATCH_SHARE * this.collection.queries.time()) / (performance.now() - begin));
+    this.size = Math.min(Math.ceil(this.size * growth), BULK_PAGE.items);
+    this.cursor = batch.cursor;
+    this.received += batch.documents.length;
+    const isAtTop = !batch.cursor && this.received === this.top;
+    if (isAtTop) this.top = undefined;
+
+    const before = listed.count;
+    const limit = statement.limit || Number.POSITIVE_INFINITY;
+    const entries = batch.documents
+      .filter((document) => listed.add(document) && listed.count <= limit)
+      .map((document, at) => ({
+        document,
+        index: before + at,
+        hasUniqueId: this.hasStoredIds && valueAt(document, "_id") !== undefined,
+      }));
+    if (entries.length) this.losses = 0;
+    const isLast = !batch.cursor && !isAtTop;
+    // A missing `_id` has been deleted or changed. Any other missing result may be listed in two versions, or in place of another.
+    const isMixed = isLast && listed.missing > 0 && (this.isSliced || !this.hasUniqueIds);
+    return { entries, isLast, gap: isMixed ? REORDERED : undefined, isNarrowed };
+  }
+
+  private chooseSizes(wanted: number): void {
+    const { statement } = this;
+    const { average, isView, isGrouped } = this.collection.layout;
+    // A result that fits into the first batch needs no second query for its count.
+    const ahead = this.isDescribed ? BULK_PAGE.items : FIRST_SIZE;
+    const fitting = keepsValues(statement) ? Math.ceil(BULK_PAGE.bytes / average) : ahead;
+    this.size = Math.min(Math.max(wanted + 1, Math.min(ahead, fitting)), BULK_PAGE.items);
+    const sort = documentIn(valueAt(encodeDocument({ sort: statement.sort }), "sort"));
+    const maySort = (sort && !valueAt(sort, "$natural")) || hasStage(statement, "$sort") || isView;
+    // Beyond the top, a second run follows. It would compute all groups again, and without `_id`s may cost an export a gap.
+    const needsOneRun =
+      this.isSliced || isGrouped || hasStage(statement, "$group") || (!this.hasUniqueIds && wanted > FIRST_SIZE);
+    if (maySort && !needsOneRun) this.top = Math.max(this.size, Math.min(TOP.items, Math.ceil(TOP.bytes / average)));
+  }
+
+  /** Runs the query from its start. */
+  private async run(signal: AbortSignal): Promise<CursorBatch> {
+    const { queries, cursors, name } = this.collection;
+    const { isCount } = this.statement;
     const deadline = performance.now() + queries.time();
-    const size = this.size ?? this.chooseFirstSize(wanted);
-    const skip = this.position - overlap.length;
-    const left = (statement.limit ?? Number.POSITIVE_INFINITY) - skip;
-    const limit = Math.min(overlap.length + size, left);
-    const command = statement.isCount ? this.buildCount() : this.buildCommand(skip, limit);
-    const [response, plan] = await Promise.all([
-      queries.first(name.db, { ...command, maxTimeMS: queries.time() }, signal),
-      isDescribed && !this.size ? describePlan(queries, name.db, command, signal) : undefined,
+    const command = isCount ? this.buildCount() : this.buildCommand();
+    // The server takes no more than a 32-bit integer.
+    const maxTimeMS = Math.min(queries.time() * (this.isLongRun ? LONG_RUN : 1), 2 ** 31 - 1);
+    const [{ documents: found, cursor }, plan] = await Promise.all([
+      cursors.open(name.db, { ...command, maxTimeMS }, signal),
+      this.isDescribed && !this.description ? describePlan(queries, name.db, command, signal) : undefined,
     ]);
-    const all = statement.isCount ? [response.documents[0] ?? encodeDocument({ count: 0 })] : response.documents;
-    const isLast = statement.isCount || (response.isComplete && (all.length < limit || limit === left));
-    if (plan) this.facts = await this.describe(all, isLast, plan, deadline, signal);
-
-    const start = this.findStart(all);
-    const following = all.slice(start ?? overlap.length);
-    const documents = following.filter((document) => !this.isRepeated(document));
-    const hasMoved = start === undefined || (!isStable && documents.length < following.length);
-    const entries = documents.map((document, at) => ({
-      document,
-      index: this.returned + at,
-      hasUniqueId: this.hasStoredIds && valueAt(document, "_id") !== undefined,
-    }));
-    this.returned += entries.length;
-    this.position = skip + all.length;
-    // Without new documents, the overlap has filled the response, and the next one does without it.
-    this.overlap = all.length > overlap.length ? takeOverlap(all).map((document) => this.identify(document)) : [];
-    this.size = Math.min(size * GROWTH, MAX_SIZE);
-    return {
-      entries,
-      isLast,
-      gap: hasMoved ? REORDERED : undefined,
-      isNarrowed: Boolean(statement.filter ?? statement.pipeline),
-    };
+    const documents = isCount ? [found[0] ?? encodeDocument({ count: 0 })] : found;
+    const isLast = !cursor && documents.length !== this.top;
+    if (plan) this.description = await this.describe(documents, isLast, plan, deadline, signal);
+    this.received = 0;
+    this.listed.beginRun();
+    return { documents, cursor };
   }
 
-  private chooseFirstSize(wanted: number): number {
-    if (wanted > FIRST_SIZES.stable) return this.options.isStable ? Math.min(wanted + 1, MAX_SIZE) : MAX_SIZE;
-    const fitting = keepsValues(this.statement)
-      ? Math.ceil(BULK_PAGE.bytes / this.collection.layout.average)
-      : MAX_SIZE;
-    return Math.min(FIRST_SIZES[this.options.isStable ? "stable" : "unstable"], Math.max(fitting, wanted + 1));
+  /** Undefined if the query has to run again. */
+  private async readMore(cursor: Cursor, signal: AbortSignal): Promise<CursorBatch | undefined> {
+    try {
+      return await cursor.read(this.size, signal);
+    } catch (error) {
+      if (isOutOfTime(error) && !this.isLongRun) this.isLongRun = true;
+      else if (!isCursorLost(error) || ++this.losses > MAX_LOSSES) throw error;
+      return undefined;
+    }
   }
 
-  /** Where the new documents of a response begin; undefined if that is unknown. */
-  private findStart(documents: readonly Buffer[]): number | undefined {
-    const { overlap } = this;
-    if (overlap.every((known, at) => documents[at] && this.identify(documents[at]) === known)) return overlap.length;
-    if (!this.options.isStable) return undefined;
-    // Others have added or deleted documents before these. Two of them in a row show how far the rest has shifted.
-    const [before, last] = overlap.slice(-2);
-    const at = documents.findIndex((document) => this.findId(document) === last);
-    const previous = documents[at - 1];
-    return previous && this.findId(previous) === before ? at + 1 : undefined;
-  }
-
-  /** Undefined unless its `_id` tells a result from all others. */
-  private findId(document: Buffer): string | undefined {
-    const id = this.hasStoredIds && !this.collection.layout.mayRepeat ? valueAt(document, "_id") : undefined;
-    return id && identifyKey(id);
-  }
-
-  private identify(document: Buffer): string {
-    return this.findId(document) ?? digest(document);
-  }
-
-  private isRepeated(document: Buffer): boolean {
-    const id = this.findId(document);
-    return id !== undefined && Boolean(this.seenIds.set(id, 1));
-  }
-
-  private buildCommand(skip: number, limit: number): Fields {
+  private buildCommand(): Fields {
     const { pipeline, isCount: _, ...find } = this.statement;
-    if (pipeline) return this.buildAggregate([...pipeline, ...(skip ? [{ $skip: skip }] : [])], limit);
-    const collection = stringValue(this.collection.name.collection);
-    return { find: collection, ...find, skip: (find.skip ?? 0) + skip || undefined, limit, batchSize: limit + 1 };
+    const { top } = this;
+    // The server closes the cursor at a limit only if the batch has room for more.
+    const batchSize = this.size + 1;
+    if (pipeline) return this.buildAggregate([...pipeline, ...(top ? [{ $limit: top }] : [])], batchSize);
+    return { find: stringValue(this.collection.name.collection), ...find, limit: top ?? find.limit, batchSize };
   }
 
   private buildCount(): Fields {
@@ -151,20 +182,13 @@ export class StatementReader {
       ...(skip ? [{ $skip: skip }] : []),
       ...(limit ? [{ $limit: limit }] : []),
     ];
-    return this.buildAggregate([...stages, { $count: "count" }], 1);
+    return this.buildAggregate([...stages, { $count: "count" }]);
   }
 
-  private buildAggregate(stages: readonly (Buffer | Fields)[], limit: number): Fields {
+  private buildAggregate(stages: readonly (Buffer | Fields)[], batchSize?: number): Fields {
     const { collation, hint, let: variables } = this.statement;
     const aggregate = stringValue(this.collection.name.collection);
-    return {
-      aggregate,
-      pipeline: [...stages, { $limit: limit }],
-      cursor: { batchSize: limit + 1 },
-      collation,
-      hint,
-      let: variables,
-    };
+    return { aggregate, pipeline: stages, cursor: { batchSize }, collation, hint, let: variables };
   }
 
   private async describe(
@@ -180,7 +204,7 @@ export class StatementReader {
     let total = isCount ? readCount(first) : isLast && !skip && first.length !== limit ? first.length : undefined;
     const maxTimeMS = Math.floor(Math.min(deadline - performance.now(), COUNT_SHARE * queries.time()));
     if (total === undefined && maxTimeMS > 0) {
-      const command = this.buildAggregate([...(pipeline ?? [{ $match: filter ?? {} }]), { $count: "count" }], 1);
+      const command = this.buildAggregate([...(pipeline ?? [{ $match: filter ?? {} }]), { $count: "count" }]);
       const response = await queries.first(name.db, { ...command, maxTimeMS }, signal).catch(orUnknown);
       total = response && readCount(response.documents);
     }
