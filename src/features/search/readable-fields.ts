@@ -7,6 +7,14 @@ import { unwrap } from "./unwrap";
 /** Deeper levels keep their wrappers, and stay in one column. */
 const MAX_DEPTH = 8;
 
+const CONSTANTS: ReadonlyMap<string, string> = new Map([
+  ["$minKey", "MinKey()"],
+  ["$maxKey", "MaxKey()"],
+  ["$undefined", "undefined"],
+]);
+
+const formatWhole = (value: Decoded = null): string => decodedLine(value, Number.POSITIVE_INFINITY);
+
 /** A value in which a date is its ISO 8601 text, a decimal a number, and an ID its digits. */
 export function toReadableValue(whole: Decoded): Decoded {
   // In a document of MongoDB, `base64` is a field like any other.
@@ -30,17 +38,21 @@ function readBlob(value: Decoded): string | undefined {
 
 /** Undefined unless the value is one of MongoDB's types. The rare ones are written as its shell writes them. */
 function readWrapper(value: Decoded): Decoded | undefined {
+  if (value instanceof Map && value.size === 2 && value.has("$code") && value.has("$scope"))
+    return `Code(${formatWhole(value.get("$code"))}, ${formatWhole(value.get("$scope"))})`;
   const [name] =
     value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
   if (typeof name !== "string" || !name.startsWith("$")) return undefined;
+  if (CONSTANTS.has(name)) return CONSTANTS.get(name);
   const inner = unwrap(value);
   if (typeof inner === "string") {
     if (/^\$number(?:Decimal|Long|Double)$/.test(name))
       return /^-?\d[\d.E+-]*$/.test(inner) ? new Decimal(inner) : inner;
-    // Any other wrapper, such as that of a decoded blob, is one value and no object with a field.
-    return /^\$(?:oid|uuid|date)$/.test(name) ? inner : new Tagged(name.slice(1), inner);
+    if (/^\$(?:oid|uuid|date)$/.test(name)) return inner;
   }
-  if (!(inner instanceof Map)) return undefined;
+  // Any other wrapper, such as that of a decoded blob, is one value and no object with a field.
+  if (!(inner instanceof Map))
+    return value instanceof Tagged && typeof inner !== "string" ? value : new Tagged(name.slice(1), inner);
   if (name === "$timestamp") return `Timestamp({ t: ${inner.get("t")}, i: ${inner.get("i")} })`;
   if (name === "$binary")
     return `Binary.createFromBase64('${inner.get("base64")}', ${Number(`0x${inner.get("subType")}`)})`;
@@ -58,9 +70,10 @@ export function flattenFields(value: Decoded): ReadonlyMap<string, FlatField> {
       return;
     }
     const isScalar = typeof inner !== "object" || inner === null || inner instanceof Decimal;
-    fields.set(path.join(".") || "value", isScalar ? inner : decodedLine(inner, Number.POSITIVE_INFINITY));
+    fields.set(path.join(".") || "value", isScalar ? inner : formatWhole(inner));
   };
-  add(toReadableValue(value), []);
+  // A projection leaves a document empty if it has none of the fields.
+  if (!(value instanceof Map) || value.size > 0) add(toReadableValue(value), []);
   return fields;
 }
 

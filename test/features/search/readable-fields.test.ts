@@ -22,6 +22,27 @@ describe("the columns of a document or row", () => {
     });
   });
 
+  it("are only the fields that it has, whatever their types", () => {
+    const id = '{ "$oid": "65f1a2b3c4d5e6f708192a3b" }';
+    for (const value of [
+      '{ "$minKey": 1 }',
+      '{ "$maxKey": 1 }',
+      '{ "$undefined": true }',
+      '{ "$symbol": "s" }',
+      '{ "$code": "x" }',
+      '{ "$code": "x", "$scope": { "x": 1 } }',
+      `{ "$dbPointer": { "$ref": "c", "$id": ${id} } }`,
+      '{ "$date": { "$numberLong": "9223372036854775807" } }',
+      '{ "$numberDouble": "-Infinity" }',
+      '{ "$regularExpression": { "pattern": "", "options": "x" } }',
+      '{ "$msgpack": 5 }',
+      '{ "$msgpack": null }',
+      '{ "$msgpack": { "x": 1, "y": 2 } }',
+    ])
+      assert.deepEqual(Object.keys(flatten(`{ "_id": 1, "a": ${value} }`)), ["_id", "a"], value);
+    assert.deepEqual(flatten("{}"), {});
+  });
+
   it("have one column for a blob, whether it is decoded or not", () => {
     assert.deepEqual(flatten('{ "a": { "base64": "AP8Q" }, "b": { "$text": "x" } }'), {
       a: "0x00ff10",
