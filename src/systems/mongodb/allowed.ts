@@ -145,7 +145,9 @@ export function findRefused(document: Buffer): string | undefined {
 }
 
 function isBoundedRead(command: Buffer): boolean {
-  return (numberIn(valueAt(command, "maxTimeMS")) ?? 0) > 0 && !findRefused(command);
+  const [time = 0, limit = 1] = ["maxTimeMS", "limit"].map((field) => numberIn(valueAt(command, field)));
+  // A computed limit of 0 or NaN would mean none.
+  return time > 0 && limit > 0 && !findRefused(command);
 }
 
 const isStatistics = (command: Buffer): boolean =>

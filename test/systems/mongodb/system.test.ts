@@ -76,6 +76,7 @@ describe("what is sent to MongoDB", () => {
     for (const command of fine) assert.ok(allowLooking(encodeDocument(command)));
     const others: readonly Fields[] = [
       { find: "c", ...find, maxTimeMS: 0 },
+      { find: "c", ...find, limit: 0 },
       { find: "c", ...find, noCursorTimeout: true },
       { getMore: 1n, collection: "c", lsid: { id: 1 } },
       { find: "c", ...find, tailable: true },

@@ -13,7 +13,7 @@ import type {
 } from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import { coverageOf, gap, IN_PROGRESS, pendingGap, searchStatus } from "../../../core/coverage";
-import { TimeSlice } from "../../../core/deadline";
+import { TimeSlice, throwIfAborted } from "../../../core/deadline";
 import { hasCode, isFailure, isUnanswered, nothingAt } from "../../../core/failure";
 import { usesShortcuts } from "../../../core/shortcuts";
 import { count, joinSentences, plural, size, type Text, text } from "../../../core/text";
@@ -164,6 +164,8 @@ export class Walk {
     }
     // Nothing runs between two steps.
     await this.folders.at(-1)?.ahead?.page;
+    // Nobody receives the result of a canceled step, so its hits are kept for the next one.
+    throwIfAborted(signal);
     // More may have been written since the names were counted.
     this.readable.count = Math.max(this.readable.count, this.readable.read);
     const hits = this.hits.splice(0, request.limit);

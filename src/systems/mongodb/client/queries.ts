@@ -287,11 +287,12 @@ function estimateStorage(response: Buffer | Failure | undefined): Storage {
   if (!response || isFailure(response)) return { index: "unknown", mayBeSharded: true, average: 1024 };
   const shards = documentsIn(valueAt(response, "cursor", "firstBatch"));
   const { count, size, indexes } = statisticsIn(response);
+  const average = size / Math.max(1, count ?? Number.NaN);
   const hasIdIndex = count !== undefined && valueAt(shards[0], "storageStats", "indexSizes", "_id_") !== undefined;
   return {
     index: hasIdIndex ? "id" : count !== undefined && indexes === 0 ? "none" : "unknown",
     mayBeSharded: shards.length > 1,
-    average: count === undefined ? 1024 : Math.max(1, size / Math.max(1, count)),
+    average: Number.isFinite(average) ? Math.max(1, average) : 1024,
   };
 }
 

@@ -172,7 +172,12 @@ export class StatementReader {
     // The server closes the cursor at a limit only if the batch has room for more.
     const batchSize = this.size + 1;
     if (pipeline) return this.buildAggregate([...pipeline, ...(top ? [{ $limit: top }] : [])], batchSize);
-    return { find: stringValue(this.collection.name.collection), ...find, limit: top ?? find.limit, batchSize };
+    return {
+      find: stringValue(this.collection.name.collection),
+      ...find,
+      limit: top ?? (find.limit || undefined),
+      batchSize,
+    };
   }
 
   private buildCount(): Fields {
