@@ -97,10 +97,10 @@ const SCALARS: readonly unknown[] = [
     new BSON.Timestamp({ t: 7, i: 1 }),
   ],
 ];
-const VALUES = [...SCALARS, /paid/, [], [1, 7], [1, 9], ["paid", null], [[7]], { $amount: 7 }, { b: 7 }];
+export const VALUES = [...SCALARS, /paid/, [], [1, 7], [1, 9], ["paid", null], [[7]], { $amount: 7 }, { b: 7 }];
 
 /** Other ways to have `a.b`, or to lack it. */
-const SHAPES: readonly Document[] = [
+export const SHAPES: readonly Document[] = [
   {},
   { "a.b": 7 },
   ...[[{ b: 1 }, { b: 7 }], [[{ b: 7 }]], [{ b: 1 }, { key: "b", value: 7 }], { "@type": "T", value: { b: 7 } }].map(
@@ -109,9 +109,9 @@ const SHAPES: readonly Document[] = [
   ...[gzipSync('{"b":7}'), [gzipSync('{"b":7}')], '{"b":7}', { $json: { b: 7 } }, 7, null, []].map((a) => ({ a })),
 ];
 /** These have `a.b` in two ways at once. An index on it hides the second, as the manual says. */
-const DOUBLE_SHAPES: readonly Document[] = [{ a: { b: 1 }, "a.b": 7 }, { a: [{ b: 1 }, gzipSync('{"b":7}')] }];
+export const DOUBLE_SHAPES: readonly Document[] = [{ a: { b: 1 }, "a.b": 7 }, { a: [{ b: 1 }, gzipSync('{"b":7}')] }];
 
-const OPERANDS = [
+export const OPERANDS = [
   ...["7", '"7"', "007", "7.0", "７", "-7", "0", "1", "0.1", "1e400", "9007199254740993", "NaN", "Infinity", "7k"],
   ...["paid", '"paid"', "a.c", '""', "null", '"null"', "true", '"true"', "False", '"/paid/"', '"[1, 7]"', "0x70616964"],
   ...[
@@ -125,6 +125,8 @@ const OPERANDS = [
   ],
   ...[TIME, "2026-03-04", '"2026-03-04 11:30"', "1960-06-01", `"ISODate('${TIME}')"`, `${SECONDS}`, "2026-03", "1h30m"],
 ];
+
+export const LOOSE = { collation: { locale: "en", strength: 1, numericOrdering: true, alternate: "shifted" } };
 
 async function search(session: Session, collection: string, query: SearchQuery) {
   const filter = compileFilter({ ...query, timeZone: "Europe/Berlin" });
@@ -143,8 +145,7 @@ async function search(session: Session, collection: string, query: SearchQuery) 
 export async function judgeFilters(db: Db, session: Session): Promise<void> {
   const random = new Random(SEED);
   const documents = [...VALUES.map((v) => ({ v, w: random.pick([7, "paid", "007", null]), a: { b: v } })), ...SHAPES];
-  const loose = { collation: { locale: "en", strength: 1, numericOrdering: true, alternate: "shifted" } };
-  for (const [name, options] of Object.entries({ plain: {}, indexed: {}, collated: loose })) {
+  for (const [name, options] of Object.entries({ plain: {}, indexed: {}, collated: LOOSE })) {
     const collection = await db.createCollection<{ _id: number }>(name, options);
     // An index with a collation cannot have a symbol.
     const own = documents.filter(({ v }) => name !== "collated" || !(v instanceof BSON.BSONSymbol));

@@ -3,7 +3,7 @@
 import { CompressionTypes, Partitioners } from "kafkajs";
 import { BSON, MongoClient } from "mongodb";
 import { SUPERUSER } from "../../dev/servers/hdfs-configuration";
-import { mongodb } from "../../dev/servers/neighbours/mongodb";
+import { mongodb, startMongodb } from "../../dev/servers/neighbours/mongodb";
 import { type OwnNeighbour, startOwn } from "../../dev/servers/neighbours/neighbour";
 import { newTopics } from "../../dev/servers/new-topics";
 import { servers } from "../../dev/servers/shared";
@@ -13,9 +13,11 @@ import { Random } from "../support/random";
 import { openSystem, using } from "../support/session";
 import { Files, forEach } from "../systems/hdfs/files";
 import { fixedRegistry } from "../systems/kafka/registry/fixed-registry";
+import { describeConditions } from "../systems/mongodb/conditions";
 import { describeMongodb } from "../systems/mongodb/own-server";
 import { judgeShortcuts, SEED } from "./judge";
 import { judgeFilters } from "./mongodb-filters";
+import { describeGroups } from "./mongodb-groups";
 import {
   AVRO_SCHEMA,
   AVRO_SCHEMA_ID,
@@ -91,7 +93,10 @@ describeMongodb("searches of MongoDB with and without shortcuts", () => {
   let url: string;
 
   before(async () => {
-    server = await startOwn(mongodb);
+    server = await startOwn({
+      id: mongodb.id,
+      start: (place) => startMongodb(place, ["--setParameter", "enableTestCommands=1"]),
+    });
     url = `mongodb://127.0.0.1:${server.port}`;
     driver = await MongoClient.connect(url, { serverSelectionTimeoutMS: 600_000 });
   });
@@ -105,6 +110,15 @@ describeMongodb("searches of MongoDB with and without shortcuts", () => {
     using(openSystem(system, "mongodb", { url }, { timeout: 600_000 }), (session) =>
       judgeFilters(driver.db("filters"), session),
     ));
+
+  describeGroups(
+    () => driver.db("groups"),
+    () => url,
+  );
+  describeConditions(
+    () => driver.db("conditions"),
+    () => url,
+  );
 
   it("agree on documents", async () => {
     const random = new Random(SEED);

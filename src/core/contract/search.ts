@@ -3,7 +3,7 @@ import type { FailureLink } from "../failure";
 import type { PathSelection } from "../names/path-pattern";
 import type { Text } from "../text";
 import type { Decoded } from "../values/decoded";
-import type { Constraint } from "./constraint";
+import type { Constraint, Interval } from "./constraint";
 import type { Coverage } from "./coverage";
 import type { ValueClass } from "./decoding";
 import type { SearchScreen } from "./disclosure";
@@ -140,16 +140,36 @@ export interface SearchSink {
   readonly paths?: ReadonlySet<string>;
   /** Like `paths`, for documents and rows, in which `time` and the other facts of records are fields, too. */
   readonly storedPaths?: readonly string[];
+  /** Set if the sink and the filter depend on nothing else of a document, so that a server may group by these fields. */
+  readonly uses?: readonly FieldUse[];
   /**
    * Reads what is counted of an item. Returns why that is unknown, or else a function that counts it. A step may be
    * repeated after a failure, so the source calls that function only the first time.
    */
-  prepare(item: SearchedItem): Promise<(() => void) | Undecided>;
+  prepare(item: SearchedItem): Promise<((group?: ItemGroup) => void) | Undecided>;
   /**
    * Counts a record by some fields of its value, without the filter. Returns false if it needs the filter and `prepare`.
    * The source calls it at most once for a record.
    */
   addProjected?(projected: ProjectedValue): boolean;
+}
+
+/** A field that a count groups by, adds up or tests. */
+export interface FieldUse {
+  readonly path: readonly string[];
+  /** True: only the sum, the minimum and the maximum of its numbers matter. */
+  readonly isMeasure?: boolean;
+  /** Set if all numbers below this interval give the same result, and so do all above it. */
+  readonly numbers?: Required<Interval<number>>;
+  /** Like `numbers`, for instants in milliseconds since 1970. */
+  readonly times?: Required<Interval<number>>;
+}
+
+/** Items that are alike in each `FieldUse`, so that one of them stands for all. */
+export interface ItemGroup {
+  readonly items: number;
+  /** Set if their measured numbers may differ. They all have as many decimals as `min`. */
+  readonly measure?: { readonly sum: Decoded; readonly min: Decoded; readonly max: Decoded };
 }
 
 /**
@@ -275,6 +295,10 @@ export interface SearchedItem {
   readonly key: Uint8Array | null;
   /** of a key or file, whose `key` is its name */
   readonly address?: Address;
+  /** The collection or table of a counted document or row, which has no `address`. */
+  readonly table?: Address;
+  /** The order of a field whose declared type is not ordered like its text. */
+  findOrder?(path: readonly string[]): ToSortKey | undefined;
   /** true: it is a result of `SearchMask.maskItem` */
   readonly isMasked?: boolean;
   /** null: a tombstone */
@@ -318,6 +342,9 @@ export interface SearchedItem {
   /** Like `decoded`, for a header; one that is readable text is returned as text. @param at its index in `headers` */
   decodedHeader(at: number): Promise<Decoded>;
 }
+
+/** Converts the text of a value to bytes that sort as its type does. Undefined if it is not of that type. */
+export type ToSortKey = (written: string) => Uint8Array | undefined;
 
 /** What is known of a value that has not been written yet. */
 export interface LazyValue {
@@ -373,6 +400,8 @@ export interface SearchFilter {
   readonly constraint?: Constraint;
   /** true: the items need their `KEY_FACTS`, and `literal` may stand for one of those */
   readonly readsKeyFacts?: boolean;
+  /** True: the items need `findOrder`, if their fields have declared types. */
+  readonly readsOrders?: boolean;
   /** Set for agents. The source must then pass whole values and rows, since a part of a text cannot be masked. */
   readonly mask?: SearchMask;
   matches(item: SearchedItem): Promise<MatchResult>;

@@ -17,6 +17,10 @@ export class Amount {
     return new Amount(this.unitsAt(scale) + other.unitsAt(scale), scale);
   }
 
+  times(factor: number): Amount {
+    return new Amount(this.units * BigInt(factor), this.scale);
+  }
+
   isBelow(other: Amount): boolean {
     const scale = Math.max(this.scale, other.scale);
     return this.unitsAt(scale) < other.unitsAt(scale);

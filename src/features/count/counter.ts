@@ -1,5 +1,7 @@
 import {
+  type FieldUse,
   hasConditions,
+  type ItemGroup,
   type ProjectedValue,
   type SearchedItem,
   type SearchFilter,
@@ -13,6 +15,7 @@ import { type DecimalMark, findDecimalMark } from "../../core/values/number-form
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { joinHints } from "../search/remarks";
+import { listFieldUses } from "./field-uses";
 import { GroupKey, identifyGroup } from "./group-key";
 import { Groups } from "./groups";
 import { NullCauses } from "./null-causes";
@@ -32,6 +35,7 @@ export class Counter implements SearchSink {
   readonly readsContents: boolean;
   readonly paths: ReadonlySet<string> | undefined;
   readonly storedPaths: readonly string[] | undefined;
+  readonly uses: readonly FieldUse[] | undefined;
   private readonly fields: readonly Field[];
   private readonly hasMeasure: boolean;
   private readonly nulls = new NullCauses();
@@ -52,7 +56,7 @@ export class Counter implements SearchSink {
       ...(measure === undefined ? [] : [{ ...parseField(measure), asNumber: "" }]),
     ];
     this.groups = new Groups(this.hasMeasure);
-    const { filter, fields } = compileQuery(conditions, this.fields);
+    const { filter, fields, condition } = compileQuery(conditions, this.fields);
     // A name that matches does not stand for its content, as it does in a search.
     this.filter = {
       ...filter,
@@ -66,16 +70,20 @@ export class Counter implements SearchSink {
       !usesShortcuts() || conditions.text || fields.some(({ part, isWhole }) => part === "value" && isWhole);
     this.paths = readsAll ? undefined : new Set(fields.flatMap(({ inValue }) => inValue?.id ?? []));
     this.storedPaths = this.paths && [...this.paths, ...fields.flatMap(({ storedPath }) => storedPath ?? [])];
+    const needsEachItem = readsAll || conditions.key !== undefined || conditions.keyPattern !== undefined;
+    this.uses = needsEachItem
+      ? undefined
+      : listFieldUses(condition, this.fields.slice(0, by.length), this.fields[by.length]);
   }
 
   /** @param fields the counted fields and the measure, if their paths mean something else in these items, as in a table */
-  async prepare(item: SearchedItem, fields = this.fields): Promise<(() => void) | Undecided> {
+  async prepare(item: SearchedItem, fields = this.fields): Promise<((group?: ItemGroup) => void) | Undecided> {
     const values = await readValues(fields, item);
     if (!Array.isArray(values)) return values;
     if (this.nulls.isSampling && values.includes(null))
       for (const [at, field] of fields.entries()) if (values[at] === null) await this.nulls.inspect(item, field);
     if (this.unseen.size) for (const at of this.unseen) if (values[at] !== null) this.unseen.delete(at);
-    return () => this.add(values, findDecimalMark(item.shape));
+    return (group) => this.add(values, findDecimalMark(item.shape), group);
   }
 
   readonly addProjected = ({ value: projected }: ProjectedValue): boolean => {
@@ -91,10 +99,12 @@ export class Counter implements SearchSink {
     return true;
   };
 
-  private add(values: Decoded[], decimal: DecimalMark | undefined): void {
+  private add(values: Decoded[], decimal: DecimalMark | undefined, alike?: ItemGroup): void {
     const measured = this.hasMeasure ? values.pop() : undefined;
-    const group = this.groups.add(values);
-    if (group && measured !== undefined) this.groups.measure(group, measured, decimal);
+    const group = this.groups.add(values, alike?.items);
+    if (!group || measured === undefined) return;
+    if (alike) this.groups.measureAlike(group, measured, alike);
+    else this.groups.measure(group, measured, decimal);
   }
 }
 

@@ -1,12 +1,13 @@
 import { clip, toDataView } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
+import type { ItemGroup } from "../../core/contract/search";
 import { gap } from "../../core/coverage";
 import { inSlices } from "../../core/deadline";
 import { count, plural, size, type Text, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 import { type DecimalMark, toPlainNumber } from "../../core/values/number-format";
-import type { Amount } from "./amount";
+import { Amount, parseAmount } from "./amount";
 import { GroupKey, readKey, TAG } from "./group-key";
 import { type GroupHandle, GroupTable } from "./group-table";
 import { KeptValues } from "./kept-values";
@@ -149,14 +150,30 @@ export class Groups {
     }
   }
 
-  private measureOther(handle: GroupHandle, value: Decoded): void {
+  /** Like `measure`, for the value of an item that stands for several. */
+  measureAlike(handle: GroupHandle, value: Decoded, { items, measure }: ItemGroup): void {
+    if (measure) {
+      const [sum, min, max] = [measure.sum, measure.min, measure.max].map(parseAmount);
+      // A server may drop the zeros at the end of a sum.
+      if (sum && min && max) this.measureAll(handle, { sum: sum.plus(new Amount(0n, min.scale)), min, max });
+      else this.measureOther(handle, measure.sum, items);
+      return;
+    }
+    for (const one of Array.isArray(value) ? value : [value]) {
+      const amount = parseAmount(one);
+      if (amount) this.measureAll(handle, { sum: amount.times(items), min: amount, max: amount });
+      else if (one !== null) this.measureOther(handle, one, items);
+    }
+  }
+
+  private measureOther(handle: GroupHandle, value: Decoded, items = 1): void {
     if (typeof value === "string" && value.trim() === "") return;
     const time = parseInstant(value);
     if (!time) {
-      this.skipped.notNumber++;
+      this.skipped.notNumber += items;
       this.example ??= clip(decodedLine(value, 4 * MAX_EXAMPLE_LENGTH), MAX_EXAMPLE_LENGTH);
-    } else if (this.times.add(handle, time, this.hasRoom)) this.measuredTimes++;
-    else this.skipped.noRoom++;
+    } else if (this.times.add(handle, time, this.hasRoom)) this.measuredTimes += items;
+    else this.skipped.noRoom += items;
   }
 
   /** Accounts for times that are known to be neither the earliest nor the latest of their groups. */

@@ -63,12 +63,13 @@ export class MaskedSearch implements SearchMask {
 
   /** The filter without `literal` and `projection`, which look at stored bytes. */
   async wrap(filter: SearchFilter): Promise<SearchFilter> {
-    const { text, key, constraint, matchesName, readsKeyFacts, explainAbsentFields } = filter;
+    const { text, key, constraint, matchesName, readsKeyFacts, readsOrders, explainAbsentFields } = filter;
     return {
       text,
       key,
       matchesName,
       readsKeyFacts,
+      readsOrders,
       explainAbsentFields,
       constraint: constraint && (await maskConstraint(constraint, this.maskAt(this.place))),
       mask: this,
@@ -142,6 +143,7 @@ async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
   }
   return {
     isMasked: true,
+    table: item.table,
     isEntry: item.isEntry,
     key: parts.key.bytes,
     value: parts.value.bytes,

@@ -1,10 +1,12 @@
+import type { ToSortKey } from "../../core/contract/search";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
 import type { Decoded } from "../../core/values/decoded";
 import { listOrderedCandidates } from "./candidates";
 import { compareDurations, readDuration } from "./compare-durations";
-import { compareNumbers, compareTexts, isNumber } from "./compare-numbers";
+import { compareNumbers, isNumber } from "./compare-numbers";
 import { completeTime, timeIn, timeOperand } from "./compare-times";
+import { compareCodePoints, compileTypedOrder, mayHaveDeclaredOrder } from "./compare-typed";
 import { allOf, anyValue, type Condition, not, type Outline, type Truth } from "./condition";
 import {
   compileEquality,
@@ -17,7 +19,7 @@ import {
 } from "./equality";
 import { type Field, isWholeKey } from "./fields";
 import { findInValue } from "./find-in-value";
-import { parsePrinted } from "./forms/parse-printed";
+import { parsePrintedOperand } from "./forms/printed-value";
 import { compileTextForms } from "./forms/text-forms";
 import { typeOf, unwrap, type ValueType } from "./unwrap";
 import { type FindWords, findUnescaped, writtenValue } from "./words";
@@ -79,15 +81,19 @@ const ordered =
   (accepts: (order: number) => boolean): Comparison =>
   (field, operand, zone) => {
     // `Long('5')` and `ISODate('…')` stand for their argument.
-    const call = /^[A-Z]\w*\(/.test(operand.text) ? parsePrinted(operand.text) : undefined;
-    const wanted = call?.is === "word" ? call.text : (respellScore(field, operand.text) ?? halfWidth(operand.text));
+    const printed = parsePrintedOperand(operand.text);
+    const argument = printed?.is === "word" && printed.text !== operand.text ? printed.text : undefined;
+    const wanted = argument ?? respellScore(field, operand.text) ?? halfWidth(operand.text);
     const pair = parsePair(field, wanted);
     const number = isNumber(wanted) ? Number(wanted) : undefined;
-    const time = timeOperand(completeTime(wanted), zone);
+    const time = timeOperand(completeTime(wanted), argument ? "UTC" : zone);
+    const compareTyped = pair ? undefined : compileTypedOrder(wanted, printed);
     const duration = readDuration(wanted);
     const incomparable = incomparableWith(operand);
     const test = (wrapped: Decoded): Truth => {
       const value = unwrap(wrapped);
+      const typedOrder = value === null ? undefined : compareTyped?.(wrapped);
+      if (typedOrder !== undefined) return typedOrder === "unordered" ? incomparable : accepts(typedOrder);
       // Equal doubles may stand for different digits.
       if (typeof value === "number" && number !== undefined && value !== number) return accepts(value - number);
       if (value === number && !Number.isFinite(number)) return accepts(0);
@@ -108,13 +114,17 @@ const ordered =
       if (time || duration) return actual !== "" && incomparable;
       // `9am` is meant as a time of day, in a notation that is not read.
       if (/^\d/.test(wanted) && readDuration(actual)) return incomparable;
-      return accepts(compareTexts(actual, operand.text));
+      if (typeOf(wrapped) === "number") return incomparable;
+      // cqlsh prints `True` and `False`.
+      const compared = typeof value === "boolean" ? wanted.toLowerCase() : (argument ?? operand.text);
+      return accepts(compareCodePoints(actual, compared));
     };
-    return anyValue(
-      field,
+    const readsOrder = mayHaveDeclaredOrder(wanted);
+    const condition = anyValue(
+      readsOrder ? { ...field, readsOrder } : field,
       test,
       undefined,
-      pair
+      pair || (printed && printed.is !== "word")
         ? undefined
         : {
             ...outlineOrder(wanted, time, accepts),
@@ -122,7 +132,28 @@ const ordered =
             candidates: listOrderedCandidates(wanted, time, accepts(1)),
           },
     );
+    if (!readsOrder) return condition;
+    return withDeclaredOrder(condition, field, (toKey, value) => {
+      const [actual, bound] = [toKey(value), toKey(wanted)];
+      return actual && bound ? accepts(Buffer.compare(actual, bound)) : incomparable;
+    });
   };
+
+/** Uses `test` in place of a condition if the item declares an order for the field. A value alone does not tell that. */
+const withDeclaredOrder = (
+  condition: Condition,
+  field: Field,
+  test: (toKey: ToSortKey, value: string) => Truth,
+): Condition => ({
+  ...condition,
+  holdsFor: () => undefined,
+  holds(item) {
+    const toKey = item.findOrder?.(field.inValue?.path ?? field.storedPath ?? []);
+    return (toKey ? anyValue(field, (value) => typeof value === "string" && test(toKey, value)) : condition).holds(
+      item,
+    );
+  },
+});
 
 export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([
   ["=", equals],

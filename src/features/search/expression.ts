@@ -126,7 +126,7 @@ class Parser {
         text("patterns and fields are not supported here. Use “contains”, or put the text in quotes"),
         operand,
       );
-    if (sign === "contains") return;
+    if (sign === "contains" || operand.text.startsWith("ISODate(")) return;
     if ((isOrder || isWord) && GROUPED_NUMBER.test(halfWidth(operand.text)))
       throw this.failure(text("a comma in a number is ambiguous. Write 1000 or 1.5"), operand);
     const isRecordTime = path === "time" && this.resolve === parseField;

@@ -98,6 +98,8 @@ export interface Field {
   readonly asNumber?: string;
   /** true: the cell `null` is read as null, since delimited text has no other way to write it */
   readonly readsNull?: boolean;
+  /** True: its condition asks the item for `findOrder`. */
+  readonly readsOrder?: boolean;
   /** Set in the condition `is number` and its like. */
   readonly testedType?: ValueType;
   /**

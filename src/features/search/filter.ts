@@ -13,7 +13,7 @@ import { usesShortcuts } from "../../core/shortcuts";
 import { trackAbsentFields } from "./absent-fields";
 import { equalsByValue, toComparedField } from "./compared-field";
 import { toCondition } from "./comparison";
-import { allOf } from "./condition";
+import { allOf, type Condition } from "./condition";
 import { requireAll, toConstraint } from "./constraint";
 import { compileEquality, type Operand, type ValueFinder } from "./equality";
 import { parseExpression } from "./expression";
@@ -21,6 +21,7 @@ import { type Field, isWholeKey, parseField, undecoded } from "./fields";
 import { findInValue } from "./find-in-value";
 import { readPrintedString } from "./forms/printed-string";
 import { compilePrintedFinder, DECODED_BYTES } from "./forms/printed-value";
+import { readShellCall } from "./forms/shell-calls";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
 import { isInLayout, withoutLayout } from "./members";
@@ -41,7 +42,7 @@ interface Part {
 export const compileFilter = (query: SearchQuery): SearchFilter => compileQuery(query).filter;
 
 /**
- * Compiles a query into a filter, and lists the fields that it reads.
+ * Compiles a query into a filter, and lists the fields that it reads. `condition` is the query without its text and key.
  * @param counted the fields of a count, which are reported like those of the conditions if no item has them. The
  * matches of a count have no excerpt.
  * @param resolve finds the fields of items that are not records, such as the columns of a table
@@ -50,7 +51,7 @@ export function compileQuery(
   query: SearchQuery,
   counted?: readonly Field[],
   resolve = parseField,
-): { readonly filter: SearchFilter; readonly fields: readonly Field[] } {
+): { readonly filter: SearchFilter; readonly fields: readonly Field[]; readonly condition: Condition } {
   const { text, matchCase = false, where = [], timeZone } = query;
   const exactKey = query.key === undefined ? undefined : keyCondition(query.key);
   const key = query.keyPattern === undefined ? exactKey : keyPatternCondition(query.keyPattern);
@@ -90,8 +91,13 @@ export function compileQuery(
   };
   const fields = [...(expression?.fields ?? []), ...parts.flatMap(({ field }) => field ?? []), ...(counted ?? [])];
   const readsKeyFacts = fields.some(({ name = "" }) => KEY_FACTS.includes(name));
-  const tracked = trackShadowedFields(trackAbsentFields({ ...filter, readsKeyFacts }, fields), necessary.fields);
-  return { filter: trackRemarks(tracked, fields), fields };
+  const readsOrders = fields.some(({ readsOrder }) => readsOrder);
+  const tracked = trackShadowedFields(
+    trackAbsentFields({ ...filter, readsKeyFacts, readsOrders }, fields),
+    necessary.fields,
+    counted,
+  );
+  return { filter: trackRemarks(tracked, fields), fields, condition: necessary };
 }
 
 /** Builds `matchesName`; undefined if a name alone cannot meet the conditions. */
@@ -258,10 +264,12 @@ export function compileFieldCondition(
   resolve: typeof parseField,
 ): ValueFinder {
   if ("equals" in condition) {
+    const typed = `${condition.equals}`;
+    const call = readShellCall(typed)?.operand;
     const operand: Operand = {
       is: typeof condition.equals === "string" ? "text" : "word",
-      text: `${condition.equals}`,
-      alternative: readPrintedString(`${condition.equals}`)?.text,
+      text: call ?? typed,
+      alternative: call ? typed : readPrintedString(typed)?.text,
       sparesCodes: true,
     };
     const byValue = condition.equals !== "null" && equalsByValue(operand.text);

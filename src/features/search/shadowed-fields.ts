@@ -8,11 +8,21 @@ const SAMPLES = 20;
 
 /** Whether an item is a document or a row of a database, whose value was generated from its fields. */
 export const isDatabaseItem = (item: SearchedItem): boolean =>
-  item.address !== undefined && !item.shape && !item.isEntry && !item.classify?.("value");
+  (item.address ?? item.table) !== undefined && !item.shape && !item.isEntry && !item.classify?.("value");
 
-/** Wraps a filter so that it notices a column named `key` or `value`. In a condition, these names mean something else. */
-export function trackShadowedFields(filter: SearchFilter, fields: readonly Field[]): SearchFilter {
-  const names = fields.flatMap(({ isWhole, part }) => (isWhole && part) || []);
+const listWholeParts = (fields: readonly Field[]): readonly string[] =>
+  fields.flatMap(({ isWhole, part }) => (isWhole && part) || []);
+
+/**
+ * Wraps a filter so that it notices a column named `key` or `value`. In a query, these names mean something else.
+ * @param counted the fields of a count, which has matches even if it groups by the wrong thing
+ */
+export function trackShadowedFields(
+  filter: SearchFilter,
+  tested: readonly Field[],
+  counted: readonly Field[] = [],
+): SearchFilter {
+  const names = listWholeParts([...counted, ...tested]);
   if (!names.length) return filter;
   let samples = 0;
   let shadowed: string | undefined;
@@ -26,7 +36,7 @@ export function trackShadowedFields(filter: SearchFilter, fields: readonly Field
     matches: (item) => (samples++ < SAMPLES && isDatabaseItem(item) ? inspect(item) : filter.matches(item)),
     explainAbsentFields: (hasHits) =>
       joinHints([
-        shadowed && !hasHits
+        shadowed && (!hasHits || listWholeParts(counted).includes(shadowed))
           ? text("For the field named “{0}”, write “{1}”.", shadowed, `value.${shadowed}`)
           : undefined,
         filter.explainAbsentFields?.(hasHits),

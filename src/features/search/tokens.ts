@@ -2,6 +2,7 @@ import { Failure } from "../../core/failure";
 import { closingQuotes, halfWidth } from "../../core/input/punctuation";
 import { type Text, text } from "../../core/text";
 import { readPrintedString } from "./forms/printed-string";
+import { readShellCall } from "./forms/shell-calls";
 import { unescaped } from "./words";
 
 export interface Token {
@@ -13,6 +14,7 @@ export interface Token {
 }
 
 const TOKEN = /(\s+)|(===?|!==?|<>|<=|>=|&&|\|\||[()=<>!≠≤≥])|([^\s()=<>!≠≤≥&|"'“”]+)/y;
+const CALL = /(?:new\s+)?[A-Za-z][\w.]*\([^()]*\)?/y;
 const SIGNS: Readonly<Record<string, string>> = {
   "==": "=",
   "===": "=",
@@ -36,6 +38,13 @@ export function tokenize(input: string): readonly Token[] {
       tokens.push({ is: "text", ...readString(input.slice(at + 1, end - 1), quotes), at });
       continue;
     }
+    CALL.lastIndex = at;
+    const call = expectsValue(tokens) ? CALL.exec(syntax)?.[0] : undefined;
+    if (call) {
+      end = at + call.length;
+      tokens.push({ is: "text", text: readCall(call, input, at), at });
+      continue;
+    }
     TOKEN.lastIndex = at;
     const [, space, sign, word] = TOKEN.exec(syntax) ?? [];
     end = TOKEN.lastIndex;
@@ -44,6 +53,20 @@ export function tokenize(input: string): readonly Token[] {
     else if (!space) throw syntaxError(input, at, EXPECTED_OPERATOR);
   }
   return tokens;
+}
+
+function expectsValue(tokens: readonly Token[]): boolean {
+  const last = tokens.at(-1);
+  return last?.is === "sign" && /[=<>]/.test(last.text);
+}
+
+function readCall(typed: string, input: string, at: number): string {
+  const call = readShellCall(typed);
+  if (call?.operand) return call.operand;
+  const why = call
+    ? text("this value cannot be read exactly. Write it like {0}", call.example)
+    : text("this function is not supported in a condition. Write the value itself, or put the text in quotes");
+  throw syntaxError(input, at, why);
 }
 
 function stringEnd(input: string, start: number, quotes: string): number {

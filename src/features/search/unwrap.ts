@@ -3,6 +3,8 @@ import { formatLongDate } from "../../core/values/extended-dates";
 
 /** wrappers around a scalar, such as `{ "$date": { "$numberLong": … } }` */
 const MAX_WRAPPERS = 3;
+/** Extended JSON gives these types the content 1 or true, which they do not stand for. */
+const WITHOUT_CONTENT: ReadonlySet<string> = new Set(["$minKey", "$maxKey", "$undefined"]);
 
 /** A date or a number is compared by its content, also in Extended JSON. */
 export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
@@ -11,7 +13,7 @@ export function unwrap(value: Decoded, left = MAX_WRAPPERS): Decoded {
     return (value.tag === "date" && readLongDate(value.value)) || unwrap(value.value, left - 1);
   if (!(value instanceof Map) || value.size !== 1) return value;
   const [[name, inner] = []] = value;
-  if (typeof name !== "string" || !name.startsWith("$")) return value;
+  if (typeof name !== "string" || !name.startsWith("$") || WITHOUT_CONTENT.has(name)) return value;
   return (name === "$date" && readLongDate(inner)) || unwrap(inner, left - 1);
 }
 

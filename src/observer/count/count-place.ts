@@ -74,7 +74,7 @@ async function countItems(
   signal: AbortSignal,
   masked: MaskedSearch | undefined,
 ): Promise<CountedPlace> {
-  const { readsContents, paths, storedPaths } = counter;
+  const { readsContents, paths, storedPaths, uses } = counter;
   const filter = (await masked?.wrap(counter.filter)) ?? counter.filter;
   // A source keeps its progress by the sink, and two connections may have topics of the same name.
   const sink: SearchSink = masked
@@ -83,6 +83,7 @@ async function countItems(
         readsContents,
         paths,
         storedPaths,
+        uses,
         prepare: (item) => counter.prepare(item),
         addProjected: counter.addProjected,
       };

@@ -3,7 +3,9 @@ import fc from "fast-check";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { isFailure } from "../../../src/core/failure";
 import { compareNumbers } from "../../../src/features/search/compare-numbers";
+import { compareCodePoints } from "../../../src/features/search/compare-typed";
 import { compileFilter } from "../../../src/features/search/filter";
+import { say } from "../../support/session";
 import { itemOf } from "./items";
 
 const TRIP = itemOf({
@@ -43,6 +45,52 @@ async function assertAll(expected: string, queries: readonly (string | SearchQue
 }
 
 describe("typed conditions", () => {
+  it("take the calls of mongosh, whose dates are in UTC", async () => {
+    await assertAll("match", [
+      'stored = ISODate("2027-05-06T10:15:00")',
+      `(stored<ISODate('2027-05-06T10:16')and fare=NumberLong( 2400 ))`,
+      'stored >= new Date("2027-05-06T18:15:00+08:00") and fare != Decimal128("1.5")',
+      "fare ＝ Long（“2400”）",
+      { where: [{ field: "stored", equals: 'new Date("2027-05-06T10:15:00Z")' }] },
+    ]);
+  });
+
+  it("refuse a call that does not name exactly one value", () => {
+    const dates = [
+      "ISODate()",
+      'ISODate("2027-02-30")',
+      "new Date(2027, 4)",
+      'new Date("2027-05-06 10:15")',
+      "new Date(Date.now() - 5)",
+    ];
+    for (const call of [...dates, 'ObjectId("66f0")', "Long(1, 2)", "Long(12", "MinKey()", "now()"])
+      assert.throws(
+        () => compileFilter({ expression: `a = ${call}` }),
+        (error) => isFailure(error) && /Position 5: .* Write /.test(say(error.why) ?? ""),
+        call,
+      );
+  });
+
+  it("compile or refuse any call, without another error", () => {
+    const names = fc.constantFrom("ObjectId", "ISODate", "new Date", "UUID", "Long", "Double", "Timestamp", "BinData");
+    const parts = fc.array(fc.constantFrom(..."\"'(){},: -ti4", "2027-05-06", "9".repeat(13), "ab".repeat(12)));
+    const check = (name: string, inner: readonly string[]) => {
+      try {
+        compileFilter({ expression: `a > ${name}(${inner.join("")})` });
+      } catch (error) {
+        assert.ok(isFailure(error));
+      }
+    };
+    fc.assert(fc.property(names, parts, check));
+  });
+
+  it("order text as its UTF-8", () => {
+    const texts = fc.string({ unit: fc.constantFrom(..."\0aé\ue000\uffff😀😁𠮷"), maxLength: 3 });
+    const check = (one: string, other: string) =>
+      Math.sign(compareCodePoints(one, other)) === Buffer.from(one).compare(Buffer.from(other));
+    fc.assert(fc.property(texts, texts, check));
+  });
+
   it("read PHP's lists and scalars like those of JSON", async () => {
     const roles = 'a:2:{i:0;s:5:"admin";i:1;s:3:"dev";}';
     const items = 'a:1:{i:0;O:4:"Item":1:{s:3:"sku";s:1:"B";}}';

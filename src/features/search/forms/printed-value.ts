@@ -59,11 +59,15 @@ export function compilePrintedFinder(wanted: string): PrintedFinder | undefined 
 const isRespelled = (word: string): boolean =>
   RESPELLED_WORD.test(word) && Boolean(isNumber(word) || readTime(word) || readDuration(word) || /^\/|\\x/.test(word));
 
+/** Undefined unless the operand of a condition begins like a collection, a call or bytes. */
+export const parsePrintedOperand = (operand: string): Printed | undefined =>
+  /^(?:[[({]|0x|[A-Z][\w.]*\()/.test(operand) ? parsePrinted(operand) : undefined;
+
 /** The test of `=` for a collection, a call or bytes. Undefined for other operands, which equality reads itself. */
 export function compilePrintedEquality(operand: string): Test | undefined {
   const string = readPrintedString(operand);
   if (string?.isBinary) return compileBytes(string.bytes, true);
-  const printed = /^(?:[[({]|0x|[A-Z][\w.]*\()/.test(operand) ? parsePrinted(operand) : undefined;
+  const printed = parsePrintedOperand(operand);
   return printed && compileTest(printed, false);
 }
 
@@ -127,7 +131,7 @@ export function formatRegex(value: Decoded): string | undefined {
 }
 
 /** The bytes of a binary value, which documents write as `{ "base64": … }`. */
-function readBytes(value: Decoded): Uint8Array | undefined {
+export function readBytes(value: Decoded): Uint8Array | undefined {
   const base64 = value instanceof Map && value.size <= 2 ? value.get("base64") : undefined;
   return typeof base64 === "string" ? Buffer.from(base64, "base64") : value instanceof Uint8Array ? value : undefined;
 }

@@ -27,7 +27,8 @@ export async function narrowRows(
 ): Promise<NarrowedRows> {
   const all = await requireColumns(view, target, signal);
   const isMisspelled = hasUnknownName(all, constraint, names);
-  const isNeeded = ({ name }: Column) => !names || isMisspelled || names.has(name);
+  // A count by `key` has a hint if the rows have a column of that name.
+  const isNeeded = ({ name }: Column) => !names || isMisspelled || names.has(name) || name === "key";
   const columns = { ...all, fixed: all.fixed.filter(isNeeded), regular: all.regular.filter(isNeeded) };
   const plan = planRead(columns, target.partition, constraint, sort);
   const read = readPlannedRows(view, target, columns, plan, limits);

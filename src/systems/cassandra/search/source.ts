@@ -8,6 +8,7 @@ import { WalkSearch } from "../../kit/search/walk-search";
 import { parseRowSet } from "../tree/target";
 import type { View } from "../tree/view";
 import { readBulkRows } from "./bulk-rows";
+import { withColumnOrders } from "./column-orders";
 import { chainPages } from "./items";
 import { readSearchedRows } from "./searched-rows";
 import { readStatementRows } from "./statement-rows";
@@ -55,7 +56,7 @@ export function createSearch(
       const filter = /^-?\d+(?:\.\d{1,4})?$/.test(wanted)
         ? withRespelling(request.filter, (json) => respellRounded(json, wanted))
         : request.filter;
-      return walk.search(address, { ...request, filter }, signal);
+      return walk.search(address, { ...request, filter: withColumnOrders(filter, view, signal) }, signal);
     },
   };
 }

@@ -1,5 +1,5 @@
 import type { Gap } from "../../../core/contract/coverage";
-import type { ProjectedValue, SearchRequest, SearchSink } from "../../../core/contract/search";
+import type { ItemGroup, ProjectedValue, SearchRequest, SearchSink } from "../../../core/contract/search";
 import { gap, mergeGaps } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
 import type { Decoded } from "../../../core/values/decoded";
@@ -15,6 +15,8 @@ export interface BulkItem {
   /** what a search takes for its key */
   readonly name: Uint8Array;
   readonly stored: Uint8Array;
+  /** Set if the server has sent it in place of several. */
+  readonly group?: ItemGroup;
   /** The top-level fields with these names, as its JSON has them. Undefined if they need a decoder. */
   pick(names: ReadonlySet<string>): Decoded | undefined;
   /** the document that a search reads */
@@ -69,7 +71,7 @@ export class BulkCount {
     const { page, sink } = this;
     const { paths } = sink;
     const slice = new TimeSlice();
-    for (; this.index < page.length; this.index++, this.items++) {
+    for (; this.index < page.length; this.index++) {
       if (slice.isOver) await slice.next(signal);
       const listed = page.item(this.index);
       const value = paths && listed.pick(this.names);
@@ -77,13 +79,16 @@ export class BulkCount {
         paths && value
           ? this.toProjectedContent(listed, { paths, value })
           : await this.readContent(listed, signal, filter.mask);
-      const item = new NamedItem(this.maskName ? { name: this.maskName(listed.name) } : listed, content, signal);
+      const named = this.maskName ? { name: this.maskName(listed.name) } : listed;
+      const item = new NamedItem(named, content, signal, this.node.address);
       const match = await filter.matches(item);
       const result = typeof match === "string" ? await sink.prepare(item) : match;
-      if (typeof result === "function") result();
+      const count = listed.group?.items ?? 1;
+      this.items += count;
+      if (typeof result === "function") result(listed.group);
       else if (result) {
-        this.undecided++;
-        this.addGap(gap(result.why, { count: 1, unit: "items" }));
+        this.undecided += count;
+        this.addGap(gap(result.why, { count, unit: "items" }));
       }
     }
     this.index = 0;

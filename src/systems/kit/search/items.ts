@@ -85,6 +85,7 @@ export class NamedItem implements SearchedItem {
     >,
     private readonly content: Content,
     private readonly signal: AbortSignal,
+    readonly table?: Address,
   ) {
     this.isPart = content.isPart;
     this.shape = content.shape;

@@ -2,7 +2,7 @@ import type { Address } from "../../../core/address";
 import type { Constraint } from "../../../core/contract/constraint";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { DocumentPart } from "../../../core/contract/document";
-import type { SearchedItem, SearchFilter, SearchRequest, TableResult } from "../../../core/contract/search";
+import type { SearchedItem, SearchFilter, SearchRequest, SearchSink, TableResult } from "../../../core/contract/search";
 import type { Node, Page } from "../../../core/contract/system";
 import type { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -34,7 +34,7 @@ export interface Narrowing {
   readonly isMasked?: boolean;
 }
 
-export interface BulkRequest extends Narrowing {
+export interface BulkRequest extends Narrowing, Pick<SearchSink, "uses"> {
   /** The top-level fields that the count may read, apart from the key. Absent: all. */
   readonly names?: ReadonlySet<string>;
 }

@@ -263,7 +263,8 @@ export class Walk {
     const { filter: given, limit = PAGE, statement, table } = this.selection;
     const narrowing = { constraint: given?.constraint, isMasked: Boolean(this.screen || given?.mask) };
     const names = sink?.storedPaths && listTopNames(sink.storedPaths);
-    const bulk = sink && !statement && usesShortcuts() && this.options.bulk?.(address, { ...narrowing, names });
+    const bulk =
+      sink && !statement && usesShortcuts() && this.options.bulk?.(address, { ...narrowing, names, uses: sink.uses });
     if (sink && bulk) {
       const reading = { session, node: { address }, isTextSearch: false };
       const first = await bulk(signal);
@@ -562,7 +563,7 @@ export class Walk {
     const { scanning, readable, reads } = this;
     const names = this.names - this.keyFolders;
     if (scanning) return scanning;
-    if (this.isNarrowed) return text("Filtered by the server, which sent {0}", count(readable.read || names));
+    if (this.isNarrowed) return text("Filtered by the server, which selected {0}", count(readable.read || names));
     if (reads === "names") return names === 1 ? text("Searched 1 name") : text("Searched {0} names", count(names));
     if (this.entries.holders) return plural(this.entries.count, "Searched 1 entry", "Searched {0} entries");
     const searched = formatSearched(

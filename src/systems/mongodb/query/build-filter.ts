@@ -25,7 +25,7 @@ const MAX_DEPTH = 6;
 /** Names that MongoDB reads in another way than a condition does. */
 const SPECIAL_NAME = /^(?:\d*|\$.*)$|[\0\ufffd\p{Cs}]/su;
 
-const isOrdinary = (path: readonly string[]): boolean =>
+export const isOrdinary = (path: readonly string[]): boolean =>
   path.length > 0 &&
   path.length <= MAX_DEPTH &&
   !path.some((name) => SPECIAL_NAME.test(name)) &&

@@ -1,4 +1,5 @@
 import type { ValueDecoder } from "../../../core/contract/decoding";
+import type { ItemGroup } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/values/decoded";
 import { UNDECODED } from "../../kit/decoded-value";
 import { BULK_PAGE, type BulkItem, type BulkPage, type ReadBulkPage } from "../../kit/search/bulk-count";
@@ -10,6 +11,7 @@ import { readDecodedJson } from "../documents/documents";
 import { idText } from "../documents/id";
 import { findLayout } from "../listing/layout";
 import { fullName } from "../tree/target";
+import { openGroupReader } from "./group-reader";
 import { Scan } from "./scan";
 
 /** The documents of the first page, which have all their fields. */
@@ -29,7 +31,7 @@ export function readCountedDocuments(
     return {
       length: entries.length,
       bytes: entries.reduce((sum, { document }) => sum + document.length, 0),
-      item: (index) => new BulkDocument(entries[index]?.document as Buffer, collection, decoder),
+      item: (index) => new BulkDocument(entries[index]?.document as Buffer, entries[index]?.group, collection, decoder),
       gap,
       isNarrowed,
       next: isLast ? undefined : (inner) => readPage(scan, BULK_PAGE.items, inner),
@@ -38,13 +40,16 @@ export function readCountedDocuments(
 
   return async (signal) => {
     const layout = await findLayout(queries, name, signal);
-    return readPage(new Scan({ queries, name, layout }), layout.isView ? BULK_PAGE.items : FIRST_SIZE, signal);
+    const groups = openGroupReader({ queries, name, layout }, request.uses);
+    const size = layout.isView && !groups ? BULK_PAGE.items : FIRST_SIZE;
+    return readPage(new Scan({ queries, name, layout }, groups), size, signal);
   };
 }
 
 class BulkDocument implements BulkItem {
   constructor(
     readonly stored: Buffer,
+    readonly group: ItemGroup | undefined,
     private readonly collection: string,
     private readonly decoder: ValueDecoder,
   ) {}

@@ -3,6 +3,8 @@
 // 1. It sends the filter for the whole rest of the collection, which an index answers at once.
 // 2. If that takes too long, it sends the filter for one range of `_id` after the other.
 // 3. If the server rejects the filter, or there is no index on `_id`, it reads without it.
+//
+// After the first batch of a count, a `GroupReader` reads on for as long as it can.
 import type { TableResult } from "../../../core/contract/search";
 import { hasCode } from "../../../core/failure";
 import { BULK_PAGE } from "../../kit/search/bulk-count";
@@ -12,6 +14,7 @@ import { encodeDocument, type Fields } from "../bson/write";
 import { isComparable } from "../listing/after-id";
 import { type Batch, BatchReader, type Entry, MAX_BATCH, type Position } from "../listing/batches";
 import { hasIdOrder } from "../listing/layout";
+import type { GroupedEntry, GroupReader } from "./group-reader";
 import { type Collection, findFilter, readSamples } from "./narrow";
 
 export interface ScanRequest extends BulkRequest {
@@ -20,7 +23,8 @@ export interface ScanRequest extends BulkRequest {
   readonly needsOnlyIds?: boolean;
 }
 
-export interface Found extends Pick<Batch, "entries" | "gap"> {
+export interface Found extends Pick<Batch, "gap"> {
+  readonly entries: readonly GroupedEntry[];
   readonly isLast: boolean;
   /** True: the server has left out documents. */
   readonly isNarrowed?: boolean;
@@ -48,7 +52,10 @@ export class Scan {
   /** The top-level names of the first documents. */
   private seenNames: readonly string[] = [];
 
-  constructor(private readonly collection: Collection) {}
+  constructor(
+    private readonly collection: Collection,
+    private readonly groups?: GroupReader,
+  ) {}
 
   /** It can be called again after a rejection. */
   async read(request: ScanRequest, signal: AbortSignal): Promise<Found> {
@@ -64,9 +71,12 @@ export class Scan {
       : Math.min(request.size * 2 ** this.batches, MAX_BATCH);
     const read = (query?: Buffer, maxTimeMS?: number) =>
       new BatchReader(queries, collection.name, layout, query, signal, { projection, maxTimeMS }).read(position, size);
+    const mayGroup = this.hasFound && this.rangesLeft === 0;
+    const grouped = mayGroup && (await this.groups?.read(position, filter, this.listUnused(request), signal));
     let batch: Batch;
+    if (grouped) batch = grouped;
     // A position that counts documents is valid only with the same filter.
-    if (!filter || position.scan) batch = await read(filter);
+    else if (!filter || position.scan) batch = await read(filter);
     else if (this.rangesLeft > 0) batch = await this.readRange(filter, read, signal);
     else batch = await read(filter, Math.ceil(queries.time() / 2)).catch((error: unknown) => this.fallBack(error));
     const { next, gap } = batch;
@@ -112,10 +122,15 @@ export class Scan {
     const { layout, queries } = this.collection;
     // A locator depends on the whole document.
     if (needsOnlyIds) return layout.mayRepeat ? undefined : { _id: 1 };
-    if (!names || !hasIdOrder(layout) || queries.isFerretDb1) return undefined;
+    const unused = hasIdOrder(layout) && !queries.isFerretDb1 ? this.listUnused({ names }) : [];
+    return unused.length ? Object.fromEntries(unused.map((name) => [name, 0])) : undefined;
+  }
+
+  private listUnused({ names }: BulkRequest): readonly string[] {
+    if (!names) return [];
     const needed = new Set(["_id", ...names].map(foldName));
     const unused = this.seenNames.filter((name) => /^[^$.\ufffd]+$/.test(name) && !needed.has(foldName(name)));
-    return unused.length ? Object.fromEntries(unused.slice(0, MAX_UNUSED).map((name) => [name, 0])) : undefined;
+    return unused.slice(0, MAX_UNUSED);
   }
 
   /** Returns an empty batch, since the failed request has used up the time of this one. */

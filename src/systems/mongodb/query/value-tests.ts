@@ -19,11 +19,13 @@ const WRAPPER_TYPES = [
   "maxKey",
 ];
 const UUID_SUBTYPES = [LEGACY_UUID, STANDARD_UUID];
-/** Binary data may be decoded to anything, unless it is a UUID. It sorts by its length, and then by its subtype. */
-const NO_UUID = [
-  { $lt: binaryValue(Buffer.alloc(16), LEGACY_UUID) },
-  { $gt: binaryValue(Buffer.alloc(16, 0xff), STANDARD_UUID) },
-];
+/** Binary data sorts by its length, and then by its subtype. */
+export const UUID_RANGE = {
+  from: binaryValue(Buffer.alloc(16), LEGACY_UUID),
+  to: binaryValue(Buffer.alloc(16, 0xff), STANDARD_UUID),
+};
+/** Binary data may be decoded to anything, unless it is a UUID. */
+const NO_UUID = [{ $lt: UUID_RANGE.from }, { $gt: UUID_RANGE.to }];
 const MIN_ISO_TIME_MS = Date.parse("0000-01-01T00:00:00Z");
 
 export const toRegex = (pattern: string): BsonValue => ({ type: TYPE.regex, bytes: Buffer.from(`${pattern}\0\0`) });
@@ -53,8 +55,7 @@ export function listValueTests(candidates: Candidates): readonly Fields[] {
     ...(texts === "any" ? ["string", "symbol"] : []),
     ...(identifiers === "any" ? ["objectId", "binData"] : []),
     ...(constants.includes(null) ? ["null"] : []),
-    // Extended JSON writes `{ "$undefined": true }`, and a very distant date as a number.
-    ...(constants.includes(true) ? ["undefined"] : []),
+    // Extended JSON writes a very distant date as a number.
     ...(numbers.some(({ from }) => Math.abs(Number(from)) > MAX_ISO_TIME_MS) ? ["date"] : []),
   ];
   return [
@@ -108,12 +109,13 @@ const isUnbounded = ({ from, to }: Interval<unknown>): boolean => from === undef
 const isExact = ({ from, to }: Interval<string>): boolean => from === to && /^-?\d{1,15}$/.test(from ?? "");
 
 /** The server compares exact values, in which the double 0.1 and the decimal 0.1 differ. So the bounds are widened. */
+export function widenBound(bound: number, direction: 1 | -1): BsonValue | undefined {
+  const widened = bound + direction * (2 * Number.EPSILON * Math.abs(bound) + Number.MIN_VALUE);
+  return Number.isFinite(widened) ? doubleValue(widened) : undefined;
+}
+
 function toNumberTest({ from, to }: Interval<string>): Fields {
-  const widen = (bound: string | undefined, direction: number) => {
-    const widened = Number(bound) + direction * (2 * Number.EPSILON * Math.abs(Number(bound)) + Number.MIN_VALUE);
-    return Number.isFinite(widened) ? doubleValue(widened) : undefined;
-  };
-  const range = { $gte: widen(from, -1), $lte: widen(to, 1) };
+  const range = { $gte: widenBound(Number(from), -1), $lte: widenBound(Number(to), 1) };
   return range.$gte || range.$lte ? range : { $type: "number" };
 }
 

@@ -29,10 +29,10 @@ export class PanelCount {
   /** A sink for one place. Sources keep their progress by it, and two connections may have topics of the same name. */
   createSink(): SearchSink {
     const { counter, rules } = this;
-    const { readsContents, paths, storedPaths, addProjected } = counter;
+    const { readsContents, paths, storedPaths, uses, addProjected } = counter;
     // A rule may be about any part of the contents, even if only names are counted.
     return {
-      ...(rules.length ? { readsContents: true } : { readsContents, paths, storedPaths, addProjected }),
+      ...(rules.length ? { readsContents: true } : { readsContents, paths, storedPaths, uses, addProjected }),
       prepare: (item) => counter.prepare(item),
     };
   }

@@ -33,12 +33,12 @@ function describeLine(operation: Operation, line: Readonly<Record<string, unknow
   return JSON.stringify(line.value ?? line).replace(/\{"\$(?:oid|date)":("[^"]*")\}/g, "$1");
 }
 
-function toArguments({ url, collection, operation, text, command }: PeerTask): readonly string[] {
+function toArguments({ url, collection, operation, text, where, command }: PeerTask): readonly string[] {
   const common = [`${url}/${collection}`, "--jsonl"];
   return {
     text: ["search", ...common, "--text", text],
     condition: ["search", ...common, "--expression", "value.amount < 1"],
-    count: ["count", ...common, "--by", "value.home.city"],
+    count: ["count", ...common, "--by", "value.home.city", ...(where ? ["--expression", where.expression] : [])],
     print: ["search", ...common, "--values"],
     changes: ["changes", ...common, "--", ...command],
   }[operation];
@@ -68,9 +68,9 @@ export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
     return { url, command, peer: await bundle("test/bench/matrix/mongodb/peer.ts", folder) };
   });
 
-  async function provide(collection: string, operation: Operation): Promise<Cell> {
+  async function provide(collection: string, operation: Operation, where?: PeerTask["where"]): Promise<Cell> {
     const { url, command, peer } = await start();
-    const task: PeerTask = { url, collection, operation, command, text: createRow(scale(DOCUMENTS) - 1).token };
+    const task: PeerTask = { url, collection, operation, where, command, text: createRow(scale(DOCUMENTS) - 1).token };
     const parse = (output: Buffer) =>
       parseLines<Record<string, unknown>>(output)
         .map((line) => describeLine(operation, line))
@@ -85,5 +85,10 @@ export const listMongodbCells: Family = ({ folder, scale, onClose }) => {
     ...Object.fromEntries(OPERATIONS.map((one) => [`mongodb.collection.${one}`, () => provide("orders", one)])),
     "mongodb.indexed.condition": () => provide("indexed", "condition"),
     "mongodb.view.count": () => provide("view", "count"),
+    "mongodb.range.count": () =>
+      provide("orders", "count", { expression: "amount > 50", filter: { amount: { $gt: 50 } } }),
+    // The server cannot group this one for us, since each document has another token.
+    "mongodb.contains.count": () =>
+      provide("orders", "count", { expression: "token contains a", filter: { token: { $regex: "a", $options: "i" } } }),
   };
 };

@@ -6,6 +6,8 @@ export interface PeerTask {
   readonly url: string;
   readonly collection: string;
   readonly operation: "text" | "condition" | "count" | "print" | "changes";
+  /** The condition of a count, for us and for the driver. */
+  readonly where?: { readonly expression: string; readonly filter: Document };
   readonly text: string;
   readonly command: readonly [string, ...string[]];
 }
@@ -41,7 +43,7 @@ async function printChanges(orders: Collection, [program, ...args]: PeerTask["co
   print([...before.keys()].map((_id) => ({ _id })));
 }
 
-async function main({ url, collection, operation, text, command }: PeerTask): Promise<void> {
+async function main({ url, collection, operation, text, where, command }: PeerTask): Promise<void> {
   const client = new MongoClient(url);
   const orders = client.db().collection(collection);
   if (operation === "changes") await printChanges(orders, command);
@@ -53,7 +55,7 @@ async function main({ url, collection, operation, text, command }: PeerTask): Pr
   } else if (operation === "condition") {
     for await (const batch of readBatches(orders, { projection: { _id: 1 } }, { amount: { $lt: 1 } })) print(batch);
   } else {
-    const groups = await orders.aggregate([{ $sortByCount: "$home.city" }]).toArray();
+    const groups = await orders.aggregate([{ $match: where?.filter ?? {} }, { $sortByCount: "$home.city" }]).toArray();
     print(groups.map(({ _id, count }) => ({ values: [_id], count })));
   }
   await client.close();
