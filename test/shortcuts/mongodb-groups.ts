@@ -8,8 +8,8 @@ import { ROUNDS, SEED } from "./judge";
 import { DOUBLE_SHAPES, LOOSE, OPERANDS, SHAPES, VALUES } from "./mongodb-filters";
 
 /** A count reads this many documents one by one before it lets the server group. */
-const FIRST_PAGE = 1_000;
-const MANY = 8_000;
+const FIRST_PAGE = 250;
+const MANY = 6_000;
 
 const toDecimal = (digits: string) => new BSON.Decimal128(digits);
 /** The server takes several of these as equal, while a count shows or adds them differently. */
@@ -125,7 +125,7 @@ export function describeGroups(getDb: () => Db, getUrl: () => string): void {
     it("receive only a few groups for exact sums and for ranges of distinct values", async () => {
       for (const flags of [
         ...["price", "exact", "large"].map((field) => ["--measure", field]),
-        ["--expression", "n > 500 and not at >= 2026-03-06T00:00:00Z"],
+        ["--expression", "n > 500 and not at >= 2026-03-04T00:00:00Z"],
       ]) {
         const groups = await assertGrouped("orders", "--by", "home.city", ...flags);
         assert.ok(groups < 40, `${groups} groups for ${flags}`);

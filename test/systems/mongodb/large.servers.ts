@@ -250,8 +250,8 @@ describeMongodb("many documents in a real MongoDB", () => {
         const sum = `${(COUNT * (COUNT - 1)) / 2}`;
         assert.deepEqual(groups, [{ values: [], count: COUNT, sum, min: "0", max: `${COUNT - 1}` }]);
         assert.equal(coverage.read, COUNT);
-        // The server counts each document and its index entry.
-        assert.ok((await looked()) - before < 2.1 * COUNT);
+        // The server counts each document and its index entry, which is read once more to find the end of a range.
+        assert.ok((await looked()) - before < 3.1 * COUNT);
         assert.deepEqual(listGroups(await count("mongodb/large/viewed", { by: ["rest"], limit: 1 })), [
           [0, 143 * THOUSANDS],
         ]);

@@ -14,8 +14,8 @@ import { fullName } from "../tree/target";
 import { openGroupReader } from "./group-reader";
 import { Scan } from "./scan";
 
-/** The documents of the first page, which have all their fields. */
-const FIRST_SIZE = 1_000;
+/** The documents of the first page, which have all their fields. The hints of a count look at 200. */
+const FIRST_SIZE = 250;
 
 /** Reads the documents of a collection or view that a count may include. */
 export function readCountedDocuments(

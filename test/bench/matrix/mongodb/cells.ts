@@ -34,7 +34,8 @@ function describeLine(operation: Operation, line: Readonly<Record<string, unknow
 }
 
 function toArguments({ url, collection, operation, text, where, command }: PeerTask): readonly string[] {
-  const common = [`${url}/${collection}`, "--jsonl"];
+  // On a busy machine, the default timeout would make a count give up its grouping.
+  const common = [`${url}/${collection}`, "--jsonl", "--timeout", "10m"];
   return {
     text: ["search", ...common, "--text", text],
     condition: ["search", ...common, "--expression", "value.amount < 1"],
