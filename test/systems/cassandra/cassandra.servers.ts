@@ -35,6 +35,7 @@ import { Random } from "../../support/random";
 import { facts, NEVER, openSystem, readForEditor, type SessionOptions, say, using } from "../../support/session";
 import { assertSurvivesRotation } from "../kit/rotation";
 import { describeChanges } from "./changes";
+import { describeConditions } from "./conditions";
 import { describeKeyTypes } from "./key-types";
 import { judgeCassandraPaging } from "./paging";
 import { describeQueries } from "./queries";
@@ -464,6 +465,10 @@ describe("a real Cassandra", () => {
     using(open({}, { timeout: 600_000 }), (own) => tell((driver) => judgeCassandraPaging(driver, own))));
 
   describeQueries(
+    () => server.port,
+    () => session,
+  );
+  describeConditions(
     () => server.port,
     () => session,
   );

@@ -16,6 +16,9 @@ describe("what is typed into the search box", () => {
       '"unit price" < 3',
       "(a = 1 or b = 2) and not headers.test",
       "a=1&&b=2",
+      '_id = ObjectId("66f000000000000000abc001")',
+      '(at > ISODate("2026-03-04") and at < new Date("2026-03-05")) or n = NumberLong(5)',
+      'ts >= Timestamp({ t: 9, i: 1 }) and raw = BinData(0, "AA==") and total > Decimal128("1.5")',
       "time > 2026-03-04T10:30",
     ]) {
       assert.ok(isCondition(typed), typed);

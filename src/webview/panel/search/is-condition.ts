@@ -5,7 +5,10 @@ const MAX_LENGTH = 2_000;
 
 const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'|“[^”]*”`;
 const FIELD = String.raw`(?:[\p{L}_$.][\p{L}\d_$.\-[\]]*(?<![-.])|${QUOTED})`;
-const VALUE = String.raw`(?:${QUOTED}|[^\s()=<>!&|"']+(?<![,;]))`;
+/** The calls of mongosh. Any other, as in `user=User(id=7)`, is rather copied from a log. */
+const CALLED = String.raw`ObjectId|(?:ISO)?Date(?:\.now)?|\w{0,2}UUID|(?:Number)?(?:Long|Int|Double|Decimal)\d*|Timestamp|BinData|Binary\.\w+|MD5|DBRef|M(?:in|ax)Key`;
+const CALL = String.raw`(?:new\s+)?(?:${CALLED})\((?:[^()]|\([^()]*\))*\)`;
+const VALUE = String.raw`(?:${QUOTED}|${CALL}|[^\s()=<>!&|"']+(?<![,;]))`;
 const SIGN = String.raw`\s*(?:={1,3}|!==?|<>|[<>]=?|[≠≤≥])\s*|\s+contains\s+`;
 const TYPE_TEST = String.raw`\s+is\s+(?:not\s+)?(?:null|boolean|number|text)`;
 const JOINT = String.raw`\s(?:and|or)(?=[\s(])|&&|\|\|`;
