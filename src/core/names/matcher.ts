@@ -1,3 +1,6 @@
+/** V8 cannot compile a regular expression from a text of several thousand characters. */
+export const MAX_COMPILED_LENGTH = 2_000;
+
 /**
  * The filter of every view: without `*` and `?` it matches a part of the name, otherwise the whole name.
  * Case does not matter.
@@ -6,6 +9,10 @@ export function matcher(filter: string | undefined): (name: string) => boolean {
   const wanted = filter?.trim().toLowerCase();
   if (!wanted) return () => true;
   if (!/[*?]/.test(wanted)) return (name) => name.toLowerCase().includes(wanted);
+  if (wanted.length > MAX_COMPILED_LENGTH) {
+    const matches = textGlobber(wanted.replace(/[[\\]/g, "\\$&"));
+    return (name) => matches(name.toLowerCase());
+  }
   const parts = patternsBetweenStars(wanted);
   return (name) => {
     const lower = name.toLowerCase();

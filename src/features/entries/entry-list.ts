@@ -8,6 +8,7 @@ import {
 } from "../../core/contract/entries";
 import type { SearchFilter } from "../../core/contract/search";
 import { asFailure, Failure, hasCode } from "../../core/failure";
+import { checkQueryLength } from "../../core/input/query-length";
 import { type Text, text } from "../../core/text";
 import { compileFilter } from "../search/filter";
 import type { MonitorState, Subscription } from "../subscription";
@@ -192,6 +193,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
     let failure: Failure | undefined;
     try {
       const { condition, ...query } = this.query;
+      checkQueryLength(query.find);
       rows.filter ??= condition && compileFilter({ expression: query.find, ...condition });
       do {
         const page = await this.readPage(
@@ -221,10 +223,12 @@ export class EntryList implements Subscription<EntriesSnapshot> {
       // The rows of a deleted collection must not stay on the screen.
       const isGone = snapshot && hasCode(failure, "notFound");
       if (isGone) this.identities.identify(snapshot.type, [], true);
+      // The rows of another query would look like the result of this one.
+      const kept = same(snapshot?.query, this.query) ? snapshot : undefined;
       this.tell({
         status,
         failure,
-        snapshot: isGone ? { goneAt: Date.now(), ...snapshot, ...DELETED, takenAt } : snapshot,
+        snapshot: isGone ? { goneAt: Date.now(), ...snapshot, ...DELETED, takenAt } : kept,
       });
       return;
     }

@@ -5,6 +5,7 @@ import type { Address } from "../../core/address";
 import { encodeUtf8 } from "../../core/bytes";
 import type { SearchQuery } from "../../core/contract/search";
 import type { Node } from "../../core/contract/system";
+import { checkQueryLength } from "../../core/input/query-length";
 import { globber, hasWildcard } from "../../core/names/matcher";
 import { type Text, text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
@@ -46,6 +47,7 @@ export async function runQuery<Result extends ApiCompleteness>(
 ): Promise<Result> {
   const { observer, address, keys, paths, render } = call;
   const { text: wanted, matchCase, where, key, expression, timeZone, from, to, entries, as: format } = input;
+  checkQueryLength(wanted, key, expression);
   const chain = parseFormat(call, format);
   // An entry has no entries, so a range cannot select among them.
   const isEntry = observer.disclosure(address)?.isEntry?.(address);

@@ -4,6 +4,7 @@ import { hasConditions, type SearchedRange, type SearchFilter, type SearchHit } 
 import { mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { Failure } from "../../core/failure";
+import { checkQueryLength } from "../../core/input/query-length";
 import { usesShortcuts } from "../../core/shortcuts";
 import { type RenderText, type Text, text } from "../../core/text";
 import { nameOption } from "../../core/wording/advice";
@@ -62,6 +63,7 @@ function checkStatement({ observer, address, mask }: Call, input: SearchInput): 
       what: text("Agents cannot send a query, since it could show masked fields."),
       fix: text("To filter by contents, search with an expression."),
     });
+  checkQueryLength(input.query);
   if (!input.query.trim()) throw new InvalidOption("query must not be empty");
   requireLanguage(observer, address);
   return { ...input, values: input.values ?? true };

@@ -1,6 +1,7 @@
 import type { SearchedItem } from "../../core/contract/search";
 import { Failure, isFailure } from "../../core/failure";
 import { halfWidth } from "../../core/input/punctuation";
+import { checkQueryLength } from "../../core/input/query-length";
 import { matcher } from "../../core/names/matcher";
 import { findNearestName } from "../../core/names/nearest-name";
 import { joinSentences, type Text, text } from "../../core/text";
@@ -57,6 +58,7 @@ const NO_FACTS: SearchedItem["facts"] = new Map();
  * Throws a `Failure` for an invalid condition.
  */
 export function rowFilter(input: string, table: Pick<Table, "columns" | "format" | "decimal">): RowFilter {
+  checkQueryLength(input);
   const syntax = halfWidth(input);
   if (!OPERATOR.test(syntax)) return textFilter(input);
   const [, quoted, word] = FIRST_NAME.exec(syntax)?.indices ?? [];

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 
-const string = v.pipe(v.string(), v.maxLength(10_000));
+const string = v.string();
 
 /** Validates `CountChoices`, which come from a webview or from its stored state. */
 export const countChoices = v.object({

@@ -14,6 +14,7 @@ import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/te
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
 import { countKey } from "../../webview/shared/count";
+import { unreadableMessage } from "../unreadable-message";
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
 import { RowSearch } from "./row-search";
@@ -73,7 +74,10 @@ export class DataConversation {
   /** @param value a message from the webview, not checked yet */
   receive(value: unknown): void {
     const message = readMessage(value);
-    if (!message) return;
+    if (!message) {
+      this.host.report(unreadableMessage());
+      return;
+    }
     if (message.type === "ready" && !this.table) this.chosen = message.chosen;
     if (message.type === "retry") this.reset();
     const { signal } = this.current;

@@ -2,8 +2,6 @@ import * as v from "valibot";
 import type { DataSort, FromData } from "../../webview/data/protocol";
 import { countChoices } from "../count/count-schema";
 
-const MAX_TEXT_LENGTH = 1_000;
-
 /** Checks a message from the webview; undefined if it is not valid. */
 export function readMessage(value: unknown): FromData | undefined {
   if (typeof value !== "object" || value === null) return undefined;
@@ -38,14 +36,14 @@ export function readMessage(value: unknown): FromData | undefined {
       if (typeof written !== "string" || !isIndex(from)) return undefined;
       return {
         type,
-        text: written.slice(0, MAX_TEXT_LENGTH),
+        text: written,
         from,
         ...(isSort(sort) && { sort }),
         ...(v.is(countChoices, count) && { count }),
       };
     case "count":
       if (typeof written !== "string" || !v.is(countChoices, count)) return undefined;
-      return { type, text: written.slice(0, MAX_TEXT_LENGTH), count, again: again === true };
+      return { type, text: written, count, again: again === true };
     case "copyGroups":
     case "exportGroups":
       return (format === "csv" || format === "json") && v.is(v.array(v.string()), groups)

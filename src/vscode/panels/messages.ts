@@ -9,8 +9,6 @@ import { countChoices } from "../count/count-schema";
 
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 24 * 60 * 60 * 1_000;
-const MAX_TEXT_LENGTH = 10_000;
-const MAX_LIST_LENGTH = 200_000;
 
 /** An optional field whose invalid value is dropped, so that the rest of its object is still accepted. */
 const lenient = <S extends v.GenericSchema>(schema: S) => v.fallback(v.optional(schema), undefined);
@@ -25,8 +23,9 @@ const compactObject = <E extends v.ObjectEntries>(entries: E) =>
     }),
   );
 
-const string = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
-const strings = v.pipe(v.array(string), v.maxLength(MAX_LIST_LENGTH));
+// Lengths are not limited here: a row's ID may be as long as a key, and a search refuses a long query with its reason.
+const string = v.string();
+const strings = v.array(string);
 
 /** Shared by a query and the choices that it is built from. */
 const searchFields = {
@@ -111,8 +110,7 @@ const message = v.variant("type", [
     isRestored: v.fallback(v.boolean(), false),
   }),
   v.object({ type: v.literal("action"), action: string, row: string }),
-  // A typed value has no max length here, since dropping its message would leave the cell waiting.
-  v.object({ type: v.literal("edit"), row: v.string(), column: v.string(), before: v.string(), text: v.string() }),
+  v.object({ type: v.literal("edit"), row: string, column: string, before: string, text: string }),
   v.object({ type: v.literal("actionOnAll"), action: string, rows: strings }),
   v.object({ type: v.picklist(["copy", "export"]), format: v.picklist(["csv", "json"]), rows: strings }),
 ]);

@@ -1,12 +1,14 @@
 import { type Address, formatAddress, parseAddress } from "../../core/address";
 import { same } from "../../core/collections/same";
-import { type LocaleContext, render } from "../../core/text";
+import { Failure } from "../../core/failure";
+import { type LocaleContext, render, text } from "../../core/text";
 import type { MonitorState } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol/messages";
 import { OPEN_RULE } from "../../webview/panel/protocol/sections";
 import type { CellEdit } from "../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../webview/panel/search/choices";
+import { unreadableMessage } from "../unreadable-message";
 import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
@@ -130,6 +132,9 @@ export class PanelController<S> {
   receive(value: unknown): void {
     const message = readMessage(value);
     switch (message?.type) {
+      case undefined:
+        this.host.attempt(() => Promise.reject(unreadableMessage()));
+        break;
       case "ready":
         this.begin(message.timeZone, message.choices);
         break;
@@ -270,19 +275,23 @@ export class PanelController<S> {
   }
 
   private actOnAll(action: string, rows: readonly string[]): void {
-    const { snapshot } = this.state;
-    if (snapshot === undefined) return;
     this.host.attempt(async () => {
-      await this.kind.actOnAll?.(action, rows, snapshot, this.choices.open);
+      await this.kind.actOnAll?.(action, rows, this.requireSnapshot(), this.choices.open);
       if (this.frame?.selection) this.host.refocus?.();
     });
   }
 
   private deliver(to: "copy" | "export", format: "csv" | "json", rows: readonly string[]): void {
+    this.host.attempt(async () => {
+      const records = this.kind.exported(this.requireSnapshot(), rows, this.choices);
+      await this.host.deliver(records instanceof Promise ? await records : records, to, format);
+    });
+  }
+
+  private requireSnapshot(): S {
     const { snapshot } = this.state;
-    if (snapshot === undefined) return;
-    const records = this.kind.exported(snapshot, rows, this.choices);
-    this.host.attempt(async () => this.host.deliver(records instanceof Promise ? await records : records, to, format));
+    if (snapshot === undefined) throw new Failure({ code: "invalid", what: text("The page has no rows yet.") });
+    return snapshot;
   }
 
   private scrolled(rows: readonly string[]): void {
@@ -323,6 +332,7 @@ export class PanelController<S> {
     if (!this.ready) return;
     const { snapshot } = this.state;
     if (snapshot !== undefined && snapshot !== this.shown?.snapshot) this.sendTable();
+    if (snapshot === undefined && this.shown) this.clearTable();
     this.host.post({ type: "status", status: toStatus(this.state, this.view().reader) });
   }
 
@@ -353,6 +363,14 @@ export class PanelController<S> {
     if (!this.ready || this.state.snapshot !== undefined) return;
     const { frame } = this.changedFrame();
     if (frame) this.host.post({ type: "frameChanged", frame });
+  }
+
+  /** Removes the rows of a snapshot that was withdrawn, such as the answer to an earlier query. */
+  private clearTable(): void {
+    this.shown = undefined;
+    this.update++;
+    this.host.post({ type: "rows", ...this.diff.next([]), facets: [], summary: "", missing: [], isLoading: true });
+    if (this.choices.open !== undefined) this.host.post({ type: "closeDetails", row: this.choices.open });
   }
 
   private sendTable(): void {

@@ -49,6 +49,17 @@ describe("EntryList", () => {
     assert.deepEqual([entries[0]?.id, dropped, rest], [`${MAX_ROWS}`, MAX_ROWS, "end"]);
   });
 
+  it("withdraws its rows when another query fails", async () => {
+    for (const query of [{ find: "a = (", condition: {} }, { find: "x".repeat(1_000_001) }]) {
+      const { list, settled } = listOf(5);
+      await settled();
+      list.select(query);
+      assert.deepEqual([list.state.failure?.code, list.state.snapshot], ["invalid", undefined]);
+      list.select({ find: "3", condition: undefined });
+      assert.equal((await settled()).entries.length, 1);
+    }
+  });
+
   it("keeps its rows on the screen during a refresh", async () => {
     const { list, scroll, settled, lengths } = listOf(1_000);
     await scroll();

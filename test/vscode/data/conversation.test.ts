@@ -312,10 +312,29 @@ describe("the conversation with a Data view", () => {
     assert.match(done.join(), /Nothing was exported\. ENOSPC: no space left on device, write$/);
   });
 
-  it("ignores what is no message of the view", () => {
-    const { conversation, said } = start();
+  it("answers a long search as it was typed, and refuses one beyond the limit", async () => {
+    const find = async (typed: string) => {
+      const { ask, said } = start(() =>
+        openJsonLines(bytesSource(Buffer.from(`{"n":299,"s":"${"ab".repeat(30_000)}"}\n{"n":-1}\n`)), signal),
+      );
+      const found = await ask(
+        { type: "search", text: typed, from: 0 },
+        (answer) => answer.type === "found" && answer.state === "done",
+      );
+      assert.ok(found.type === "found" && found.text === typed);
+      return found.invalid ?? said.flatMap((answer) => (answer.type === "found" ? answer.rows : [])).length;
+    };
+    assert.equal(await find(Array.from({ length: 300 }, (_, n) => `n = ${n}`).join(" or ")), 1);
+    assert.equal(await find("ab".repeat(25_000)), 1);
+    assert.equal(await find("A?".repeat(30_000)), 1);
+    assert.equal(await find("x".repeat(1_000_000)), 0);
+    assert.match(`${await find("x".repeat(1_000_001))}`, /limit is 1,000,000/);
+  });
+
+  it("reports what is no message of the view", () => {
+    const { conversation, said, done } = start();
     for (const message of [null, 1, {}, { type: "rows", first: -1 }, { type: "copy" }]) conversation.receive(message);
-    assert.deepEqual(said, []);
+    assert.deepEqual([said, done.filter((report) => report.includes("invalid request")).length], [[], 5]);
   });
 });
 

@@ -22,7 +22,19 @@ describe("messages from a webview", () => {
     }
   });
 
-  it("are dropped when they are anything else", () => {
+  it("are taken whatever the length of their texts", () => {
+    const long = "x".repeat(20_000);
+    const count = { by: [long], onlyDuplicates: false, group: { id: long, label: long } };
+    for (const message of [
+      { type: "search", query: { ...searchFields, statement: long, text: long, count }, isRestored: false },
+      { type: "choices", choices: { ...choices, filter: long, open: long } },
+      { type: "action", action: "open", row: long },
+      { type: "export", format: "csv", rows: [long] },
+    ])
+      assert.deepEqual(readMessage(message), message);
+  });
+
+  it("are rejected when they are anything else", () => {
     const nonsense = [
       undefined,
       null,
@@ -32,7 +44,6 @@ describe("messages from a webview", () => {
       { type: "toString" },
       { type: "inSight" },
       { type: "inSight", rows: [1] },
-      { type: "inSight", rows: Array.from({ length: 200_001 }, () => "") },
       { type: "action", action: "watch" },
       { type: "action", action: ["watch"], row: "a" },
       { type: "copy", format: "html", rows: [] },
@@ -40,7 +51,6 @@ describe("messages from a webview", () => {
       { type: "choices" },
       ...[
         { filter: 1 },
-        { filter: "x".repeat(10_001) },
         { facets: null },
         { facets: [] },
         { facets: { verdict: "OK" } },
@@ -73,7 +83,7 @@ describe("messages from a webview", () => {
     assert.deepEqual(keptChoices({ choices, beside: 300 }), choices);
   });
 
-  it("are read once and for all: whatever is sent, what is taken is taken again, and fits into what a panel may hold", () => {
+  it("are read once and for all: whatever is sent, what is taken is taken again", () => {
     const text = fc.oneof(fc.string({ maxLength: 5 }), fc.constant("__proto__"), fc.constant("x".repeat(10_001)));
     const near = fc.record(
       {
@@ -110,7 +120,6 @@ describe("messages from a webview", () => {
         if (read === undefined) return;
         taken++;
         assert.deepEqual(readMessage(read), read);
-        assert.doesNotMatch(JSON.stringify(read), /x{10001}/);
       }),
       { numRuns: 500, seed: 1 },
     );

@@ -269,7 +269,7 @@ describe("the conversation with a panel", () => {
     const stage = new Stage();
     stage.ready();
     stage.conversation.receive({ type: "copy", format: "csv", rows: ["a"] });
-    assert.equal(stage.delivered.length, 0);
+    await assert.rejects(stage.settled(), /no rows yet/);
     await stage.live("a", "b");
     stage.conversation.receive({ type: "copy", format: "csv", rows: ["b", "a"] });
     assert.deepEqual(stage.delivered[0]?.lines, [["b"], ["a"]]);
@@ -278,10 +278,27 @@ describe("the conversation with a panel", () => {
     assert.deepEqual(stage.acted, ["watch a"]);
   });
 
+  it("reports a message that it cannot read", async () => {
+    const stage = new Stage();
+    stage.conversation.receive({ type: "nonsense" });
+    await assert.rejects(stage.settled(), /invalid request/);
+  });
+
+  it("empties the page when a snapshot is withdrawn", async () => {
+    const stage = new Stage();
+    const page = await stage.load();
+    await stage.live("a");
+    page.choose({ open: "a" });
+    assert.equal(page.state.store.rows.length, 1);
+    stage.tell({ status: "failed", failure: new Failure({ code: "invalid", what: verbatim("Too long.") }) });
+    await stage.settled();
+    const { store, taken, details, status } = page.state;
+    assert.deepEqual([store.rows, taken?.summary, details, status.problem?.what], [[], "", undefined, "Too long."]);
+  });
+
   it("shows a failure in place, above what was last known", async () => {
     const stage = new Stage();
     stage.ready();
-    stage.conversation.receive({ type: "nonsense" });
     stage.take("status");
     const failure = new Failure({ code: "timeout", what: verbatim("It did not answer.") });
     stage.tell({ status: "failed", snapshot: ["a"], nextAt: 7, failure });

@@ -12,6 +12,7 @@ import {
 } from "../../../core/contract/search";
 import type { Clock } from "../../../core/deadline";
 import { asFailure, type Failure } from "../../../core/failure";
+import { checkQueryLength } from "../../../core/input/query-length";
 import type { Text } from "../../../core/text";
 import { narrowToGroup } from "../../../features/count/counter";
 import { parseExpression } from "../../../features/search/expression";
@@ -144,18 +145,21 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       const togglesLive =
         previous !== undefined && conditionsText({ ...query, live: !query.live }) === conditionsText(previous);
       this.query = query;
+      checkQueryLength(query.statement, query.text, query.key);
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
       if (query.count && !query.count.group) this.showGroups(query, query.count);
       else this.findRows(query, isSameRange && !isRepeated && !this.isTable ? before : [], togglesLive ? before : []);
       for (const { search } of this.places) search.pause(this.paused);
-      // Rows and groups must not stand in for each other until the first step has ended.
-      if (this.paused || query.count || previous?.count || this.isTable) this.changed();
+      const readsOthers =
+        previous && !togglesLive && !(before.length && isSameRange && same(query.places, previous.places));
+      // Until the first step has ended, rows must not stand in for groups, or for the rows of another range or place.
+      if (this.paused || query.count || previous?.count || this.isTable || readsOthers) this.changed();
     } catch (error) {
       // The rows of the previous query would look like the result of this one.
-      if (this.isTable) this.places = [];
+      this.places = [];
       const cleared = this.isTable && { snapshot: { takenAt: 0, hits: [], places: [], hidden: 0, isTable: true } };
-      this.tell({ ...this.state, ...cleared, status: "failed", failure: asFailure(error) });
+      this.tell({ ...cleared, status: "failed", failure: asFailure(error) });
     }
   }
 

@@ -20,8 +20,9 @@ const TERM = new RegExp(
 
 /** Whether a typed text consists of comparisons, such as `total > 100 and city = Osaka`. */
 export function isCondition(typed: string): boolean {
-  if (typed.length > MAX_LENGTH) return false;
   // Chinese input methods write full-width signs.
-  const terms = [...typed.normalize("NFKC").matchAll(TERM)];
+  const terms = [...typed.slice(0, MAX_LENGTH).normalize("NFKC").matchAll(TERM)];
+  // A long list of comparisons is told by its beginning. As a text, it would silently match nothing.
+  if (typed.length > MAX_LENGTH) return terms.some(([, comparison, joint]) => comparison && joint);
   return terms.at(-1)?.[2] === "" && terms.some(([, comparison]) => comparison !== undefined);
 }

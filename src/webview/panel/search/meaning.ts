@@ -5,9 +5,13 @@ import { isCondition } from "./is-condition";
 
 export type Meaning = "text" | "condition" | "statement";
 
+/** A query shows in its beginning. The rest may have megabytes, and is not read again for each typed key. */
+const MAX_START_LENGTH = 10_000;
+
 export function guessMeaning(typed: string, language: Frame["language"]): Meaning {
   // Chinese input methods write full-width signs.
-  if (language && new RegExp(language.start, "i").test(typed.normalize("NFKC"))) return "statement";
+  if (language && new RegExp(language.start, "i").test(typed.slice(0, MAX_START_LENGTH).normalize("NFKC")))
+    return "statement";
   return isCondition(typed) ? "condition" : "text";
 }
 
@@ -24,7 +28,8 @@ export const withMeaning = (
 });
 
 /** A string, an escaped character, a block comment, or else a line break with the comment before it. */
-const LINE_END = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\\.|\/\*[\s\S]*?\*\/)|(?:(?:\/\/|(?<!\S)--).*|[\r\n])\s*/g;
+const LINE_END =
+  /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`\n]*`|\\.|\/\*[\s\S]*?\*\/)|(?:(?:\/\/|(?<!\S)--).*|[\r\n])\s*/g;
 
 /** A pasted query in one line. Its comments are dropped, since each would otherwise swallow the following lines. */
 export const joinLines = (pasted: string): string =>

@@ -40,6 +40,44 @@ describe("a search that fails when it is continued", () => {
   });
 });
 
+describe("the rows of the previous search", () => {
+  async function findOne(): Promise<Listener> {
+    const search = async (address: Address) => ({
+      hits: [{ address: child(address, "a"), found: "a", item: namedItem(Buffer.from("a"), textContent("x"), NEVER) }],
+      searched: [],
+      read: { records: 1, bytes: 1 },
+      state: "complete",
+    });
+    const listener = new Listener({ search: { search } } as never, root("p", "redis"), { live: false });
+    await listener.hears("a x");
+    return listener;
+  }
+
+  it("do not stay under a refused one, nor return when the panel is hidden", async () => {
+    const long = "x".repeat(1_000_001);
+    for (const [choices, reason] of [
+      [{ text: long }, /limit is 1,000,000/],
+      [{ text: long, isStatement: true }, /limit is 1,000,000/],
+      [{ conditions: ["a = ("] }, /syntax error/],
+      [{ partitions: "x" }, /not a list of partitions/],
+    ] as const) {
+      const listener = await findOne();
+      listener.search({ ...choices, live: false });
+      listener.panel.set({ paused: true, isHidden: true });
+      assert.match(listener.panel.state.failure?.message ?? "", reason);
+      assert.deepEqual(await listener.messages(), []);
+      listener.panel.dispose();
+    }
+  });
+
+  it("do not stay while another range is read", async () => {
+    const listener = await findOne();
+    listener.search({ partitions: "1", live: false });
+    assert.deepEqual([listener.panel.state.status, listener.panel.state.snapshot?.hits], ["searching", []]);
+    listener.panel.dispose();
+  });
+});
+
 describe("“Search Values”", () => {
   it("answers for all databases of a connection, and for no other connection", async () => {
     const search = async (_: Address, { allowTrace }: SearchRequest) => ({
