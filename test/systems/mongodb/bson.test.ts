@@ -88,11 +88,23 @@ describe("MongoDB's documents", () => {
   it("name the place of a mistake, and nothing in them is run", () => {
     const wrong: readonly (readonly [string, string])[] = [
       ["{ a: 1 b: 2 }", "Line 1, column 8: , or } is missing."],
-      ["{\n  status: paid }", "Line 2, column 11: paid is not recognized: strings need quotes."],
-      ["{ a: process.exit(1) }", "Line 1, column 6: process is not recognized: strings need quotes."],
-      ["{ a: (() => 1)() }", "Line 1, column 6: a value is missing."],
+      [
+        "{\n  status: paid }",
+        "Line 2, column 11: paid is not recognized: strings need quotes, and a variable must be replaced by its value.",
+      ],
+      [
+        "{ a: process.exit(1) }",
+        'Line 1, column 6: JavaScript is not run: write the resulting value, or a time such as new Date(Date.now() - 24*60*60*1000), ISODate("2026-03-04").',
+      ],
+      [
+        "{ a: (() => 1)() }",
+        'Line 1, column 6: JavaScript is not run: write the resulting value, or a time such as new Date(Date.now() - 24*60*60*1000), ISODate("2026-03-04").',
+      ],
       ["{ a: 99999999999999999999 }", 'Line 1, column 6: this number has too many digits: write NumberDecimal("…").'],
-      ['{ a: { "$oid": "1" } }', "Line 1, column 6: $oid has an invalid value."],
+      [
+        '{ a: { "$oid": "1" } }',
+        "Line 1, column 6: $oid has an invalid value: it needs 24 hexadecimal digits in quotes.",
+      ],
       ["{ a: 'b", "Line 1, column 6: unterminated string."],
       ["{} {}", "Line 1, column 4: unexpected text after the end."],
       ["```json\n{}\n```", "This is not a document: it must begin with {."],

@@ -2,6 +2,11 @@ import assert from "node:assert/strict";
 import { isQuery, parseQuery } from "../../../src/systems/mongodb/tree/filter";
 
 describe("a MongoDB filter", () => {
+  it("refuses a repeated name and a whole command, which would match nothing", () => {
+    assert.throws(() => parseQuery("{ s: 1, s: 2 }"), /is repeated/);
+    assert.throws(() => parseQuery('{ find: "orders", filter: {} }'), /contain a filter/);
+  });
+
   it("is refused if it is a query without braces", () => {
     for (const filter of ['state: "open"', "state：“open”", "n > 1", "db.trips.find({})", "[{ $match: {} }]"]) {
       assert.ok(isQuery(filter), filter);

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import { runInThisContext } from "node:vm";
 import fc from "fast-check";
+import { isFailure } from "../../../src/core/failure";
 import { jsonOfValue } from "../../../src/systems/mongodb/bson/json";
 import { parseValue } from "../../../src/systems/mongodb/bson/parse";
 
@@ -30,9 +32,49 @@ describe("dates and numbers in MongoDB documents", () => {
       assert.match(json("ISODate()"), /T02:00:00.000/);
       assert.match(json("new Date(Date.now())"), /T02:00:00.000/);
       assert.match(json("new Date(Date.now() - 3600*1000 + 5)"), /T01:00:00.005/);
+      for (const start of [
+        "Date.now()",
+        "new Date()",
+        "new Date().getTime()",
+        "ISODate().getTime()",
+        "(new Date()).valueOf()",
+      ])
+        assert.match(json(`new Date(${start} - (60*60*1000))`), /T01:00:00.000/);
     } finally {
       Date.now = now;
     }
+  });
+
+  it("calculates a time as JavaScript does, or refuses it", () => {
+    const date = 'new Date("2026-03-04T10:30:00")';
+    const read = (input: string) => Number(parseValue(input).bytes.readBigInt64LE());
+    const { sum } = fc.letrec<{ sum: string; term: string }>((tie) => ({
+      term: fc.oneof(
+        { maxDepth: 2 },
+        fc.constantFrom("24", "1.5", "864e5", "1_000", "010", date, `${date}.getTime()`),
+        tie("sum").map((inner) => `(${inner})`),
+      ),
+      sum: fc
+        .tuple(
+          tie("term"),
+          fc.array(fc.tuple(fc.constantFrom(..."+--**/"), tie("term")), { minLength: 1, maxLength: 2 }),
+        )
+        .map((parts) => parts.flat(2).join(" ")),
+    }));
+    let accepted = 0;
+    for (const input of fc
+      .sample(sum, SEED)
+      .flatMap((terms) => [terms, `${date} - ${terms}`].map((all) => `new Date(${all})`))) {
+      try {
+        assert.equal(read(input), runInThisContext(`+${input}`), input);
+        accepted++;
+      } catch (error) {
+        if (!isFailure(error)) throw error;
+      }
+    }
+    assert.ok(accepted > 10, `${accepted}`);
+    const time = new Date(1_772_620_200_000);
+    for (const printed of [time.toUTCString(), time.toString()]) assert.equal(read(`new Date("${printed}")`), +time);
   });
 
   it("reads the UUIDs of Robo 3T and Studio 3T", () => {

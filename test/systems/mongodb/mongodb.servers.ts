@@ -20,6 +20,7 @@ import { expandLevel } from "../../support/polled-level";
 import { NEVER, openSystem, using } from "../../support/session";
 import { describeChanges } from "./changes";
 import { describeCollectionTypes } from "./collection-types";
+import { describeCopiedQueries } from "./copied-queries";
 import { describeIdentifiers } from "./identifiers";
 import { describeMongodb, startReplicaSet } from "./own-server";
 
@@ -109,6 +110,8 @@ describeMongodb("a real MongoDB", () => {
   describeCollectionTypes(() => server.port);
 
   describeIdentifiers(() => server.port);
+
+  describeCopiedQueries(() => server.port);
 
   it("has documents about collections and views", async () => {
     const products = JSON.parse(await text(session, child(ROOT, "shop", "products")));

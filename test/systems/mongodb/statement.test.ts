@@ -8,6 +8,7 @@ import { LANGUAGE } from "../../../src/systems/mongodb/page/offer";
 import { parseStatement } from "../../../src/systems/mongodb/query/parse-statement";
 import { guessMeaning, joinLines } from "../../../src/webview/panel/search/meaning";
 import { Random } from "../../support/random";
+import { say } from "../../support/session";
 
 const NAME = { db: Buffer.from("shop"), collection: Buffer.from("old.orders") };
 const parse = (typed: string) => BSON.deserialize(encodeDocument({ ...parseStatement(typed, NAME) }));
@@ -31,6 +32,75 @@ const FORMS: Readonly<Record<string, object>> = {
   "[{ $match: { url: 'http://a' } }, // first\n { $match: { b: /\\/\\// } }].limit(2)": {
     pipeline: [{ $match: { url: "http://a" } }, { $match: { b: /\/\// } }, { $limit: 2 }],
   },
+  "rs0 [direct: primary] shop> db.old.orders.find({ a: 1 })": { filter: { a: 1 } },
+  "/* global use, db */\n// Playground\nuse('shop');\ndb.old.orders.find()": {},
+  "use shop\ndb.old.orders.find()": {},
+  "const all = await db.collection('old.orders').find({}, { limit: 1 }).toArray();": { filter: {}, limit: 1 },
+  "db.old.orders.find({}, { limit: 1, sort: true })": { filter: {}, projection: { limit: 1, sort: true } },
+  "find({ find: 'old.orders' })": { filter: { find: "old.orders" } },
+  "{ aggregate: 'old.orders' }": { filter: { aggregate: "old.orders" } },
+  "{ filter: { $exists: true } }": { filter: { filter: { $exists: true } } },
+  "{ op: 'query', ns: 'shop.a', command: { $ne: 1 } }": { filter: { op: "query", ns: "shop.a", command: { $ne: 1 } } },
+  "{ log: 'Mongoose: a.find(using query: {' }": { filter: { log: "Mongoose: a.find(using query: {" } },
+  // As Mongoose 9.14 logs them.
+  'Mongoose: old.orders.find({ at: new Date("Wed, 04 Mar 2026 10:30:00 GMT"), l: 5n, s: `a\'b"c`, x: undefined}, { sort: { n: -1 }, limit: 2, projection: { n: 1 } })':
+    {
+      filter: { at: new Date(1_772_620_200_000), l: 5, s: `a'b"c`, x: null },
+      sort: { n: -1 },
+      limit: 2,
+      projection: { n: 1 },
+    },
+  "Mongoose: old.orders.findOne({}, { readPreference: { mode: 'secondaryPreferred', tags: undefined } })": {
+    filter: {},
+    limit: 1,
+  },
+  "Mongoose: old.orders.aggregate([ { '$match': { at: 1970-01-01T00:00:00.005Z } }], {})": {
+    pipeline: [{ $match: { at: new Date(5) } }],
+  },
+  // pymongo's legacy JSON.
+  '{"b": {"$eq": {"$binary": "YWI=", "$type": "00"}}}': { filter: { b: { $eq: new BSON.Binary(Buffer.from("ab")) } } },
+};
+
+/** Nearly right queries, and what their refusal has to say. */
+const ADVICE: Readonly<Record<string, string>> = {
+  "{ s: 'paid', s: 'abc' }": "“s” is repeated",
+  "[{ $match: { $or: [], '$or': [] } }]": "“$or” is repeated",
+  "db.old.orders.find({}, { sort: { n: -1 }, limit: 2 })": "find({ … }, {}, { limit: 2 })",
+  "old.orders.find({}, { limit: 1 })": "is an option for Node's driver",
+  "use('other'); db.old.orders.find()": "reads “other”",
+  "db.old.orders.distinct('a')": '{ $group: { _id: "$a" } }',
+  "db.old.orders.find_one({})": "“findOne”",
+  "find().toArray().length": ".count()",
+  "find().count({ a: 1 })": "find({ … }).count()",
+  "find(a: 1)": "{ a: … }",
+  "{ $match: { a: 1 } }": "aggregate([",
+  "{ a.b: 1 }": "with “.” needs quotes",
+  "{ a: $gt: 1 }": "{ $gt: … }",
+  "{ a >= 1 }": "$gte",
+  "{ a: { $in: {1, 2} } }": "a list [1, 2]",
+  "{ a: 'O'Brien' }": "quote inside a string",
+  "{ a: 2026-10-14 }": 'ISODate("2026-10-14")',
+  "{ a: new Date(2026-10-14) }": "Accepted forms",
+  "{ a: ObjectId(66f000000000000000abc001) }": "digits in quotes",
+  "{ a: objectId('') }": "write “ObjectId”",
+  "{ a: new Date() - 1000 }": "new Date(Date.now() - ",
+  "{ a: new Date(new Date() + 1000) }": "new Date(Date.now() - ",
+  "{ a: new Date(new Date().setDate(new Date().getDate()-1)) }": "new Date(Date.now() - ",
+  "{ a: /a/y }": "i, m, s, x",
+  "{ a: [Object] }": "left out",
+  "{ a: { $in: [1, ... 20 more items] } }": "left out",
+  "{ a: { $in: [1, 2": "ends before",
+  "Mongoose: old.orders.find({ b: 'BinData(0, \"YWI=\")' })": "Remove the quotes",
+  "{'a': None}": "write “null”",
+  "{'a': datetime.datetime(2026, 3, 4, 0, 0)}": "ISODate(",
+  '{"a"=>1}': "write “:”",
+  '{ "a" : { "$gte" : { "$java" : 5 } } }': "placeholder",
+  '{"commandName": "find", "command": "{\\"find\\": \\"orders\\"}"}': "inner filter",
+  "{ filter: { a: 1 }, sort: { a: -1 } }": "inner filter",
+  'find using query: { "a" : 1} fields: Document{{}} for class: class Order in collection: orders': "only its filter",
+  'MONGODB | localhost:27017 | shop.find | STARTED | {"find"=>"orders", "filter"=>{}}': "only its filter",
+  "[{s paid} {n map[$gt:1]}]": "only its filter",
+  "map[n:map[$gt:1] s:paid]": "only its filter",
 };
 
 const REFUSED = [
@@ -89,9 +159,21 @@ describe("a typed MongoDB query", () => {
       assert.throws(() => parse(typed), message);
   });
 
+  for (const [typed, advice] of Object.entries(ADVICE))
+    it(`says what to write instead of ${typed}`, () => {
+      assert.equal(guess(typed), "statement");
+      assert.throws(
+        () => parse(typed),
+        (error) => isFailure(error) && `${say(error.what)} ${say(error.fix)}`.includes(advice),
+      );
+    });
+
+  it("is not seen in a long condition, which is no text either", () =>
+    assert.equal(guess(Array.from({ length: 300 }, (_, n) => `id = ${n}`).join(" or ")), "condition"));
+
   it("is either read or rejected with a failure, however it is damaged", () => {
     const random = new Random(Number(process.env.CLUSTER_OBSERVER_TEST_SEED ?? 1));
-    const texts = [...Object.keys(FORMS), ...REFUSED];
+    const texts = [...Object.keys(FORMS), ...Object.keys(ADVICE), ...REFUSED];
     for (let round = 0; round < 2_000; round++) {
       const [one, other] = [random.pick(texts), random.pick(texts)];
       const typed = one.slice(0, random.below(one.length)) + other.slice(random.below(other.length));

@@ -1,6 +1,9 @@
 import { readTypedTime, resolveInstant } from "../../../core/input/time";
 
 const EXPORTED_TIME = /^[1-9]\d{3}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3})?Z$/;
+/** JavaScript's `toUTCString`, with which Mongoose logs dates, and its `toString`. */
+const UTC_STRING = /^[A-Z][a-z]{2}, (\d\d?) (\w{3}) (\d{4} [\d:]+ GMT)$/;
+const LOCAL_STRING = /^[A-Z][a-z]{2} (\w{3} \d\d) (\d{4} [\d:]+ GMT[+-]\d{4})(?: \(.*\))?$/;
 
 /**
  * Milliseconds since 1970; undefined unless the text names exactly one instant.
@@ -10,7 +13,7 @@ export function parseIsoDate(input: string, defaultZone: "utc" | "local"): numbe
   // Exports have millions of times in this form. `Date.parse` accepts February 30, so the day is checked.
   const exported = EXPORTED_TIME.test(input) ? new Date(input) : undefined;
   if (exported?.getUTCDate() === Number(input.slice(8, 10))) return exported.getTime();
-  const time = readTypedTime(input);
+  const time = readTypedTime(input.replace(UTC_STRING, "$2 $1, $3").replace(LOCAL_STRING, "$1, $2"));
   if (typeof time !== "object") return undefined;
   const isLocal = defaultZone === "local" && !/^\d{4}-\d\d-\d\d$/.test(input);
   const instant = resolveInstant(time, isLocal ? undefined : "UTC");
@@ -19,15 +22,3 @@ export function parseIsoDate(input: string, defaultZone: "utc" | "local"): numbe
 
 /** Whether milliseconds could also be Unix seconds, yyyyMMdd or yyyyMMddHHmmss. */
 export const isAmbiguousEpoch = (digits: string): boolean => /^(\d{10}|(19|20)\d{6}(\d{6})?)$/.test(digits);
-
-/** `Date.now()`, plus or minus products of integers. */
-export const RELATIVE_TIME = /Date\.now\(\s*\)((?:\s*[+-]\s*[1-9]\d{0,14}(?:\s*\*\s*[1-9]\d{0,14}){0,9}){0,9})/y;
-
-/** @param terms the group of `RELATIVE_TIME`: `- 3600 * 1000` */
-export function relativeTime(terms: string): bigint {
-  const product = (term: string) => term.split("*").reduce((result, factor) => result * BigInt(factor), 1n);
-  return terms
-    .replace(/\s/g, "")
-    .split(/(?=[+-])/)
-    .reduce((sum, term) => sum + product(term), BigInt(Date.now()));
-}

@@ -129,6 +129,10 @@ export function wrapped(elements: readonly BsonElement[]): BsonValue | "wrong" |
   return read && (read(...elements) ?? "wrong");
 }
 
+/** Binary data in the first version of Extended JSON, which older drivers log. Undefined for any other object. */
+export const legacyBinary = (bytes: Buffer): BsonValue | undefined =>
+  withFields({ type: TYPE.document, bytes }, ["$binary", "$type"], parseBinary);
+
 function fromString(read: FromText): (value: BsonValue | undefined) => BsonValue | undefined {
   return (value) => {
     const string = written(value);
@@ -213,9 +217,14 @@ const dateCall = (defaultZone: "utc" | "local"): Call =>
     isAmbiguousEpoch(value?.digits ?? "") ? undefined : parseDate(value ?? int64Value(BigInt(Date.now())), defaultZone),
   );
 
+const regexCall = upTo(2, ([pattern, flags]) =>
+  regexValue(written(pattern) ?? "\0", flags ? (written(flags) ?? "\0") : ""),
+);
+
 /** What the shells call to make a value. */
 export const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
   ["ObjectId", (values) => (values.length ? fromDigits(objectId)(values) : newObjectId())],
+  ["ObjectID", fromDigits(objectId)],
   ["ISODate", dateCall("utc")],
   ["Date", dateCall("local")],
   ["UUID", fromDigits(uuid)],
@@ -236,10 +245,8 @@ export const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
     "Binary.createFromBase64",
     upTo(2, ([content, subtype]) => base64(written(content) ?? "?", subtype ? wholeNumber(subtype) : 0)),
   ],
-  [
-    "RegExp",
-    upTo(2, ([pattern, flags]) => regexValue(written(pattern) ?? "\0", flags ? (written(flags) ?? "\0") : "")),
-  ],
+  ["RegExp", regexCall],
+  ["BSONRegExp", regexCall],
   ["Timestamp", upTo(2, ([t, i]) => (i ? timestamp(wholeNumber(t), wholeNumber(i)) : parseTimestamp(t)))],
   ["MinKey", () => minKey],
   ["MaxKey", () => maxKey],

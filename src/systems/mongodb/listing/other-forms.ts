@@ -7,6 +7,7 @@ import { type BsonValue, documentIn, readElements, TYPE, textIn } from "../bson/
 import { LEGACY_FORMS, legacyValue, STANDARD_UUID, uuidIn } from "../bson/uuids";
 import { binaryValue, encodeDocument, encodeValue, joinElements } from "../bson/write";
 import type { CollectionName, Queries } from "../client/queries";
+import { restoreValues } from "./logged-values";
 
 /** One way to store an identifier, and how a filter writes it. */
 interface Form {
@@ -40,7 +41,7 @@ function identifierIn(value: BsonValue): string {
 const MAX_FORMS = 2 + LEGACY_FORMS.length;
 
 /**
- * Explains an empty result if the query would match with its UUIDs or ObjectIds in another form. The query itself is
+ * Explains an empty result if the query would match with its values in another form. The query itself is
  * never widened, so that its result is that of MongoDB's shell.
  * @param deadline in the time of `performance.now`
  */
@@ -63,15 +64,35 @@ export async function explainEmpty(
         return { ...element, ...form.value };
       }),
     );
-  const variants = Array.from({ length: MAX_FORMS }, (_, index) => replace(query, index));
-  if (!tried.length) return undefined;
-  const filter = encodeDocument({ $or: variants.filter((variant) => !variant.equals(query)) });
-  const maxTimeMS = Math.max(1, Math.floor(deadline - performance.now()));
-  const found = await queries.find(name, { filter, limit: 1, maxTimeMS }, signal).catch(orFailure(signal));
+  const listVariants = (filter: Buffer) =>
+    Array.from({ length: MAX_FORMS }, (_, index) => replace(filter, index)).filter(
+      (variant) => !variant.equals(filter),
+    );
+  const findAny = (filters: readonly Buffer[]) => {
+    const filter = encodeDocument({ $or: filters });
+    const maxTimeMS = Math.max(1, Math.floor(deadline - performance.now()));
+    return queries.find(name, { filter, limit: 1, maxTimeMS }, signal).catch(orFailure(signal));
+  };
+  const variants = listVariants(query);
+  const found = variants.length ? await findAny(variants) : undefined;
   // An operator such as $regex refuses the other forms.
   if (isFailure(found)) return found.code === "invalid" ? undefined : UNCHECKED;
-  const form = tried.find(({ value }) => found.documents[0]?.includes(value.bytes));
-  return form && gap(text("Nothing matches, but this identifier is stored in another form. Use {0}.", form.written));
+  const form = tried.find(({ value }) => found?.documents[0]?.includes(value.bytes));
+  if (form) return gap(text("Nothing matches, but this identifier is stored in another form. Use {0}.", form.written));
+
+  const { filter, forms, placeholder } = restoreValues(query);
+  if (placeholder)
+    return gap(text("Nothing matches. If “{0}” is a log's placeholder, put the value in its place.", placeholder));
+  const restored = forms.length ? await findAny([filter, ...listVariants(filter)]) : undefined;
+  if (isFailure(restored) || !restored?.documents.length) return undefined;
+  return gap(
+    text(
+      "Nothing matches, but the filter would with another form of a value. Use {0}.",
+      forms.slice(0, MAX_EXAMPLES).join(", "),
+    ),
+  );
 }
+
+const MAX_EXAMPLES = 3;
 
 const UNCHECKED = gap(text("Nothing matches. Whether the identifier is stored in another form could not be checked."));

@@ -1,8 +1,10 @@
 import { Failure, isFailure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
+import { checkQueryLength } from "../../../core/input/query-length";
 import { text } from "../../../core/text";
 import { findRefused } from "../allowed";
-import { parseDocument } from "../bson/parse";
+import { createQueryParser } from "../bson/parse";
+import { holdsQuery } from "../query/logged-command";
 
 /** Also attempts at a query, such as `status: "paid"` or `db.c.find(…)`, which as names would silently match nothing. */
 const QUERY = /^[\s[]*[{「]|\.(?:find|findOne|aggregate)\(|[=<>]|:[\s{\p{Quotation_Mark}]/u;
@@ -15,7 +17,14 @@ export const isQuery = (filter: string | undefined): filter is string => QUERY.t
 
 /** Reads a query. Throws a failure "invalid" if it cannot be read, or would make the server run JavaScript. */
 export function parseQuery(filter: string): Buffer {
+  checkQueryLength(filter);
   const query = parsed(filter);
+  if (holdsQuery(query))
+    throw new Failure({
+      code: "invalid",
+      what: text("This document seems to contain a filter, and not to be one."),
+      fix: text("Paste only the inner filter. If your documents have these fields, write {0}.", "{ $and: [{ … }] }"),
+    });
   if (findRefused(query) === "code") throw refuseCode();
   return query;
 }
@@ -32,7 +41,7 @@ export function refuseCode(): Failure {
 
 function parsed(filter: string): Buffer {
   try {
-    return parseDocument(withDollars(filter));
+    return createQueryParser(withDollars(filter)).wholeDocument();
   } catch (error) {
     if (!isFailure(error)) throw error;
     throw new Failure({
