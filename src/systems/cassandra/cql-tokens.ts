@@ -19,6 +19,18 @@ export const splitCql = (cql: string): readonly CqlToken[] =>
     at: match.index,
   }));
 
+/** Tokens that touched each other still do, since they may be parts of one number, UUID or operator. */
+export const joinCql = (tokens: readonly CqlToken[], write = ({ written }: CqlToken) => written): string =>
+  tokens
+    .map((token, index) => {
+      const before = tokens[index - 1];
+      return before && before.at + before.written.length < token.at ? ` ${write(token)}` : write(token);
+    })
+    .join("");
+
+/** The prompt of cqlsh, with its user and keyspace. */
+export const PROMPT = /^\s*(?:(?:[\w.@-]+@)?cqlsh(?::\w+)?>\s*)?/;
+
 /** @param keyword in upper case */
 export const isKeyword = (token: CqlToken | undefined, keyword: string): boolean =>
   token?.is === "word" && token.written.toUpperCase() === keyword;

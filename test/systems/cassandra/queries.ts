@@ -269,6 +269,23 @@ export function describeQueries(getPort: () => number, getSession: () => Session
       ]);
     });
 
+    it("adds advice to a rejection whose reason names the wrong place", async () => {
+      for (const [clauses, advice] of Object.entries({
+        'WHERE pulse = "a"': /a value in single quotes/,
+        "WHERE pulse = ‘a’": /curly quotes/,
+        "WHERE at > 2026-03-04": /a time in single quotes/,
+        "WHERE pulse = 1 OR pulse = 2": /Search with a condition/,
+        "WHERE pulse = '1' ALLOW FILTERING": /without quotes/,
+        "WHERE pulse = 1 ALLOW FILTERING LIMIT 1": /in this order/,
+        "WHERE pluse = 1": /Write pulse/,
+      }))
+        await assert.rejects(
+          select(`SELECT * FROM readings ${clauses}`),
+          (error) => isFailure(error) && advice.test(say(error.fix)),
+          clauses,
+        );
+    });
+
     it("gives the server's reason for a rejection, and never adds ALLOW FILTERING", async () => {
       for (const [statement, reason] of [
         ["SELECT * FROM readings WHERE pulse = 60", /use ALLOW FILTERING/],

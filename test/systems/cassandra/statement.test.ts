@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { child, root } from "../../../src/core/address";
+import { isFailure } from "../../../src/core/failure";
 import { LOCAL_QUORUM, requireAllowedOperation } from "../../../src/systems/cassandra/allowed";
 import type { Querier } from "../../../src/systems/cassandra/client/client";
 import { queryFrame } from "../../../src/systems/cassandra/client/frames";
@@ -8,7 +9,7 @@ import { Schema } from "../../../src/systems/cassandra/client/schema";
 import { describePlace } from "../../../src/systems/cassandra/page/offer";
 import { parseStatement } from "../../../src/systems/cassandra/search/statement";
 import { readStatementRows } from "../../../src/systems/cassandra/search/statement-rows";
-import { NEVER } from "../../support/session";
+import { NEVER, say } from "../../support/session";
 
 const ORDERS = { keyspace: "shop", table: "orders" };
 const REFUSED = [
@@ -59,6 +60,31 @@ describe("a CQL statement", () => {
     for (const typed of ["SELECT * FORM orders", "SELECT * FROM", "SELECT * FROM shop."])
       assert.throws(() => parseStatement(typed, ORDERS), /names no table/);
     assert.throws(() => parseStatement("SELECT * FROM orders WHERE id = 2", ORDERS, ["id"]), /within one partition/);
+  });
+
+  it("is refused with advice that fits its mistake", () => {
+    for (const [typed, advice] of Object.entries({
+      "SELCT * FROM orders": /Begin the query with SELECT/,
+      "USE shop; SELECT * FROM orders": /around the SELECT/,
+      "CONSISTENCY QUORUM; SELECT * FROM orders": /around the SELECT/,
+      '"SELECT * FROM orders"': /around the SELECT/,
+      "Executing CQL statement [SELECT * FROM orders]": /around the SELECT/,
+      "COPY orders FROM 'orders.csv'": /read-only/,
+      "SELECT * FROM `orders`": /in double quotes/,
+      "SELECT * FROM WHERE id = 1": /names no table/,
+      "app-user@cqlsh> SELECT * FROM orders WHERE n = 1; ALLOW FILTERING": /Remove the semicolon/,
+      "SELECT * FROM orders WHERE a = 'it\\'s'": /write a quote twice/,
+      "SELECT * FROM orders WHERE id = ?": /placeholder “\?”/,
+      "SELECT * FROM orders WHERE id IN (:id)": /placeholder “:id”/,
+    })) {
+      assert.ok(isQuery(typed), typed);
+      assert.throws(
+        () => parseStatement(typed, ORDERS),
+        (error) => isFailure(error) && advice.test(say(error.what) + say(error.fix)),
+        typed,
+      );
+    }
+    parseStatement("SELECT n % 2 FROM orders WHERE m = {'?': 1}", ORDERS);
   });
 
   it("ends at its time limit, without blaming the connection", async () => {

@@ -3,13 +3,16 @@ import type { Address } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
 import type { PageOffer, PlaceOffer } from "../../../core/contract/place-page";
 import { text, verbatim } from "../../../core/text";
-import { formatName } from "../cql-tokens";
+import { formatName, PROMPT } from "../cql-tokens";
 import { parseRowSet } from "../tree/target";
 
 /** Other statements than SELECT count as queries so that they are refused, and not searched for as text. */
 const STATEMENTS = [
   /select(?:\s*\*|\s+\S)/,
   /(?:--|\/\/).*\sselect\s/,
+  // A SELECT with a typo, in quotes, or after other text, as in a driver's log.
+  /s\w{3,6}\s+\*\s+from\s/,
+  /(?:["'`]|(?:tracing|consistency|expand|paging)\s[\w\s]+;\s*|.{0,300}?(?:\bcql\b[\w ]*:? \[?|\d (?:bound )?values\] ))select\s.*\sfrom\s/,
   /insert\s+into\s/,
   /update\s+[\w."]+\s+(?:set|using)\s/,
   /delete\s+(?:from\s|\S[^;]*\sfrom\s+[\w."]+\s+(?:where|using)\s)/,
@@ -20,9 +23,11 @@ const STATEMENTS = [
   /(?:grant|revoke)\s+\w+\s+(?:permissions?\s+)?on\s/,
   /copy\s+[\w."]+\s*(?:\([^)]*\)\s*)?\b(?:to|from)\s+(?:'|std)/,
 ];
-/** The prompt of cqlsh, and comments. */
-const PREAMBLE = /^\s*(?:(?:\w+@)?cqlsh(?::\w+)?>\s*)?(?:(?:(?:--|\/\/).*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)\s*)*/;
-const START = new RegExp(`${PREAMBLE.source}(?:${STATEMENTS.map(({ source }) => source).join("|")})`, "i");
+const COMMENTS = /(?:(?:(?:--|\/\/).*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)\s*)*/;
+const START = new RegExp(
+  `${PROMPT.source}${COMMENTS.source}(?:${STATEMENTS.map(({ source }) => source).join("|")})`,
+  "i",
+);
 
 const PAGE: PageOffer = {
   label: text("Rows"),

@@ -1,8 +1,9 @@
 // Prepares a user's SELECT for the server. It finds only the table and the selectors, and leaves the rest to Cassandra.
+import { clip } from "../../../core/bytes";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { quoted } from "../client/select";
-import { type CqlToken, formatName, isKeyword, splitCql } from "../cql-tokens";
+import { type CqlToken, formatName, isKeyword, joinCql, PROMPT, splitCql } from "../cql-tokens";
 import type { InTable } from "../tree/target";
 
 export interface Statement {
@@ -24,25 +25,32 @@ const refuse = (what: Text, fix?: Text): Failure => new Failure({ code: "invalid
  */
 export function parseStatement(typed: string, { keyspace, table }: InTable, pinned: readonly string[] = []): Statement {
   const tokens = requireOneSelect(typed);
+  checkPlaceholders(tokens);
   // FROM is reserved, so no column has this name without quotes.
   const from = tokens.findIndex((token) => isKeyword(token, "FROM"));
   const isQualified = tokens[from + 2]?.written === ".";
   const end = from + (isQualified ? 4 : 2);
   const named = [isQualified ? readName(tokens[from + 1]) : keyspace, readName(tokens[end - 1])];
   const own = `${formatName(keyspace)}.${formatName(table)}`;
-  if (from < 0 || !named.every((name) => name !== undefined))
+  const isOther = named[0] !== keyspace || named[1] !== table;
+  if (from < 0 || (isOther && /^(?:where|limit|order|allow|)$/i.test(tokens[end - 1]?.written ?? "")))
     throw refuse(text("The query names no table."), text("Write {0}.", `FROM ${own}`));
-  if (named[0] !== keyspace || named[1] !== table)
+  if (!named.every((name) => name !== undefined))
+    throw refuse(
+      text("FROM takes the name of one table, without quotes or in double quotes."),
+      text("Write {0}.", `FROM ${own}`),
+    );
+  if (isOther)
     throw refuse(
       text("The query reads {0}, but this is the table {1}.", named.map(formatName).join("."), own),
       text("Run it on that table, or write {0}.", `FROM ${own}`),
     );
   const selectors = tokens.slice(1, from);
   const clauses = tokens.slice(end);
-  const rest = pinned.length ? pinPartition(clauses, pinned) : join(clauses);
+  const rest = pinned.length ? pinPartition(clauses, pinned) : joinCql(clauses);
   return {
-    cql: `SELECT ${join(selectors)} FROM ${quoted(keyspace)}.${quoted(table)} ${rest}`.trimEnd(),
-    selected: join(selectors) === "*" ? "all" : listSelected(selectors),
+    cql: `SELECT ${joinCql(selectors)} FROM ${quoted(keyspace)}.${quoted(table)} ${rest}`.trimEnd(),
+    selected: joinCql(selectors) === "*" ? "all" : listSelected(selectors),
     hasAggregate: selectors.some(
       (token, at) => selectors[at + 1]?.written === "(" && AGGREGATES.some((name) => isKeyword(token, name)),
     ),
@@ -52,7 +60,7 @@ export function parseStatement(typed: string, { keyspace, table }: InTable, pinn
 
 /** The tokens without comments and final semicolons. */
 function requireOneSelect(typed: string): readonly CqlToken[] {
-  const all = splitCql(typed.replace(/^\s*(?:\w+@)?cqlsh(?::\w+)?>/, ""));
+  const all = splitCql(typed.replace(PROMPT, ""));
   const tokens = all.filter(({ is }) => is !== "comment");
   // An input box joins pasted lines. A comment would then swallow the WHERE, and the query would return other rows.
   if (/^(?:--|\/\/)/.test(all.at(-1)?.written ?? "") && tokens.at(-1)?.written !== ";" && !/[\r\n]/.test(typed))
@@ -61,18 +69,42 @@ function requireOneSelect(typed: string): readonly CqlToken[] {
       text("Remove the comment, or write it as /* … */."),
     );
   while (tokens.at(-1)?.written === ";") tokens.pop();
-  const [first] = tokens;
-  if (!isKeyword(first, "SELECT")) throw refuse(text("Only a SELECT can be run here."), suggestAlternative(first));
-  if (tokens.at(-1)?.is === "unclosed") throw refuse(text("A quote or a comment in the query is not closed."));
-  if (tokens.some(({ written }) => written === ";")) throw refuse(text("Only one statement can be run at a time."));
-  return tokens;
+  if (!isKeyword(tokens[0], "SELECT")) throw refuse(text("Only a SELECT can be run here."), suggestAlternative(tokens));
+  if (tokens.at(-1)?.is === "unclosed")
+    throw refuse(
+      text("A quote or a comment in the query is not closed."),
+      text("Close it. Inside a string, write a quote twice: {0}.", "'O''Brien'"),
+    );
+  const end = tokens.findIndex(({ written }) => written === ";");
+  if (end < 0) return tokens;
+  throw refuse(
+    text("There is more text after the query: {0}", clip(joinCql(tokens.slice(end + 1)), 40)),
+    text("A semicolon ends the query, and only one runs at a time. Remove the semicolon or this text."),
+  );
 }
 
-function suggestAlternative(first: CqlToken | undefined): Text {
-  if (isKeyword(first, "DESCRIBE") || isKeyword(first, "DESC"))
-    return text("The Definition tab of the table shows its CQL.");
-  if (isKeyword(first, "COPY")) return text("To get a CSV file, run a SELECT and export its result.");
-  return text("Cassandra connections are read-only.");
+const WRITES = ["INSERT", "UPDATE", "DELETE", "TRUNCATE", "BEGIN", "CREATE", "ALTER", "DROP", "GRANT", "REVOKE"];
+
+function suggestAlternative(tokens: readonly CqlToken[]): Text {
+  const begins = (...keywords: readonly string[]) => keywords.some((keyword) => isKeyword(tokens[0], keyword));
+  if (begins(...WRITES) || (begins("COPY") && tokens.some((token) => isKeyword(token, "FROM"))))
+    return text("Cassandra connections are read-only.");
+  if (begins("COPY")) return text("To get a CSV file, run a SELECT and export its result.");
+  if (tokens.some(({ written }) => /^["']?\s*select\b/i.test(written)))
+    return text("Remove the text or the quotes around the SELECT.");
+  if (begins("DESCRIBE", "DESC")) return text("The Definition tab of the table shows its CQL.");
+  return text("Begin the query with SELECT.");
+}
+
+/** Code and logs have a query with its bind markers. The server would only say that the number of values is wrong. */
+function checkPlaceholders(tokens: readonly CqlToken[]): void {
+  const at = tokens.findIndex(
+    ({ written }, index) =>
+      written === "?" || (/^[:%]$/.test(written) && /^(?:[=<>(,]|in|limit)$/i.test(tokens[index - 1]?.written ?? "")),
+  );
+  if (at < 0) return;
+  const marker = joinCql(tokens.slice(at, at + (tokens[at]?.written === "?" ? 1 : 2)));
+  throw refuse(text("The query has the placeholder “{0}”.", marker), text("Put the value in its place."));
 }
 
 function pinPartition(clauses: readonly CqlToken[], pinned: readonly string[]): string {
@@ -85,17 +117,8 @@ function pinPartition(clauses: readonly CqlToken[], pinned: readonly string[]): 
       text("Leave out the conditions on {0}, or run it on the table.", pinned.join(", ")),
     );
   const where = `WHERE ${pinned.map((name) => `${quoted(name)} = ?`).join(" AND ")}`;
-  return isKeyword(clauses[0], "WHERE") ? `${where} AND ${join(clauses.slice(1))}` : `${where} ${join(clauses)}`;
+  return isKeyword(clauses[0], "WHERE") ? `${where} AND ${joinCql(clauses.slice(1))}` : `${where} ${joinCql(clauses)}`;
 }
-
-/** Tokens that touched each other still do, since they may be parts of one number, UUID or operator. */
-const join = (tokens: readonly CqlToken[]): string =>
-  tokens
-    .map(({ written, at }, index) => {
-      const before = tokens[index - 1];
-      return before && before.at + before.written.length < at ? ` ${written}` : written;
-    })
-    .join("");
 
 function readName(token: CqlToken | undefined): string | undefined {
   if (token?.is === "name") return token.written.slice(1, -1).replaceAll('""', '"');
