@@ -1,6 +1,7 @@
 import { errorMessage, Failure, isFailure, paragraph } from "../../core/failure";
 import { type LocaleContext, render, type Text, text, translateAll, verbatim } from "../../core/text";
 import { decodedJson } from "../../core/values/decoded-json";
+import { unreadableMessage } from "../../core/wording/unreadable-message";
 import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";
@@ -14,7 +15,6 @@ import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/te
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
 import { countKey } from "../../webview/shared/count";
-import { unreadableMessage } from "../unreadable-message";
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
 import { RowSearch } from "./row-search";

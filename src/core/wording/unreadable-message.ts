@@ -1,5 +1,5 @@
-import { Failure } from "../core/failure";
-import { text } from "../core/text";
+import { Failure } from "../failure";
+import { text } from "../text";
 
 /** For a message of a webview that does not match its protocol. If it were ignored, the page would seem up to date. */
 export const unreadableMessage = (): Failure =>
