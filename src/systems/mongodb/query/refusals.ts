@@ -5,8 +5,10 @@ import { findNearestName } from "../../../core/names/nearest-name";
 import { type Text, text } from "../../../core/text";
 import { LANGUAGE } from "../page/offer";
 
-export const invalid = (what: Text, fix = text("Example: {0}", `${LANGUAGE.example}.sort({ total: -1 })`)): Failure =>
-  new Failure({ code: "invalid", what, fix });
+export const invalid = (
+  what: Text,
+  fix: Text = text("Example: {0}", `${LANGUAGE.example}.sort({ total: -1 })`),
+): Failure => new Failure({ code: "invalid", what, fix });
 
 export const ONLY_FILTER = text("Paste only its filter, in this form: {0}", LANGUAGE.example);
 
