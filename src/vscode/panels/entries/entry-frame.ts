@@ -60,10 +60,13 @@ const OBSTACLES: Readonly<Record<Exclude<FollowObstacle, "stopped">, Text>> = {
   size: text("A large key is followed only on request."),
 };
 
+/** A longer condition was pasted, so its error is shown. */
+const MAX_TYPED_LENGTH = 1_000;
+
 /** A condition that is only half typed is found as text, so that no error interrupts the typing. */
 function readsAsCondition(find: string): boolean {
   try {
-    return isCondition(find) && Boolean(parseExpression(find));
+    return isCondition(find) && (find.length > MAX_TYPED_LENGTH || Boolean(parseExpression(find)));
   } catch {
     return false;
   }
