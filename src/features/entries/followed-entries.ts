@@ -115,7 +115,7 @@ export class FollowedEntries implements Subscription<FollowedSnapshot> {
   private publish(): void {
     const { status, snapshot: read, failure } = this.list.state;
     const obstacle = this.findObstacle();
-    const snapshot = read && this.isOutdated ? { ...read, obstacle } : this.state.snapshot;
+    const snapshot = read && (this.isOutdated ? { ...read, obstacle } : this.state.snapshot);
     this.shown = { snapshot: read, isDue: this.isDue };
     // A queue vanishes whenever it is empty, so the page says that without an error, and waits for its return.
     const isSettled = status === "done" || (read !== undefined && failure?.code === "notFound");

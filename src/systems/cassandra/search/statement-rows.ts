@@ -12,6 +12,7 @@ import { BULK_ROWS, isInternal } from "../client/select";
 import { buildWhere, requireColumns } from "../tree/rows";
 import { buildNode, type ChainedPage, FetchedRow, RowLocator, type SearchedPlace } from "./items";
 import { parseStatement } from "./statement";
+import { withAdvice } from "./statement-advice";
 
 /** The rows of the first page, as in cqlsh, and of the largest one. */
 const [FIRST_ROWS, MAX_ROWS] = [100, 1_600];
@@ -90,7 +91,9 @@ export async function readStatementRows(
   }
 
   // The coordinator reads the rows of an aggregate in pages of the requested size.
-  return readPage({ limit: hasAggregate ? BULK_ROWS.rows : FIRST_ROWS }, 0, signal);
+  return readPage({ limit: hasAggregate ? BULK_ROWS.rows : FIRST_ROWS }, 0, signal).catch((error: unknown) => {
+    throw withAdvice(error, cql, stored);
+  });
 }
 
 /** A response with the page size that it was requested with. */

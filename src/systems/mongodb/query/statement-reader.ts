@@ -10,6 +10,7 @@ import { encodeDocument, type Fields, stringValue } from "../bson/write";
 import { type Cursor, type CursorBatch, type Cursors, isCursorLost, isOutOfTime } from "../client/cursors";
 import { REORDERED } from "../listing/batches";
 import { explainEmpty } from "../listing/other-forms";
+import { findDecidingFilter } from "./build-statement";
 import { ListedResults } from "./listed-results";
 import type { Collection } from "./narrow";
 import type { Statement } from "./parse-statement";
@@ -215,8 +216,11 @@ export class StatementReader {
     }
     if (total === undefined)
       return [text("At least {0} match. The server could not count them all", count(first.length)), plan];
-    if (pipeline) return [plural(total, "1 result", "{0} results"), plan];
-    const otherForm = total === 0 && filter ? await explainEmpty(queries, name, filter, deadline, signal) : undefined;
-    return [plural(total, "1 document matches", "{0} documents match"), plan, ...(otherForm ? [otherForm.why] : [])];
+    const unmatched = total === 0 ? findDecidingFilter(this.statement) : undefined;
+    const otherForm = unmatched && (await explainEmpty(queries, name, unmatched, deadline, signal));
+    const matches = pipeline
+      ? plural(total, "1 result", "{0} results")
+      : plural(total, "1 document matches", "{0} documents match");
+    return [matches, plan, ...(otherForm ? [otherForm.why] : [])];
   }
 }
