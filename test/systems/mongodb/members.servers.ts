@@ -7,12 +7,18 @@ import { type OwnNeighbour, startOwn, stopIn } from "../../../dev/servers/neighb
 import { freePort } from "../../../dev/servers/process";
 import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
+import type { Session } from "../../../src/core/contract/system";
 import { documentsIn, isTrue, valueAt } from "../../../src/systems/mongodb/bson/elements";
 import { mongodb } from "../../../src/systems/mongodb/system";
 import { withCount } from "../../support/count";
 import { CutProxy } from "../../support/cut-proxy";
+import { SessionEditor } from "../../support/editor";
+import { eventually } from "../../support/eventually";
+import { healthOf } from "../../support/health";
+import { type PublishedPorts, rejectionOf, withPublishedPorts } from "../../support/published-ports";
 import { facts, NEVER, openSystem, using } from "../../support/session";
-import { describeMongodb, MEMBER } from "./own-server";
+import { Tunnel } from "../../support/tunnel";
+import { describeMongodb, MEMBER, startReplicaSet } from "./own-server";
 import { judgeMongodbPaging } from "./paging";
 
 const ITEMS = child(root("p", "mongodb"), "shop", "items");
@@ -54,11 +60,15 @@ describeMongodb("a replica set of real MongoDBs", () => {
     assert.match((await role(`${secondary()}/?readPreference=secondaryPreferred`)) ?? "", /^secondary/);
   });
 
-  /** The servers that get anything but a handshake. */
+  /** The servers that get anything but a handshake and the question for their replica set. */
   async function readFrom(address: string): Promise<string> {
     const sent = new SentLog();
     await using(open(address, sent), (session) => session.children(root("p", "mongodb"), { limit: 1 }, NEVER));
-    return [...new Set(sent.after(0).flatMap(({ operation, to }) => (operation === "ismaster" ? [] : [to])))].join();
+    return [
+      ...new Set(
+        sent.after(0).flatMap(({ operation, to }) => (/^(ismaster|replSetGetConfig)$/.test(operation) ? [] : [to])),
+      ),
+    ].join();
   }
 
   it("follows the read preference, whichever members the URL lists", async () => {
@@ -104,6 +114,43 @@ describeMongodb("a replica set of real MongoDBs", () => {
       for (const query of ["", "replicaSet=rs0"]) assert.equal(await readFrom(`${address}/?${query}`), address);
     } finally {
       await tunnel.stop();
+    }
+  });
+
+  const atSecondary = (ports: PublishedPorts, use: (session: Session) => Promise<void>) =>
+    withPublishedPorts(mongodb, { url: `mongodb://${secondary?.()}` }, ports, use);
+  const insertOne = (session: Session) =>
+    new SessionEditor(session).do("insertDocument", ITEMS, { document: Buffer.from("{ _id: 9 }") });
+
+  it("proposes a map for a primary that cannot be reached at the address that it announces", async () =>
+    atSecondary({ [servers[0]?.port ?? 0]: await freePort() }, async (session) => {
+      const { message, mapping } = await rejectionOf(insertOne(session));
+      assert.match(message, /advertises this address/);
+      assert.doesNotMatch(message, /readPreference/);
+      assert.deepEqual(mapping, { field: "hostMap", entries: { [`${primary?.()}`]: "" } });
+    }));
+
+  it("is not confused with another replica set that has the same name and lists the same member", async () => {
+    const stranger = await startReplicaSet();
+    const twin = await new Tunnel(stranger.port).start();
+    twin.rewrite = (response) => response.replaceAll(`127.0.0.1:${stranger.port}`, `${secondary?.()}`);
+    const port = servers[0]?.port ?? 0;
+    const tunnel = await new Tunnel(port).start();
+    const ports = { [port]: tunnel.port };
+    try {
+      await atSecondary(ports, async (session) => {
+        const readRole = async () => facts(await session.check(NEVER)).Role ?? "";
+        assert.match(await readRole(), /^primary/);
+        ports[port] = twin.port;
+        await tunnel.stop();
+        await eventually("the secondary", readRole, (role) => role.startsWith("secondary"));
+        await assert.rejects(insertOne(session), /belongs to another cluster.*“hostMap”/);
+        assert.equal((await healthOf(session)).quorums[0]?.members.length, 3);
+      });
+      const [found] = await tellMongodb(stranger.port, "shop", { find: "items" });
+      assert.deepEqual(documentsIn(valueAt(found, "cursor", "firstBatch")), []);
+    } finally {
+      await Promise.all([twin.stop(), stranger.stop()]);
     }
   });
 
