@@ -118,6 +118,8 @@ export interface LagRequest {
   readonly topics?: readonly string[];
   /** the groups whose members and assignments are read, which costs one more request for each coordinator */
   readonly describe: "all" | ReadonlySet<string>;
+  /** True: only summaries and watches wait for it, so a scan for new groups may be put off to spare the server. */
+  readonly isBackground?: boolean;
 }
 
 export interface LagSample {

@@ -46,6 +46,8 @@ export class LagMonitor extends Monitor<LagSnapshot> {
   private readonly requested = new Set<readonly string[]>();
   private readonly topics = new BoundedMap<string, true>(MAX_INCLUDED);
   private judge: LagJudge;
+  /** True: the user has asked for the next read. */
+  private isRefresh = false;
   /** groups whose members the next read must include, because their verdict depends on them */
   private silent: ReadonlySet<string> = new Set();
 
@@ -85,13 +87,24 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     }
   }
 
+  protected override searchAgain(): void {
+    this.isRefresh = true;
+  }
+
   private async read(signal: AbortSignal): Promise<LagSnapshot> {
     // A new subscriber reports its visible rows immediately after subscribing.
     await Promise.resolve();
     const { judge } = this;
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);
-    const request = { describe, ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}) };
+    const isBackground =
+      !this.isRefresh && !this.requested.size && this.readers().every((one) => one.isSummary || one.background);
+    this.isRefresh = false;
+    const request = {
+      describe,
+      ...(isBackground && { isBackground }),
+      ...(this.topics.size ? { topics: [...this.topics.keys()] } : {}),
+    };
     const [taken, failures] = await this.source.run(signal, (source, inner) =>
       Promise.all([source.sample(request, inner), source.readFailures?.(inner)]),
     );

@@ -127,7 +127,8 @@ export class LockSearch {
         if (isComplete(found.coverage) && !this.skipped.now) this.completeAt = begunAt;
         this.hasEnded = true;
         this.skipped = { now: false, before: this.skipped.now };
-        tracker.passed.age(isSparing);
+        // Each inspection counts as hits on the server, so a summary does not return to the keys of a cache.
+        tracker.passed.age(isSummary && !whole);
         break;
       }
       missing.push(...denied);

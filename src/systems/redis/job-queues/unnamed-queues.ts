@@ -6,7 +6,7 @@ import type { Text } from "../../../core/text";
 import type { ByteList } from "../../kit/names/byte-list";
 import type { Opened } from "../client/connect";
 import { sendScan } from "../keys/key-walk";
-import { type ScanGaps, ScanRounds } from "../keys/scan-rounds";
+import { RESCAN_BY_TYPE_MS, type ScanGaps, ScanRounds } from "../keys/scan-rounds";
 
 /** Keys of any name that one round reads, and that are examined together. */
 const [MAX_CANDIDATES, CANDIDATES_AT_ONCE] = [1_000, 200];
@@ -28,6 +28,10 @@ export class UnnamedQueues {
   private counted: ReadonlyMap<number, JobKeys> = new Map();
   private wanted: ReadonlyMap<number, JobKeys> = new Map();
   private candidates = 0;
+  /** The number of known queues, and those of the jobs that they do not hold. */
+  private surplus = "";
+  /** The surplus that the last complete round was for. Jobs without any queue would cause a round at each refresh. */
+  private searched?: { readonly surplus: string; readonly until: number };
   private readonly rounds: ScanRounds;
 
   constructor(
@@ -49,7 +53,11 @@ export class UnnamedQueues {
         this.candidates += names.length;
       },
       explain: ({ what }) => what,
-      endRound: () => {
+      endRound: (gaps) => {
+        const isComplete = [...gaps.keys()].every((cause) => cause === "INFO");
+        this.searched = isComplete
+          ? { surplus: this.surplus, until: performance.now() + RESCAN_BY_TYPE_MS }
+          : undefined;
         this.candidates = 0;
         this.wanted = new Map();
       },
@@ -79,6 +87,7 @@ export class UnnamedQueues {
 
   endCount(): void {
     [this.counted, this.counting] = [this.counting, new Map()];
+    if (!this.counted.size) this.searched = undefined;
   }
 
   /** Continues its scan if jobs are unaccounted for, and returns what that has not covered. */
@@ -90,7 +99,13 @@ export class UnnamedQueues {
         0,
       );
     // A count is compared once, since workers soon make it too high.
-    if (this.counted.size) this.wanted = new Map([...this.counted].filter(([db, { count }]) => count > countHeld(db)));
+    if (this.counted.size) {
+      const wanted = [...this.counted].filter(([db, { count }]) => count > countHeld(db));
+      this.surplus = [queues.length, ...wanted.map(([db, { count }]) => `${db}:${count - countHeld(db)}`)].join();
+      if (this.searched?.surplus !== this.surplus || this.searched.until <= performance.now())
+        this.searched = undefined;
+      this.wanted = new Map(this.searched ? [] : wanted);
+    }
     this.counted = new Map();
     return this.wanted.size ? this.rounds.step(signal) : [];
   }

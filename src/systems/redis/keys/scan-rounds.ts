@@ -15,6 +15,8 @@ const SMALL_KEYS = 10_000;
 /** The time for a small keyspace, so that a single call is complete on a slow machine or network too. */
 const SMALL_STEP_MS = 5_000;
 export const RESCAN_MS = 60_000;
+/** The pause after a scan by type that nothing calls for. Redis counts a hit for each key whose type SCAN compares. */
+export const RESCAN_BY_TYPE_MS = 600_000;
 
 /** What a round has missed, by cause, so that each is reported once. */
 export type ScanGaps = Map<string, Text>;
@@ -24,6 +26,8 @@ export interface KeyFinder extends Pick<KeyWalkOptions, "send"> {
   /** Gets the keys of one response. After a rejection, they are listed again. */
   take(db: number, keys: ByteList, gaps: ScanGaps, signal: AbortSignal): void | Promise<void>;
   explain(failure: Failure): Text;
+  /** Called before each round. False: the last one still holds. If that one was disturbed, it is repeated anyway. */
+  isDue?(signal: AbortSignal): Promise<boolean>;
   endRound?(gaps: ScanGaps): void;
 }
 
@@ -58,11 +62,17 @@ export class ScanRounds {
   /** Continues the scan, and returns what it has not covered. */
   async step(signal: AbortSignal): Promise<readonly Text[]> {
     await this.stepping.run(signal, async () => {
-      if (!this.round && performance.now() >= this.nextRoundAt) this.round = await this.begin(signal);
+      if (!this.round && performance.now() >= this.nextRoundAt && (await this.isDue(signal)))
+        this.round = await this.begin(signal);
       if (this.round) await this.advance(this.round, signal);
     });
     const gaps = [...((this.finished ?? this.round)?.gaps.values() ?? [])];
     return this.round && !this.finished ? [progressText(this.round), ...gaps] : gaps;
+  }
+
+  private async isDue(signal: AbortSignal): Promise<boolean> {
+    const isWanted = (await this.finder.isDue?.(signal)) ?? true;
+    return isWanted || !this.finished || this.finished.hasFailed || this.finished.gaps.has("moved");
   }
 
   private async begin(signal: AbortSignal): Promise<Round> {

@@ -8,33 +8,62 @@ import { readKeyTypes, type ServerNode } from "../client/deployment";
 import { isRefusal } from "../client/refusals";
 import { type Scanned, serverMessage } from "../client/replies";
 import { sendScan, type WalkPart } from "../keys/key-walk";
-import { type ScanGaps, ScanRounds } from "../keys/scan-rounds";
+import { RESCAN_BY_TYPE_MS, type ScanGaps, ScanRounds } from "../keys/scan-rounds";
 import { type StreamKey, streamKey } from "../keys/target";
+import { GroupSignReader, type GroupSigns } from "./group-signs";
 
 const MAX_STREAMS = 5_000;
+/** A scan is repeated after this time in any case, since a proxy or a module may hide a command from the counters. */
+const MAX_SCAN_AGE_MS = 3_600_000;
 
 const OTHER_STREAMS = text("Other streams");
 
-/** Finds the streams of a connection in bounded steps, without touching any key. */
+/**
+ * Finds the streams of a connection in bounded steps, without touching any key. A scan adds a hit for each key to the
+ * server's statistics, so it is repeated only if a further stream may have a group.
+ */
 export class StreamDiscovery {
   readonly streams = new Map<string, StreamKey>();
   private readonly rounds: ScanRounds;
   /** false before Redis 6 */
   private hasScanType = true;
+  private readonly signReader: GroupSignReader;
+  /** The signs from before the current round. */
+  private signs?: GroupSigns;
+  private lastRound?: { readonly signs?: GroupSigns; readonly endedAt: number; readonly streams: number };
+  private isBackground = false;
 
   constructor(opened: Opened) {
+    this.signReader = new GroupSignReader(opened);
     this.rounds = new ScanRounds(opened, {
       send: (...request) => this.scanStreams(...request),
       take: (db, keys, gaps) => {
         for (const key of keys.toArray()) this.add(gaps, db, key);
       },
       explain: failureText,
+      isDue: (signal) => this.isDue(signal),
+      endRound: () => {
+        this.lastRound = { signs: this.signs, endedAt: performance.now(), streams: this.streams.size };
+      },
     });
   }
 
   /** Continues the scan, and returns what it has not covered. */
-  async step(signal: AbortSignal): Promise<readonly Missing[]> {
+  async step(isBackground: boolean, signal: AbortSignal): Promise<readonly Missing[]> {
+    this.isBackground = isBackground;
     return (await this.rounds.step(signal)).map((why) => ({ what: OTHER_STREAMS, why }));
+  }
+
+  private async isDue(signal: AbortSignal): Promise<boolean> {
+    this.signs = await this.signReader.read(signal);
+    const { signs, lastRound: last } = this;
+    if (!last || signs?.likely !== last.signs?.likely) return true;
+    const age = performance.now() - last.endedAt;
+    const hasLostStream = this.streams.size < last.streams;
+    if (signs && signs.possible === last.signs?.possible)
+      return age >= MAX_SCAN_AGE_MS || (hasLostStream && last.streams === MAX_STREAMS);
+    // A stream that is gone may have been renamed.
+    return !this.isBackground || hasLostStream || age >= RESCAN_BY_TYPE_MS;
   }
 
   private async scanStreams(part: WalkPart, command: Command, signal: AbortSignal): Promise<Scanned> {

@@ -74,8 +74,11 @@ export class StreamLag implements LagSource {
     if (!correctsEntriesRead(opened.identity)) this.skipped = skipped;
   }
 
-  async sample({ groups, topics = [], describe }: LagRequest, signal: AbortSignal): Promise<LagSample> {
-    const missing = groups ? [] : [...(await this.discovery.step(signal))];
+  async sample(
+    { groups, topics = [], describe, isBackground = false }: LagRequest,
+    signal: AbortSignal,
+  ): Promise<LagSample> {
+    const missing = groups ? [] : [...(await this.discovery.step(isBackground, signal))];
     const streams = new Map(groups ? [] : this.discovery.streams);
     for (const id of [...topics, ...(groups ?? []), ...(describe === "all" ? [] : describe)]) {
       const stream = parseStream(id);

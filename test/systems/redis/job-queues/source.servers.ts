@@ -102,6 +102,10 @@ describe("the source of job queues", () => {
       await writeRecording(client, loadRecording("arq", "waiting"));
       assert.deepEqual((await look()).names, ["invoices"]);
       for (let round = 0; round < 3; round++) assert.deepEqual(await look(), { names: ["invoices"], isIdle: true });
+      // A job without any queue is searched for once.
+      await client.set("arq:job:orphan", "x");
+      await look();
+      assert.deepEqual(await look(), { names: ["invoices"], isIdle: true });
     });
   });
 

@@ -211,6 +211,37 @@ for (const [name, program] of Object.entries(PROGRAMS)) {
       });
     });
 
+    for (const rule of ["+info", "-info"])
+      it(`adds no hit for other keys in the background, and still finds new groups, with ${rule}`, async () => {
+        await client.acl("SETUSER", "dev", "reset", "on", ">lag-reader-7", "~*", "+@all", rule);
+        await client.mset(Array.from({ length: 1_600 }, (_, n) => [`k${n}`, "x"]).flat());
+        await fill(client, "s", 1);
+        const readHits = async () => Number(/keyspace_hits:(\d+)/.exec(await client.info("stats"))?.[1]);
+        await withSession(
+          { url: server.url, user: "dev" },
+          { secrets: { password: "lag-reader-7" } },
+          async (session) => {
+            const look = async (isBackground: boolean) => lags(await sample(session, { isBackground }));
+            await look(true);
+            const before = await readHits();
+            await client.set("new", "x");
+            await look(rule === "-info");
+            await client.rename("new", "newer");
+            await assert.rejects(client.xgroup("CREATE", "s", "g", "0"), /BUSYGROUP/);
+            await look(true);
+            assert.equal((await readHits()) - before, 4, "XINFO STREAM and XINFO GROUPS, twice");
+            await client.del("k1");
+            await fill(client, "k1", 2);
+            assert.deepEqual(await look(rule === "+info"), ["0/k1/g 2", "0/s/g 1"]);
+            await client.restore("t", 0, await client.dumpBuffer("s"));
+            assert.deepEqual(await look(false), ["0/k1/g 2", "0/s/g 1", "0/t/g 1"]);
+            await client.rename("t", "u");
+            await look(true);
+            assert.deepEqual(await look(true), ["0/k1/g 2", "0/s/g 1", "0/u/g 1"]);
+          },
+        );
+      });
+
     it("names the groups in the tooltip without resetting the idle time", async () => {
       await fill(client, "s", 1);
       await client.restore("s", 0, await client.dumpBuffer("s"), "REPLACE", "IDLETIME", 500);
