@@ -1,6 +1,9 @@
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
 import type { Rates } from "./snapshot";
 
+/** The `firstEnd` of a row whose end has not been seen. */
+const NO_END = -1n;
+
 /** A commit that moved backward. It is kept until the commit reaches its earlier offset again. */
 export interface Rewind {
   readonly from: bigint;
@@ -116,7 +119,7 @@ export class GroupHistory {
     this.totals = new Float64Array(slots);
     this.ends = new Float64Array(slots * this.rows);
     this.lags = new Float64Array(slots * this.rows);
-    this.firstEnd = new BigInt64Array(this.rows);
+    this.firstEnd = new BigInt64Array(this.rows).fill(NO_END);
     this.endThen = new BigInt64Array(this.rows);
     this.known = new Array<PartitionSample | undefined>(this.rows).fill(undefined);
     this.watchedSince = byRow();
@@ -196,11 +199,18 @@ export class GroupHistory {
     return this.head;
   }
 
+  /** An end offset as `ends` keeps it. The first one of a row becomes its origin. */
+  toDistance(row: number, end: bigint): number {
+    if (this.firstEnd[row] === NO_END) this.firstEnd[row] = end;
+    return Number(end - (this.firstEnd[row] ?? 0n));
+  }
+
   /** Forgets a row: its log was recreated or truncated. */
   forgetRow(row: number): void {
     this.ends.fill(Number.NaN, this.cell(row, 0), this.cell(row + 1, 0));
     this.lags.fill(Number.NaN, this.cell(row, 0), this.cell(row + 1, 0));
     this.known[row] = undefined;
+    this.firstEnd[row] = NO_END;
     for (const array of this.moments()) array[row] = Number.NaN;
     for (const map of this.rare()) map.delete(row);
   }
@@ -324,7 +334,26 @@ export function computeRates(history: GroupHistory, row: number, oldestSlot: num
   const same =
     at(history.ends, history.cell(row, head)) === at(history.ends, history.cell(row, oldestSlot)) &&
     at(history.lags, history.cell(row, head)) === at(history.lags, history.cell(row, oldestSlot));
-  return same ? STILL : between(history, row, oldestSlot);
+  if (same) return STILL;
+  // A partition may be new, or have its first commit, since the oldest sample.
+  const withLag = findRateStart(history, history.lags, row, oldestSlot);
+  if (withLag !== undefined) return between(history, row, withLag);
+  const withEnd = findRateStart(history, history.ends, row, oldestSlot);
+  return withEnd === undefined ? NO_RATES : between(history, row, withEnd);
+}
+
+/** The first slot from `oldestSlot` on in which a row's value is known, if that is long enough ago for a rate. */
+function findRateStart(
+  history: GroupHistory,
+  values: Float64Array,
+  row: number,
+  oldestSlot: number,
+): number | undefined {
+  const { head, times, slots } = history;
+  if (Number.isNaN(at(values, history.cell(row, head)))) return undefined;
+  let slot = oldestSlot;
+  while (Number.isNaN(at(values, history.cell(row, slot)))) slot = (slot + 1) % slots;
+  return at(times, head) - at(times, slot) < MIN_RATE_SPAN ? undefined : slot;
 }
 
 /** The slot of the oldest sample that is not older than `since`; the newest slot if there is no other. */
@@ -343,9 +372,9 @@ function between(history: GroupHistory, row: number, oldestSlot: number): Rates 
   const seconds = (at(history.times, head) - at(history.times, oldestSlot)) / 1000;
   const written = at(history.ends, history.cell(row, head)) - at(history.ends, history.cell(row, oldestSlot));
   const read = written - at(history.lags, history.cell(row, head)) + at(history.lags, history.cell(row, oldestSlot));
-  if (Number.isNaN(read) || !(seconds > 0)) return NO_RATES;
-  // After a rewound commit, the number of records that were read is unknown.
-  return read < 0 ? { in: written / seconds } : { in: written / seconds, out: read / seconds };
+  if (Number.isNaN(written) || !(seconds > 0)) return NO_RATES;
+  // Without a commit, or after a rewound one, the number of records that were read is unknown.
+  return Number.isNaN(read) || read < 0 ? { in: written / seconds } : { in: written / seconds, out: read / seconds };
 }
 
 /**

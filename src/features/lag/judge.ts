@@ -122,8 +122,8 @@ function estimateTurns(partitions: readonly JudgedPartition[], trends: OwnerTren
   return longest;
 }
 
-function measureRates({ queue, lag }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
-  const rates = lag === undefined ? {} : computeRates(history, row, oldest);
+function measureRates({ queue }: PartitionSample, history: GroupHistory, row: number, oldest: number): Rates {
+  const rates = computeRates(history, row, oldest);
   // Entries that were trimmed would count as consumed.
   return queue?.stream?.lost === undefined ? rates : { in: rates.in };
 }
@@ -217,16 +217,18 @@ class Summary {
       if (lag) this.leftLag = (this.leftLag ?? 0n) + lag;
       return;
     }
-    this.addRates(rates);
+    this.addRates(rates, lag !== undefined);
     const { timeLag } = seen ?? {};
     if (timeLag && timeLag.ms > (this.timeLag?.ms ?? -1)) this.timeLag = timeLag;
     if (decided) this.compare(row, decided, seen?.loss?.near ?? false, lag ?? -1n);
   }
 
-  private addRates(rates: Rates): void {
+  /** Consumption is measured by commits, so a partition without one adds only to what is produced. */
+  private addRates(rates: Rates, hasCommit: boolean): void {
     if (rates.in === undefined) return;
     this.rated = true;
     this.in += rates.in;
+    if (!hasCommit) return;
     if (rates.out === undefined) this.allRead = false;
     else this.out += rates.out;
   }
@@ -251,7 +253,7 @@ class Summary {
 
   rates(): Rates {
     if (!this.rated) return {};
-    return this.allRead ? { in: this.in, out: this.out } : { in: this.in };
+    return this.allRead && this.total !== undefined ? { in: this.in, out: this.out } : { in: this.in };
   }
 }
 

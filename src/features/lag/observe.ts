@@ -84,26 +84,39 @@ function observeRow(history: GroupHistory, slot: number, row: number, sample: Pa
   const { lag, end, committed = 0n } = sample;
   let known = history.known[row];
   // A log that ends earlier than before was recreated or truncated: its history no longer applies.
-  if (known?.end !== undefined && end !== undefined && end < known.end) {
+  if (end !== undefined && hasShrunk(history, row, end)) {
     history.forgetRow(row);
     known = undefined;
   }
   // A commit beyond the end does not say what was read.
   if (sample.problem || lag === undefined || end === undefined || committed > end) {
-    history.ends[cell] = Number.NaN;
+    // Records are also produced to a partition without a commit.
+    history.ends[cell] = sample.problem || end === undefined ? Number.NaN : history.toDistance(row, end);
     history.lags[cell] = Number.NaN;
     return;
   }
-  if (!known) begin(history, row, end, moment);
+  if (!known) begin(history, row, moment);
   else if (known.committed !== sample.committed || (moment.share && lag < (known.lag ?? lag))) {
     commit(history, row, known, sample, moment);
   }
   const moved = !known || known.end !== end;
-  history.ends[cell] = moved ? Number(end - (history.firstEnd[row] ?? 0n)) : lastEnd(history, row, end);
+  history.ends[cell] = moved ? history.toDistance(row, end) : lastEnd(history, row, end);
   history.lags[cell] = lag === 0n ? 0 : Number(lag);
   wait(history, row, sample, moment);
   if (known && known.logStart !== sample.logStart) moveStart(history, row, known, sample);
   history.known[row] = sample;
+}
+
+function hasShrunk(history: GroupHistory, row: number, end: bigint): boolean {
+  const known = history.known[row]?.end;
+  if (known !== undefined && end < known) return true;
+  // `known` has the previous end only if the previous sample had a commit.
+  if (!Number.isNaN(at(history.lags, history.cell(row, history.lastSlot)))) return false;
+  for (let age = history.lastSlot === history.head ? 0 : 1; age < history.kept; age++) {
+    const before = at(history.ends, history.cell(row, history.slot(age)));
+    if (!Number.isNaN(before)) return history.toDistance(row, end) < before;
+  }
+  return false;
 }
 
 /** A queue has no offsets: activity shows in the messages that leave it. */
@@ -144,11 +157,10 @@ function observeHold(history: GroupHistory, row: number, { queue }: PartitionSam
  */
 function lastEnd(history: GroupHistory, row: number, end: bigint): number {
   const before = at(history.ends, history.cell(row, history.lastSlot));
-  return Number.isNaN(before) ? Number(end - (history.firstEnd[row] ?? 0n)) : before;
+  return Number.isNaN(before) ? history.toDistance(row, end) : before;
 }
 
-function begin(history: GroupHistory, row: number, end: bigint, { takenAt, limits }: Moment): void {
-  history.firstEnd[row] = end;
+function begin(history: GroupHistory, row: number, { takenAt, limits }: Moment): void {
   history.watchedSince[row] = takenAt;
   // A partition's first commit in a known group: its consumer has just got to it.
   if (!Number.isNaN(history.takenAt)) history.busyUntil[row] = takenAt + limits.evidence;

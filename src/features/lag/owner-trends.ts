@@ -69,9 +69,10 @@ export class OwnerTrends {
       for (const row of rows) {
         const [from, to] = [history.cell(row, older), history.cell(row, newer)];
         const added = at(history.ends, to) - at(history.ends, from);
-        if (Number.isNaN(added)) continue;
+        const consumed = added + at(history.lags, from) - at(history.lags, to);
+        if (Number.isNaN(consumed)) continue;
         written += added;
-        read += added + at(history.lags, from) - at(history.lags, to);
+        read += consumed;
         lagThen += at(history.lags, from);
       }
       if (lagThen === 0) break;

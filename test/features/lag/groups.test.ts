@@ -111,6 +111,25 @@ describe("a group", () => {
     );
   });
 
+  it("counts what is produced to a partition before and after its first commit", async () => {
+    const scenario = new Scenario();
+    for (const n of [0, 1, 2, 3, 4]) {
+      const end = 2n ** 60n + BigInt(n * 100);
+      const late = partition(n < 3 ? { end } : [end, end], "a", 1);
+      await scenario.take(10 * SECOND, [group([partition([0, n * 100], "a", 0), late])]);
+      if (n) assert.deepEqual(scenario.group().rates, n === 3 ? { in: 20 } : { in: 20, out: n < 3 ? 0 : 10 });
+    }
+  });
+
+  it("measures a partition without a commit anew after its log was recreated", async () => {
+    const scenario = new Scenario();
+    await scenario.run(
+      10 * SECOND,
+      [500n, 900n, 0n, 50n].map((end) => ({ end })),
+    );
+    assert.deepEqual(scenario.group().rates, { in: 5 });
+  });
+
   it("has no total in its trend where a partition could not be read", async () => {
     const scenario = new Scenario();
     await scenario.take(0, [group([partition([1, 5])])]);
