@@ -4,7 +4,10 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const LITERAL = /("(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*')/.source;
-const CALL = new RegExp(String.raw`\b(?:text|l10n\.t|translate|shape|guess)\(\s*${LITERAL}`, "g");
+const CALL = new RegExp(
+  String.raw`(?:inSense\(\s*"(\w+)",\s*)?\b(?:text|l10n\.t|translate|shape|guess)\(\s*${LITERAL}`,
+  "g",
+);
 /** The first two literals in a row. The definition and the example in its comment are no calls. */
 const PLURAL = new RegExp(String.raw`(?<!function |\x60)\bplural\([^;]+?,\s*${LITERAL},\s*${LITERAL}`, "g");
 
@@ -13,7 +16,7 @@ export function messages(folder: string): string[] {
   for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile() || !entry.name.endsWith(".ts")) continue;
     const code = readFileSync(join(entry.parentPath, entry.name), "utf8");
-    for (const [, literal = ""] of code.matchAll(CALL)) found.add(unquote(literal));
+    for (const [, sense, literal = ""] of code.matchAll(CALL)) found.add(unquote(literal) + (sense ? `/${sense}` : ""));
     for (const [, one = "", other = ""] of code.matchAll(PLURAL)) found.add(unquote(one)).add(unquote(other));
   }
   return [...found].sort();

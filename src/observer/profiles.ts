@@ -47,6 +47,14 @@ export class Profiles {
     return this.all.find((profile) => profile.id === id);
   }
 
+  /** The invalid settings of a profile that is in use, including those for which a connection was left out. */
+  listProblems(id: string): Checked["problems"] {
+    const own = this.byId(id);
+    return this.checked.problems.filter(
+      ({ profile, origin }) => origin === own?.origin && "verbatim" in profile && profile.verbatim === own.name,
+    );
+  }
+
   /** The decoding rules of a profile: the same object until the settings change. */
   rulesFor(id: string): DecodeRules {
     return getOrCreate(this.rules, id, () => this.sharedRules.with(this.byId(id)?.decode ?? {}));

@@ -14,6 +14,7 @@ import {
   time,
   verbatim,
 } from "../../src/core/text";
+import { inSense } from "../../src/core/wording/in-sense";
 
 const now = Date.UTC(2026, 0, 2, 12);
 const reader: LocaleContext = { ...english(), now, timeZone: "UTC" };
@@ -94,6 +95,16 @@ describe("render", () => {
       translate: (message, ...args) => (message === "{0} left" ? `noch ${args[0]}` : message),
     };
     assert.equal(render(text("{0} left", count(12_000)), german), "noch 12.000");
+  });
+
+  it("translates each sense of a word by itself, and leaves the English as it is", () => {
+    const bundle: Record<string, string> = { "lag {0}": "积压 {0}", "lag {0}/replica": "落后 {0}" };
+    const chinese: LocaleContext = {
+      ...reader,
+      translate: (key, ...args) => reader.translate(bundle[key] ?? key, ...args),
+    };
+    const texts = [text("lag {0}", 34), inSense("replica", text("lag {0}", 34))];
+    assert.deepEqual([renderAll(texts, chinese), renderAll(texts, reader)], ["积压 34 · 落后 34", "lag 34 · lag 34"]);
   });
 
   it("joins the parts of a row", () => {

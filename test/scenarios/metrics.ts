@@ -10,9 +10,13 @@ import { callManagement } from "../../dev/servers/neighbours/rabbitmq-shop";
 import { servers } from "../../dev/servers/shared";
 import { dfsAdmin } from "../../dev/servers/toolbox/toolbox";
 import { systems } from "../../src/systems";
+import { cassandra } from "../../src/systems/cassandra/system";
+import { mongodb } from "../../src/systems/mongodb/system";
 import { openOverview } from "../observer/overview/opened-overview";
 import { NAME, type World } from "../options/world";
 import { eventually } from "../support/eventually";
+import { measureMetrics } from "../support/metrics";
+import { openSystem, using } from "../support/session";
 import { Tools } from "../systems/kafka/tools";
 
 const find = (report: string, label: string) => Number(new RegExp(`${label}[: ]+(\\d+)`).exec(report)?.[1]);
@@ -95,6 +99,44 @@ export function describeMetrics(getWorld: () => World): void {
         if (id === "kafka") assert.equal(topics?.written.get(`${NAME}-orders`), 3n);
       });
     });
+
+  it("count MongoDB's findAndModify as a write", async () => {
+    const url = `mongodb://127.0.0.1:${findServer("mongodb").port}`;
+    const client = new MongoClient(url);
+    const counters = client.db("metrics").collection("counters");
+    const { writes } = await using(openSystem(mongodb, "mongodb", { url }, { timeout: 600_000 }), (session) =>
+      measureMetrics(session, async () => {
+        for (let n = 0; n < 300; n++) await counters.findOneAndUpdate({}, { $inc: { n: 1 } }, { upsert: true });
+      }),
+    ).finally(() => client.close());
+    // Now and then, the server also writes its sessions.
+    assert.ok(Number(writes?.value) >= 300 && Number(writes?.value) < 400, `${writes?.value}`);
+  });
+
+  it("count each of Cassandra's parallel, counter and conditional writes once", () => {
+    const { port } = findServer("cassandra");
+    return withCql(port, async (client) => {
+      await client.execute("CREATE TABLE shop.visits (id int PRIMARY KEY, n counter)");
+      await client.execute("CREATE TABLE shop.stock (id int PRIMARY KEY, n int)");
+      await using(
+        openSystem(cassandra, "cassandra", { servers: [`127.0.0.1:${port}`] }, { timeout: 600_000 }),
+        async (session) => {
+          for (const [metric, statement, lanes] of [
+            ["writes", "INSERT INTO shop.stock (id, n) VALUES (1, 1)", 20],
+            ["writes", "UPDATE shop.visits SET n = n + 1 WHERE id = 1", 1],
+            ["writes", "UPDATE shop.stock SET n = 2 WHERE id = 1 IF EXISTS", 1],
+            ["reads", "SELECT n FROM shop.stock WHERE id = 1", 20],
+          ] as const) {
+            const metrics = await measureMetrics(session, async () => {
+              for (let n = 0; n < 10; n++)
+                await Promise.all(Array.from({ length: lanes }, () => client.execute(statement)));
+            });
+            assert.equal(metrics[metric]?.value, 10 * lanes, statement);
+          }
+        },
+      );
+    });
+  });
 
   it("come with RabbitMQ's bindings, and its dead-letter routes from arguments and policies", async () => {
     const { connection, port } = findServer("rabbitmq");

@@ -26,7 +26,16 @@ describe("the Overview", () => {
     await client.xgroup("CREATE", "events", GROUP, "0");
     // Checks then need consent in every version. One that lacks the command refuses this rule.
     await client.acl("SETUSER", "default", "-client|no-touch").catch(() => {});
-    const profiles = [{ name: "live", production: true, connections: [{ system: "redis", url: server.url }] }];
+    const profiles = [
+      {
+        name: "live",
+        production: true,
+        connections: [
+          { system: "redis", url: server.url },
+          { system: "kafka", brokers: 7 },
+        ],
+      },
+    ];
     workbench = await useSharedWindow({ settings: { "clusterObserver.profiles": profiles } });
   });
 
@@ -92,5 +101,8 @@ describe("the Overview", () => {
     await find(".tile", "not measured").waitFor();
     await button("Resume").click();
     await find(".tile-main", /\d\/s/).waitFor();
+    await find(".tile-figure", /Hit rate.*includes Cluster Observer's reads/).waitFor();
+    await find(".block-card", "connections[1].brokers").waitFor();
+    await workbench.picture("overview-invalid-setting");
   });
 });

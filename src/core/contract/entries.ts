@@ -50,6 +50,8 @@ export interface EntryPage {
   readonly total: number | undefined;
   /** The bytes that the collection takes in the server's memory; undefined if the user may not ask. */
   readonly memory?: number;
+  /** True: the server may have estimated `memory` from some of the entries. */
+  readonly isMemorySampled?: boolean;
   /** When the collection expires, in milliseconds since 1970; undefined if the user may not ask. */
   readonly expiresAt?: number | "never";
   readonly rereading?: DocumentPart["rereading"];

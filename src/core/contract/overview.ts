@@ -24,19 +24,21 @@ export interface MetricsSample {
   readonly missing: readonly Missing[];
 }
 
-export type Metric = Gauge | Counter;
+export type Metric = Gauge | Counter | HitRate;
 
 interface MetricName {
   readonly id: string;
   readonly label: Text;
   /** Where the system's own tools show it, and what it leaves out. */
   readonly note: Text;
+  /** A few words beside the value, without which it would mislead. */
+  readonly caveat?: Text;
 }
 
 /** A value that is shown as the server reports it. */
 export interface Gauge extends MetricName {
   readonly unit: "count" | "bytes" | "percent" | "ms" | "rate";
-  /** Undefined: unknown. Null: there is none, such as the hit rate before the first read. */
+  /** Undefined: unknown. Null: there is none, such as the hit rate of an interval without reads. */
   readonly value: bigint | number | null | undefined;
   readonly max?: bigint;
 }
@@ -46,6 +48,13 @@ export interface Counter extends MetricName {
   readonly unit: "counter";
   /** One total for each process or topic. Between samples with different keys, the rate is unknown. */
   readonly totals: Totals;
+}
+
+/** Two counters, shown as the percentage of hits among the reads since the previous sample. */
+export interface HitRate extends MetricName {
+  readonly unit: "hitRate";
+  readonly hits: Totals;
+  readonly misses: Totals;
 }
 
 /** A total is undefined if it is unknown. */

@@ -45,11 +45,17 @@ function indexScores(entries: Decoded): Scores | undefined {
 /** `[alice].score`, with a member as it is displayed. */
 export const formatScorePath = (member: string): string => `[${clip(member, MAX_MEMBER_LENGTH)}].score`;
 
+/** Redis may write 524.8 as 524.79999999999995, which is the same double. */
+function formatScore(score: Decoded): string {
+  const written = formatValue(score);
+  return Number.isFinite(Number(written)) ? `${Number(written)}` : written;
+}
+
 /** The differences as people see them: a sorted set by member, and any other value by field. */
 export function diffSides(change: Change, before: Decoded, after: Decoded): FieldChange[] {
   const scores = diffScores(change, before, after)?.map(({ member, ...sides }) => ({
     path: formatScorePath(formatValue(member)),
     ...sides,
   }));
-  return scores?.map((score) => mapSides(score, formatValue)) ?? diffFields(before, after);
+  return scores?.map((score) => mapSides(score, formatScore)) ?? diffFields(before, after);
 }

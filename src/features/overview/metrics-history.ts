@@ -1,5 +1,6 @@
 // Turns the samples of one server into rates and charts.
 import type { Gauge, Metric, MetricsSample, Totals } from "../../core/contract/overview";
+import { computeHitRate } from "../../core/hit-rate";
 
 /** Ten minutes at the default interval. */
 const MAX_POINTS = 120;
@@ -29,7 +30,8 @@ export interface MetricSeries extends Gauge {
 
 interface Point {
   readonly at: number;
-  readonly values: Rates;
+  /** Undefined if unknown, and null if there is none. */
+  readonly values: readonly (number | null | undefined)[];
 }
 
 export class MetricsHistory {
@@ -57,7 +59,7 @@ export class MetricsHistory {
       metrics: sample.metrics.map((metric, index) =>
         toSeries(
           metric,
-          points.map(({ values }) => values[index] ?? null),
+          points.map(({ values }) => values[index]),
         ),
       ),
       getTopicRates: (topic) =>
@@ -68,20 +70,34 @@ export class MetricsHistory {
   private addPoint(at: number, sample: MetricsSample): void {
     const spanMs = at - (this.last?.at ?? at);
     const before = (sample.uptimeMs ?? spanMs) < spanMs ? undefined : this.last?.sample;
-    const values = sample.metrics.map((metric, index) => {
-      if (metric.unit !== "counter")
-        return metric.value === undefined || metric.value === null ? null : Number(metric.value);
-      const earlier = before?.metrics[index];
-      if (earlier?.unit !== "counter" || earlier.totals.size !== metric.totals.size) return null;
-      const rates = [...computeRates(earlier.totals, metric.totals, spanMs).values()];
-      return rates.every((rate) => rate !== null) ? rates.reduce((sum, rate) => sum + rate, 0) : null;
-    });
+    const values = sample.metrics.map((metric, index) => computeValue(before?.metrics[index], metric, spanMs));
     const topics =
       before?.topics && sample.topics && computeRates(before.topics.written, sample.topics.written, spanMs);
     this.points = [...this.points, { at, values }].slice(-MAX_POINTS);
     this.topicRates = [...this.topicRates, topics].slice(-MAX_TOPIC_POINTS);
     this.last = { at, sample };
   }
+}
+
+function computeValue(earlier: Metric | undefined, metric: Metric, spanMs: number): number | null | undefined {
+  if (metric.unit === "counter") {
+    const growth = earlier?.unit === "counter" ? sumGrowth(earlier.totals, metric.totals) : undefined;
+    return growth === undefined ? undefined : (Number(growth) * 1_000) / spanMs;
+  }
+  if (metric.unit !== "hitRate") return typeof metric.value === "bigint" ? Number(metric.value) : metric.value;
+  if (earlier?.unit !== "hitRate") return undefined;
+  return computeHitRate(sumGrowth(earlier.hits, metric.hits), sumGrowth(earlier.misses, metric.misses));
+}
+
+/** Undefined if a total is unknown, new, gone, or was reset. */
+function sumGrowth(before: Totals, now: Totals): bigint | undefined {
+  let sum = 0n;
+  for (const [key, total] of now) {
+    const earlier = before.get(key);
+    if (earlier === undefined || total === undefined || total < earlier) return undefined;
+    sum += total - earlier;
+  }
+  return before.size === now.size ? sum : undefined;
 }
 
 /** The growth per second of each total that has not stood still. Null if it is unknown, new, or was reset. */
@@ -95,10 +111,12 @@ function computeRates(before: Totals, now: Totals, spanMs: number): ReadonlyMap<
   return rates;
 }
 
-function toSeries(metric: Metric, values: Rates): MetricSeries {
-  if (metric.unit !== "counter") return { ...metric, values };
-  const { totals, ...name } = metric;
-  const value = values.at(-1) ?? undefined;
-  const isMeasuring = value === undefined && ![...totals.values()].includes(undefined);
-  return { ...name, unit: "rate", value, isMeasuring, values };
+function toSeries(metric: Metric, points: Point["values"]): MetricSeries {
+  const values = points.map((value) => value ?? null);
+  if (metric.unit !== "counter" && metric.unit !== "hitRate") return { ...metric, values };
+  const { id, label, note, caveat } = metric;
+  const totals = metric.unit === "counter" ? [metric.totals] : [metric.hits, metric.misses];
+  const value = points.at(-1);
+  const isMeasuring = value === undefined && !totals.some((one) => [...one.values()].includes(undefined));
+  return { id, label, note, caveat, unit: metric.unit === "counter" ? "rate" : "percent", value, isMeasuring, values };
 }

@@ -1,6 +1,6 @@
 // What the sources of the Overview share.
 import type { Missing } from "../../core/contract/lag";
-import type { Counter, Gauge, Totals } from "../../core/contract/overview";
+import type { Counter, Gauge, HitRate, Totals } from "../../core/contract/overview";
 import { type Failure, formatReason, isFailure, isUnanswered } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 
@@ -25,17 +25,21 @@ export const buildCounter = (id: string, label: Text, totals: Totals, note: Note
   unit: "counter",
 });
 
+/** @param source the names that the system's own tool has for the two counters */
+export const buildHitRate = (hits: Totals, misses: Totals, source: string): HitRate => ({
+  id: "hitRate",
+  label: text("Hit rate"),
+  hits,
+  misses,
+  note: text("{0}, since the previous refresh", source),
+  unit: "hitRate",
+});
+
 export const parseTotal = (digits = ""): bigint | undefined => (/^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined);
 
 /** Undefined if any part is unknown, since the rest would pass for the whole. */
 export function sumAll(parts: readonly (bigint | undefined)[]): bigint | undefined {
   return parts.every((part) => part !== undefined) ? parts.reduce((sum, part) => sum + part, 0n) : undefined;
-}
-
-/** Percent, rounded down, so that 100 means that there was no miss. Null before the first read. */
-export function computeHitRate(hits: bigint | undefined, misses: bigint | undefined): number | null | undefined {
-  if (hits === undefined || misses === undefined) return undefined;
-  return hits + misses === 0n ? null : Number((hits * 1_000n) / (hits + misses)) / 10;
 }
 
 /** For `catch`: a request that the server has refused only makes its metrics unknown. */

@@ -25,9 +25,11 @@ export const Tiles = ({ tiles, onAction }: TilesProps) => (
               <Spark values={main.trend} />
             </span>
           ) : null}
-          {figures.map(({ label, value, title }) => (
+          {main?.caveat ? <span class="tile-caveat muted">{main.caveat}</span> : null}
+          {figures.map(({ label, value, title, caveat }) => (
             <span key={label} class="tile-figure" title={title}>
               <span class="muted">{label}</span> <span>{value}</span>
+              {caveat ? <span class="tile-caveat muted">{caveat}</span> : null}
             </span>
           ))}
           <span class="tile-state">

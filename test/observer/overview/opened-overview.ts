@@ -11,7 +11,9 @@ export async function openOverview(connections: readonly object[], { paused = fa
   feed.set({ paused });
   const getBlock = (id: string) =>
     feed.state.snapshot &&
-    overviewContent(feed.state.snapshot, english()).overview?.blocks.find((block) => block.id === id);
+    overviewContent(feed.state.snapshot, english(), observer.profiles.listProblems("dev")).overview?.blocks.find(
+      (block) => block.id === id,
+    );
   const getServer = () => feed.state.snapshot?.connections[0];
   return {
     observer,

@@ -55,6 +55,19 @@ describe("the Overview of a real Redis", () => {
     await says(/^lock:payout .*no time to live.*\ninvoices \(BullMQ\) 2 jobs have failed.*card declined$/);
   });
 
+  it("reports each connection that its settings leave out, instead of “No problem found”", async () => {
+    await redis.flushall();
+    const valid = { system: "redis", url: server.url, allowTrace: true };
+    page = await openOverview([valid, { system: "kafka", brokers: 7 }, valid, {}]);
+    await eventually(async () => assert.ok(page.getServer()?.health?.snapshot));
+    assert.deepEqual(page.listCards().match(/(?<=^Invalid setting )\S+/gm), [
+      "connections[1].brokers",
+      "connections[2].name",
+      "connections[3].system",
+    ]);
+    assert.doesNotMatch(JSON.stringify(page.getBlock("attention")), /No problem found/);
+  });
+
   it("reads once while it is paused, and polls only while it is resumed and visible", async () => {
     await open({ allowTrace: true }, { paused: true });
     await says(/lock:payout/);

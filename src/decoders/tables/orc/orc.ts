@@ -1,6 +1,7 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { count, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { Budget, DecodeError, metadataTooLarge } from "../../budget";
 import { lz4Block } from "../../compression/lz4";
 import { snappyBlock } from "../../compression/snappy";
@@ -55,7 +56,7 @@ export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<
     total,
     schema: { text: typeText(types, 0), language: "sql" },
     facts: [
-      { label: text("Rows"), value: count(total) },
+      { label: inSense("count", text("Rows")), value: count(total) },
       { label: text("Stripes"), value: count(stripes.length) },
       { label: text("Compression"), value: verbatim(codec) },
       ...(writer ? [{ label: text("Written by"), value: verbatim(writer) }] : []),

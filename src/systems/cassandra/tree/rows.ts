@@ -6,6 +6,7 @@ import { Failure } from "../../../core/failure";
 import { duration, text, time, verbatim } from "../../../core/text";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
+import { inSense } from "../../../core/wording/in-sense";
 import type { Cell } from "../client/frames";
 import { keyText, keyValues } from "../client/keys";
 import type { Column, Columns } from "../client/schema";
@@ -175,7 +176,7 @@ export async function timeFacts(
   const left = timed.flatMap((_, index) => numberIn(cells[index * 2 + 1], "int") ?? []);
   if (!written.length) return [];
   return [
-    { label: text("Written"), value: time(Math.max(...written) / 1_000) },
+    { label: inSense("time", text("Written")), value: time(Math.max(...written) / 1_000) },
     { label: text("Time to live"), value: left.length ? duration(Math.min(...left) * 1_000) : text("no TTL") },
   ];
 }

@@ -6,6 +6,7 @@ import { coverageOf } from "../../../core/coverage";
 import { Failure, orUnknown } from "../../../core/failure";
 import { matcher } from "../../../core/names/matcher";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { buildPage, compareNames, filtered, rankName, sliceNames } from "../../kit/paging";
 import { type Columns, type Keyspace, readSystem, type Table } from "../client/schema";
 import { NODES } from "./target";
@@ -120,7 +121,7 @@ export async function keyspaceFacts(view: View, name: string, signal: AbortSigna
   const tables = await view.schema.tables(signal, name);
   const strategy = found.replication?.get("class");
   return [
-    { label: text("Replication"), value: replicationText(found.replication) },
+    { label: inSense("strategy", text("Replication")), value: replicationText(found.replication) },
     ...(strategy ? [{ label: text("Strategy"), value: verbatim(String(strategy).replace(/^.*\./, "")) }] : []),
     { label: text("Tables"), value: count(tables.length) },
   ];

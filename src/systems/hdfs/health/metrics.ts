@@ -8,6 +8,11 @@ import { integer, type Json } from "../client/path";
 import { readStatus } from "./read/namenode";
 import type { Servlets } from "./read/servlets";
 
+const UNCOUNTED_BLOCKS = {
+  what: text("Some metrics"),
+  why: text("In safe mode, the NameNode may not have counted missing and under-replicated blocks yet."),
+};
+
 export async function readMetrics(
   servlets: Servlets,
   endpoints: readonly Endpoint[],
@@ -16,6 +21,10 @@ export async function readMetrics(
   const beans = await readActive(servlets, endpoints, signal).catch(orRefusal);
   const get = (name: string) => integer(known(beans)?.[name]);
   const live = get("NumLiveDataNodes");
+  // After its start, a NameNode reports 0 for both until enough DataNodes have reported their blocks.
+  const counts = [get("NumberOfMissingBlocks"), get("UnderReplicatedBlocks")];
+  const isUncounted = known(beans)?.FSState === "safeMode" && !counts.some(Boolean);
+  const [missing, underReplicated] = isUncounted ? [] : counts;
   return {
     about: live === undefined ? [] : [plural(live, "1 live DataNode", "{0} live DataNodes")],
     metrics: [
@@ -25,15 +34,10 @@ export async function readMetrics(
       },
       buildGauge("remaining", text("Remaining"), get("CapacityRemaining"), "dfsadmin -report: DFS Remaining", "bytes"),
       buildGauge("files", text("Files and directories"), get("FilesTotal"), "JMX: FilesTotal"),
-      buildGauge("missing", text("Missing blocks"), get("NumberOfMissingBlocks"), "JMX: NumberOfMissingBlocks"),
-      buildGauge(
-        "underReplicated",
-        text("Under-replicated blocks"),
-        get("UnderReplicatedBlocks"),
-        "JMX: UnderReplicatedBlocks",
-      ),
+      buildGauge("missing", text("Missing blocks"), missing, "JMX: NumberOfMissingBlocks"),
+      buildGauge("underReplicated", text("Under-replicated blocks"), underReplicated, "JMX: UnderReplicatedBlocks"),
     ],
-    missing: listRefusals(beans),
+    missing: isUncounted ? [UNCOUNTED_BLOCKS] : listRefusals(beans),
   };
 }
 

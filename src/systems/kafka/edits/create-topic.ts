@@ -3,6 +3,7 @@ import { NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, plural, type Text, text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { checked } from "../../kit/edits";
 import { arePairs, type Pair, parsePairs } from "../../kit/pairs";
 import { addressIn } from "../call-context";
@@ -100,7 +101,7 @@ const DEFAULT = -1;
 
 const INPUTS: readonly EditInput[] = [
   { name: "name", type: "text", label: text("Name"), check: newNameProblem },
-  numberInput("partitions", text("Partitions"), MAX_PARTITIONS),
+  numberInput("partitions", inSense("count", text("Partitions")), MAX_PARTITIONS),
   numberInput("replicas", text("Replication Factor"), MAX_REPLICAS),
   {
     name: "config",

@@ -1,5 +1,6 @@
 import type { MetricsSample, OverviewSource } from "../../../core/contract/overview";
 import { plural, text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { known } from "../../kit/health";
 import { buildCounter, buildGauge, listRefusals, orRefusal, sumAll } from "../../kit/metrics";
 import { addressIn, type CallContext, type RunCall } from "../call-context";
@@ -46,7 +47,7 @@ async function readMetrics(call: CallContext, cache: ItemCache): Promise<Metrics
       buildGauge("topics", text("Topics"), topics.length, describe("kafka-topics --list --exclude-internal")),
       buildGauge(
         "groups",
-        text("Groups"),
+        inSense("consumers", text("Groups")),
         failures?.size ? undefined : groups?.length,
         describe("kafka-groups --list"),
       ),

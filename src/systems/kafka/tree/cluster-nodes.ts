@@ -3,6 +3,7 @@ import type { Fact, Node, Page, PageRequest, Tone } from "../../../core/contract
 import { coverageOf, gap } from "../../../core/coverage";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, size, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { formatHostPort } from "../../kit/fields";
 import { buildPage, compareNames, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
@@ -123,7 +124,7 @@ export async function groupFacts(call: CallContext, id: string): Promise<readonl
     ...(group.type ? [{ label: text("Type"), value: verbatim(group.type) }] : []),
     { label: text("Protocol"), value: verbatim(group.protocolType || "–") },
     { label: text("Assignor"), value: verbatim(details.assignor ?? "–") },
-    { label: text("Members"), value: count(details.members.length) },
+    { label: inSense("count", text("Members")), value: count(details.members.length) },
     { label: text("Coordinator"), value: brokerName(call.cluster, group.coordinator) },
   ];
 }

@@ -1,6 +1,7 @@
 import type { Fact, Node, Page, PageRequest } from "../../../core/contract/system";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { buildPage, compareNumbers, filtered, sliceNames, slicePage } from "../../kit/paging";
 import { addressIn, type CallContext } from "../call-context";
 import { fetchTopicConfig } from "../client/configs";
@@ -146,8 +147,8 @@ export async function topicFacts(call: CallContext, name: string): Promise<reado
   const maxRecords = maxRecordCount(topic.partitions.map(({ index }) => extent(name, index)));
   return [
     ...topicTrouble(topic).map((value) => ({ label: text("Problem"), value })),
-    { label: text("Messages"), value: formatMaxRecords(maxRecords) },
-    { label: text("Partitions"), value: count(topic.partitions.length) },
+    { label: inSense("count", text("Messages")), value: formatMaxRecords(maxRecords) },
+    { label: inSense("count", text("Partitions")), value: count(topic.partitions.length) },
     ...[...failures.values()].map(({ what }) => ({ label: text("Unknown because"), value: what, isMissing: true })),
     {
       label: text("Replicas"),
@@ -273,7 +274,7 @@ export async function partitionFacts(call: CallContext, name: string, index: num
     hidesReplicas(partition) ? unknown : verbatim(ids.join(", ") || "–");
   return [
     ...(trouble ? [{ label: text("Problem"), value: trouble }] : []),
-    { label: text("Messages"), value: formatMaxRecords(maxRecordCount([{ start, end }])) },
+    { label: inSense("count", text("Messages")), value: formatMaxRecords(maxRecordCount([{ start, end }])) },
     { label: text("Leader"), value: isLed(partition) ? verbatim(String(partition.leader)) : text("none") },
     { label: text("In sync"), value: brokers(partition.inSync) },
     { label: text("Partition"), value: verbatim(`${name}/${index}`) },

@@ -2,7 +2,7 @@ import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { MetricsSample, OverviewSource, ServerTable } from "../../../core/contract/overview";
 import { text, verbatim } from "../../../core/text";
-import { buildCounter, buildGauge, computeHitRate, parseTotal, sumAll } from "../../kit/metrics";
+import { buildCounter, buildGauge, buildHitRate, parseTotal, sumAll } from "../../kit/metrics";
 import type { Client } from "../client/client";
 import { numberIn, readStats, type Stats } from "../client/stats";
 
@@ -13,25 +13,19 @@ export const memcachedOverview = (client: Client, top: Address): OverviewSource 
 
 function buildSample(stats: Stats): MetricsSample {
   const get = (name: string) => parseTotal(stats.get(name));
-  const requests = new Map([[stats.get("pid") ?? "", sumAll([get("cmd_get"), get("cmd_set")])]]);
+  const total = (...names: string[]) => new Map([[stats.get("pid") ?? "", sumAll(names.map(get))]]);
   const [version, uptime] = [stats.get("version"), numberIn(stats, "uptime")];
   return {
     about: version ? [verbatim(shown(version))] : [],
     uptimeMs: uptime && uptime * 1_000,
     metrics: [
-      buildCounter("requests", text("Gets and sets"), requests, "stats: cmd_get + cmd_set"),
+      buildCounter("requests", text("Gets and sets"), total("cmd_get", "cmd_set"), "stats: cmd_get + cmd_set"),
       {
         ...buildGauge("memory", text("Memory"), get("bytes"), "stats: bytes, limit_maxbytes", "bytes"),
         max: get("limit_maxbytes"),
       },
       buildGauge("keys", text("Keys"), get("curr_items"), "stats: curr_items"),
-      buildGauge(
-        "hitRate",
-        text("Hit rate"),
-        computeHitRate(get("get_hits"), get("get_misses")),
-        text("{0}, since the server started", "stats: get_hits, get_misses"),
-        "percent",
-      ),
+      buildHitRate(total("get_hits"), total("get_misses"), "stats: get_hits, get_misses"),
       buildGauge(
         "evictions",
         text("Evicted keys"),

@@ -18,8 +18,14 @@ export async function readMetrics(client: Client, signal: AbortSignal): Promise<
   const find = (...path: string[]) => valueAt(known(response), ...path);
   const get = (...path: string[]) => parseTotal(String(numberIn(find(...path))));
   const [host, version] = [shown(textIn(find("host"))), shown(textIn(find("version")))];
-  const sum = (kinds: readonly string[]) =>
-    new Map([[`${host} ${get("pid")}`, sumAll(kinds.map((kind) => get("opcounters", kind)))]]);
+  // A secondary counts the writes that it replicates separately. A router has no such counters.
+  const replicated = WRITES.map((kind) => get("opcountersRepl", kind) ?? 0n);
+  const sum = (kinds: readonly string[], more = 0n) =>
+    new Map([
+      [`${host} ${get("pid")}`, sumAll([...kinds.map((kind) => get("opcounters", kind)), ...replicated, more])],
+    ]);
+  // `opcounters` has findAndModify among the commands, although it writes.
+  const writes = sum(WRITES, get("metrics", "commands", "findAndModify", "total"));
   const isRouter = textIn(find("process")).includes("mongos");
   const resident = get("mem", "resident");
   return {
@@ -30,9 +36,14 @@ export async function readMetrics(client: Client, signal: AbortSignal): Promise<
         "operations",
         text("Operations"),
         sum([...WRITES, "query", "getmore", "command"]),
-        "serverStatus: opcounters",
+        "serverStatus: opcounters, opcountersRepl",
       ),
-      buildCounter("writes", text("Writes"), sum(WRITES), "serverStatus: opcounters.insert + update + delete"),
+      buildCounter(
+        "writes",
+        text("Writes"),
+        writes,
+        "serverStatus: opcounters, opcountersRepl (insert + update + delete), metrics.commands.findAndModify",
+      ),
       buildGauge(
         "connections",
         text("Connections"),

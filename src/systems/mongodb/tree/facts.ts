@@ -2,6 +2,7 @@ import { clip, shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { isFailure, orFailure } from "../../../core/failure";
 import { count, duration, size, text, time, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { countElements, documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
 import { jsonOfValue, type Replaced } from "../bson/json";
 import type { Queries } from "../client/queries";
@@ -19,7 +20,7 @@ export function documentFacts(document: Buffer, replaced: Replaced): readonly Fa
   const content = document.length <= CONTENT_FROM ? clip(laidOut(document, replaced).toString(), CONTENT) : undefined;
   return [
     { label: text("Size"), value: size(document.length) },
-    { label: text("Fields"), value: count(countElements(document)) },
+    { label: inSense("count", text("Fields")), value: count(countElements(document)) },
     ...(created === undefined ? [] : [{ label: text("Created"), value: time(created) }]),
     ...(content === undefined ? [] : [{ label: text("Document"), value: verbatim(""), content }]),
   ];

@@ -1,8 +1,9 @@
 import { shown } from "../../../core/bytes";
-import { expiry, size, type Text, text, verbatim } from "../../../core/text";
+import { expiry, type Text, text, verbatim } from "../../../core/text";
 import { COLLECTION_WORDS } from "../../../core/wording/collection-words";
 import { ttlText } from "../../kit/keys/ttl";
 import type { KeyReader } from "../values/key-reader";
+import { formatMemory, MEASURE_MEMORY } from "../values/memory";
 import { isCollection } from "../values/types";
 
 /**
@@ -10,8 +11,15 @@ import { isCollection } from "../values/types";
  * @param length bytes of a string or entries of a collection, as the read of the document has found them
  */
 export async function readKeyFacts(reader: KeyReader, type: string, length?: number): Promise<readonly Text[]> {
-  const [ttl, bytes] = await Promise.all([reader.length("PTTL"), type === "string" ? length : reader.memory()]);
-  return [...describeType(type, length), describeTtl(ttl), ...(bytes === undefined ? [] : [size(bytes)])];
+  const [ttl, bytes] = await Promise.all([
+    reader.length("PTTL"),
+    type === "string" ? length : reader.memory(MEASURE_MEMORY),
+  ]);
+  return [
+    ...describeType(type, length),
+    describeTtl(ttl),
+    ...(bytes === undefined ? [] : [formatMemory(type, bytes, length)]),
+  ];
 }
 
 function describeTtl(ttl: number | undefined): Text {

@@ -34,6 +34,7 @@ import { toTextEntries } from "../values/entries";
 import { readTtls } from "../values/field-ttls";
 import { MAX_FIELD_BYTES } from "../values/hash-fields";
 import { countByMemory, KeyReader, TraceWatch } from "../values/key-reader";
+import { isMemoryEstimate, MEASURE_MEMORY } from "../values/memory";
 import { countBefore, type Page, type PageRequest, readPage, SHIFTED } from "../values/pages";
 import { readType } from "../values/read-type";
 import { listStored, readContent, type StoredEntry } from "../values/stored-entry";
@@ -83,7 +84,7 @@ export class RedisEntries implements EntrySource {
     if (!isCollection(type)) throw noCollection(shown(target.key));
     const [total, memory, ttl] = await Promise.all([
       reader.length(COLLECTIONS[type].length),
-      reader.memory(),
+      reader.memory(MEASURE_MEMORY),
       reader.length("PTTL"),
     ]);
     if (ttl === -2) throw keyNotFound(target.key);
@@ -106,7 +107,8 @@ export class RedisEntries implements EntrySource {
         ? await step.find({ ...batch, count: maxCount, scans: true }, request, total)
         : await step.list({ ...batch, count: isSorted ? maxCount : Math.min(PAGE_ENTRIES, maxCount) }, start);
     const edits = { ...ENTRY_EDITS[type], isReadOnly: this.access !== "edit" };
-    return { type, total, memory, expiresAt, rereading: watch.rereading, edits, ...read };
+    const isMemorySampled = isMemoryEstimate(type, memory ?? 0, total);
+    return { type, total, memory, isMemorySampled, expiresAt, rereading: watch.rereading, edits, ...read };
   }
 }
 

@@ -4,6 +4,7 @@ import { aboutKey, type Command, fullName } from "../allowed";
 import type { KeyAccess, KeyCommand } from "../client/deployment";
 import { isKeyDenied, isLost, Permissions, refusalText } from "../client/refusals";
 import { bigIn, numberIn, type Reply, textIn } from "../client/replies";
+import { MEASURE_MEMORY } from "../values/memory";
 
 /** Information about a key. Values that are denied or were not requested are undefined. */
 export interface KeySummary {
@@ -25,11 +26,11 @@ export interface KeySummary {
 
 export type KeyProperty = Exclude<keyof KeySummary, "denied" | "failures">;
 
-/** None of these commands counts as a use of the key. MEMORY USAGE samples at most five members. */
+/** None of these commands counts as a use of the key. */
 const QUESTIONS: Readonly<Record<KeyProperty, Command>> = {
   type: ["TYPE"],
   ttl: ["PTTL"],
-  memory: ["MEMORY", "USAGE"],
+  memory: MEASURE_MEMORY,
   encoding: ["OBJECT", "ENCODING"],
   idle: ["OBJECT", "IDLETIME"],
   frequency: ["OBJECT", "FREQ"],

@@ -1,15 +1,21 @@
+import { computeHitRate } from "../../../core/hit-rate";
 import { count, plural, size, type Text, text } from "../../../core/text";
-import { computeHitRate, parseTotal, sumAll } from "../../kit/metrics";
+import { parseTotal, sumAll } from "../../kit/metrics";
 
 /** The fields of one node's INFO. */
-type Info = ReadonlyMap<string, string>;
+export type Info = ReadonlyMap<string, string>;
 
 export const sumField = (infos: readonly Info[], name: string): bigint | undefined =>
   sumAll(infos.map((info) => parseTotal(info.get(name))));
 
-/** Undefined if any node has no limit. */
-export const findMemoryLimit = (infos: readonly Info[]): bigint | undefined =>
-  infos.some((info) => info.get("maxmemory") === "0") ? undefined : sumField(infos, "maxmemory");
+/** The node that is closest to its `maxmemory`. It evicts keys or refuses writes however much room the others have. */
+export function findFullest(infos: readonly Info[]): { index: number; used: bigint; limit: bigint } | undefined {
+  const limited = infos.flatMap((info, index) => {
+    const [used, limit] = [parseTotal(info.get("used_memory")), parseTotal(info.get("maxmemory"))];
+    return used !== undefined && limit ? [{ index, used, limit }] : [];
+  });
+  return limited.sort((one, other) => Number(other.used * one.limit - one.used * other.limit))[0];
+}
 
 /**
  * The line above Info: the sums over the nodes that responded. A figure that one of them lacks is left out, since managed
@@ -22,12 +28,15 @@ export function summarizeInfo(infos: readonly Info[], nodes: number): readonly T
     const total = sum(name);
     return total === undefined ? [] : [toText(total)];
   };
-  const limit = findMemoryLimit(infos);
+  const fullest = findFullest(infos);
   const hitRate = computeHitRate(sum("keyspace_hits"), sum("keyspace_misses"));
   return [
     ...describeNodes(infos.length, nodes),
     ...describe("used_memory", (used) =>
-      limit === undefined ? text("Memory {0}", size(used)) : text("Memory {0} of {1}", size(used), size(limit))),
+      fullest && nodes === 1
+        ? text("Memory {0} of {1}", size(used), size(fullest.limit))
+        : text("Memory {0}", size(used))),
+    ...(fullest && nodes > 1 ? [text("fullest node {0} of {1}", size(fullest.used), size(fullest.limit))] : []),
     ...describe("connected_clients", (clients) => plural(clients, "1 client", "{0} clients")),
     ...describe("instantaneous_ops_per_sec", (commands) => plural(commands, "1 command/s", "{0} commands/s")),
     ...(typeof hitRate === "number" ? [text("hit rate {0}%", hitRate)] : []),

@@ -1,11 +1,11 @@
 import { shown } from "../../../core/bytes";
-import type { MetricsSample } from "../../../core/contract/overview";
+import type { Gauge, MetricsSample } from "../../../core/contract/overview";
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { count, text, verbatim } from "../../../core/text";
-import { buildCounter, buildGauge, computeHitRate, listRefusals, parseTotal, sumAll } from "../../kit/metrics";
+import { count, joinWithComma, text, verbatim } from "../../../core/text";
+import { buildCounter, buildGauge, buildHitRate, listRefusals, parseTotal, sumAll } from "../../kit/metrics";
 import type { Opened } from "../client/connect";
 import { infoIn, textIn } from "../client/replies";
-import { findMemoryLimit, sumField } from "./info-summary";
+import { findFullest, type Info, sumField } from "./info-summary";
 
 /** The sums over the primaries. Replicas would count each key twice. */
 export async function readMetrics({ deployment, home }: Opened, signal: AbortSignal): Promise<MetricsSample> {
@@ -16,10 +16,11 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
   if (replies.every(isUnanswered)) throw replies[0];
   const infos = replies.map((reply) => (isFailure(reply) ? new Map<string, string>() : infoIn(reply)));
   const sum = (name: string) => sumField(infos, name);
-  const commands = infos.map(
-    (info, at) =>
-      [`${nodes[at]?.hostPort} ${info.get("run_id")}`, parseTotal(info.get("total_commands_processed"))] as const,
-  );
+  const totals = (name: string) =>
+    new Map(infos.map((info, at) => [`${nodes[at]?.hostPort} ${info.get("run_id")}`, parseTotal(info.get(name))]));
+  const hasReplicas = infos.some((info) => parseTotal(info.get("connected_slaves")));
+  const ownReads = text("includes Cluster Observer's reads");
+  const replicaReads = hasReplicas ? text("without reads on replicas") : undefined;
   const keys = sumAll(replies.map((reply) => (isFailure(reply) ? undefined : countKeys(textIn(reply)))));
   const valkey = infos[0]?.get("valkey_version");
   const version = valkey ? `Valkey ${valkey}` : infos[0]?.get("redis_version");
@@ -29,23 +30,38 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
       ...(nodes.length > 1 ? [text("{0} primaries", count(nodes.length))] : []),
     ],
     metrics: [
-      buildCounter("commands", text("Commands"), new Map(commands), "INFO: total_commands_processed"),
       {
-        ...buildGauge("memory", text("Memory"), sum("used_memory"), "INFO: used_memory, maxmemory", "bytes"),
-        max: findMemoryLimit(infos),
+        ...buildCounter(
+          "commands",
+          text("Commands"),
+          totals("total_commands_processed"),
+          "INFO: total_commands_processed",
+        ),
+        caveat: replicaReads,
       },
-      buildGauge("keys", text("Keys"), keys, "INFO: keyspace"),
-      buildGauge(
-        "hitRate",
-        text("Hit rate"),
-        computeHitRate(sum("keyspace_hits"), sum("keyspace_misses")),
-        text("{0}, since the server started", "INFO: keyspace_hits, keyspace_misses"),
-        "percent",
+      buildMemory(
+        infos,
+        nodes.map(({ hostPort }) => hostPort),
       ),
+      buildGauge("keys", text("Keys"), keys, "INFO: keyspace"),
+      {
+        ...buildHitRate(totals("keyspace_hits"), totals("keyspace_misses"), "INFO: keyspace_hits, keyspace_misses"),
+        caveat: replicaReads ? joinWithComma(ownReads, replicaReads) : ownReads,
+      },
       buildGauge("clients", text("Clients"), sum("connected_clients"), "INFO: connected_clients"),
     ],
     missing: listRefusals(...replies),
   };
+}
+
+/** The memory of the fullest node, or the sum if none has a limit. */
+function buildMemory(infos: readonly Info[], hosts: readonly string[]): Gauge {
+  const total = sumField(infos, "used_memory");
+  const gauge = buildGauge("memory", text("Memory"), total, "INFO: used_memory, maxmemory", "bytes");
+  const fullest = findFullest(infos);
+  if (!fullest || total === undefined) return gauge;
+  const caveat = hosts.length > 1 ? text("on the fullest node, {0}", hosts[fullest.index] ?? "") : undefined;
+  return { ...gauge, value: fullest.used, max: fullest.limit, caveat };
 }
 
 /** An empty database has no line, so only the section's title tells an empty server from a proxy that omits it. */

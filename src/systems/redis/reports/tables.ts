@@ -7,6 +7,7 @@ import type { TabColumn, TabRow } from "../../../core/contract/place-page";
 import { isFailure, nothingAt } from "../../../core/failure";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
+import { inSense } from "../../../core/wording/in-sense";
 import { parseTotal } from "../../kit/metrics";
 import type { Opened } from "../client/connect";
 import { CLIENT_NAME } from "../client/own-name";
@@ -31,8 +32,8 @@ const TABLES: Readonly<Record<ReportId, ReportTable>> = {
       { id: "name", label: text("Name"), content: "text", minWidth: 140 },
       { id: "addr", label: text("Address"), content: "text", minWidth: 140 },
       { id: "cmd", label: text("Last Command"), content: "text", minWidth: 130 },
-      { id: "idle", label: text("Idle") },
-      { id: "age", label: text("Age") },
+      { id: "idle", label: inSense("duration", text("Idle")) },
+      { id: "age", label: inSense("connection", text("Age")) },
       { id: "db", label: text("Database") },
       { id: "memory", label: text("Memory") },
       { id: "user", label: text("User"), content: "text" },

@@ -7,6 +7,7 @@ import { ttlText } from "../../kit/keys/ttl";
 import { GONE, javaNameLength, LONG_NAME, labelBelow } from "../../kit/names/name-tree";
 import type { LongNamed } from "../../kit/names/scanner";
 import type { KeySummary } from "../keys/summaries";
+import { formatMemory } from "../values/memory";
 import { isCollection, TYPES } from "../values/types";
 
 /** @param above number of bytes of the name that the parent row already shows */
@@ -77,6 +78,9 @@ function formatDetail({ type, ttl, memory, denied }: KeySummary): readonly Text[
 
 /** The detail in a tree: a TTL is shown only if there is one, and counts down. Only a type without an icon is named. */
 function formatRow({ type, ttl, memory }: KeySummary): readonly Text[] {
-  const rest = formatDetail({ memory, type: TYPES[type ?? ""] ? undefined : type });
+  const rest = [
+    ...(memory === undefined ? [] : [formatMemory(type, memory)]),
+    ...formatDetail({ type: TYPES[type ?? ""] ? undefined : type }),
+  ];
   return ttl === undefined || ttl < 0 ? rest : [expiry(Date.now() + ttl), ...rest];
 }

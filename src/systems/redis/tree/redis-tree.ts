@@ -14,6 +14,7 @@ import type {
 import { gap } from "../../../core/coverage";
 import { isFailure, orNothing } from "../../../core/failure";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ttlText } from "../../kit/keys/ttl";
 import { Keyspace, type KeyspaceOptions } from "../../kit/names/keyspace";
@@ -35,7 +36,8 @@ import { FROM_REPLICAS, labelFacts, labelPage, labelRow, NO_IDLE_TIME } from "..
 import type { Reads, Route } from "../replicas/reads";
 import { readExpiringFacts } from "../values/field-ttls";
 import { KeyReader } from "../values/key-reader";
-import { isCollection, TYPES } from "../values/types";
+import { isMemoryEstimate, MEMORY_SAMPLES } from "../values/memory";
+import { TYPES } from "../values/types";
 import { databaseNode, findDatabase, listDatabases } from "./databases";
 import { keyNode, longNamesNode, longNamesText } from "./keys";
 import { shardSource } from "./shard-source";
@@ -251,10 +253,10 @@ const notShown = (reasons: readonly Text[], brief?: Text): readonly Fact[] =>
 /** What the length of each type counts; for a string, bytes. */
 const LENGTHS: Readonly<Record<string, Text>> = {
   string: text("Length"),
-  hash: text("Fields"),
+  hash: inSense("count", text("Fields")),
   list: text("Elements"),
-  set: text("Members"),
-  zset: text("Members"),
+  set: inSense("count", text("Members")),
+  zset: inSense("count", text("Members")),
   stream: text("Entries"),
 };
 
@@ -302,7 +304,9 @@ async function describeKey(
       : [
           fact(
             text("Memory"),
-            isCollection(type) ? text("about {0} (Redis samples 5 entries)", size(memory)) : size(memory),
+            isMemoryEstimate(type, memory)
+              ? text("about {0} (Redis samples {1} entries)", size(memory), MEMORY_SAMPLES)
+              : size(memory),
           ),
         ]),
     ...(encoding === undefined ? [] : [fact(text("Encoding"), verbatim(shown(encoding)))]),

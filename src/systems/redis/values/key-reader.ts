@@ -37,8 +37,8 @@ export class KeyReader {
   }
 
   /** memory of the key at the server in bytes, estimated from a few members; undefined if the user may not ask */
-  async memory(): Promise<number | undefined> {
-    const reply = await this.ask("MEMORY", "USAGE").catch(ifRefused);
+  async memory(command: Command = ["MEMORY", "USAGE"]): Promise<number | undefined> {
+    const reply = await this.ask(...command).catch(ifRefused);
     return reply === null || reply === undefined ? undefined : Number(bigIn(reply));
   }
 

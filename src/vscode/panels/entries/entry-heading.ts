@@ -25,13 +25,14 @@ export function buildHeading(write: TableWriter, path: readonly string[], snapsh
   if (goneAt !== undefined)
     return { ...subject, facts: [write.fact(text("No longer on the server"), { tone: "warning" }), database] };
   const action = (id: string, label: Text, icon?: string): Action => ({ id, label: write.say(label), icon });
+  const bytes = snapshot.isMemorySampled ? text("~{0}", size(memory ?? 0)) : size(memory ?? 0);
   const add = edits.add && action("add", edits.add.title);
   return {
     ...subject,
     facts: [
       write.fact(total === undefined ? text("unknown length") : words.count(total)),
       { ...describeExpiry(write, snapshot), action: action("setTtl", text("Set Time to Live…"), "edit") },
-      ...(memory === undefined ? [] : [write.fact(size(memory), { title: text("{0} in memory", size(memory)) })]),
+      ...(memory === undefined ? [] : [write.fact(bytes, { title: text("{0} in memory", bytes) })]),
       database,
       ...(origin ? [{ text: write.say(origin.label), tone: "info" as const }] : []),
     ],

@@ -1,5 +1,6 @@
 import type { QuorumMember, QuorumSample } from "../../../core/contract/health";
 import { joinSentences, plural, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { lagText } from "../../../features/health/findings";
 import { type Health, type NodeHealth, nodeLabel } from "../../../features/health/snapshot";
 import type { DiagramGroup, DiagramNode, Section } from "../../../webview/panel/protocol/sections";
@@ -88,7 +89,7 @@ function quorumTitle({ name, protocol, leader, term, isLeaderless }: QuorumSampl
 function diagramNode(box: Box, health: Health, write: TableWriter): DiagramNode {
   const { node, member, isLeader } = box;
   const { word } = STATUS[node.status];
-  const lag = member?.lag && !isLeader ? text("lag {0}", lagText(member.lag)) : undefined;
+  const lag = member?.lag && !isLeader ? inSense("replica", text("lag {0}", lagText(member.lag))) : undefined;
   const lines = [
     member && verbatim(member.role),
     word ??

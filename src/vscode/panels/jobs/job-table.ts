@@ -4,6 +4,7 @@ import type { Job, JobState } from "../../../core/contract/job-queues";
 import { count, duration, plural, type Text, text, timestamp } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
+import { inSense } from "../../../core/wording/in-sense";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
@@ -26,8 +27,13 @@ const MAIN_TIMES: Readonly<Record<JobState, JobTime>> = {
 };
 
 export function labelTime(time: JobTime, state: JobState): Text {
-  if (time !== "endedAt") return { enqueuedAt: text("Added"), dueAt: text("Due"), startedAt: text("Started") }[time];
-  return state === "finished" ? text("Finished") : state === "failed" ? text("Failed") : text("Last Attempt");
+  if (time !== "endedAt")
+    return { enqueuedAt: inSense("time", text("Added")), dueAt: text("Due"), startedAt: text("Started") }[time];
+  return state === "finished"
+    ? inSense("time", text("Finished"))
+    : state === "failed"
+      ? inSense("time", text("Failed"))
+      : text("Last Attempt");
 }
 
 /** Pixels of an average character, and of a cell's padding. */

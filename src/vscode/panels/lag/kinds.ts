@@ -2,6 +2,7 @@ import { shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { GroupSample, LagKind } from "../../../core/contract/lag";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { type GroupLag, streamFigures } from "../../../features/lag/snapshot";
 import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
 import type { TableWriter } from "../table-writer";
@@ -113,7 +114,7 @@ const GROUP: KindView = {
       text("Records committed per second."),
       text("Time until the group catches up at the current rate, or until unread records are deleted."),
     ),
-    ...stateColumns(write, text("As reported by the group's coordinator."), text("Members")),
+    ...stateColumns(write, text("As reported by the group's coordinator."), inSense("count", text("Members"))),
     write.figures("topics", text("Topics"), 60),
   ],
   cells(group, write, closely) {

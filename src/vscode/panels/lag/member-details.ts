@@ -4,6 +4,7 @@ import { shown } from "../../../core/bytes";
 import type { GroupSample, MemberSample } from "../../../core/contract/lag";
 import { quoteForShell } from "../../../core/input/shell-words";
 import { count, text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { isMemberless } from "../../../features/lag/facts";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Row } from "../../../webview/panel/protocol/table";
@@ -54,7 +55,7 @@ export function memberTable(sample: GroupSample, write: TableWriter): Section {
     [
       write.column("client", text("Client"), { grow: 2, minWidth: 120, isName: true }),
       write.column("host", text("Host"), { grow: 1, minWidth: 90 }),
-      write.figures("count", text("Partitions"), 86),
+      write.figures("count", inSense("count", text("Partitions")), 86),
       write.column("assigned", text("Assigned"), { grow: 3, minWidth: 120, sortable: false, priority: 1 }),
       write.column("member", text("Member"), { grow: 3, minWidth: 120 }),
     ],

@@ -2,6 +2,7 @@ import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, MemberSample, PartitionSample } from "../../../core/contract/lag";
 import { count, type LocaleContext, plural, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Cell, Mark, Row } from "../../../webview/panel/protocol/table";
@@ -54,7 +55,7 @@ export function partitionTable({ partitions, sample }: GroupLag, reader: LocaleC
       }),
       write.column("verdict", text("Verdict"), { grow: 2, minWidth: 140, narrow: { minWidth: 104 }, essential: true }),
       { ...write.figures("committed", text("Committed"), 92), priority: 1 },
-      { ...write.figures("end", text("End"), 50), priority: 1 },
+      { ...write.figures("end", inSense("offset", text("End")), 50), priority: 1 },
       { ...write.figures("lag", text("Lag"), 50), priority: 2 },
       write.column("bar", text("Log"), {
         help: text("From the start of the log to its end: committed, last stable."),
@@ -162,7 +163,7 @@ function barCell(sample: PartitionSample, write: TableWriter): Cell | undefined 
       ...(committed !== undefined && committed < logStart ? { tone: "error" } : {}),
     }),
     ...mark(lastStable, text("Last Stable"), (offset) => text("last stable {0}", offset), { shape: "ring" }),
-    ...mark(end, text("End"), (offset) => text("end {0}", offset), { shape: "end" }),
+    ...mark(end, inSense("offset", text("End")), (offset) => text("end {0}", offset), { shape: "end" }),
   ];
   const problem = sample.problem ? [write.say(problemWord(sample.problem))] : [];
   return {

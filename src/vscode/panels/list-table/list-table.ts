@@ -1,6 +1,7 @@
 import { commands } from "vscode";
 import { type Address, addressFromUriParts, formatAddress, root } from "../../../core/address";
 import { text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { listTable as feature } from "../../../features/features";
 import { ListReading, type ListSnapshot } from "../../../features/list-reading";
 import { findSystem } from "../../../systems/index";
@@ -47,7 +48,7 @@ function listPanel(
 ): PanelKind<ListSnapshot> {
   const describe = (address: Address): ListSubject => {
     const { offers, edits } = findSystem(observer.connection(address)?.system ?? "") ?? {};
-    const { title = text("Table"), menu = [] } = offers?.listTable ?? {};
+    const { title = inSense("view", text("Table")), menu = [] } = offers?.listTable ?? {};
     return {
       title,
       create: edits?.find(({ group, on }) => group === "create" && menu.some((kind) => on.includes(kind))),
@@ -55,7 +56,7 @@ function listPanel(
   };
   return {
     id: feature.id,
-    title: text("Table"),
+    title: inSense("view", text("Table")),
     titleAt: (address) => describe(address).title,
     frame: (reader, address, snapshot) => listFrame(reader, describe(address), snapshot),
     subscribe(connection, { listener }) {

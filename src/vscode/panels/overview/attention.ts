@@ -1,4 +1,6 @@
 // The block “Needs attention”: the findings of all connections, the worst first.
+
+import type { Problem } from "../../../connections/profile";
 import { groupBy } from "../../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../../core/text";
 import { bySeverity } from "../../../features/trouble/counts";
@@ -12,6 +14,8 @@ import { describeChecks, needsConsent } from "./checks";
 import { type Concern, listConcerns } from "./concerns";
 import { locate, writeLink } from "./links";
 
+export const OPEN_SETTINGS = "openProfilesSetting";
+
 /** Of one state in one connection, so that a hundred stopped groups do not hide the one that is falling behind. */
 const MAX_OF_KIND = 3;
 
@@ -23,7 +27,11 @@ const FURTHER: Readonly<Record<Concern["topic"], (amount: Text, connection: stri
 };
 
 /** Returns the block, and its number of findings in words. */
-export function buildAttention(snapshot: OverviewSnapshot, write: TableWriter): { block: Block; summary: Text } {
+export function buildAttention(
+  snapshot: OverviewSnapshot,
+  problems: readonly Problem[],
+  write: TableWriter,
+): { block: Block; summary: Text } {
   const { connections } = snapshot;
   const concerns = connections.flatMap(listConcerns).sort(worstFirst);
   const toPlace = ({ topic, connection }: Concern) => `${topic} ${connection.name}`;
@@ -33,17 +41,19 @@ export function buildAttention(snapshot: OverviewSnapshot, write: TableWriter): 
   const further = [...groupBy([...omitted], toPlace).values()];
   const isAmbiguous = ({ connection: { system }, topic }: Concern) =>
     topic !== "health" && connections.filter(({ connection }) => connection.system === system).length > 1;
+  const findings = problems.length + concerns.length;
   const cards = [
+    ...problems.map((one, at) => writeProblem(one, at, write)),
     ...concerns.filter((one) => !omitted.has(one)).map((one) => writeConcern(one, isAmbiguous(one), write)),
     ...connections.filter(needsConsent).map((one) => askForConsent(one, write)),
   ];
   const remarks = [
     ...further.flatMap((own) => noteFurther(own, write)),
-    ...describeChecks(snapshot, concerns.length > 0, write),
+    ...describeChecks(snapshot, findings > 0, write),
   ];
   return {
     block: { id: "attention", title: cards.length ? write.say(text("Needs attention")) : undefined, cards, remarks },
-    summary: plural(concerns.length, "1 finding", "{0} findings"),
+    summary: plural(findings, "1 finding", "{0} findings"),
   };
 }
 
@@ -66,6 +76,15 @@ function writeConcern({ connection, severity, describe }: Concern, namesConnecti
     buttons: [link],
   };
 }
+
+/** An invalid setting comes first, since a connection that has one may be missing from all other findings. */
+const writeProblem = ({ field, why }: Problem, at: number, write: TableWriter): Card => ({
+  id: `setting ${at}`,
+  tone: "warning",
+  subject: write.say(text("Invalid setting")),
+  text: write.say(text("{0} {1}", field, why)),
+  buttons: [{ label: write.say(text("Open Settings")), action: OPEN_SETTINGS, row: "" }],
+});
 
 function noteFurther(concerns: readonly Concern[], write: TableWriter): Sentence[] {
   return concerns.slice(0, 1).map(({ topic, connection, severity }) => ({

@@ -1,5 +1,5 @@
 // The Overview of a profile: its heading, and its three blocks.
-import type { Profile } from "../../../connections/profile";
+import type { Problem, Profile } from "../../../connections/profile";
 import { groupBy } from "../../../core/collections/group-by";
 import { type LocaleContext, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
@@ -68,10 +68,14 @@ function listStates(connections: readonly ConnectionOverview[], write: TableWrit
   });
 }
 
-export function overviewContent(snapshot: OverviewSnapshot, reader: LocaleContext): Table {
+export function overviewContent(
+  snapshot: OverviewSnapshot,
+  reader: LocaleContext,
+  problems: readonly Problem[] = [],
+): Table {
   const write = new TableWriter(reader);
   const { connections } = snapshot;
-  const { block, summary } = buildAttention(snapshot, write);
+  const { block, summary } = buildAttention(snapshot, problems, write);
   const blocks = [block, buildFlows(connections, write), buildServers(snapshot, write)].flatMap((one) => one ?? []);
   return {
     rows: [],

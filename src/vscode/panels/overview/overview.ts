@@ -15,6 +15,7 @@ import type { PanelKind } from "../kind";
 import { Panels } from "../panels";
 import { exportTab, getTable, tabDetails } from "../search/page/system-tab";
 import { TableWriter } from "../table-writer";
+import { OPEN_SETTINGS } from "./attention";
 import type { OverviewAction } from "./links";
 import { overviewContent, overviewFrame, PROFILE_COMMANDS } from "./overview-page";
 import { CHARTS_TAB, getOffer, OPEN_JSON, serverContent, serverFrame } from "./server-page";
@@ -48,10 +49,12 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
       title: text("Overview"),
       perProfile: true,
       frame: (reader, { profile }, snapshot) => overviewFrame(reader, profiles.byId(profile), snapshot),
-      table: async (snapshot, { reader }) => overviewContent(snapshot, reader),
+      table: async (snapshot, { reader, connection }) =>
+        overviewContent(snapshot, reader, profiles.listProblems(connection.profile)),
       async act(action, row, address) {
         const profile = profiles.byId(address.profile);
-        if (profile && PROFILE_COMMANDS.some(({ id }) => id === action))
+        if (action === OPEN_SETTINGS) await commands.executeCommand(`${SECTION}.${action}`, profile?.origin);
+        else if (profile && PROFILE_COMMANDS.some(({ id }) => id === action))
           await run(action, { type: "profile", profile });
         else await follow(action, row, address);
       },

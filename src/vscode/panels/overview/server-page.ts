@@ -42,7 +42,7 @@ export function serverFrame(
       icon: "database",
       badge: server && renderAll(listAbout(server), reader),
       facts: (server?.metrics?.snapshot?.metrics ?? []).map((metric) => ({
-        text: `${write.say(metric.label)} {0}`,
+        text: `${write.say(metric.label)} ${metric.caveat ? write.say(text("{0} ({1})", "{0}", metric.caveat)) : "{0}"}`,
         value: write.say(formatMetric(metric, isPaused)),
         title: write.say(metric.note),
       })),

@@ -83,6 +83,7 @@ function buildTile(overview: ConnectionOverview, isPaused: boolean, write: Table
     label: write.say(metric.label),
     value: write.say(formatMetric(metric, isPaused)),
     title: write.say(metric.note),
+    caveat: metric.caveat && write.say(metric.caveat),
   });
   return {
     id: connection.name,

@@ -2,6 +2,7 @@ import { clip, shown } from "../../../core/bytes";
 import { isReleased, type PendingRow } from "../../../core/contract/pending";
 import { count, duration, plural, type Text, text, timestamp, verbatim } from "../../../core/text";
 import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
+import { inSense } from "../../../core/wording/in-sense";
 import { findItem } from "../../../features/lag/list-feed";
 import type { Cell } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
@@ -80,7 +81,7 @@ export function buildPendingDetails(snapshot: PendingSnapshot, row: string, { re
         [text("Consumer"), formatConsumer(entry)],
         [text("Idle for"), formatIdle(entry)],
         [text("Deliveries"), count(deliveries)],
-        [text("Added"), addedAt === undefined ? undefined : timestamp(addedAt)],
+        [inSense("time", text("Added")), addedAt === undefined ? undefined : timestamp(addedAt)],
       ]),
     ],
     actions: listActions(entry).filter((action) => !hasLeft || action === LIST_ACTIONS.open),

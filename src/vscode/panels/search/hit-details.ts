@@ -10,6 +10,7 @@ import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { ENTRY_TITLES, formatHitPlace, listActions, matchedLine } from "./hit-rows";
+import { shortenScores } from "./hit-scores";
 import { describeHitTime, findHitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
 
@@ -37,7 +38,8 @@ export function hitDetails(
   const { item, outcome, file } = hit;
   const time = findHitTime(hit, compileHighlight(wanted), reader.timeZone);
   const { key = null, value = null, headers = [], jsonError } = getParts(hit) ?? {};
-  const code = (id: string, title: Text, of: Decoded): Section => write.code(id, title, formatValue(of));
+  const code = (id: string, title: Text, of: Decoded): Section =>
+    write.code(id, title, shortenScores(formatValue(of), item));
   const problems = (["key", "value"] as const).flatMap((role) => item.problem(role) ?? []);
   const isRecord = item.facts.has("offset");
   const form = describeForm(hit);

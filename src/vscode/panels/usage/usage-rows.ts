@@ -15,6 +15,7 @@ import {
   text,
   verbatim,
 } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { OTHER_PATTERNS } from "../../../features/usage/pattern-tree";
 import { select } from "../../../features/usage/select";
 import type { UsageSum } from "../../../features/usage/usage-sum";
@@ -32,7 +33,7 @@ export const MAX_ROWS = 2_000;
 const SORTS = [...MEASURES, "name"] as const;
 
 const TABS = {
-  keys: text("Keys"),
+  keys: inSense("list", text("Keys")),
   patterns: text("Patterns"),
   types: text("Types"),
   expiry: text("Expiry"),
@@ -40,7 +41,7 @@ const TABS = {
 
 const [, ...SUMS] = Object.keys(TABS);
 const KEYS = ["keys"];
-const SIZE = text("Memory used on the server. Redis estimates that of a large collection from 5 entries.");
+const SIZE = text("Memory used on the server. Redis estimates that of a large collection from 100 entries.");
 /** The expiry view has a size column of its own, so that the default order by size leaves its rows in the order of time. */
 const EXPIRY_BYTES = "expiryBytes";
 const LENGTH = text(

@@ -1,6 +1,7 @@
 import { type Address, child } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { usage as feature } from "../../../features/features";
 import { PausableScan } from "../../../features/pausable-scan";
 import { type UsageSnapshot, UsageTask } from "../../../features/usage/usage-task";
@@ -44,7 +45,7 @@ function usagePanel(
   const findEdit = (action: string, address: Address) => editsAt(address).find(({ id }) => EDIT + id === action);
   return {
     id: feature.id,
-    title: text("Keys"),
+    title: inSense("list", text("Keys")),
     // The analysis of a Redis connection covers one database.
     scopeOf: ({ top }, { path }) => (path.length ? undefined : top),
     perAddress: true,

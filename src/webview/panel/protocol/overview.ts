@@ -128,6 +128,8 @@ export interface Tile {
 export interface TileFigure {
   readonly label: string;
   readonly value: string;
+  /** Stands below the value. */
+  readonly caveat?: string;
   /** The tooltip. */
   readonly title: string;
 }

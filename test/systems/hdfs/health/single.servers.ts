@@ -20,7 +20,9 @@ import { HTTP_FS_SETTINGS, HTTP_FS_VERSION, startHttpFs } from "../../../../dev/
 import { freePort, isListening, waitUntil } from "../../../../dev/servers/process";
 import type { HdfsServer } from "../../../../dev/servers/shared";
 import { dfsAdmin, dfsOf } from "../../../../dev/servers/toolbox/toolbox";
+import { eventually } from "../../../support/eventually";
 import { healthOf } from "../../../support/health";
+import { measureMetrics } from "../../../support/metrics";
 import { NEVER } from "../../../support/session";
 import { Files } from "../files";
 import { at, withSession } from "../opened";
@@ -87,6 +89,16 @@ describe("a development HDFS 3.3 with the default replication of 3", () => {
       const put = ["-put", excluded, "/second"];
       await assert.rejects(dfsOf(server, put), /could only be written to 0/);
     }));
+
+  it("has an unknown number of missing blocks after a restart without its DataNode", async () => {
+    const measure = () => withSession({ url: server.url }, PATIENT, measureMetrics);
+    assert.equal((await measure()).missing?.value, 0n);
+    await stopHdfs(dir);
+    await daemon("namenode", dir, [...javaOptions("384m"), ...classPathOptions(server.classPath), NAMENODE]);
+    await eventually(async () => assert.ok((await measure().catch(() => undefined))?.files?.value));
+    const { missing, underReplicated } = await measure();
+    assert.deepEqual([missing?.value, underReplicated?.value], [undefined, undefined]);
+  });
 });
 
 describe("the health of an HDFS with bad disks, whose JMX is for administrators", () => {

@@ -3,6 +3,7 @@
 import type { ListColumn, ListFigure } from "../../../../core/contract/list-table";
 import { count, duration, size, type Text, text, verbatim } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
+import { inSense } from "../../../../core/wording/in-sense";
 import type { ConfigEntry } from "../../client/configs";
 import { POLICY } from "../../client/offset-gaps";
 import { parsePolicy } from "../../setting-values";
@@ -13,7 +14,7 @@ export const SIZE_HELP = text("On the leaders' disks, without other replicas and
 export const COLUMNS: readonly ListColumn[] = [
   { id: "records", label: text("Records"), minWidth: 110 },
   { id: "size", label: text("Size"), help: SIZE_HELP },
-  { id: "partitions", label: text("Partitions") },
+  { id: "partitions", label: inSense("count", text("Partitions")) },
   {
     id: "retention",
     label: text("Retention"),

@@ -2,6 +2,7 @@
 import { shown } from "../../../../core/bytes";
 import { coverageOf, missingGap } from "../../../../core/coverage";
 import { plural, text } from "../../../../core/text";
+import { inSense } from "../../../../core/wording/in-sense";
 import { groupRank } from "../../../../features/lag/judge";
 import type { TopicReaders } from "../../../../features/lag/topic-readers";
 import type { ExportedRows } from "../../../../observer/exports/exported-rows";
@@ -30,7 +31,7 @@ export function consumersFrame(
       write.column("verdict", text("Verdict"), { minWidth: 150, essential: true }),
       { ...write.figures("lag", text("Lag"), 80, text("The unread records of this topic.")), priority: 2 },
       { ...write.figures("timeLag", text("Time Lag"), 100), priority: 1 },
-      write.figures("members", text("Members"), 90),
+      write.figures("members", inSense("count", text("Members")), 90),
       write.column("reason", text("Reason"), { grow: 12, minWidth: 240, sortable: false }),
     ],
     actions: [

@@ -1,0 +1,22 @@
+import { size, type Text, text } from "../../../core/text";
+import type { Command } from "../allowed";
+import { isCollection } from "./types";
+
+/**
+ * The entries that the server measures for a size that is shown. With its default of 5, it overlooks the one large field
+ * of a small hash. Measuring all entries of a large collection would block it.
+ */
+export const MEMORY_SAMPLES = 100;
+export const MEASURE_MEMORY: Command = ["MEMORY", "USAGE", "SAMPLES", `${MEMORY_SAMPLES}`];
+
+/** Redis samples only entries that have an allocation and a pointer of their own. A compact encoding is measured whole. */
+const MIN_SAMPLED_ENTRY_BYTES = 16;
+
+/** Whether a result of `MEASURE_MEMORY` may rest on a part of the entries. @param entries undefined if unknown */
+export const isMemoryEstimate = (type: string | undefined, bytes: number | bigint, entries?: number): boolean =>
+  isCollection(type) &&
+  bytes > MEMORY_SAMPLES * MIN_SAMPLED_ENTRY_BYTES &&
+  (entries === undefined || entries > MEMORY_SAMPLES);
+
+export const formatMemory = (type: string | undefined, bytes: number | bigint, entries?: number): Text =>
+  isMemoryEstimate(type, bytes, entries) ? text("~{0}", size(bytes)) : size(bytes);
