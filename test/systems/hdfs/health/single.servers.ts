@@ -94,7 +94,9 @@ describe("a development HDFS 3.3 with the default replication of 3", () => {
     const measure = () => withSession({ url: server.url }, PATIENT, measureMetrics);
     assert.equal((await measure()).missing?.value, 0n);
     await stopHdfs(dir);
-    await daemon("namenode", dir, [...javaOptions("384m"), ...classPathOptions(server.classPath), NAMENODE]);
+    // The default threshold would round down to none of the one block, and end the safe mode at once.
+    const program = [NAMENODE, "-D", "dfs.namenode.safemode.threshold-pct=1"];
+    await daemon("namenode", dir, [...javaOptions("384m"), ...classPathOptions(server.classPath), ...program]);
     await eventually(async () => assert.ok((await measure().catch(() => undefined))?.files?.value));
     const { missing, underReplicated } = await measure();
     assert.deepEqual([missing?.value, underReplicated?.value], [undefined, undefined]);
