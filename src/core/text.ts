@@ -30,6 +30,8 @@ export type Argument = string | number | bigint | Figure | Message | Verbatim;
 export interface Message {
   readonly message: string;
   readonly args: readonly Argument[];
+  /** Selects one of several translations; see `inSense`. */
+  readonly sense?: string;
   readonly advice?: Advice;
   /** what may make the node reachable that the sentence is about; see `address-mapping.ts` */
   readonly mapping?: AddressMapping;
@@ -134,7 +136,12 @@ export function render(text: Text, reader: LocaleContext): string {
   if ("verbatim" in text) return shown(text.verbatim);
   if ("as" in text) return renderFigure(text, reader);
   const pattern = choosePattern(text, reader.audience);
-  return reader.translate(pattern, ...text.args.map((argument) => renderArgument(argument, reader)));
+  const args = text.args.map((argument) => renderArgument(argument, reader));
+  if (!text.sense) return reader.translate(pattern, ...args);
+  // Without a translation, the key itself comes back.
+  const suffix = `/${text.sense}`;
+  const translated = reader.translate(pattern + suffix, ...args);
+  return translated.endsWith(suffix) ? translated.slice(0, -suffix.length) : translated;
 }
 
 function choosePattern({ message, advice }: Message, audience: Audience | undefined): string {

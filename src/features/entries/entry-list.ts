@@ -20,7 +20,10 @@ export interface EntryQuery extends Omit<EntryRequest, "cursor" | "filter"> {
 }
 
 export interface EntriesSnapshot
-  extends Pick<EntryPage, "type" | "total" | "edits" | "memory" | "expiresAt" | "rereading" | "origin"> {
+  extends Pick<
+    EntryPage,
+    "type" | "total" | "edits" | "memory" | "isMemorySampled" | "expiresAt" | "rereading" | "origin"
+  > {
   readonly takenAt: number;
   readonly query: EntryQuery;
   readonly entries: readonly ListedEntry[];
@@ -232,7 +235,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
       });
       return;
     }
-    const { type, total, edits, memory, expiresAt, rereading } = last;
+    const { type, total, edits, memory, isMemorySampled, expiresAt, rereading } = last;
     const { query } = this;
     const read = [...byId.values()];
     // A sorted set is searched in the order of its hash table.
@@ -242,7 +245,7 @@ export class EntryList implements Subscription<EntriesSnapshot> {
       read.sort((one, other) => ((one.name?.text ?? "") < (other.name?.text ?? "") ? -1 : 1));
     const entries = this.identities.identify(type, read, rest === "end", isReread ? Date.now() : undefined);
     const hint = filter?.explainAbsentFields?.(entries.length > 0);
-    const facts = { type, total, edits, memory, expiresAt, rereading, origin };
+    const facts = { type, total, edits, memory, isMemorySampled, expiresAt, rereading, origin };
     const snapshot = { ...facts, takenAt, query, entries, dropped, rest, progress, warning, hint };
     this.tell({ status, failure, snapshot });
   }

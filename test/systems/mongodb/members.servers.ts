@@ -15,6 +15,7 @@ import { CutProxy } from "../../support/cut-proxy";
 import { SessionEditor } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { healthOf } from "../../support/health";
+import { measureMetrics } from "../../support/metrics";
 import { type PublishedPorts, rejectionOf, withPublishedPorts } from "../../support/published-ports";
 import { facts, NEVER, openSystem, using } from "../../support/session";
 import { Tunnel } from "../../support/tunnel";
@@ -78,6 +79,17 @@ describeMongodb("a replica set of real MongoDBs", () => {
         assert.equal(await readFrom(`${hosts}/?readPreference=${mode}`), secondary());
       assert.equal(await readFrom(`${hosts}/?readPreference=primary`), primary());
     }
+  });
+
+  it("counts the writes that a secondary replicates", async () => {
+    const documents = Array.from({ length: 300 }, (_, n) => ({ n }));
+    const { writes } = await using(open(`${secondary?.()}/?readPreference=secondary`), (session) =>
+      measureMetrics(session, () =>
+        tellMongodb(servers[0]?.port ?? 0, "metrics", { insert: "items", documents, writeConcern: { w: 2 } }),
+      ),
+    );
+    // Now and then, the server also writes its sessions.
+    assert.ok(Number(writes?.value) >= 300 && Number(writes?.value) < 400, `${writes?.value}`);
   });
 
   it("follows read preference tags", async () => {

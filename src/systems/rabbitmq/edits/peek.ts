@@ -5,6 +5,7 @@ import { Failure, hasCode } from "../../../core/failure";
 import { count, duration, plural, text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedJson } from "../../../core/values/decoded-json";
+import { inSense } from "../../../core/wording/in-sense";
 import { DocumentDecoder, formatText, UNDECODED } from "../../kit/decoded-value";
 import { checked, invalid } from "../../kit/edits";
 import { parseDeath } from "../dead-letters/reasons";
@@ -24,7 +25,7 @@ const MAX_MESSAGES = 1_000;
 const COUNT: EditInput = {
   name: "count",
   type: "number",
-  label: text("Messages"),
+  label: inSense("count", text("Messages")),
   help: text("The number of messages to get from the head of the queue. At most {0}.", count(MAX_MESSAGES)),
   fallback: "10",
   check: (answer) =>

@@ -6,6 +6,7 @@ import type { EditInput } from "../../../core/contract/edit";
 import { Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
 import { count, inEnglish, plural, text } from "../../../core/text";
 import { nameSources } from "../../../core/wording/dead-letter-text";
+import { inSense } from "../../../core/wording/in-sense";
 import { type CheckedDraft, checked, endsAll, invalid, typed } from "../../kit/edits";
 import { Channel } from "../client/channel";
 import { type Queue, queuesOfVhost } from "../client/queues";
@@ -29,7 +30,7 @@ import { ReturnRoutes } from "./return-routes";
 const COUNT: EditInput = {
   name: "count",
   type: "text",
-  label: text("Messages"),
+  label: inSense("count", text("Messages")),
   help: text("Enter “all”, or how many to send back from the head of the queue."),
   fallback: "all",
   check: (answer) =>

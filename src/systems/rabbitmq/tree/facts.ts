@@ -2,6 +2,7 @@ import { shown } from "../../../core/bytes";
 import type { Fact } from "../../../core/contract/system";
 import { orUnknown } from "../../../core/failure";
 import { age, count, size, type Text, text, verbatim } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import { type Api, type Fields, numberIn, pairsIn, textIn } from "../client/api";
 import { needQueue, queueIn } from "../client/queues";
 import { canMonitor, tagsIn } from "../client/tags";
@@ -144,7 +145,7 @@ const channelFacts = (fields: Fields): readonly Fact[] => [
   ...figure(text("Unconfirmed"), numberIn(fields, "messages_unconfirmed")),
   ...figure(text("Prefetch"), numberIn(fields, "prefetch_count")),
   ...words(text("State"), textIn(fields, "state")),
-  ...words(text("Channel"), textIn(fields, "name")),
+  ...words(inSense("amqp", text("Channel")), textIn(fields, "name")),
 ];
 
 /** What the user may do, as far as the server tells. */

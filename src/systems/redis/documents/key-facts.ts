@@ -2,8 +2,9 @@ import { shown } from "../../../core/bytes";
 import { expiry, type Text, text, verbatim } from "../../../core/text";
 import { COLLECTION_WORDS } from "../../../core/wording/collection-words";
 import { ttlText } from "../../kit/keys/ttl";
+import { MEASURE_MEMORY } from "../keys/summaries";
 import type { KeyReader } from "../values/key-reader";
-import { formatMemory, MEASURE_MEMORY } from "../values/memory";
+import { formatMemory } from "../values/memory";
 import { isCollection } from "../values/types";
 
 /**

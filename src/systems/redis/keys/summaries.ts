@@ -4,7 +4,6 @@ import { aboutKey, type Command, fullName } from "../allowed";
 import type { KeyAccess, KeyCommand } from "../client/deployment";
 import { isKeyDenied, isLost, Permissions, refusalText } from "../client/refusals";
 import { bigIn, numberIn, type Reply, textIn } from "../client/replies";
-import { MEASURE_MEMORY } from "../values/memory";
 
 /** Information about a key. Values that are denied or were not requested are undefined. */
 export interface KeySummary {
@@ -25,6 +24,13 @@ export interface KeySummary {
 }
 
 export type KeyProperty = Exclude<keyof KeySummary, "denied" | "failures">;
+
+/**
+ * The entries that the server measures for a size that is shown. With its default of 5, it overlooks the one large field
+ * of a small hash. Measuring all entries of a large collection would block it.
+ */
+export const MEMORY_SAMPLES = 100;
+export const MEASURE_MEMORY: Command = ["MEMORY", "USAGE", "SAMPLES", `${MEMORY_SAMPLES}`];
 
 /** None of these commands counts as a use of the key. */
 const QUESTIONS: Readonly<Record<KeyProperty, Command>> = {

@@ -1,13 +1,6 @@
 import { size, type Text, text } from "../../../core/text";
-import type { Command } from "../allowed";
+import { MEMORY_SAMPLES } from "../keys/summaries";
 import { isCollection } from "./types";
-
-/**
- * The entries that the server measures for a size that is shown. With its default of 5, it overlooks the one large field
- * of a small hash. Measuring all entries of a large collection would block it.
- */
-export const MEMORY_SAMPLES = 100;
-export const MEASURE_MEMORY: Command = ["MEMORY", "USAGE", "SAMPLES", `${MEMORY_SAMPLES}`];
 
 /** Redis samples only entries that have an allocation and a pointer of their own. A compact encoding is measured whole. */
 const MIN_SAMPLED_ENTRY_BYTES = 16;

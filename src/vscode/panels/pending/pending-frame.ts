@@ -3,6 +3,7 @@ import type { Edit } from "../../../core/contract/edit";
 import type { GroupSample } from "../../../core/contract/lag";
 import { ALL_PENDING, OF_CONSUMER, type PendingRow } from "../../../core/contract/pending";
 import { count, duration, type LocaleContext, plural, type Text, text } from "../../../core/text";
+import { inSense } from "../../../core/wording/in-sense";
 import type { ListSnapshot } from "../../../features/lag/list-feed";
 import { streamFigures } from "../../../features/lag/snapshot";
 import type { Fact, Tabs } from "../../../webview/shared/heading";
@@ -62,7 +63,7 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
       },
       { ...write.figures("deliveries", text("Deliveries"), 90), priority: 1 },
       write.column("fields", text("Fields"), { grow: 4, minWidth: 140, priority: 1, holdsFields: true }),
-      write.column("added", text("Added"), {
+      write.column("added", inSense("time", text("Added")), {
         minWidth: 104,
         help: text("The time since the entry was added, based on its ID."),
       }),

@@ -13,6 +13,7 @@ import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
+import { shortenScores } from "./hit-scores";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
 import { hasMoreHits, hasUnreadPart, listProblems, listSeenFields, searchView, summarizeHits } from "./search-view";
@@ -214,7 +215,10 @@ export async function searchTable(
   ): Promise<Row> {
     const { item, outcome } = hit;
     const where = !isOwnPlace ? formatPlace(hit) : isNamedInTitle(connection, hit) ? "" : placeName(hit, formatPath);
-    const shownValue = item.value ? formatCell(item.text("value") ?? value) : undefined;
+    const content = item.text("value");
+    const shownValue = item.value
+      ? formatCell(content === undefined ? value : shortenScores(content, item))
+      : undefined;
     const fault = jsonError ?? (item.isPart ? undefined : item.problem("value"));
     const warning = fault && write.say(fault);
     const offset = String(item.facts.get("offset") ?? "");
@@ -288,10 +292,11 @@ const LEAD = 40;
  * punctuation, or ends inside a long match.
  */
 export function matchedLine(hit: SearchHit, highlight: RegExp | undefined): string {
-  const { item, found } = hit;
+  const { item } = hit;
+  const found = shortenScores(hit.found, item);
   const form = describeForm(hit);
   if (form) return form.excerpt;
-  const content = item.text("value") ?? "";
+  const content = shortenScores(item.text("value") ?? "", item);
   const isExact = highlight?.test(found) && content.includes(removeEllipses(found));
   const match = isExact ? undefined : highlight?.exec(content);
   if (!match) return found;
