@@ -27,9 +27,13 @@ export class WrongServer extends Failure {
 
 const ADDRESS_FAULTS = ["refused", "unresolvable", "unreachable", "timeout"] as const satisfies readonly FailureCode[];
 
+/** The code of a failure, if a wrong address may be its cause. */
+export const findAddressFault = ({ code }: Failure): (typeof ADDRESS_FAULTS)[number] | undefined =>
+  ADDRESS_FAULTS.find((fault) => fault === code);
+
 /** Gives a failure the advice for an announced address, if the address may be its cause. */
 export function withMappingAdvice(failure: Failure, dialled: AnnouncedServer): Failure {
-  const fault = ADDRESS_FAULTS.find((code) => code === failure.code);
+  const fault = findAddressFault(failure);
   if (!fault || failure.mapping || (fault === "timeout" && dialled.hasResponded)) return failure;
   return new Failure({ ...failure, fix: explainFault(fault, dialled).fix });
 }

@@ -1,6 +1,7 @@
 import { formatMapping } from "../../../../core/address-mapping";
 import { Failure, isFailure } from "../../../../core/failure";
 import { joinSentences, text } from "../../../../core/text";
+import { findAddressFault } from "../../../kit/announced-nodes";
 import { explainFault, proposeMapping } from "../../../kit/network-failure";
 import type { DialledBroker } from "../failures";
 import type { BrokerDirectory } from "./directory";
@@ -30,15 +31,13 @@ export class OtherClusterFailure extends Failure {
   }
 }
 
-const ADDRESS_FAULTS = ["refused", "unresolvable", "unreachable", "timeout"] as const;
-
 /** Adds the map for all brokers to the failure of one, if its address may be the cause. */
 export function withProposal<T>(error: T, id: number, directory: BrokerDirectory): T | Failure {
   const route = directory.findRoute(id);
   if (!route || !isFailure(error) || error.field || directory.isBootstrap(route.endpoint)) return error;
   const broker = { ...directory.describe(route), proposed: directory.propose(id) };
   if (error instanceof OtherClusterFailure) return new OtherClusterFailure(broker, error.membership);
-  const fault = ADDRESS_FAULTS.find((code) => code === error.code);
+  const fault = findAddressFault(error);
   const advice = fault && !broker.hasResponded && explainFault(fault, broker).fix;
   if (!advice) return error;
   const { code, what, why, cause } = error;
