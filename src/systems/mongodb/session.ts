@@ -34,6 +34,7 @@ import { Listings } from "./listing/listings";
 import { explainEmpty, listForms } from "./listing/other-forms";
 import { createPages } from "./page/source";
 import { readCountedDocuments } from "./query/counted-documents";
+import { assertOwnFilter } from "./query/own-filter";
 import { SearchedDocuments } from "./query/searched-documents";
 import { withLoggedForms } from "./search";
 import { collectionsPage, databaseNode, databasesPage, findCollection } from "./tree/collections";
@@ -78,6 +79,7 @@ export async function openSession(connection: Connection, context: SessionContex
 
   async function documentsPage(parent: Address, name: CollectionName, request: PageRequest, signal: AbortSignal) {
     const query = isQuery(request.filter) ? parseQuery(request.filter) : undefined;
+    if (query && request.cursor === undefined) await assertOwnFilter({ queries, name }, query, signal);
     const deadline = performance.now() + queries.time();
     const { documents, next, gap } = await listings.page(name, query, request, signal);
     lookup.keep(name, documents);

@@ -89,6 +89,19 @@ export function describeCopiedQueries(getPort: () => number): void {
       }
     });
 
+    it("stays a filter in a collection that has its fields, and only there", async () => {
+      await db.collection("saved").insertMany([1, 2].map((n) => ({ filter: { n } })));
+      const query = "{ filter: { n: 2 } }";
+      for (const [command, flag] of [
+        ["search", "--query"],
+        ["list", "--filter"],
+      ] as const) {
+        assert.equal((await runJson(command, `${getUrl()}/saved`, flag, query)).rows.length, 1, command);
+        const { stderr } = await runMain([command, `${getUrl()}/orders`, flag, query, "--timeout", "5m"]);
+        assert.match(stderr, /seems to contain a filter/);
+      }
+    });
+
     it("refuses a command that the server has truncated", async () => {
       const filter = { n: { $in: Array.from({ length: 20_000 }, (_, n) => n).reverse() } };
       const { entry, line } = await record(() => db.collection("orders").find(filter).toArray());

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { isQuery, parseQuery } from "../../../src/systems/mongodb/tree/filter";
 
 describe("a MongoDB filter", () => {
-  it("refuses a repeated name and a whole command, which would match nothing", () => {
+  it("refuses a repeated name, which would match nothing", () => {
     assert.throws(() => parseQuery("{ s: 1, s: 2 }"), /is repeated/);
-    assert.throws(() => parseQuery('{ find: "orders", filter: {} }'), /contain a filter/);
   });
 
   it("is refused if it is a query without braces", () => {

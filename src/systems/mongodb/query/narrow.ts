@@ -48,7 +48,7 @@ export async function findFilter(
 
 const SAMPLES = 20;
 /** Milliseconds for each request of a sample. Proving that no document has a field can take a whole scan. */
-const SAMPLE_TIME_MS = 500;
+export const SAMPLE_TIME_MS = 500;
 
 /** A few documents, by which a search without results can tell a misspelled field from a value that does not occur. */
 export async function readSamples(

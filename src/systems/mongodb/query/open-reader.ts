@@ -7,7 +7,8 @@ import { encodeDocument, type Fields } from "../bson/write";
 import type { Entry } from "../listing/batches";
 import { hasIdOrder } from "../listing/layout";
 import { type Collection, findFilter } from "./narrow";
-import { parseStatement, type Statement } from "./parse-statement";
+import { isOwnFilter } from "./own-filter";
+import { findLeadingDocument, parseStatement, type Statement } from "./parse-statement";
 import { listFullIndexes } from "./plans";
 import { type Found, Scan, type ScanRequest } from "./scan";
 import { keepsValues, type QueriedCollection, StatementReader } from "./statement-reader";
@@ -28,7 +29,11 @@ export async function openReader(
 ): Promise<DocumentReader> {
   const { queries, name, layout } = collection;
   const { statement, table, filter, constraint } = request;
-  if (statement) return openTyped(collection, parseStatement(statement, name), table?.sort, signal);
+  if (statement) {
+    const leading = findLeadingDocument(statement, name);
+    const isFilter = leading && (await isOwnFilter(collection, leading, signal));
+    return openTyped(collection, parseStatement(statement, name, isFilter), table?.sort, signal);
+  }
   if (!table) return new Scan(collection);
   // A text is compared here, so sorting its matches would make the server sort and send all documents.
   const sortable = filter?.text ? [] : "any";

@@ -3,7 +3,7 @@ import { Failure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { type Text, text } from "../../../core/text";
 import { findRefused } from "../allowed";
-import { type BsonValue, readElements, TYPE, textIn } from "../bson/elements";
+import { type BsonValue, documentIn, readElements, TYPE, textIn } from "../bson/elements";
 import { createQueryParser, type QueryParser, SPACE } from "../bson/parse";
 import { encodeDocument } from "../bson/write";
 import type { CollectionName } from "../client/queries";
@@ -15,9 +15,16 @@ import { checkMethod, checkName, invalid, ONLY_FILTER } from "./refusals";
 
 export type { Statement };
 
-/** Throws a `Failure` if the text is no query, is about another collection, writes, or runs JavaScript. */
-export function parseStatement(typed: string, name: CollectionName): Statement {
-  const statement = new StatementParser(withDollars(typed), name).parse();
+/** The document with which a query begins; undefined if it begins with a call or a pipeline. */
+export const findLeadingDocument = (typed: string, name: CollectionName): Buffer | undefined =>
+  new StatementParser(withDollars(typed), name).findLeadingDocument();
+
+/**
+ * Throws a `Failure` if the text is no query, is about another collection, writes, or runs JavaScript.
+ * @param isFilter true: a leading document is a filter, even if it looks like a command
+ */
+export function parseStatement(typed: string, name: CollectionName, isFilter = false): Statement {
+  const statement = new StatementParser(withDollars(typed), name).parse(isFilter);
   const refused = findRefused(encodeDocument({ ...statement }));
   if (refused === "code") throw refuseCode();
   if (refused)
@@ -43,11 +50,14 @@ class StatementParser {
     this.values = createQueryParser(written);
   }
 
-  parse(): Statement {
-    if (FOREIGN.test(this.syntax))
-      throw invalid(text("This log line or printed object cannot be read exactly."), ONLY_FILTER);
+  findLeadingDocument(): Buffer | undefined {
     this.skipPreamble();
-    let statement = this.take(/(?=[{[])/y) ? this.readBare() : this.readCall();
+    return this.take(/(?=\{)/y) && documentIn(this.readValue());
+  }
+
+  parse(isFilter: boolean): Statement {
+    this.skipPreamble();
+    let statement = this.take(/(?=[{[])/y) ? this.readBare(isFilter) : this.readCall();
     for (let method = this.take(METHOD)?.[1]; method; method = this.take(METHOD)?.[1]) {
       checkOption(method);
       const [value, other] = this.readArguments();
@@ -63,6 +73,8 @@ class StatementParser {
   }
 
   private skipPreamble(): void {
+    if (FOREIGN.test(this.syntax))
+      throw invalid(text("This log line or printed object cannot be read exactly."), ONLY_FILTER);
     const logged = MONGOOSE.exec(this.syntax)?.[0];
     if (logged) {
       this.at = logged.length;
@@ -83,9 +95,9 @@ class StatementParser {
   }
 
   /** The arguments of a call alone: a filter with an optional projection, or a pipeline. Or else a command. */
-  private readBare(): Statement {
+  private readBare(isFilter: boolean): Statement {
     const first = this.readValue();
-    const logged = first.type === TYPE.document && readLoggedCommand(first.bytes, this.name);
+    const logged = !isFilter && first.type === TYPE.document && readLoggedCommand(first.bytes, this.name);
     if (logged) return logged;
     const values = [first];
     while (this.take(/,/y) && !this.take(/$/y)) values.push(this.readValue());

@@ -4,7 +4,6 @@ import { checkQueryLength } from "../../../core/input/query-length";
 import { text } from "../../../core/text";
 import { findRefused } from "../allowed";
 import { createQueryParser } from "../bson/parse";
-import { holdsQuery } from "../query/logged-command";
 
 /** Also attempts at a query, such as `status: "paid"` or `db.c.find(…)`, which as names would silently match nothing. */
 const QUERY = /^[\s[]*[{「]|\.(?:find|findOne|aggregate)\(|[=<>]|:[\s{\p{Quotation_Mark}]/u;
@@ -19,12 +18,6 @@ export const isQuery = (filter: string | undefined): filter is string => QUERY.t
 export function parseQuery(filter: string): Buffer {
   checkQueryLength(filter);
   const query = parsed(filter);
-  if (holdsQuery(query))
-    throw new Failure({
-      code: "invalid",
-      what: text("This document seems to contain a filter, and not to be one."),
-      fix: text("Paste only the inner filter. If your documents have these fields, write {0}.", "{ $and: [{ … }] }"),
-    });
   if (findRefused(query) === "code") throw refuseCode();
   return query;
 }
