@@ -71,8 +71,9 @@ export function describeChecks(
   const nameAll = (some: readonly Checks[]) => some.map(({ name }) => name).join(", ");
   const [pending, partial] = [all.filter((one) => one.isPending), all.filter(({ gaps }) => gaps.length)];
   const measuring = all.reduce((sum, one) => sum + one.measuring, 0);
-  const isComplete = !pending.length && !partial.length && !measuring && !all.some((one) => one.needsConsent);
-  const checked = hasFindings ? undefined : formatChecked(all);
+  const isFinished = !pending.length && !measuring;
+  const isComplete = isFinished && !partial.length && !all.some((one) => one.needsConsent);
+  const checked = hasFindings || !isFinished ? undefined : formatChecked(all);
   const progress = [
     ...(checked ? [text("No problem found. Checked: {0}.", checked)] : []),
     ...(pending.length ? [text("Checking {0}…", nameAll(pending))] : []),

@@ -59,6 +59,13 @@ describe("the Overview", () => {
     assert.match(pages[1]?.remarks[1]?.note ?? "", /Denied/);
   });
 
+  it("does not say “No problem found” while it is still reading or measuring", () => {
+    const healthy = reader("a", "t", "OK");
+    const measured = reader("b", "t", "UNKNOWN", { verdict: verdict("UNKNOWN", { inputs: { spanMs: 1 } }) });
+    assert.match(show([healthy], { locks: {} }).remarks[0]?.text ?? "", /^Checking Kafka/);
+    assert.doesNotMatch(show([healthy, measured]).remarks[0]?.text ?? assert.fail(), /No problem found/);
+  });
+
   it("puts the worst first, and lets no crowd of stopped groups hide another finding", () => {
     const stopped = Array.from({ length: 100 }, (_, n) => reader(`old${n}`, "t", "STOPPED"));
     const { cards, remarks } = show([
