@@ -92,6 +92,8 @@ export interface PartitionHistory {
   readonly record?: KnownRecord;
   readonly course?: LagTrend;
   readonly timeLag?: TimeLag;
+  /** When the next record arrived, estimated from the end offsets. Absent if that was before the first sample. */
+  readonly passedAt?: number;
   readonly loss?: Loss;
 }
 
@@ -315,6 +317,7 @@ export function buildPartitionHistory(
     record,
     course,
     timeLag,
+    passedAt,
     loss,
   };
 }

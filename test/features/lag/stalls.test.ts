@@ -396,3 +396,26 @@ describe("a silent partition after four minutes in which nobody looked", () => {
     assert.match(await readVerdict((s) => owned({ a: [hangs(s), backlog(s, 0, 9_000)] })), /^SILENT: .* is working/);
   });
 });
+
+describe("a group whose records have old timestamps", () => {
+  const record = ({ offset }: Position) => ({ timestamp: Date.UTC(2020, 0, 1), found: offset });
+
+  for (const [behind, state] of [
+    [3, "OK"],
+    [45, "FALLING_BEHIND"],
+    [600, "FALLING_BEHIND"],
+  ] as const)
+    it(`is ${state} if it reads each record ${behind} s after its arrival`, async () => {
+      const { clock, monitor, begin } = simulate({
+        at: (s) => owned({ a: [[1 + 10 * s, 1 + 10 * (s + behind)]] }),
+        record,
+      });
+      await begin();
+      const states = new Set<VerdictState | undefined>();
+      for (let second = 0; second <= 90; second += 5) {
+        states.add(billing(await monitor.once(NEVER, ["billing"]))?.verdict.state);
+        await clock.pass(5 * SECOND);
+      }
+      assert.deepEqual([...states], ["UNKNOWN", state]);
+    });
+});

@@ -180,15 +180,17 @@ export const OWNER_CATCHING_UP: Rule = {
   eta: ({ decline }) => decline?.eta,
 };
 
+/** How long the next record has waited. Producers set timestamps, so an old one does not count if the record arrived later. */
+function measureDelay({ group, seen }: Facts): number | undefined {
+  return seen?.timeLag && Math.min(seen.timeLag.ms, group.takenAt - (seen.passedAt ?? Number.NEGATIVE_INFINITY));
+}
+
 export const KEEPS_PACE: Rule = {
   state: "OK",
-  holds: (facts) => {
-    const { timeLag } = facts.seen ?? {};
-    return timeLag !== undefined && timeLag.ms <= quiet(facts);
-  },
+  holds: (facts) => (measureDelay(facts) ?? Number.POSITIVE_INFINITY) <= quiet(facts),
   rule: (facts) =>
     text("The lag is not growing, and the next record to read is not older than {0}.", duration(quiet(facts))),
-  inputs: (facts) => ({ ...course(facts), behindMs: facts.seen?.timeLag?.ms ?? null, quietMs: quiet(facts) }),
+  inputs: (facts) => ({ ...course(facts), behindMs: measureDelay(facts) ?? null, quietMs: quiet(facts) }),
   text: (facts) => text("Keeping up; {0}.", formatBacklog(facts)),
 };
 
