@@ -53,6 +53,7 @@ describe("the way to a socket", () => {
       "src/connections/connection-test/server-steps.ts", // isIP
       ...under("connections/dialer", "proxy/handshakes", "socket", "ssh/askpass", "ssh/command"),
       ...under("connections/tls", "boringssl", "secure-context", "system-authorities", "tls-client"),
+      "src/systems/cassandra/search/column-orders.ts", // isIPv4 and isIPv6
       "src/systems/kit/http/socket-pool.ts",
       "src/vscode/access/editor-proxy.ts", // a request that is never sent
     ]);
@@ -117,6 +118,7 @@ describe("the way to a socket", () => {
     ]);
     assert.deepEqual(users(/new ClientRequest\(/), [
       "src/connections/dialer/proxy/handshakes.ts",
+      "src/systems/cassandra/search/column-orders.ts", // isIPv4 and isIPv6
       "src/systems/kit/http/socket-pool.ts",
     ]);
   });
