@@ -112,7 +112,13 @@ async function judgeQuery(subject: PagingSubject, query: PagedQuery, random: Ran
       if (random.chance(0.3) && left.losses-- > 0) await subject.forget?.();
     },
   });
-  if (!touched.size || !query.allowsGap) assert.deepEqual(gaps, [], label);
+  // A result may say that it lacks rows of the writer. All other rows are checked below, with or without a gap.
+  const isExcused = (gap: string) => touched.size > 0 && (query.allowsGap || gap.includes("written during the read"));
+  assert.deepEqual(
+    gaps.filter((gap) => !isExcused(gap)),
+    [],
+    label,
+  );
   const [actual = [], expected = []] = [rows, before].map((all) => all.filter(({ n }) => !touched.has(n)));
   assert.equal(actual.length, expected.length, label);
   const { orderedBy } = query;

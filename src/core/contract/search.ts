@@ -409,6 +409,8 @@ export interface SearchFilter {
   matchesName?(name: Uint8Array): string | undefined;
   /** Names the fields of the conditions that no item has had so far, with the nearest names that were seen. */
   explainAbsentFields?(hasHits: boolean): Text | undefined;
+  /** Adds a sentence to that hint. Present if a condition or a count may compare the text of a field. */
+  remarkOnText?(sentence: Text): void;
 }
 
 /** The mask that a filter applies to each item before its conditions. */

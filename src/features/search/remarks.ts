@@ -56,6 +56,9 @@ export function trackRemarks(filter: SearchFilter, fields: readonly Field[]): Se
   const listSorted = () => [...sentences.keys()].sort();
   return {
     ...filter,
+    remarkOnText: used.some(({ name, asNumber }) => name && asNumber === undefined)
+      ? (sentence) => void sentences.set(render(sentence, english()), sentence)
+      : undefined,
     matches(item) {
       if (item.remarks && !seen.has(item.remarks)) {
         seen.add(item.remarks);

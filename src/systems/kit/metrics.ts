@@ -31,7 +31,7 @@ export const buildHitRate = (hits: Totals, misses: Totals, source: string): HitR
   label: text("Hit rate"),
   hits,
   misses,
-  note: text("{0}, since the previous refresh", source),
+  note: text("{0}, since the previous reading", source),
   unit: "hitRate",
 });
 

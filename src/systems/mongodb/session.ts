@@ -33,6 +33,7 @@ import { MongodbHealth } from "./health/source";
 import { Listings } from "./listing/listings";
 import { explainEmpty, listForms } from "./listing/other-forms";
 import { createPages } from "./page/source";
+import { noteCollation } from "./query/collation-hint";
 import { readCountedDocuments } from "./query/counted-documents";
 import { assertOwnFilter } from "./query/own-filter";
 import { SearchedDocuments } from "./query/searched-documents";
@@ -211,8 +212,10 @@ export async function openSession(connection: Connection, context: SessionContex
     },
   });
   const search: SearchSource = {
-    search: (address, request, signal) =>
-      walk.search(address, { ...request, filter: withLoggedForms(request.filter) }, signal),
+    async search(address, request, signal) {
+      await noteCollation(queries, address, request.filter, signal);
+      return walk.search(address, { ...request, filter: withLoggedForms(request.filter) }, signal);
+    },
   };
   // Members that respond but cannot serve this connection, as during an election, can still report their health.
   const firstRequest = session.check(opening).catch((error: unknown) => {

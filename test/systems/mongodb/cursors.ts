@@ -72,6 +72,20 @@ export function describeCursors(getPort: () => number, getClient: () => MongoCli
       assert.deepEqual([numbers.toSorted(), gaps, countSent("find")], [NUMBERS.toSorted(), [], 1]);
     });
 
+    for (const statement of [undefined, "{}"])
+      it(`are partial if a worker moves unread ones to the start${statement ? ", also with a query" : ""}`, async () => {
+        const move = () => db.collection("jobs").updateMany({ n: { $gte: 1_990 } }, { $inc: { updated: -10_000 } });
+        const { numbers, gaps } = await readAround(move, session, statement);
+        assert.deepEqual(numbers, NUMBERS.slice(0, 1_990));
+        assert.match(gaps.join(), /10 documents were written during the read/);
+      });
+
+    it("are complete if unread ones are deleted", async () => {
+      const remove = () => db.collection("jobs").deleteMany({ n: { $gte: 1_990 } });
+      const { numbers, gaps } = await readAround(remove, session, "{}");
+      assert.deepEqual([numbers, gaps], [NUMBERS.slice(0, 1_990), []]);
+    });
+
     it("lose no batch whose response was cut off", async () => {
       const proxy = await new CutProxy(getPort()).start();
       const trial = (arm: () => void) =>

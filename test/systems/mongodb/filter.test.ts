@@ -6,6 +6,11 @@ describe("a MongoDB filter", () => {
     assert.throws(() => parseQuery("{ s: 1, s: 2 }"), /is repeated/);
   });
 
+  it("names the plain form of a number in another notation", () => {
+    for (const number of ["1_000", "0x3e8", "0o1750", "0b1111101000"])
+      assert.throws(() => parseQuery(`{ n: ${number} }`), /write “1000” instead/, number);
+  });
+
   it("is refused if it is a query without braces", () => {
     for (const filter of ['state: "open"', "state：“open”", "n > 1", "db.trips.find({})", "[{ $match: {} }]"]) {
       assert.ok(isQuery(filter), filter);

@@ -191,6 +191,22 @@ describeMongodb("queries that MongoDB answers", () => {
       });
   });
 
+  it("say that conditions and counts ignore a collation, if there is one", async () => {
+    for (const collation of [{ locale: "en", strength: 1 }, undefined]) {
+      const name = collation ? "collated" : "plain";
+      const collection = await client.db("collations").createCollection(name, collation && { collation });
+      await collection.insertMany([{ name: "a" }, { name: "A" }]);
+      const url = `mongodb://127.0.0.1:${server.port}/collations/${name}`;
+      for (const args of [
+        ["search", url, "--expression", "name > B"],
+        ["count", url, "--by", "name"],
+      ]) {
+        const { code, stderr } = await runMain([...args, "--timeout", "5m"]);
+        assert.deepEqual([code, stderr.includes("ignore the collation")], [0, Boolean(collation)], `${args}`);
+      }
+    }
+  });
+
   describeCursors(
     () => server.port,
     () => client,

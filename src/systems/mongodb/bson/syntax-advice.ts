@@ -78,6 +78,8 @@ const VALUES: readonly Advice[] = [
       return nearest ? text("write “{0}” instead of “{1}”", nearest, name) : CALCULATION;
     },
   ],
+  [/^-?\d+(?:_\d+)+\b/, (match) => instead(match[0].replaceAll("_", ""))(match)],
+  [/^0(?:x[\da-f]+|o[0-7]+|b[01]+)\b/i, (match) => instead(`${BigInt(match[0])}`)(match)],
   [/^\d[\w.]*/, ([found]) => text("{0} is not a decimal number: strings need quotes", found)],
 ];
 

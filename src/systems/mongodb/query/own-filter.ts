@@ -19,7 +19,7 @@ export async function isOwnFilter(
   const fields = readElements(document).map((field) => `${field.name}`);
   if (fields.some((field) => /^\$(?:db|truncated)$/.test(field))) return false;
   const filter = encodeDocument({
-    $and: fields.flatMap((field) => (field.startsWith("$") ? [] : { [field]: { $exists: true } })),
+    $and: fields.flatMap((field) => (field.startsWith("$") ? [] : [{ [field]: { $exists: true } }])),
   });
   const query = { filter, projection: { _id: 1 }, limit: 1, maxTimeMS: Math.min(SAMPLE_TIME_MS, queries.time()) };
   return Boolean((await queries.find(name, query, signal).catch(orUnknown))?.documents.length);

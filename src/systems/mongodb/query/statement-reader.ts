@@ -2,6 +2,8 @@
 //
 // They come from one cursor of the server. If that has been closed or lost, the query runs again from its start, and the
 // listed results are left out. `skip` cannot do that: writes shift positions, and each run may order ties differently.
+import type { Gap } from "../../../core/contract/coverage";
+import { gap } from "../../../core/coverage";
 import { orUnknown } from "../../../core/failure";
 import { count, plural, type Text, text } from "../../../core/text";
 import { BULK_PAGE } from "../../kit/search/bulk-count";
@@ -55,6 +57,13 @@ export const keepsValues = ({ projection, pipeline = [], isCount }: Statement): 
 const hasStage = ({ pipeline = [] }: Statement, ...names: readonly string[]): boolean =>
   pipeline.some((stage) => names.some((name) => valueAt(stage, name)));
 
+function hasSort(statement: Statement): boolean {
+  const sort = documentIn(valueAt(encodeDocument({ sort: statement.sort }), "sort"));
+  return (sort !== undefined && !valueAt(sort, "$natural")) || hasStage(statement, "$sort");
+}
+
+const readCount = ([document]: readonly Buffer[]): number => numberIn(valueAt(document, "count")) ?? 0;
+
 export class StatementReader {
   private readonly hasStoredIds: boolean;
   private readonly hasUniqueIds: boolean;
@@ -69,6 +78,10 @@ export class StatementReader {
   private received = 0;
   private losses = 0;
   private isLongRun = false;
+  /** The number of matches when the read began, if they were counted. */
+  private total: number | undefined;
+  /** True: all results are listed, and only `findMissed` is left. */
+  private needsRecount = false;
   private description: readonly Text[] | undefined;
 
   /** @param isDescribed true: the facts say how many documents match, and whether an index was used */
@@ -93,6 +106,7 @@ export class StatementReader {
   async read(wanted: number, signal: AbortSignal): Promise<Found> {
     const { statement, listed } = this;
     const isNarrowed = Boolean(statement.filter ?? statement.pipeline);
+    if (this.needsRecount) return { entries: [], isLast: true, gap: await this.findMissed(signal), isNarrowed };
     if (!this.size) this.chooseSizes(wanted);
     const begin = performance.now();
     const batch = this.cursor?.isOpen ? await this.readMore(this.cursor, signal) : await this.run(signal);
@@ -118,7 +132,34 @@ export class StatementReader {
     const isLast = !batch.cursor && !isAtTop;
     // A missing `_id` has been deleted or changed. Any other missing result may be listed in two versions, or in place of another.
     const isMixed = isLast && listed.missing > 0 && (this.isSliced || !this.hasUniqueIds);
-    return { entries, isLast, gap: isMixed ? REORDERED : undefined, isNarrowed };
+    const mayLack = this.total === undefined ? hasSort(statement) : listed.count < this.total;
+    this.needsRecount = isLast && before > 0 && mayLack && !isMixed && !this.isSliced && keepsValues(statement);
+    return { entries, isLast: isLast && !this.needsRecount, gap: isMixed ? REORDERED : undefined, isNarrowed };
+  }
+
+  /** An index scan misses a document that an update moves behind the cursor. A new count tells that from a deletion. */
+  private async findMissed(signal: AbortSignal): Promise<Gap | undefined> {
+    const current = await this.countMatches(COUNT_SHARE * this.collection.queries.time(), signal);
+    if (current === undefined) return this.total === undefined ? undefined : REORDERED;
+    const missed = current - this.listed.count;
+    if (missed <= 0) return undefined;
+    return gap(
+      plural(
+        missed,
+        "1 document was written during the read, and is not listed.",
+        "{0} documents were written during the read, and are not listed.",
+      ),
+    );
+  }
+
+  /** Undefined if the server cannot count them in this time. */
+  private async countMatches(ms: number, signal: AbortSignal): Promise<number | undefined> {
+    if (ms < 1) return undefined;
+    const { queries, name } = this.collection;
+    const { filter = {}, pipeline = [{ $match: filter }] } = this.statement;
+    const command = { ...this.buildAggregate([...pipeline, { $count: "count" }]), maxTimeMS: Math.floor(ms) };
+    const response = await queries.first(name.db, command, signal).catch(orUnknown);
+    return response && readCount(response.documents);
   }
 
   private chooseSizes(wanted: number): void {
@@ -128,8 +169,7 @@ export class StatementReader {
     const ahead = this.isDescribed ? BULK_PAGE.items : FIRST_SIZE;
     const fitting = keepsValues(statement) ? Math.ceil(BULK_PAGE.bytes / average) : ahead;
     this.size = Math.min(Math.max(wanted + 1, Math.min(ahead, fitting)), BULK_PAGE.items);
-    const sort = documentIn(valueAt(encodeDocument({ sort: statement.sort }), "sort"));
-    const maySort = (sort && !valueAt(sort, "$natural")) || hasStage(statement, "$sort") || isView;
+    const maySort = hasSort(statement) || isView;
     // Beyond the top, a second run follows. It would compute all groups again, and without `_id`s may cost an export a gap.
     const needsOneRun =
       this.isSliced || isGrouped || hasStage(statement, "$group") || (!this.hasUniqueIds && wanted > FIRST_SIZE);
@@ -205,15 +245,10 @@ export class StatementReader {
     signal: AbortSignal,
   ): Promise<readonly Text[]> {
     const { queries, name } = this.collection;
-    const { filter, pipeline, isCount, skip, limit } = this.statement;
-    const readCount = ([document]: readonly Buffer[]) => numberIn(valueAt(document, "count")) ?? 0;
+    const { pipeline, isCount, skip, limit } = this.statement;
     let total = isCount ? readCount(first) : isLast && !skip && first.length !== limit ? first.length : undefined;
-    const maxTimeMS = Math.floor(Math.min(deadline - performance.now(), COUNT_SHARE * queries.time()));
-    if (total === undefined && maxTimeMS > 0) {
-      const command = this.buildAggregate([...(pipeline ?? [{ $match: filter ?? {} }]), { $count: "count" }]);
-      const response = await queries.first(name.db, { ...command, maxTimeMS }, signal).catch(orUnknown);
-      total = response && readCount(response.documents);
-    }
+    total ??= await this.countMatches(Math.min(deadline - performance.now(), COUNT_SHARE * queries.time()), signal);
+    this.total = total;
     if (total === undefined)
       return [text("At least {0} match. The server could not count them all", count(first.length)), plan];
     const unmatched = total === 0 ? findDecidingFilter(this.statement) : undefined;
