@@ -140,6 +140,8 @@ describeMongodb("a replica set of real MongoDBs", () => {
       assert.match(message, /advertises this address/);
       assert.doesNotMatch(message, /readPreference/);
       assert.deepEqual(mapping, { field: "hostMap", entries: { [`${primary?.()}`]: "" } });
+      const finding = (await healthOf(session)).findings.find(({ rule }) => rule === "node-unreachable");
+      assert.match(finding?.text ?? "", /The primary .* is unreachable from here/);
     }));
 
   it("is not confused with another replica set that has the same name and lists the same member", async () => {

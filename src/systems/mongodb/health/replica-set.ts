@@ -1,6 +1,6 @@
 import type { Finding, HealthSample, MissingHealth, QuorumMember } from "../../../core/contract/health";
-import { isFailure } from "../../../core/failure";
-import { type Text, text } from "../../../core/text";
+import { formatReason, isFailure } from "../../../core/failure";
+import { joinSentences, type Text, text } from "../../../core/text";
 import { majoritySize, parseHost } from "../../kit/health";
 import {
   isUnauthorized,
@@ -54,7 +54,7 @@ export function replicaSetSample(reading: SetReading): HealthSample {
     ],
     requirements: writes ? [writes, ...elections] : elections,
     findings: [
-      ...(leader ? [] : [noPrimaryFinding(setName, up.length, members.length)]),
+      ...(leader ? unreachablePrimary(reading, leader) : [noPrimaryFinding(setName, up.length, members.length)]),
       ...(majorityWrites ? majorityFindings(setName, majorityWrites, needsMajority) : []),
       ...(isComplete ? [] : majorityLag(reading, needsMajority)),
       ...serverFindings(reading, memberName(me)),
@@ -87,6 +87,15 @@ function buildRequirements(reading: SetReading, members: readonly SetMember[]): 
   if ([status, config].some((part) => isFailure(part) && !isUnauthorized(part))) return NO_REQUIREMENTS;
   const electable = members.filter(({ id, state }) => hosts.includes(id) || state === "primary");
   return { elections: [electableRequirement(writesTo(setName), electable)] };
+}
+
+/** It has no impact on the state, since the other members see the primary. */
+function unreachablePrimary({ reporter, contacts }: SetReading, { id }: SetMember): readonly Finding[] {
+  const contact = contacts.find(({ address }) => address === id.toLowerCase())?.hello;
+  if (reporter.hello.me === id || !isFailure(contact)) return [];
+  const found = text("The primary {0} is unreachable from here, so writes from this machine may fail.", id);
+  const fix = text("Check the network, or map its address with “hostMap” in the connection.");
+  return [{ rule: "node-unreachable", severity: "info", text: joinSentences(found, formatReason(contact)), fix }];
 }
 
 /** Shows without any privilege that too few members acknowledge writes. */
