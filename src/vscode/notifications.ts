@@ -78,8 +78,16 @@ export function toLinkAction(error: unknown, connection = findConnection(error))
   return link && { title: localize(link.title), run: () => openDocument(toUri(link.address)) };
 }
 
-/** Reports a failed command and offers the log. A cancelled command is not an error. */
-export async function report(error: unknown, log: LogOutputChannel, action?: Action): Promise<void> {
+/**
+ * Reports a failed command and offers the log. A cancelled command is not an error.
+ * @param retry runs after the user was asked for an address map
+ */
+export async function report(
+  error: unknown,
+  log: LogOutputChannel,
+  action?: Action,
+  retry?: () => unknown,
+): Promise<void> {
   if (hasCode(error, "cancelled")) return;
   log.error(explain(error));
   const actions = [action, toLinkAction(error)].filter((one) => one !== undefined);
@@ -92,6 +100,7 @@ export async function report(error: unknown, log: LogOutputChannel, action?: Act
   await actions
     .find(({ title }) => title === chosen)
     ?.run()
+    .then(() => chosen === localize(MAP_ADDRESSES) && retry?.())
     .catch((next: unknown) => report(next, log));
   if (chosen === showLog) log.show();
 }

@@ -1,5 +1,14 @@
+import { MAP_ADDRESSES } from "../../core/address-mapping";
 import { errorMessage, Failure, isFailure, paragraph } from "../../core/failure";
-import { type LocaleContext, render, type Text, text, translateAll, verbatim } from "../../core/text";
+import {
+  type AddressMapping,
+  type LocaleContext,
+  render,
+  type Text,
+  text,
+  translateAll,
+  verbatim,
+} from "../../core/text";
 import { decodedJson } from "../../core/values/decoded-json";
 import { unreadableMessage } from "../../core/wording/unreadable-message";
 import { DecodeError } from "../../decoders/budget";
@@ -44,6 +53,8 @@ export interface DataHost {
   /** Copies or exports the groups of a count. */
   deliver?(rows: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
   showSchema(schema: NonNullable<Table["schema"]>): Promise<void>;
+  /** Asks for an address map, and saves it in the profile. */
+  askMapping?(proposed: AddressMapping): Promise<void>;
   /** Reports a failure that cannot be shown in the view. */
   report(error: unknown): void;
 }
@@ -67,6 +78,8 @@ export class DataConversation {
   private chosen: string | undefined;
   private gaps = new SeenGaps();
   private hasFrame = false;
+  /** The map that the shown failure proposes. */
+  private mapping: AddressMapping | undefined;
   private wantedRow: number | undefined;
 
   constructor(private readonly host: DataHost) {}
@@ -107,6 +120,10 @@ export class DataConversation {
   }
 
   private async respond(message: FromData, signal: AbortSignal): Promise<void> {
+    if (message.type === "map") {
+      if (this.mapping) await this.host.askMapping?.(this.mapping);
+      return signal.aborted ? undefined : this.receive({ type: "retry" });
+    }
     this.table ??= this.host.open(signal, this.chosen);
     const table = await this.table;
     if (signal.aborted) return;
@@ -313,11 +330,13 @@ export class DataConversation {
     const translate = (sentence: Text) => render(sentence, reader);
     const { type } = message;
     if (type === "ready" || type === "retry" || type === "rows") {
-      const { what, why, fix } = toFailure(error, this.host.otherwise);
+      const { what, why, fix, mapping } = toFailure(error, this.host.otherwise);
+      this.mapping = mapping;
       const problem = {
         what: translate(what),
         ...(why && { why: translate(why) }),
         ...(fix && { fix: translate(fix) }),
+        ...(mapping && { map: translate(MAP_ADDRESSES) }),
       };
       this.host.post({ type: "failed", problem: { ...problem, retry: translate(text("Try Again")) } });
       return;
@@ -348,7 +367,7 @@ async function rowAt(table: Table, index: number, signal: AbortSignal) {
 const explainError = (error: unknown): Text =>
   error instanceof DecodeError ? error.why : verbatim(errorMessage(error));
 
-function toFailure(error: unknown, fix: Text): Pick<Failure, "what" | "why" | "fix"> {
+function toFailure(error: unknown, fix: Text): Pick<Failure, "what" | "why" | "fix" | "mapping"> {
   if (isFailure(error)) return error;
   const what = text("This file cannot be shown as a table.");
   return { what, why: explainError(error), ...(error instanceof DecodeError ? { fix } : {}) };

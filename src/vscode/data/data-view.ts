@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Disposable, l10n, RelativePattern, Uri, type WebviewPanel, window, workspace } from "vscode";
 import { SCHEME } from "../../core/address";
+import { formatSuggestion } from "../../core/address-mapping";
 import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { DecodeError } from "../../decoders/budget";
@@ -14,7 +15,7 @@ import { chainWith, isDirectory } from "../../observer/tables/text-choices";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
 import { reader } from "../localize";
-import { copy, report } from "../notifications";
+import { askMapping, copy, report } from "../notifications";
 import { saveTable } from "../save-table";
 import type { Services } from "../services";
 import { addressOfUri } from "../uris";
@@ -68,6 +69,7 @@ export class DataFileView {
       showSchema: async ({ text: content, language }) => {
         await window.showTextDocument(await workspace.openTextDocument({ content, language }), { preview: true });
       },
+      askMapping: (proposed) => askMapping(addressOfUri(uri), proposed.field, formatSuggestion(proposed)),
       report: (error) => void report(error, services.log),
     });
     const writtenRules = () => JSON.stringify(services.profiles.rulesFor(uri.authority));

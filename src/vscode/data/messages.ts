@@ -26,6 +26,7 @@ export function readMessage(value: unknown): FromData | undefined {
     case "option":
       return typeof name === "string" ? { type, name } : undefined;
     case "retry":
+    case "map":
     case "remember":
     case "schema":
     case "stopCount":

@@ -78,7 +78,9 @@ export class OpeningTabs {
     // The editor asks for the size and then for the content, even if the first request has failed.
     const { key, at } = this.lastFailure;
     this.lastFailure = { key: uri.toString(), at: Date.now() };
-    if (key !== this.lastFailure.key || this.lastFailure.at - at > ONE_OPENING) void report(error, this.log);
+    const retry = () => openingTab(uri) && openDocument(uri);
+    if (key !== this.lastFailure.key || this.lastFailure.at - at > ONE_OPENING)
+      void report(error, this.log, undefined, retry);
     return true;
   }
 }

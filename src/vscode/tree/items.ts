@@ -272,7 +272,8 @@ export function stateWords(state: ConnectionState): string {
     case "connected":
       return l10n.t("connected");
     case "failed":
-      return failureWords(state.failure.code);
+      // The row has the address of the profile, which has responded.
+      return state.failure.mapping ? l10n.t("advertised node unreachable") : failureWords(state.failure.code);
   }
 }
 

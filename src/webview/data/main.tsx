@@ -151,12 +151,17 @@ interface FailedProps {
   readonly onRetry: () => void;
 }
 
-const Failed = ({ problem: { what, why, fix, retry }, onRetry }: FailedProps) => (
+const Failed = ({ problem: { what, why, fix, retry, map }, onRetry }: FailedProps) => (
   <div class="strip strip-error" role="alert">
     <Icon name="error" />
     <p>
       <strong>{what}</strong> {why} {fix}
     </p>
+    {map ? (
+      <button type="button" class="button" onClick={() => vscode.postMessage({ type: "map" })}>
+        {map}
+      </button>
+    ) : null}
     <button type="button" class="button" onClick={onRetry}>
       {retry}
     </button>

@@ -67,6 +67,8 @@ export interface Problem {
   readonly fix?: string;
   /** the label of the button */
   readonly retry: string;
+  /** The label of the button that asks for an address map, if an announced node has failed. */
+  readonly map?: string;
 }
 
 export type ToData =
@@ -145,6 +147,7 @@ export type FromData =
   | { readonly type: "option"; readonly name: string }
   | { readonly type: "remember" }
   | { readonly type: "retry" }
+  | { readonly type: "map" }
   /**
    * requests `ROWS_AT_ONCE` rows from `first` on, with `COLUMNS_AT_ONCE` columns from `from` on; replaces an earlier
    * request
