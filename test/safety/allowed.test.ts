@@ -118,7 +118,6 @@ describe("the way to a socket", () => {
     ]);
     assert.deepEqual(users(/new ClientRequest\(/), [
       "src/connections/dialer/proxy/handshakes.ts",
-      "src/systems/cassandra/search/column-orders.ts", // isIPv4 and isIPv6
       "src/systems/kit/http/socket-pool.ts",
     ]);
   });
