@@ -17,8 +17,7 @@ export const MOCHA: readonly string[] = [
 ];
 
 /** Compiles each file by itself, once for all processes of a run. With tsx, each spends up to 5 seconds on loading. */
-export async function compileSources(outdir: string): Promise<void> {
-  const folders = ["src", "test", "dev", "scripts"];
+export async function compileSources(outdir: string, folders = ["src", "test", "dev", "scripts"]): Promise<void> {
   await build({
     entryPoints: folders.flatMap((folder) => [".ts", ".tsx"].flatMap((ending) => filesEnding(folder, ending))),
     outbase: ".",

@@ -6,17 +6,21 @@ import { LOCAL } from "../../../dev/servers/folders";
 export const COVERAGE_VARIABLE = "CLUSTER_OBSERVER_TEST_COVERAGE";
 
 /** The arguments of Node that print a line for each source file, and write the annotated source as HTML. */
-export const buildReportArguments = (counts: string): readonly string[] => [
+export const buildReportArguments = (
+  counts: string,
+  reports = join(LOCAL, "coverage"),
+  folder = "src",
+): readonly string[] => [
   "node_modules/c8/bin/c8.js",
   "report",
   `--temp-directory=${counts}`,
-  `--reports-dir=${join(LOCAL, "coverage")}`,
+  `--reports-dir=${reports}`,
   "--reporter=text",
   "--reporter=html",
   // Files that no test has loaded are listed too.
   "--all",
-  "--src=src",
-  "--include=src/**",
+  `--src=${folder}`,
+  `--include=${folder}/**`,
   // Otherwise, the counts of all processes are in memory at once.
   "--merge-async",
 ];

@@ -13,12 +13,15 @@ const FRAME = /(?<=\(|at )((?:[A-Z]:)?[^():\n]+\.tsx?):(\d+):(\d+)/g;
 const HAS_COVERAGE = Boolean(process.env.NODE_V8_COVERAGE);
 // Child processes run bundles, or sources that tsx has compiled, so their counts would not fit these source maps.
 delete process.env.NODE_V8_COVERAGE;
+// Without that variable, Node stores the source maps beside the counts only if they are enabled.
+if (HAS_COVERAGE) process.setSourceMapsEnabled(true);
 
 const toCompiledPath = (file) => join(COMPILED, relative(REPOSITORY, file)).replace(/\.tsx?$/, ".js");
 
 function loadCompiled(module, file) {
   const compiled = toCompiledPath(file);
-  const link = HAS_COVERAGE ? `//# sourceMappingURL=${pathToFileURL(compiled)}.map` : "";
+  // Node ignores a link with the scheme `file:`.
+  const link = HAS_COVERAGE ? `//# sourceMappingURL=${pathToFileURL(compiled).pathname}.map` : "";
   module._compile(readFileSync(compiled, "utf8") + link, file, "commonjs");
   // esbuild exports through getters, which slow down every call between modules. No module reassigns an export.
   module.exports = Object.defineProperty({ ...module.exports }, "__esModule", { value: true });
@@ -28,7 +31,7 @@ function loadCompiled(module, file) {
 exports.mapStack = (stack) =>
   stack.replace(FRAME, (frame, file, line, column) => {
     const map = `${toCompiledPath(file.replace(/^async /, ""))}.map`;
-    if (!existsSync(map)) return frame;
+    if (HAS_COVERAGE || !existsSync(map)) return frame;
     const origin = new SourceMap(JSON.parse(readFileSync(map, "utf8"))).findOrigin(Number(line), Number(column));
     return origin.lineNumber ? `${file}:${origin.lineNumber}:${origin.columnNumber}` : frame;
   });
