@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
+import { freePort } from "../../../dev/servers/process";
 import { child, root } from "../../../src/core/address";
 import { applyRestore } from "../../../src/observer/checkpoints/apply-restore";
 import type { Checkpoint } from "../../../src/observer/checkpoints/checkpoint";
@@ -43,6 +44,27 @@ describe("the undo copy of a restore", () => {
     assert.deepEqual([second.state, await read()], ["restored", [null, "saved"]]);
     await saves.undo(second);
     assert.deepEqual(await read(), ["run", "run"]);
+  });
+
+  it("has nothing of a server that was down at the checkpoint, whose keys the restore leaves alone", async () => {
+    const connect = (port: number) =>
+      saves.changeProfile({
+        connections: [tunnel.port, port].map((one, at) => ({
+          system: "redis",
+          name: `r${at}`,
+          url: `redis://127.0.0.1:${one}`,
+        })),
+      });
+    const [reached, down] = [child(root("p", "r0"), "1"), child(root("p", "r1"), "0")];
+    connect(await freePort());
+    const partial = await saves.save(reached, down);
+    assert.deepEqual(
+      partial.omitted.flatMap(({ places }) => places),
+      [down],
+    );
+    connect(server.port);
+    await saves.restore(partial);
+    assert.deepEqual([await read(), await saves.listUndoCopies()], [["run", "run"], []]);
   });
 
   it("is kept if the restore is canceled after its first write", async () => {
