@@ -1,6 +1,7 @@
 import type { Address } from "../address";
 import type { FailureLink } from "../failure";
 import type { Text } from "../text";
+import type { LagPast, PastRequest } from "./lag-past";
 import type { PendingSource } from "./pending";
 import type { StreamsSample, TrafficSample } from "./queue-progress";
 
@@ -20,6 +21,11 @@ export interface LagSource {
   retention(topics: readonly string[], signal: AbortSignal): Promise<ReadonlyMap<string, Retention>>;
   /** The address of a group in the tree and for documents. */
   groupAddress(group: string): Address;
+  /**
+   * Only for a server that keeps a past. It reads within a budget of bytes and time, and returns less if that is spent
+   * or access is denied. It rejects only if another attempt may succeed.
+   */
+  readPast?(request: PastRequest, signal: AbortSignal): Promise<LagPast>;
   /** Only for a system with offsets. */
   readonly partitions?: PartitionSource;
   /** Only for streams. */
@@ -162,6 +168,8 @@ export interface GroupSample {
   readonly leftTopics?: readonly string[];
   /** true: no consumer has joined it here, and its commits are those that MirrorMaker has copied from another cluster */
   readonly isMirrored?: boolean;
+  /** True: no member has ever joined it. Its commits come from a tool, or from consumers that assign partitions themselves. */
+  readonly isSimple?: boolean;
   /** from `ConsumerFailures`; it may quote a record */
   readonly failure?: Text;
   /** for the views only: it changes no verdict */

@@ -5,6 +5,7 @@ import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type 
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { OwnerTrends } from "./owner-trends";
+import type { TrendPoint } from "./past/story";
 import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
 import { AT_END, catchingUpInTurns, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
 import { isBusyElsewhere, STUCK } from "./rules/standing-rules";
@@ -13,7 +14,6 @@ import {
   type PartitionLag,
   type Rates,
   type TimeLag,
-  type TrendPoint,
   VERDICTS,
   type Verdict,
   type VerdictState,

@@ -1,6 +1,7 @@
 import type { GroupSample, Missing, PartitionSample, StreamFigures } from "../../core/contract/lag";
 import type { Text } from "../../core/text";
 import type { Leveled } from "../rules/level";
+import type { GroupStory, PastStatus, TrendPoint } from "./past/story";
 
 /** The possible verdicts, worst first. Only a partition can be LEFT, never a group. */
 export const VERDICTS = [
@@ -44,7 +45,13 @@ export interface Verdict {
   readonly eta?: number;
   /** milliseconds without a commit while records wait (SILENT) */
   readonly silentFor?: number;
-  /** true: the silence began before it was first seen, so `silentFor` is a lower bound */
+  /** milliseconds without progress while work waits (STALLED) */
+  readonly stalledFor?: number;
+  /** When the commit of a stalled or silent partition last moved, if that is known. */
+  readonly lastProgressAt?: number;
+  /** How often the consumers have rejoined without progress. Present only for a crash loop, which is STALLED. */
+  readonly rejoins?: number;
+  /** true: the wait began before it was first seen, so `silentFor` and `stalledFor` are lower bounds */
   readonly isLowerBound?: boolean;
   /** milliseconds until unread records are deleted by retention, where the group does not keep ahead of it */
   readonly lossIn?: number;
@@ -66,6 +73,7 @@ export interface LagSnapshot {
   readonly missing: readonly Missing[];
   /** what could not be read about job queues and connectors; apart from `missing`, which decides the released `complete` */
   readonly unchecked?: readonly Missing[];
+  readonly past?: PastStatus;
 }
 
 export const listMissing = ({ missing, unchecked = [] }: LagSnapshot): readonly Missing[] => [...missing, ...unchecked];
@@ -78,6 +86,10 @@ export interface GroupLag extends Leveled {
   readonly lag: { readonly total?: bigint; readonly complete: boolean };
   /** true: it has no members now, but was seen to start within the last minute, as in a crash loop */
   readonly isRestarting?: boolean;
+  /** True: its verdict is a problem that the samples alone do not show, and no stall. It fails no check. */
+  readonly isFromPast?: boolean;
+  /** Builds its story from a time on, which is at most `MAX_PAST_MS` ago. */
+  story?(since: number): GroupStory;
   /** the part of the total in topics that the group has left; absent if there is none */
   readonly leftLag?: bigint;
   /** of the partition that is furthest behind in time; like the rates, without the topics that the group has left */
@@ -122,12 +134,6 @@ export interface TimeLag {
 export interface Rates {
   readonly in?: number;
   readonly out?: number;
-}
-
-export interface TrendPoint {
-  /** milliseconds since 1970 */
-  readonly at: number;
-  readonly lag: number | null;
 }
 
 /** Undefined unless it is the group of a Redis stream. */

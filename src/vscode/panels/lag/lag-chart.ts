@@ -1,7 +1,8 @@
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import { text } from "../../../core/text";
-import type { GroupLag, PartitionLag, TrendPoint } from "../../../features/lag/snapshot";
+import type { TrendPoint } from "../../../features/lag/past/story";
+import type { GroupLag, PartitionLag } from "../../../features/lag/snapshot";
 import type { Section, Series } from "../../../webview/panel/protocol/sections";
 import { isTrouble, type TableWriter } from "../table-writer";
 import { groupTone } from "./figures";

@@ -1,0 +1,76 @@
+// What a server remembers of its groups and queues. All times are milliseconds since 1970 by this machine's clock.
+import type { Text } from "../text";
+import type { GroupSample, QueueFigures } from "./lag";
+
+export interface PastRequest {
+  /** The groups as they were at `until`, the most important first. */
+  readonly groups: readonly GroupSample[];
+  readonly since: number;
+  readonly until: number;
+  /** True: only the changes of members are needed, so `times` and `partitions` may be empty. */
+  readonly isMembersOnly?: boolean;
+}
+
+export interface LagPast {
+  /** By group ID. A group of which nothing could be read is absent. */
+  readonly groups: ReadonlyMap<string, GroupPast>;
+  /** One sentence on why less is known than was requested, such as a denied log or a spent budget. */
+  readonly why?: Text;
+}
+
+export interface GroupPast {
+  /**
+   * The moments at which the backlog was looked up, ascending and before `until`. The rules need one about every 5 to
+   * 10 seconds in the last minute, and at least one a minute in the last ten.
+   */
+  readonly times: readonly number[];
+  /** In the order of the request's partitions. */
+  readonly partitions: readonly PartitionPast[];
+  /** Absent if the server does not record members. */
+  readonly members?: MembersPast;
+}
+
+/** A partition with offsets has `commits` and `ends`, and a queue has `backlogs`. Whatever is unknown is absent. */
+export interface PartitionPast {
+  readonly commits?: CommitLog;
+  /** The end offset at each of the `times`. Undefined where records were deleted, or their timestamps are unreliable. */
+  readonly ends?: readonly (bigint | undefined)[];
+  /** A time by which the offset at the present commit had been written, as early as can be shown. It may be before `since`. */
+  readonly nextWrittenAt?: number;
+  /** The state of a queue at each of the `times`. */
+  readonly backlogs?: readonly (PastBacklog | undefined)[];
+}
+
+/**
+ * The committed offsets of a partition up to `until`, oldest first. Each offset held from its time to that of the next,
+ * which differs from it. Nothing is known before the first entry, which may be older than `since`.
+ */
+export interface CommitLog {
+  readonly times: Float64Array;
+  readonly offsets: BigInt64Array;
+  /** True: the first entry is the partition's first commit. Otherwise, its offset may have held before its time. */
+  readonly isWhole: boolean;
+}
+
+export interface PastBacklog {
+  readonly lag: bigint;
+  readonly queue: QueueFigures;
+}
+
+export interface MembersPast {
+  /** Oldest first. The first entry is the state at which knowledge begins, and none is missing after it. */
+  readonly changes: readonly MemberChange[];
+  /** The topics that the latest members subscribed to; absent if that is not known for all of them. */
+  readonly topics?: readonly string[];
+}
+
+/** A moment at which members joined or left. A member that is replaced at once counts as joined, with the same `count`. */
+export interface MemberChange {
+  readonly at: number;
+  /** The number of members from then on. */
+  readonly count: number;
+  /** How many of them are new. */
+  readonly joined: number;
+  /** The client ID of one that is new. */
+  readonly client?: string;
+}
