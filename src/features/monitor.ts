@@ -215,6 +215,22 @@ export class Monitor<S> {
   /** Called before a full refresh: the next read must search everywhere for new rows, not just in one part. */
   protected searchAgain(): void {}
 
+  /** Reads at once if anybody is polling, because more is known than the last snapshot shows. */
+  protected readAgain(): void {
+    if (this.interval() !== undefined) this.demand();
+  }
+
+  /** Repeats the running read after some work, also for the paused subscribers that have asked for it. */
+  protected repeatAfter(work: Promise<void> | undefined): void {
+    const askers = [...this.subscribers].filter(({ asked }) => asked);
+    void Promise.resolve(work).then(() => {
+      const waiting = this.disconnected ? [] : askers.filter((subscriber) => this.subscribers.has(subscriber));
+      for (const subscriber of waiting) subscriber.asked = true;
+      if (waiting.length) this.demand();
+      else this.readAgain();
+    });
+  }
+
   /** The subscribers that the next read is for. */
   protected readers(): readonly Pick<Subscriber<S>, "visibleRows" | "background" | "isSummary">[] {
     return [...this.subscribers].filter(({ paused, asked }) => !paused || asked);

@@ -39,7 +39,7 @@ interface MonitorsParts {
 export function createMonitors({ host, pool, profiles, consent, report }: MonitorsParts): Monitors {
   const services = {
     health: new HealthService(pool, consent, report),
-    lag: new LagService(pool, report),
+    lag: new LagService(pool, report, undefined, ({ profile }) => profiles.byId(profile)?.production === true),
     locks: new LockService(pool, report, host),
     metrics: new MetricsService(pool, report),
   };

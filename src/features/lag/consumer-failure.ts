@@ -22,5 +22,7 @@ export function withFailure(verdict: Verdict, { failure, phase }: GroupSample): 
     return { ...kept, state: "STOPPED", rule: stopped, text: failure, summary: failure };
   }
   const sentences = { text: joinSentences(failure, verdict.text), summary: joinSentences(failure, verdict.summary) };
-  return { ...kept, ...sentences, state, topic, partition, rule, eta, silentFor, isLowerBound };
+  const { stalledFor, lastProgressAt, rejoins } = verdict;
+  const ofStall = { stalledFor, lastProgressAt, rejoins };
+  return { ...kept, ...sentences, ...ofStall, state, topic, partition, rule, eta, silentFor, isLowerBound };
 }

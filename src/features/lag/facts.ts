@@ -3,6 +3,7 @@ import { count, duration, type Figure, type Text, text } from "../../core/text";
 import {
   at,
   endTime,
+  findArrival,
   type GroupHistory,
   type Hold,
   type KnownRecord,
@@ -14,6 +15,7 @@ import {
   trendSince,
 } from "./history";
 import { LAG_KINDS } from "./kinds";
+import type { Membership } from "./past/membership";
 import type { TimeLag, VerdictState } from "./snapshot";
 
 /** The input of a rule for one partition: the sample and its history. Times are in milliseconds. */
@@ -63,6 +65,11 @@ export interface GroupFacts {
   readonly owners: "none" | "known" | "unknown";
   readonly members: ReadonlyMap<string, MemberSample>;
   readonly leftTopics: ReadonlySet<string>;
+  readonly membership?: Membership;
+  /** True: its past is being read. */
+  readonly awaitsPast?: boolean;
+  /** True: it seems to commit one offset too low; see `commitsOneShort`. */
+  readonly isOneShort?: boolean;
 }
 
 /** The history of a partition with waiting records. Its times are those of samples. */
@@ -72,6 +79,10 @@ export interface PartitionHistory {
   /** the first sample in which records waited after the current commit, and the end offset in that sample */
   readonly waitingSince: number;
   readonly endThen: bigint;
+  /** These three are as in `GroupHistory`. */
+  readonly standingSince?: number;
+  readonly progressAt?: number;
+  readonly keptUpAt?: number;
   /** absent if the wait began with this sample, as it does in every sample of a busy partition */
   readonly standstill?: Standstill;
   /** true: an earlier sample of the current trend was judged as falling behind */
@@ -249,6 +260,10 @@ export interface Rule {
   eta?(facts: Facts): number | undefined;
   /** milliseconds without a commit, where that is the verdict */
   silentFor?(facts: Facts): number | undefined;
+  /** For STALLED, if it is not the time that records have waited. */
+  stalledFor?(facts: Facts): number | undefined;
+  rejoins?(facts: Facts): number | undefined;
+  caveat?(facts: Facts): Text;
 }
 
 /** The end of most verdicts: "41 records waiting". */
@@ -272,20 +287,51 @@ export function pace(perSecond: number): Figure {
   return count(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)));
 }
 
-/** Collects the history of a partition with waiting records. */
+/**
+ * The start of the samples that make the trend. It takes only as much of the server's past as a verdict needs, so that
+ * an outage that is over does not look like growth.
+ */
+function findTrendStart(history: GroupHistory, row: number, { takenAt, limits }: GroupFacts): number {
+  const needed = Math.max(1.5 * limits.evidence, (limits.commits + 1) * (knownAt(history.gap, row) ?? 0));
+  return Math.max(takenAt - limits.judged, Math.min(history.sampledSince, takenAt - needed));
+}
+
+/**
+ * When the first record that is work arrived, if that was after the wait began. The offsets before it are transaction
+ * markers, or a record that a consumer has handled and committed too low.
+ */
+function findLateArrival(
+  history: GroupHistory,
+  row: number,
+  sample: PartitionSample,
+  record: KnownRecord | undefined,
+  { isOneShort }: GroupFacts,
+): { readonly since: number; readonly after?: number } | undefined {
+  const position = nextReadableOffset(sample);
+  if (position === undefined || isTail(record)) return undefined;
+  const first = isOneShort || !record ? position + 1n : (record.found ?? position);
+  if (first === position || (history.endThen[row] ?? 0n) > first) return undefined;
+  const arrival = findArrival(history, row, first);
+  // An offset that was not read may be a marker. That doubt applies only to the past: samples have time to read it.
+  return record || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
+}
+
+/** Collects the history of a partition with waiting records. @param notBefore nothing earlier counts */
 export function buildPartitionHistory(
   history: GroupHistory,
   row: number,
   sample: PartitionSample,
   group: GroupFacts,
   retention: Retention | undefined,
+  notBefore = 0,
 ): PartitionHistory {
   const { takenAt, limits } = group;
   const zeroAt = knownAt(history.zeroAt, row);
   const rewind = history.rewinds.get(row);
+  const open = history.open.get(row);
   const start = history.starts.get(row);
   const record = knownRecord(history, row, sample);
-  const since = Math.max(takenAt - limits.judged, zeroAt ?? 0, rewind?.at ?? 0);
+  const since = Math.max(findTrendStart(history, row, group), notBefore, zeroAt ?? 0, rewind?.at ?? 0);
   const course = trendSince(
     history,
     row,
@@ -299,11 +345,20 @@ export function buildPartitionHistory(
   const loss =
     (retention || start) &&
     predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
-  const waitingSince = knownAt(history.waitingSince, row) ?? takenAt;
+  const lagSince = knownAt(history.waitingSince, row) ?? takenAt;
+  const arrival = lagSince < takenAt ? findLateArrival(history, row, sample, record, group) : undefined;
+  const waitingSince = Math.max(lagSince, arrival?.since ?? 0, notBefore);
+  const waitingAfter = waitingSince > lagSince ? arrival?.after : knownAt(history.waitingAfter, row);
   return {
-    watchedSince: knownAt(history.watchedSince, row) ?? takenAt,
+    watchedSince: Math.max(knownAt(history.watchedSince, row) ?? takenAt, notBefore),
     waitingSince,
-    standstill: waitingSince < takenAt ? describeStandstill(history, row, group, record, passedAt) : undefined,
+    standingSince: Math.max(knownAt(history.standingSince, row) ?? takenAt, arrival?.since ?? 0),
+    progressAt: knownAt(history.progressAt, row),
+    keptUpAt: knownAt(history.keptUpAt, row),
+    standstill:
+      waitingSince < takenAt
+        ? { ...describeStandstill(history, row, group, record, passedAt), waitingAfter }
+        : undefined,
     wasGrowing: at(history.growingAt, row) > since,
     endThen: history.endThen[row] ?? 0n,
     committedSince: knownAt(history.committedSince, row),
@@ -312,7 +367,8 @@ export function buildPartitionHistory(
     gap: knownAt(history.gap, row),
     drift: knownAt(history.drift, row),
     rewind,
-    open: history.open.get(row),
+    // A transaction that was open at the first sample has been open for as long as its first record has waited.
+    open: open && open.since <= history.sampledSince ? { ...open, since: Math.min(open.since, waitingSince) } : open,
     hold: history.holds.get(row),
     record,
     course,
@@ -331,7 +387,6 @@ function describeStandstill(
   passedAt: number | undefined,
 ): Standstill {
   return {
-    waitingAfter: knownAt(history.waitingAfter, row),
     assignedAt: findAssignment(history, row, group),
     arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
     wasStuck: at(history.stuckAt, row) >= at(history.waitingSince, row),

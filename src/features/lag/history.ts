@@ -1,4 +1,5 @@
 import type { GroupSample, PartitionSample } from "../../core/contract/lag";
+import { Timeline } from "./past/timeline";
 import type { Rates } from "./snapshot";
 
 /** The `firstEnd` of a row whose end has not been seen. */
@@ -9,6 +10,8 @@ export interface Rewind {
   readonly from: bigint;
   readonly to: bigint;
   readonly at: number;
+  /** True: only the server's past shows it. It starts a new trend, but is no verdict, which would hide a stop or stall. */
+  readonly isPast?: boolean;
 }
 
 /** The first open transaction of a partition: its first offset, and since when it has been seen there. */
@@ -72,6 +75,14 @@ export class GroupHistory {
   readonly endThen: BigInt64Array;
   /** time of the sample before `waitingSince`: the wait began between the two */
   readonly waitingAfter: Float64Array;
+  /** Like `waitingSince`, but it does not start again when consumers start after a stop. */
+  readonly standingSince: Float64Array;
+  /** When the commit last moved, if that is known to a few seconds. */
+  readonly progressAt: Float64Array;
+  /** When the server's commits showed that the group had just read more than was waiting. */
+  readonly keptUpAt: Float64Array;
+  /** The number of commits that left exactly one offset unread. */
+  readonly shortCommits: Float64Array;
   /** until when the row's consumer counts as working through a backlog, after its last commit in one */
   readonly busyUntil: Float64Array;
   /** time of the first `assignedAt` since records began to wait */
@@ -98,6 +109,9 @@ export class GroupHistory {
   lastSlot = 0;
   kept = 0;
   takenAt = Number.NaN;
+  /** The first sample that was not replayed from the server's past, and the first after the last pause in sampling. */
+  sampledSince = Number.POSITIVE_INFINITY;
+  resumedAt = Number.NaN;
   phase?: GroupSample["phase"];
   phaseSince = Number.NaN;
   /** time of the first sample after the last rebalance that was noticed */
@@ -112,6 +126,7 @@ export class GroupHistory {
   constructor(
     readonly partitions: readonly PartitionSample[],
     readonly slots: number,
+    readonly timeline = new Timeline(),
   ) {
     this.rows = partitions.length;
     const byRow = () => new Float64Array(this.rows).fill(Number.NaN);
@@ -130,6 +145,10 @@ export class GroupHistory {
     this.gap = byRow();
     this.drift = byRow();
     this.waitingAfter = byRow();
+    this.standingSince = byRow();
+    this.progressAt = byRow();
+    this.keptUpAt = byRow();
+    this.shortCommits = byRow();
     this.busyUntil = byRow();
     this.firstAssignedAt = byRow();
     this.stuckAt = byRow();
@@ -152,11 +171,13 @@ export class GroupHistory {
    * empty.
    */
   moved(partitions: readonly PartitionSample[], slots: number): GroupHistory {
-    const moved = new GroupHistory(partitions, slots);
-    const { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds } = this;
+    const moved = new GroupHistory(partitions, slots, this.timeline);
+    const { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds, sampledSince, resumedAt } =
+      this;
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
     Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds });
+    Object.assign(moved, { sampledSince, resumedAt });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();
@@ -173,6 +194,24 @@ export class GroupHistory {
     }
     for (const [row, before] of rows.entries()) if (before !== undefined) moved.takeRow(row, this, before);
     return moved;
+  }
+
+  /** For a history that was replayed: takes what only samples show from the one with the same rows that it replaces. */
+  takeOver(sampled: GroupHistory): void {
+    const { resumedAt, editedUntil, tookTurnsAt } = sampled;
+    Object.assign(this, { sampledSince: resumedAt, resumedAt, editedUntil, tookTurnsAt });
+    this.growingAt.set(sampled.growingAt);
+    for (const [row, rewind] of this.rewinds) this.rewinds.set(row, { ...rewind, isPast: true });
+    const theirs = sampled.rare();
+    for (const [n, map] of this.rare().entries()) for (const [row, entry] of theirs[n] ?? []) map.set(row, entry);
+  }
+
+  /** Moves the start of a row's wait to an earlier time. @param after see `waitingAfter` */
+  backdateWait(row: number, since: number, after: number | undefined, endThen: bigint): void {
+    this.waitingSince[row] = since;
+    this.waitingAfter[row] = after ?? Number.NaN;
+    this.standingSince[row] = Math.min(since, knownAt(this.standingSince, row) ?? since);
+    this.endThen[row] = endThen;
   }
 
   cell(row: number, slot: number): number {
@@ -232,7 +271,8 @@ export class GroupHistory {
   private moments(): readonly Float64Array[] {
     const { watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift } = this;
     const ofStalls = [this.waitingAfter, this.busyUntil, this.firstAssignedAt, this.stuckAt, this.growingAt];
-    return [watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift, ...ofStalls];
+    const ofCommits = [this.standingSince, this.progressAt, this.keptUpAt, this.shortCommits];
+    return [watchedSince, committedSince, committedBefore, waitingSince, zeroAt, gap, drift, ...ofStalls, ...ofCommits];
   }
 
   private rare(): readonly Map<number, unknown>[] {
@@ -255,9 +295,12 @@ export function knownAt(array: Float64Array, index: number): number | undefined 
   return Number.isNaN(value) ? undefined : value;
 }
 
+/** Updates `GroupHistory.gap`. A long gap decays slowly; otherwise, one quick commit would make the next pause look like a stall. */
+export const decayGap = (longest: number, gap: number): number => (gap < longest ? longest - (longest - gap) / 8 : gap);
+
 /**
  * Max points in the history. A point is 16 bytes (end and lag of one partition at one time), so the history takes at
- * most about 32 MB, plus about 110 bytes for each partition. Up to 5,000 partitions keep an hour in steps of 10 s;
+ * most about 32 MB, plus about 150 bytes for each partition. Up to 5,000 partitions keep an hour in steps of 10 s;
  * 100,000 keep 12 min in steps of 37 s. It grows further only beyond 250,000 partitions.
  */
 const POINTS = 2_000_000;
@@ -394,4 +437,17 @@ export function endTime(history: GroupHistory, row: number): number | undefined 
     [time, end] = [olderTime, older];
   }
   return undefined;
+}
+
+/** The first kept sample in which the log had an offset, and the sample before it. */
+export function findArrival(history: GroupHistory, row: number, offset: bigint): { since: number; after?: number } {
+  const distance = Number(offset - (history.firstEnd[row] ?? 0n));
+  let since = history.takenAt;
+  for (let age = 0; age < history.kept; age++) {
+    const slot = history.slot(age);
+    const end = at(history.ends, history.cell(row, slot));
+    if (end <= distance) return { since, after: at(history.times, slot) };
+    if (end > distance) since = at(history.times, slot);
+  }
+  return { since };
 }

@@ -5,10 +5,14 @@ import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type 
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { OwnerTrends } from "./owner-trends";
-import type { TrendPoint } from "./past/story";
+import { buildStory } from "./past/events";
+import type { Incident } from "./past/memory";
+import type { GroupStory, TrendPoint } from "./past/story";
 import { CATCHING_UP, GROWING, INCOMPLETE, OWNER_CATCHING_UP, SILENT } from "./rules/moving-rules";
+import { CRASH_LOOP } from "./rules/restart-rules";
 import { AT_END, catchingUpInTurns, groupVerdict, LEFT, PartitionVerdict, ruleFor } from "./rules/rules";
-import { isBusyElsewhere, STUCK } from "./rules/standing-rules";
+import { isBusyElsewhere, ONE_SHORT, STUCK } from "./rules/standing-rules";
+import { commitsOneShort } from "./short-commits";
 import {
   type GroupLag,
   type PartitionLag,
@@ -35,7 +39,7 @@ export const verdictRank = (state: VerdictState): number => RANKS.get(state) ?? 
 export function groupRank({ verdict, sample, isRestarting }: GroupLag): number {
   if ((isRestarting || sample.failure) && verdict.state === "STOPPED") return verdictRank("STALLED") + 1;
   const rank = verdictRank(verdict.state);
-  const isLive = !isMemberless(sample.phase) && sample.members?.length !== 0;
+  const isLive = verdict.state === "STALLED" || (!isMemberless(sample.phase) && sample.members?.length !== 0);
   return isLive && rank <= verdictRank("STALLED") ? rank : rank + VERDICTS.length;
 }
 
@@ -60,6 +64,8 @@ export function buildGroupFacts(
     members,
     leftTopics,
     owners: classifyOwners(sample, members),
+    membership: history?.timeline.membership,
+    isOneShort: history && commitsOneShort(sample, history),
   };
 }
 
@@ -98,10 +104,47 @@ export function* judgeGroup(
   const { total, leftLag = 0n } = summary;
   const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
   const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
-  const byOffsets = groupVerdict(group) ?? inTurns ?? partitions[summary.worst]?.verdict ?? NOTHING;
+  const worst = partitions[summary.worst];
+  const byOffsets =
+    (worst?.decided === CRASH_LOOP ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;
+  const stall = worst && toStall(byOffsets, worst.sample, group);
+  if (stall) history.timeline.addStall(stall);
   const verdict = withFailure(byOffsets, group.sample);
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag, summary.leftLag);
+}
+
+/** Undefined unless the verdict is STALLED. */
+export function toStall(
+  { stalledFor }: Verdict,
+  sample: PartitionSample,
+  { takenAt }: GroupFacts,
+): Incident | undefined {
+  if (!stalledFor) return undefined;
+  const { topic, partition, committed } = sample;
+  return { kind: "stall", from: takenAt - stalledFor, to: takenAt, topic, partition, offset: committed?.toString() };
+}
+
+const isProblem = (state: VerdictState): boolean => verdictRank(state) <= verdictRank("REWOUND");
+
+/** Whether a partition has a stall, or a problem that the samples show without the server's past. */
+function failsCheck({ facts, decided }: JudgedPartition, history: GroupHistory, row: number): boolean {
+  if (!decided || !isProblem(decided.state)) return false;
+  const { group, sample, seen } = facts;
+  const { sampledSince } = history;
+  if (decided.state === "STALLED" || !seen || Math.min(seen.watchedSince, seen.waitingSince) >= sampledSince)
+    return true;
+  const sampled = buildPartitionHistory(history, row, sample, group, undefined, sampledSince);
+  return isProblem(ruleFor({ ...facts, seen: { ...sampled, wasGrowing: false } }).state);
+}
+
+/**
+ * The position of a partition's rule when the worst one is chosen. A crash loop explains why other partitions have no
+ * consumer, and a commit that is too low matters more than a plain OK.
+ */
+function rankRule(rule: Rule): number {
+  if (rule === CRASH_LOOP) return verdictRank("STOPPED") - 0.5;
+  return verdictRank(rule.state) - (rule === ONE_SHORT ? 0.5 : 0);
 }
 
 const takesTurns = ({ takenAt, limits }: GroupFacts, history: GroupHistory): boolean =>
@@ -190,7 +233,7 @@ class Summary {
   timeLag?: TimeLag;
   private worstRank: number = VERDICTS.length;
   private worstNear = false;
-  private worstLag = -1n;
+  private worstWeight: bigint | number = -1n;
   private in = 0;
   private out = 0;
   private rated = false;
@@ -220,7 +263,9 @@ class Summary {
     this.addRates(rates, lag !== undefined);
     const { timeLag } = seen ?? {};
     if (timeLag && timeLag.ms > (this.timeLag?.ms ?? -1)) this.timeLag = timeLag;
-    if (decided) this.compare(row, decided, seen?.loss?.near ?? false, lag ?? -1n);
+    // In a crash loop, the lags overtake each other, so the partition that stopped first is named.
+    const weight = decided === CRASH_LOOP ? -(seen?.standingSince ?? 0) : (lag ?? -1n);
+    if (decided) this.compare(row, rankRule(decided), seen?.loss?.near ?? false, weight);
   }
 
   /** Consumption is measured by commits, so a partition without one adds only to what is produced. */
@@ -233,15 +278,14 @@ class Summary {
     else this.out += rates.out;
   }
 
-  private compare(row: number, { state }: Rule, near: boolean, lag: bigint): void {
-    const rank = verdictRank(state);
+  private compare(row: number, rank: number, near: boolean, weight: bigint | number): void {
     const isWorse =
-      rank !== this.worstRank ? rank < this.worstRank : near !== this.worstNear ? near : lag > this.worstLag;
+      rank !== this.worstRank ? rank < this.worstRank : near !== this.worstNear ? near : weight > this.worstWeight;
     if (this.worst >= 0 && !isWorse) return;
     this.worst = row;
     this.worstRank = rank;
     this.worstNear = near;
-    this.worstLag = lag;
+    this.worstWeight = weight;
   }
 
   markHot(partitions: readonly JudgedPartition[]): void {
@@ -325,19 +369,28 @@ class JudgedPartition implements PartitionLag {
 
 class JudgedGroup implements GroupLag {
   readonly isRestarting: boolean;
+  readonly isFromPast: boolean;
   private points?: readonly TrendPoint[];
 
   constructor(
     private readonly facts: GroupFacts,
     private readonly history: GroupHistory,
     readonly verdict: Verdict,
-    readonly partitions: readonly PartitionLag[],
+    readonly partitions: readonly JudgedPartition[],
     readonly lag: GroupLag["lag"],
     readonly rates: Rates,
     readonly timeLag: TimeLag | undefined,
     readonly leftLag: bigint | undefined,
   ) {
     this.isRestarting = facts.owners === "none" && facts.takenAt - history.assignedAt < facts.limits.restart;
+    this.isFromPast =
+      isProblem(verdict.state) &&
+      !(facts.sample.failure && isMemberless(facts.sample.phase)) &&
+      !partitions.some((partition, row) => failsCheck(partition, history, row));
+  }
+
+  story(since: number): GroupStory {
+    return buildStory(this.history.timeline, this.facts, this.verdict.rejoins !== undefined, since);
   }
 
   get sample(): GroupSample {

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import type { LagKind, PartitionSample } from "../../core/contract/lag";
 import { count, type Text, text } from "../../core/text";
 import { getJobs } from "./job-rows";
@@ -10,6 +11,8 @@ interface KindTraits {
   readonly comesInBatches?: boolean;
   /** "41 records waiting" */
   formatBacklog(lag: bigint): Text;
+  /** A text that stays the same for as long as nothing is consumed; undefined if the sample has none. */
+  place(sample: PartitionSample): string | undefined;
   /** Whether anything was consumed between two samples. Absent for a kind with offsets, whose commits show that. */
   wasRead?(earlier: PartitionSample, now: PartitionSample): boolean;
   /** Whether the history up to the earlier sample no longer applies. */
@@ -20,9 +23,11 @@ const hasFallen = ({ lag: before = 0n }: PartitionSample, { lag = 0n }: Partitio
 
 export const LAG_KINDS: Readonly<Record<LagKind, KindTraits>> = {
   group: {
+    place: ({ committed }) => committed?.toString(),
     formatBacklog: (lag) => (lag === 1n ? text("1 record waiting") : text("{0} records waiting", count(lag))),
   },
   queue: {
+    place: ({ queue }) => (queue?.consumed === undefined ? undefined : `${queue.consumed} ${queue.unacknowledged}`),
     hasRates: true,
     formatBacklog: (lag) => (lag === 1n ? text("1 message waiting") : text("{0} messages waiting", count(lag))),
     wasRead: (earlier, now) =>
@@ -31,6 +36,7 @@ export const LAG_KINDS: Readonly<Record<LagKind, KindTraits>> = {
       hasFallen(earlier, now),
   },
   stream: {
+    place: ({ queue }) => queue?.stream && `${queue.stream.lastDelivered} ${queue.stream.pending}`,
     formatBacklog: (lag) => (lag === 1n ? text("1 entry waiting") : text("{0} entries waiting", count(lag))),
     // The stream was deleted and created again.
     startsAnew: (earlier, now) => (now.queue?.stream?.added ?? 0n) < (earlier.queue?.stream?.added ?? 0n),
@@ -41,6 +47,11 @@ export const LAG_KINDS: Readonly<Record<LagKind, KindTraits>> = {
     },
   },
   jobs: {
+    // Programs choose the IDs of jobs, so they may contain values.
+    place({ queue }) {
+      const { head, totalFinished, isPaused } = getJobs(queue) ?? {};
+      return head && createHash("sha256").update(`${head} ${totalFinished} ${isPaused}`).digest("base64url");
+    },
     comesInBatches: true,
     hasRates: true,
     formatBacklog: (lag) => (lag === 1n ? text("1 job waiting") : text("{0} jobs waiting", count(lag))),

@@ -1,6 +1,6 @@
 import type { GroupSample, LagKind, PartitionSample } from "../../core/contract/lag";
 import { isMemberless, knownRecord, type Limits, quietFor } from "./facts";
-import { at, type GroupHistory, knownAt } from "./history";
+import { at, decayGap, type GroupHistory, knownAt } from "./history";
 import { LAG_KINDS } from "./kinds";
 
 /** Rows that are processed before yielding to the event loop: well under a millisecond of work. */
@@ -186,12 +186,20 @@ function commit(
   const since = at(history.committedSince, row);
   history.drift[row] = computeDrift(history, row, known, sample, moment);
   history.waitingSince[row] = Number.NaN;
+  history.standingSince[row] = Number.NaN;
+  history.progressAt[row] = takenAt - history.takenAt <= limits.earliest ? takenAt : Number.NaN;
   // A consumer that has got past one partition may reach the others next, so all of them are judged anew.
   if (at(history.stuckAt, row) >= waitingSince) history.stuckAt.fill(Number.NaN);
   if (before !== undefined && now !== undefined && now < before) {
     const earlier = history.rewinds.get(row)?.from;
     const from = earlier !== undefined && earlier > before ? earlier : before;
     history.rewinds.set(row, { from, to: now, at: takenAt });
+    // A replay gets its resets from the commits themselves.
+    if (takenAt > history.sampledSince) {
+      const { topic, partition } = sample;
+      const offsets = { before: `${before}`, offset: `${now}` };
+      history.timeline.addReset({ kind: "reset", from: history.takenAt, to: takenAt, topic, partition, ...offsets });
+    }
     history.committedSince[row] = Number.NaN;
     history.committedBefore[row] = Number.NaN;
     return;
@@ -203,11 +211,8 @@ function commit(
     const pace = Math.max(gap, knownAt(history.gap, row) ?? 0);
     history.busyUntil[row] = takenAt + Math.min(quietFor(pace, limits), limits.stallTimeout);
   }
-  if (seen && takenAt - history.takenAt <= limits.coarse) {
-    const longest = at(history.gap, row);
-    // A long gap decays slowly; otherwise, one quick commit would make the next pause look like a stall.
-    history.gap[row] = gap >= longest || Number.isNaN(longest) ? gap : longest - (longest - gap) / 8;
-  }
+  if (seen && takenAt - history.takenAt <= limits.coarse) history.gap[row] = decayGap(at(history.gap, row), gap);
+  if (sample.lag === 1n) history.shortCommits[row] = (knownAt(history.shortCommits, row) ?? 0) + 1;
   history.committedBefore[row] = since;
   history.committedSince[row] = takenAt;
   const rewind = history.rewinds.get(row);
@@ -278,9 +283,11 @@ function wait(history: GroupHistory, row: number, sample: PartitionSample, { tak
   if (lag === 0n) {
     history.zeroAt[row] = takenAt;
     history.waitingSince[row] = Number.NaN;
+    history.standingSince[row] = Number.NaN;
   } else if (Number.isNaN(at(history.waitingSince, row))) {
     beginWait(history, row, takenAt);
     history.endThen[row] = end;
+    if (Number.isNaN(at(history.standingSince, row))) history.standingSince[row] = takenAt;
   }
   if (lastStable !== undefined && lastStable < end) {
     if (history.open.get(row)?.offset !== lastStable) history.open.set(row, { offset: lastStable, since: takenAt });

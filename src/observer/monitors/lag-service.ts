@@ -8,6 +8,7 @@ import { text } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
 import { type ListRequest, MAX_LIST_BYTES, type RowList } from "../../features/lag/list-feed";
 import { LagMonitor } from "../../features/lag/monitor";
+import type { LagMemory } from "../../features/lag/past/memory";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { FeatureService } from "./feature-service";
 import { JobQueues, readWhileScanning, selectMissing } from "./job-queues";
@@ -19,13 +20,20 @@ const MAX_DETAILED_GROUPS = 100;
 export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
   readonly jobs: JobQueues;
 
-  constructor(pool: SessionPool, report: (error: unknown) => void) {
+  constructor(
+    pool: SessionPool,
+    report: (error: unknown) => void,
+    memory?: (connection: Address) => LagMemory | undefined,
+    isProduction?: (connection: Address) => boolean,
+  ) {
     super({
       feature: "lag",
       pool,
       monitor: (parts, connection) =>
         new LagMonitor({
           ...parts,
+          isProduction: () => isProduction?.(connection) === true,
+          memory: () => memory?.(connection),
           sampleJobs: (signal) => (this.has(connection, "jobs") ? this.jobs.sample(connection, {}, signal) : undefined),
           readJobs: (request, signal) => this.jobs.readJobs(connection, request, signal),
         }),
@@ -88,17 +96,20 @@ export class LagService extends FeatureService<"lag", LagSnapshot, LagMonitor> {
    * A new snapshot of the groups at an address, judged with the existing history. `otherQueues` counts the job queues
    * outside of a database or prefix, and `outside` has the names of the requested rows that are not at the address.
    * @param groups ids of the groups, and ids or names of the job queues, to return; absent: all at the address
+   * @param pastMs requests the server's past that far back
    */
   async readOnce(
     address: Address,
     groups: readonly string[] | undefined,
     signal: AbortSignal,
+    pastMs?: number,
   ): Promise<LagSnapshot & { readonly otherQueues: number; readonly outside: readonly string[] }> {
     const { group, topic, isParent } = this.target(address);
     const ids = groups ?? (group === undefined ? undefined : [group]);
     const stream = this.includeStream(address);
     await this.includeQueues(address, signal);
     const monitor = this.monitor(address);
+    if (pastMs !== undefined) monitor.requestPast(pastMs);
     const snapshot = await readWhileScanning(
       () => (ids ? monitor.once(signal, ids) : readAllGroups(monitor, signal)),
       ({ groups: rows, unchecked = [] }) =>

@@ -1,6 +1,6 @@
 import type { GroupSample, LagSample, MemberSample, PartitionSample, RecordTime } from "../../../src/core/contract/lag";
 import type { Limits } from "../../../src/features/lag/facts";
-import { LagJudge } from "../../../src/features/lag/monitor";
+import { LagJudge } from "../../../src/features/lag/lag-judge";
 import type { GroupLag, LagSnapshot, PartitionLag } from "../../../src/features/lag/snapshot";
 
 export const START = Date.UTC(2026, 10, 24, 12, 0, 0);
@@ -60,7 +60,12 @@ export class Scenario {
   async take(after: number, groups: readonly GroupSample[], records: readonly RecordTime[] = []): Promise<LagSnapshot> {
     this.now += after;
     const sample: LagSample = { takenAt: this.now, groups, missing: [] };
-    const wants = await this.judge.take(sample, new Set(records.length ? groups.map(({ id }) => id) : []), never);
+    await this.judge.add(sample, never);
+    const wants = await this.judge.listDetails(
+      sample,
+      new Set(records.length ? groups.map(({ id }) => id) : []),
+      never,
+    );
     wants.learn(records);
     this.last = await this.judge.snapshot(sample, [], never);
     return this.last;

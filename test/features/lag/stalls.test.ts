@@ -170,7 +170,7 @@ describe("a consumer in a crash loop", () => {
     assert.deepEqual(first, [
       "billing STALLED",
       "billing STALLED",
-      "billing STOPPED",
+      "billing STALLED",
       "billing STALLED",
       "leftover STOPPED",
     ]);

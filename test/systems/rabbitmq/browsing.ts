@@ -8,7 +8,7 @@ import type { SearchStep } from "../../../src/core/contract/search";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
 import { matcher } from "../../../src/core/names/matcher";
-import { LagJudge } from "../../../src/features/lag/monitor";
+import { LagJudge } from "../../../src/features/lag/lag-judge";
 import { compileFilter } from "../../../src/features/search/filter";
 import { keepsTheContract } from "../../support/contract";
 import { withCount } from "../../support/count";
@@ -116,7 +116,7 @@ export function browses(server: () => OwnNeighbour): void {
     const read = async () => {
       const sample = (await session.lag?.sample({ describe: new Set() }, NEVER)) ?? assert.fail();
       const judge = new LagJudge();
-      await judge.take(sample, new Set(), NEVER);
+      await judge.add(sample, NEVER);
       const { groups } = await judge.snapshot(sample, [], NEVER);
       return groups.flatMap(
         ({
@@ -292,7 +292,7 @@ export function browses(server: () => OwnNeighbour): void {
     const judge = new LagJudge();
     const sample = await session.lag?.sample({ describe: new Set() }, NEVER);
     assert.ok(sample);
-    await judge.take(sample, new Set(), NEVER);
+    await judge.add(sample, NEVER);
     const { groups } = await judge.snapshot(sample, [], NEVER);
     const judged = new Map(groups.map(({ sample: { id }, verdict, lag }) => [id, `${verdict.state} ${lag.total}`]));
     assert.equal(judged.get("payments.failed"), "STOPPED 5");

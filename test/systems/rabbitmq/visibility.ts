@@ -7,7 +7,7 @@ import { child } from "../../../src/core/address";
 import type { LagSample } from "../../../src/core/contract/lag";
 import type { Node, Session } from "../../../src/core/contract/system";
 import { coverageWarning } from "../../../src/core/coverage";
-import { LagJudge } from "../../../src/features/lag/monitor";
+import { LagJudge } from "../../../src/features/lag/lag-judge";
 import { rabbitmq } from "../../../src/systems/rabbitmq/system";
 import { listChanges, withApi } from "../../support/change-lines";
 import { eventually } from "../../support/eventually";
@@ -105,7 +105,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
         );
         assert.deepEqual(notes(taken), ["The consumers of other users: The user needs the tag “monitoring”."]);
         const judge = new LagJudge();
-        await judge.take(taken, new Set(), NEVER);
+        await judge.add(taken, NEVER);
         const { groups } = await judge.snapshot(taken, [], NEVER);
         assert.equal(groups.find(({ sample: { id } }) => id === "held")?.verdict.state, "UNKNOWN");
         assert.ok((await rowTexts(session, child(TOP, "/"))).includes("Connections: 0 of this user"));

@@ -49,4 +49,6 @@ export interface Incident {
   readonly offset?: string;
   /** The offset before a reset. */
   readonly before?: string;
+  /** True: other partitions were reset at the same time. */
+  readonly hasOthers?: boolean;
 }

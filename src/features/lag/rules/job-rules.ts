@@ -137,6 +137,7 @@ const UNMOVED: Rule = {
     text("A job has been due for {0} or more, and is still in the library's schedule.", duration(stallTimeout(facts))),
   inputs: overdueInputs,
   text: describeOverdue,
+  stalledFor: overdueFor,
 };
 
 const limitedFor = (facts: Facts): number => (figures(facts).limitedUntil ?? 0) - facts.group.takenAt;

@@ -133,6 +133,18 @@ export const INCOMPLETE: Rule = {
   text: (facts) => text("Too early to tell the trend; {0}.", formatBacklog(facts)),
 };
 
+/** The rule for a group whose past commits are known, but not its past lag, since its records have unreliable timestamps. */
+export const KEPT_UP: Rule = {
+  state: "OK",
+  holds: (facts) =>
+    facts.group.takenAt - (facts.seen?.keptUpAt ?? Number.NaN) <= 2 * facts.group.limits.evidence &&
+    INCOMPLETE.holds(facts),
+  rule: ({ group }) =>
+    text("Fewer records were waiting than the group had just consumed in {0}.", duration(group.limits.evidence)),
+  inputs: ({ seen }) => ({ keptUpAt: iso(seen?.keptUpAt) }),
+  text: (facts) => text("Keeping up; {0}.", formatBacklog(facts)),
+};
+
 export const GROWING: Rule = {
   state: "FALLING_BEHIND",
   holds: (facts) => clearly(1, facts) || keepsGrowing(facts) || (facts.seen?.course?.change ?? 0) > step(facts),

@@ -1,11 +1,22 @@
 import type { LagKind } from "../../../core/contract/lag";
-import { count, duration, type Text, text } from "../../../core/text";
-import { type Facts, type GroupFacts, type Inputs, isLowerBound, iso, type Loss, offset, type Rule } from "../facts";
+import { count, duration, joinSentences, type Text, text } from "../../../core/text";
+import {
+  type Facts,
+  type GroupFacts,
+  type Inputs,
+  isLowerBound,
+  iso,
+  type Loss,
+  offset,
+  type Rule,
+  waited,
+} from "../facts";
 import { LAG_KINDS } from "../kinds";
 import type { Verdict, VerdictState } from "../snapshot";
 import { JOB_RULES, jobCaveat, jobInputs } from "./job-rules";
 import * as moving from "./moving-rules";
 import { QUEUE_RULES, queueCaveat } from "./queue-rules";
+import { CRASH_LOOP, countLoop, formatRejoins } from "./restart-rules";
 import * as standing from "./standing-rules";
 import { STREAM_RULES, streamCaveat, TRIMMED } from "./stream-rules";
 
@@ -49,11 +60,12 @@ const EMPTY_LOG: Rule = {
 };
 
 const NOTHING_COMMITTED = text("No offset was committed, so the lag is unknown.");
+const NO_COMMIT_RULE = text("Nothing was committed, so only the consumer itself knows how far it has read.");
 
 const NO_COMMIT: Rule = {
   state: "NO_COMMIT",
   holds: ({ sample: { committed, lag } }) => committed === undefined && lag === undefined,
-  rule: () => text("Nothing was committed, so only the consumer itself knows how far it has read."),
+  rule: () => NO_COMMIT_RULE,
   text: () => NOTHING_COMMITTED,
 };
 
@@ -108,6 +120,7 @@ export const AT_END: Rule = {
  */
 export const RULES: readonly Rule[] = [
   PROBLEM,
+  CRASH_LOOP,
   REBALANCING,
   EMPTY_LOG,
   NO_COMMIT,
@@ -124,10 +137,12 @@ export const RULES: readonly Rule[] = [
   standing.NO_MEMBERS,
   standing.TXN_BLOCKED,
   standing.UNOWNED,
+  standing.ONE_SHORT,
   standing.STUCK,
   standing.STALLED,
   moving.REACHED_END,
   moving.SILENT,
+  moving.KEPT_UP,
   moving.INCOMPLETE,
   moving.GROWING,
   moving.CATCHING_UP,
@@ -190,12 +205,13 @@ export class PartitionVerdict implements Verdict {
   }
 
   get inputs(): Inputs {
-    const { loss, facts } = this;
+    const { loss, facts, lastProgressAt } = this;
     const { record } = facts.seen ?? {};
     return {
       ...KIND_RULES[facts.group.sample.kind].inputs(facts),
       ...this.decided.inputs?.(this.facts),
       ...(loss ? { lossInMs: Math.round(loss.in), lossBy: loss.by } : {}),
+      ...(lastProgressAt === undefined ? {} : { lastProgressAt: iso(lastProgressAt) }),
       ...(record?.timestamp === undefined ? {} : { nextRecordAt: iso(record.timestamp) }),
     };
   }
@@ -214,6 +230,19 @@ export class PartitionVerdict implements Verdict {
 
   get silentFor(): number | undefined {
     return this.decided.silentFor?.(this.facts);
+  }
+
+  get stalledFor(): number | undefined {
+    const { state, decided, facts } = this;
+    return state === "STALLED" ? (decided.stalledFor ?? waited)(facts) : undefined;
+  }
+
+  get lastProgressAt(): number | undefined {
+    return this.state === "STALLED" || this.state === "SILENT" ? this.facts.seen?.progressAt : undefined;
+  }
+
+  get rejoins(): number | undefined {
+    return this.decided.rejoins?.(this.facts);
   }
 
   get isLowerBound(): boolean {
@@ -236,7 +265,8 @@ export class PartitionVerdict implements Verdict {
   }
 
   get caveat(): Text | undefined {
-    const { state, facts } = this;
+    const { state, facts, decided } = this;
+    if (decided.caveat) return decided.caveat(facts);
     return state === "OK" || state === "CATCHING_UP" ? KIND_RULES[facts.group.sample.kind].caveat?.(facts) : undefined;
   }
 
@@ -303,6 +333,19 @@ export function groupVerdict(group: GroupFacts): Verdict | undefined {
     const rule = text("Data that could not be read is not evaluated.");
     return verdict("UNKNOWN", rule, text("Cannot be evaluated: {0}", problem.why), { problem: problem.kind });
   }
+  const since = takenAt - group.limits.judged;
+  const rejoins =
+    sample.kind === "group" &&
+    sample.partitions.every(({ lag, problem }) => lag === undefined && !problem) &&
+    countLoop(group, since);
+  // Without a commit, nothing shows whether these consumers make progress, so this is no alarm.
+  if (rejoins)
+    return verdict(
+      "NO_COMMIT",
+      NO_COMMIT_RULE,
+      joinSentences(NOTHING_COMMITTED, formatRejoins(group, rejoins, since)),
+      { rejoins },
+    );
   if (sample.phase === "rebalancing") {
     const rule = text("No other rule is evaluated while a group is rebalancing.");
     return verdict("REBALANCING", rule, formatRebalance(group), { rebalancingSince: iso(phaseSince) });
@@ -310,7 +353,7 @@ export function groupVerdict(group: GroupFacts): Verdict | undefined {
   if (sample.partitions.some(({ topic }) => !leftTopics.has(topic))) return undefined;
   return verdict(
     "NO_COMMIT",
-    text("Nothing was committed, so only the consumer itself knows how far it has read."),
+    NO_COMMIT_RULE,
     leftTopics.size ? text("No offset was committed in the topics that the group subscribes to.") : NOTHING_COMMITTED,
   );
 }

@@ -1,5 +1,5 @@
 import { isSingleUseGroup } from "../../../core/frameworks/consumer-groups";
-import { count, duration, type Text, text } from "../../../core/text";
+import { count, duration, joinSentences, type Text, text, time } from "../../../core/text";
 import {
   type Facts,
   formatBacklog,
@@ -25,7 +25,7 @@ const waiting = (facts: Facts) => ({
 });
 
 /** "Stuck at offset 108 for 6 min; 41 records waiting." A share group has no single position. */
-const formatStall = (facts: Facts): Text =>
+const formatStandstill = (facts: Facts): Text =>
   isShare(facts.group)
     ? text("Nothing was acknowledged for {0}; {1}.", formatWait(facts), formatBacklog(facts))
     : text(
@@ -35,8 +35,14 @@ const formatStall = (facts: Facts): Text =>
         formatBacklog(facts),
       );
 
+function formatStall(facts: Facts): Text {
+  const { progressAt } = facts.seen ?? {};
+  const sentence = formatStandstill(facts);
+  return progressAt === undefined ? sentence : joinSentences(sentence, text("Last progress: {0}.", time(progressAt)));
+}
+
 /** Whether the next record lies in or behind an open transaction. Only markers may come between it and the commit. */
-function isBehindTransaction({ sample, seen }: Facts): boolean {
+export function isBehindTransaction({ sample, seen }: Facts): boolean {
   const { lastStable, end } = sample;
   if (lastStable === undefined || end === undefined || lastStable >= end) return false;
   const next = seen?.record?.found ?? nextReadableOffset(sample);
@@ -54,9 +60,25 @@ export const TXN_TAIL: Rule = {
   text: () => text("Caught up; the remaining offsets hold no records to process."),
 };
 
+export const isOneShort = ({ group, sample }: Facts): boolean => group.isOneShort === true && sample.lag === 1n;
+
+export const ONE_SHORT: Rule = {
+  state: "OK",
+  holds: isOneShort,
+  rule: () =>
+    text("The group never reaches the end of a partition, and its commits stop exactly one record before it."),
+  inputs: () => ({ commitsOneShort: true }),
+  text: () => text("Stays exactly one record behind."),
+  caveat: () =>
+    text(
+      "The consumer probably commits the offset of the last record that it has handled, and reads that record again after each restart. Commit the offset + 1.",
+    ),
+};
+
 export const REWOUND: Rule = {
   state: "REWOUND",
-  holds: ({ group, seen }) => seen?.rewind !== undefined && group.takenAt - seen.rewind.at <= group.limits.judged,
+  holds: ({ group, seen }) =>
+    seen?.rewind !== undefined && !seen.rewind.isPast && group.takenAt - seen.rewind.at <= group.limits.judged,
   rule: ({ group }) =>
     text(
       "The committed offset was rewound less than {0} ago and has not yet reached its previous position.",
@@ -78,7 +100,8 @@ export const REWOUND: Rule = {
  * somebody has set, and is one for certain if the group had members before.
  */
 function commitsWithoutJoining(facts: Facts): boolean {
-  const { phaseSince, editedUntil } = facts.group;
+  const { phaseSince, editedUntil, sample, awaitsPast } = facts.group;
+  if (sample.isSimple && awaitsPast && waited(facts) < quiet(facts)) return true;
   const since = Math.max(phaseSince, editedUntil);
   const { committedSince = 0, committedBefore = 0, watchedSince = 0 } = facts.seen ?? {};
   if (committedBefore > since) return waited(facts) < stallTimeout(facts);
@@ -108,7 +131,16 @@ export const NO_MEMBERS: Rule = {
   holds: (facts) => facts.group.owners === "none" && !commitsWithoutJoining(facts),
   rule: () => text("There are unread records, and the group has no members."),
   inputs: (facts) => ({ ...waiting(facts), members: 0 }),
-  text: (facts) => text("The group has no members; {0}.", formatBacklog(facts)),
+  text: (facts) => {
+    const { group, seen } = facts;
+    const sentence = text("The group has no members; {0}.", formatBacklog(facts));
+    const isYoung = (seen?.timeLag?.ms ?? Number.POSITIVE_INFINITY) < group.limits.stallTimeout;
+    if (!group.sample.isSimple || !isYoung || seen?.committedBefore !== undefined) return sentence;
+    const doubt = text(
+      "Consumers that assign their partitions, as Flink does, never join. If one is running, watch for two of its commit intervals.",
+    );
+    return joinSentences(sentence, doubt);
+  },
 };
 
 export const TXN_BLOCKED: Rule = {

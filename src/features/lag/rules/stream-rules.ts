@@ -77,6 +77,7 @@ const IDLE_CONSUMERS: Rule = {
     ),
   inputs: (facts) => ({ idleMs: idleFor(facts), patienceMs: stallTimeout(facts) }),
   text: (facts) => text("No consumer was active for {0}; {1}.", duration(idleFor(facts)), formatBacklog(facts)),
+  stalledFor: (facts) => Math.min(idleFor(facts), facts.seen?.timeLag?.ms ?? 0),
 };
 
 const SILENT: Rule = {
@@ -116,6 +117,7 @@ const IDLE_HOLDER: Rule = {
       duration(stallTimeout(facts)),
     ),
   inputs: (facts) => ({ ...holdInputs(facts), idleMs: findHolder(facts)?.idle ?? null }),
+  stalledFor: heldFor,
   text(facts) {
     const { clientId = "", pending = 0n, idle = 0 } = findHolder(facts) ?? {};
     return pending === 1n

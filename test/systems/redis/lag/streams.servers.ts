@@ -8,7 +8,8 @@ import { embeddedRedis, redisCli } from "../../../../dev/servers/redis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import type { LagRequest, LagSample } from "../../../../src/core/contract/lag";
 import type { Session } from "../../../../src/core/contract/system";
-import { LagJudge, LagMonitor } from "../../../../src/features/lag/monitor";
+import { LagJudge } from "../../../../src/features/lag/lag-judge";
+import { LagMonitor } from "../../../../src/features/lag/monitor";
 import { apiLag } from "../../../../src/observer/operations/lag";
 import { Scan } from "../../../../src/systems/redis/keys/scanner";
 import { runMain } from "../../../cli/run-main";
@@ -331,7 +332,7 @@ describe("stream groups", () => {
         for (let n = 0; n < 10; n++) await client.xadd("s", "*", "n", n);
         await client.xreadgroup("GROUP", "g", "ada", "COUNT", 2, "NOACK", "STREAMS", "s", ">");
         const taken = { ...(await sample(session)), takenAt: minute * 60_000 };
-        await judge.take(taken, new Set(), NEVER);
+        await judge.add(taken, NEVER);
         const { groups } = await judge.snapshot(taken, [], NEVER);
         verdicts.push(groups.map(({ sample, verdict }) => `${sample.id} ${verdict.state}`).join(", "));
       }
@@ -353,7 +354,7 @@ describe("stream groups", () => {
         await client.xadd("s", "*", "n", 1);
         await client.xreadgroup("GROUP", "g", "bob", "NOACK", "STREAMS", "s", ">");
         taken = { ...(await sample(session)), takenAt };
-        await judge.take(taken, new Set(), NEVER);
+        await judge.add(taken, NEVER);
       }
       const { verdict } = apiLag(await judge.snapshot(taken, [], NEVER)).groups[0] ?? assert.fail();
       assert.match(`${verdict.state} ${verdict.caveat}`, /^OK XPENDING failed/);

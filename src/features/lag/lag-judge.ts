@@ -1,0 +1,223 @@
+import type { GroupSample, LagSample, Missing, Retention } from "../../core/contract/lag";
+import { inSlices } from "../../core/deadline";
+import { ActiveJobs } from "./active-jobs";
+import { type DetailRequests, detailsToRead } from "./details-to-read";
+import { isTail, LIMITS, type Limits, quietFor } from "./facts";
+import { HiddenWorkers } from "./hidden-workers";
+import { at, GroupHistory, knownAt, partitionKey, slotsFor } from "./history";
+import { buildGroupFacts, groupRank, judgeGroup } from "./judge";
+import { MalformedRecords } from "./malformed-records";
+import { observe, observeMembers } from "./observe";
+import { maxPointsFor } from "./past/curve";
+import { fillHistory } from "./past/fill";
+import type { GroupMemory } from "./past/memory";
+import type { PastResponse } from "./past/reader";
+import { listWaits, recallWaits } from "./past/waits";
+import type { GroupLag, LagSnapshot } from "./snapshot";
+
+/** Headroom that is needed before the number of slots rises again. It falls at once when there are more partitions. */
+const SPARE = 1.25;
+
+/** Turns samples into verdicts, and keeps the history of a connection's groups. Calls must not overlap. */
+export class LagJudge {
+  readonly hiddenWorkers: HiddenWorkers;
+  readonly activeJobs: ActiveJobs;
+  readonly malformed = new MalformedRecords();
+  private readonly histories = new Map<string, GroupHistory>();
+  private readonly retentions = new Map<string, Retention>();
+  readonly limits: Limits;
+  /** What was known before a reload, of the groups that no sample has had since. */
+  private readonly memories = new Map<string, GroupMemory>();
+  private slots = slotsFor(1);
+
+  /** @param limits overrides the thresholds in tests, which cannot wait for minutes */
+  constructor(limits: Partial<Limits> = {}) {
+    this.limits = { ...LIMITS, ...limits };
+    this.hiddenWorkers = new HiddenWorkers(this.limits);
+    this.activeJobs = new ActiveJobs(this.limits);
+  }
+
+  /** The earliest time at which the lag of any group is known. */
+  get knownSince(): number {
+    let since = Number.POSITIVE_INFINITY;
+    for (const { timeline } of this.histories.values()) since = Math.min(since, timeline.curve.knownSince ?? since);
+    return since;
+  }
+
+  /** Adds a sample to the history. @param intervalMs the usual time between two samples */
+  async add(sample: LagSample, signal: AbortSignal, intervalMs = 0): Promise<void> {
+    this.forget(sample);
+    this.resize(sample);
+    await inSlices(this.observeAll(sample, Math.max(this.limits.coarse, 2 * intervalMs)), signal);
+  }
+
+  /** Adds what the server remembers. The histories then end with the sample of the request, or a later one. */
+  fill(response: PastResponse, signal: AbortSignal): Promise<void> {
+    return inSlices(this.fillAll(response), signal);
+  }
+
+  /** The details to read before the last sample is judged. */
+  listDetails(sample: LagSample, visible: ReadonlySet<string>, signal: AbortSignal): Promise<DetailRequests> {
+    return inSlices(detailsToRead(sample, this.histories, visible, this.limits), signal);
+  }
+
+  /** Whether members may have come and gone between two samples: some have just changed, or work waits for them. */
+  mayRestart(id: string): boolean {
+    const history = this.histories.get(id);
+    if (!history) return false;
+    const { takenAt, standingSince, timeline } = history;
+    const { count, at: changedAt = 0 } = timeline.membership.changes.at(-1) ?? {};
+    if (timeline.membership.hasUnrecorded) return true;
+    if (!count && takenAt - changedAt > this.limits.judged) return false;
+    return standingSince.some(
+      (since, row) =>
+        takenAt - since >= quietFor(knownAt(history.gap, row), this.limits) / 2 && !isTail(history.records.get(row)),
+    );
+  }
+
+  recall(memories: readonly GroupMemory[]): void {
+    for (const memory of memories) if (!this.histories.has(memory.id)) this.memories.set(memory.id, memory);
+  }
+
+  /** It includes groups that have not been found again yet, since a scan for them can take minutes. */
+  *remember(groups: readonly GroupLag[]): Generator<GroupMemory> {
+    for (const { sample } of groups) {
+      const history = this.histories.get(sample.id);
+      if (!history) continue;
+      const { takenAt, timeline } = history;
+      yield {
+        id: sample.id,
+        takenAt,
+        waits: listWaits(history, sample.kind, this.limits),
+        timeline: timeline.remember(),
+      };
+    }
+    yield* this.memories.values();
+  }
+
+  /** @param until see `GroupHistory.editedUntil` */
+  noteEdit(group: string, until: number): void {
+    const history = this.histories.get(group);
+    if (history) history.editedUntil = until;
+  }
+
+  learnRetention(retentions: ReadonlyMap<string, Retention>): void {
+    for (const [topic, retention] of retentions) this.retentions.set(topic, retention);
+  }
+
+  /** The sample that was taken in last, with the members that were read just after it. */
+  learnMembers(sample: LagSample, described: readonly GroupSample[]): LagSample {
+    const byId = new Map(described.map((group) => [group.id, group]));
+    const groups = sample.groups.map((group) => {
+      const [later, history] = [byId.get(group.id), this.histories.get(group.id)];
+      if (!history || !later?.members || later.phase !== group.phase) return group;
+      observeMembers(history, later, sample.takenAt);
+      return withMembers(group, later);
+    });
+    return { ...sample, groups };
+  }
+
+  /** Judges the sample that was taken in last. */
+  async snapshot(
+    sample: LagSample,
+    missing: readonly Missing[],
+    signal: AbortSignal,
+    awaitsPast = false,
+  ): Promise<LagSnapshot> {
+    const groups = await inSlices(this.judgeAll(sample, awaitsPast), signal);
+    return { takenAt: sample.takenAt, groups, missing: [...sample.missing, ...missing] };
+  }
+
+  private *observeAll({ groups, takenAt }: LagSample, maxPause: number): Generator<void> {
+    for (const group of groups) {
+      const history = this.getHistory(group, takenAt);
+      const { timeline } = history;
+      const memory = this.takeMemory(group.id, takenAt);
+      if (memory) timeline.recall(memory.timeline);
+      const lastAt = memory?.takenAt ?? history.takenAt;
+      if (takenAt - lastAt > maxPause) timeline.interrupt(lastAt);
+      if (!(takenAt - history.takenAt <= maxPause)) history.resumedAt = takenAt;
+      history.sampledSince = Math.min(history.sampledSince, takenAt);
+      yield* observe(history, group, takenAt, this.limits);
+      if (memory && group.type !== "share") recallWaits(history, group.kind, memory.waits);
+      timeline.membership.observe(group, takenAt);
+      timeline.curve.add(takenAt, at(history.totals, history.head));
+      timeline.curve.thin(maxPointsFor(groups.length));
+      yield;
+    }
+  }
+
+  private takeMemory(id: string, takenAt: number): GroupMemory | undefined {
+    const memory = this.memories.get(id);
+    this.memories.delete(id);
+    return memory && memory.takenAt < takenAt ? memory : undefined;
+  }
+
+  private *fillAll({ request: { groups, until, isMembersOnly }, past }: PastResponse): Generator<void> {
+    for (const sample of groups) {
+      const [history, own] = [this.histories.get(sample.id), past.groups.get(sample.id)];
+      if (!history || !own) continue;
+      if (own.members) history.timeline.membership.learn(own.members, until);
+      if (!isMembersOnly)
+        this.histories.set(sample.id, yield* fillHistory(history, { sample, until, past: own }, this.limits));
+    }
+  }
+
+  private *judgeAll({ groups, takenAt }: LagSample, awaitsPast: boolean): Generator<void, readonly GroupLag[]> {
+    const judged: GroupLag[] = [];
+    for (const group of groups) {
+      const history = this.histories.get(group.id);
+      if (!history) continue;
+      const isNew = takenAt - history.resumedAt < this.limits.evidence && !history.timeline.membership.recorded;
+      const facts = { ...buildGroupFacts(group, takenAt, history, this.limits), awaitsPast: awaitsPast && isNew };
+      judged.push(yield* judgeGroup(facts, history, this.retentions));
+      yield;
+    }
+    return judged.sort(worstFirst);
+  }
+
+  private getHistory({ id, partitions }: GroupSample, takenAt: number): GroupHistory {
+    const known = this.histories.get(id);
+    // If the clock was set back, the times in the history are meaningless.
+    const usable = known && !(takenAt < known.takenAt) ? known : new GroupHistory(partitions, this.slots);
+    const history = usable.fits(partitions, this.slots) ? usable : usable.moved(partitions, this.slots);
+    this.histories.set(id, history);
+    return history;
+  }
+
+  /**
+   * Drops the histories of groups that have been missing for long. A short absence is normal when a coordinator is
+   * down.
+   */
+  private forget({ groups, takenAt }: LagSample): void {
+    const present = new Set(groups.map(({ id }) => id));
+    for (const [id, history] of this.histories) {
+      if (!present.has(id) && Math.abs(takenAt - history.takenAt) > this.limits.judged) this.histories.delete(id);
+    }
+  }
+
+  private resize({ groups }: LagSample): void {
+    const rows = new Map([...this.histories].map(([id, history]) => [id, history.rows]));
+    for (const { id, partitions } of groups) rows.set(id, partitions.length);
+    let all = 0;
+    for (const count of rows.values()) all += count;
+    const fitting = slotsFor(all);
+    if (fitting < this.slots || slotsFor(all * SPARE) > this.slots) this.slots = fitting;
+  }
+}
+
+function withMembers(group: GroupSample, { members, leftTopics, partitions }: GroupSample): GroupSample {
+  const owners = new Map(partitions.map((partition) => [partitionKey(partition), partition.member]));
+  const owned = group.partitions.map((partition) => ({ ...partition, member: owners.get(partitionKey(partition)) }));
+  return { ...group, members, leftTopics, partitions: owned };
+}
+
+const activeLag = ({ lag, leftLag = 0n }: GroupLag): bigint => (lag.total === undefined ? -1n : lag.total - leftLag);
+
+function worstFirst(one: GroupLag, other: GroupLag): number {
+  const [rank, theirs] = [groupRank(one), groupRank(other)];
+  if (rank !== theirs) return rank - theirs;
+  const [lag, theirLag] = [activeLag(one), activeLag(other)];
+  if (lag !== theirLag) return lag > theirLag ? -1 : 1;
+  return one.sample.id < other.sample.id ? -1 : 1;
+}

@@ -1,0 +1,116 @@
+// Fills the history of a group from the server:
+// 1. The past is replayed into a new history, which takes over what only samples can show.
+// 2. The times of samples are replaced by the exact times of commits and joins.
+import type { PartitionSample } from "../../../core/contract/lag";
+import type { CommitLog } from "../../../core/contract/lag-past";
+import { isMemberless, type Limits, quietFor } from "../facts";
+import { at, type GroupHistory, knownAt } from "../history";
+import { CommitCursor } from "./commit-cursor";
+import { type ReadGroup, replay } from "./replay";
+import type { Timeline } from "./timeline";
+import { listWaits, recallWaits } from "./waits";
+
+/** This many commits without members are a consumer's, however quickly they follow each other. */
+const MIN_CONSUMER_COMMITS = 5;
+
+/** Returns the history that replaces `current`. */
+export function* fillHistory(current: GroupHistory, read: ReadGroup, limits: Limits): Generator<void, GroupHistory> {
+  const { sample, until, past } = read;
+  const sampled = current.fits(sample.partitions, current.slots)
+    ? current
+    : current.moved(sample.partitions, current.slots);
+  const replayed = yield* replay(sampled, read, limits);
+  const knowsLag = replayed.kept > 1 && !Number.isNaN(at(replayed.totals, replayed.slot(1)));
+  const history = knowsLag || until - sampled.sampledSince < limits.earliest ? replayed : sampled;
+  if (history === replayed) replayed.takeOver(sampled);
+  const { membership } = history.timeline;
+  if (past.members && history.takenAt === until && sample.phase !== "rebalancing" && !sample.isSimple) {
+    const last = past.members.changes.at(-1);
+    if (last && (last.count === 0) === isMemberless(sample.phase)) history.phaseSince = last.at;
+  }
+  for (const [row, { commits, nextWrittenAt }] of past.partitions.entries()) {
+    const present = history.known[row];
+    if (!commits || !present) continue;
+    noteResets(history.timeline, present, commits, !sample.isSimple, limits);
+    if (commits.offsets.at(-1) !== present.committed) continue;
+    learnCommits(history, row, commits, until, limits);
+    if (nextWrittenAt !== undefined) learnWait(history, row, commits, nextWrittenAt, limits);
+    yield;
+  }
+  if (history === replayed) recallWaits(history, sample.kind, listWaits(sampled, sample.kind, limits));
+  const startedAt = membership.findStart(limits.settle);
+  if (startedAt !== undefined) restartWaits(history, startedAt);
+  return history;
+}
+
+/** Progress is known from the commits alone, also where the lag is not. */
+function learnCommits(history: GroupHistory, row: number, log: CommitLog, until: number, limits: Limits): void {
+  const { times, offsets, isWhole } = log;
+  const last = times.length - 1;
+  const cursor = new CommitCursor(log, limits);
+  const earlier = cursor.advance(until - limits.evidence) ?? offsets[0] ?? 0n;
+  const read = (cursor.advance(until) ?? 0n) - earlier;
+  // A long interval may only mean that nothing arrived.
+  if (Number.isNaN(at(history.gap, row)) && cursor.gap <= limits.stallTimeout / limits.maxStallTimeoutInCommits)
+    history.gap[row] = cursor.gap;
+  if (last > 0 || isWhole) history.progressAt[row] = at(times, last);
+  const keepsUp = read > 0n && read >= (history.known[row]?.lag ?? 0n);
+  if (keepsUp) history.keptUpAt[row] = until;
+  // A row whose past lag is unknown has begun with the last sample, which counts as the start of a backlog.
+  const isIdle = until - at(times, last) > quietFor(knownAt(history.gap, row), limits);
+  if (at(history.watchedSince, row) === until && (keepsUp || isIdle)) history.busyUntil[row] = Number.NaN;
+  const movedAt = (index: number) =>
+    (offsets[index] ?? 0n) > (offsets[index - 1] ?? offsets[index] ?? 0n) ? at(times, index) : Number.NaN;
+  const isByTool =
+    isMemberless(history.phase ?? "unknown") &&
+    times.length < MIN_CONSUMER_COMMITS &&
+    at(times, last) - at(times, 0) < limits.earliest;
+  history.committedSince[row] = isByTool ? Number.NaN : movedAt(last);
+  history.committedBefore[row] = Number.isNaN(at(history.committedSince, row)) ? Number.NaN : movedAt(last - 1);
+}
+
+/** An old commit alone is no wait: that begins when a record is there too. */
+function learnWait(history: GroupHistory, row: number, log: CommitLog, writtenAt: number, limits: Limits): void {
+  const committedAt = log.times.at(-1) ?? 0;
+  const since = Math.max(committedAt, writtenAt);
+  if (!(since <= at(history.waitingSince, row)) || history.takenAt - since < limits.earliest) return;
+  const isExact = writtenAt > committedAt || at(history.progressAt, row) === committedAt;
+  history.backdateWait(row, since, isExact ? since : undefined, (log.offsets.at(-1) ?? 0n) + 1n);
+}
+
+/** Consumers that start after a stop get the full time for their first commit. */
+function restartWaits(history: GroupHistory, startedAt: number): void {
+  for (let row = 0; row < history.rows; row++) {
+    if (!(at(history.waitingSince, row) < startedAt)) continue;
+    history.waitingSince[row] = Math.min(startedAt, history.takenAt);
+    history.waitingAfter[row] = at(history.waitingSince, row);
+  }
+}
+
+/** A move forward is a reset only if it is a single one without members: a series is a consumer that does not join. */
+function noteResets(
+  timeline: Timeline,
+  { topic, partition }: PartitionSample,
+  { times, offsets }: CommitLog,
+  hasHadMembers: boolean,
+  limits: Limits,
+): void {
+  const isUnjoined = (index: number) => timeline.membership.countAt(at(times, index)) === 0;
+  for (let index = 1; index < times.length; index++) {
+    const [before = 0n, offset = 0n, time] = [offsets[index - 1], offsets[index], at(times, index)];
+    if (offset > before) {
+      if (!hasHadMembers || !isUnjoined(index)) continue;
+      const isSeries = (other: number) => Math.abs(at(times, other) - time) < limits.stallTimeout && isUnjoined(other);
+      if (isSeries(index - 1) || isSeries(index + 1)) continue;
+    }
+    timeline.addReset({
+      kind: "reset",
+      from: time,
+      to: time,
+      topic,
+      partition,
+      before: `${before}`,
+      offset: `${offset}`,
+    });
+  }
+}

@@ -1,0 +1,129 @@
+import type { GroupSample } from "../../../core/contract/lag";
+import type { MemberChange, MembersPast } from "../../../core/contract/lag-past";
+import type { MemberSpan } from "./story";
+
+/** Enough for three hours of a consumer that restarts every 6 seconds. */
+const MAX_CHANGES = 4_000;
+
+/** A count of null begins a period that is unknown. */
+export type KnownChange = Omit<MemberChange, "count"> & { readonly count: number | null };
+
+/** The joins in a period. */
+export interface Rejoins {
+  readonly count: number;
+  /** The most members that the group had at once. */
+  readonly maxMembers: number;
+  readonly lastAt: number;
+  /** The time between the last two. */
+  readonly interval: number;
+}
+
+/** A deployment replaces each member once, and one may need a second attempt. */
+export const exceedsDeployment = (joins: number, maxMembers: number): boolean => joins >= maxMembers + 2;
+
+/** When the members of a group came and went. Samples miss quick restarts, so the server's records replace them. */
+export class Membership {
+  changes: KnownChange[] = [];
+  /** See `MembersPast`. */
+  topics?: readonly string[];
+  /** The latest unbroken period that the server's records cover. */
+  recorded?: { readonly from: number; readonly to: number };
+  private ids?: ReadonlySet<string>;
+
+  /** True: samples have shown a change that the server has not been asked about. */
+  get hasUnrecorded(): boolean {
+    return (this.changes.at(-1)?.at ?? 0) > (this.recorded?.to ?? Number.POSITIVE_INFINITY);
+  }
+
+  observe({ phase, members }: Pick<GroupSample, "phase" | "members">, at: number): void {
+    const before = this.changes.at(-1)?.count ?? null;
+    const listed = phase === "stable" && members?.length ? members : undefined;
+    const present = phase === "stable" || phase === "rebalancing" ? (listed?.length ?? (before || 1)) : 0;
+    const count = phase === "unknown" ? null : present;
+    const joined = before === 0 ? present : (listed?.filter(({ id }) => this.ids?.has(id) === false).length ?? 0);
+    if (listed || !count) this.ids = listed && new Set(listed.map(({ id }) => id));
+    if (count === before && !joined) return;
+    this.changes.push({ at, count, joined });
+    this.trim();
+  }
+
+  learn({ changes, topics }: MembersPast, until: number): void {
+    const from = changes[0]?.at;
+    if (from === undefined) return;
+    const { recorded } = this;
+    const continues = recorded !== undefined && recorded.from <= from && from <= recorded.to;
+    const seam = continues ? recorded.to : from - 1;
+    const earlier = this.changes.filter(({ at }) => at <= seam);
+    this.changes = [
+      ...earlier,
+      ...changes.filter(({ at }) => at > seam),
+      ...this.changes.filter(({ at }) => at > until),
+    ];
+    this.recorded = { from: continues ? recorded.from : from, to: until };
+    this.topics = topics ?? (changes.length > 1 ? undefined : this.topics);
+    this.ids = undefined;
+    this.trim();
+  }
+
+  /** Null if the number of members at that time is unknown. */
+  countAt(time: number): number | null {
+    return this.changes[this.indexAt(time)]?.count ?? null;
+  }
+
+  /** Undefined if nobody joined after `since`. */
+  countRejoins(since: number, until: number): Rejoins | undefined {
+    const [first, last] = [this.indexAt(since), this.indexAt(until)];
+    let [count, lastAt, interval, maxMembers] = [0, since, 0, this.changes[first]?.count ?? 0];
+    for (const change of this.changes.slice(first + 1, last + 1)) {
+      maxMembers = Math.max(maxMembers, change.count ?? 0);
+      if (!change.joined) continue;
+      count += change.joined;
+      interval = change.at - lastAt;
+      lastAt = change.at;
+    }
+    return count ? { count, maxMembers, lastAt, interval } : undefined;
+  }
+
+  /** When consumers last started after a stop of at least `minStop`, or after a time that is unknown. */
+  findStart(minStop: number): number | undefined {
+    let start: number | undefined;
+    let emptySince: number | undefined;
+    let before: number | null = null;
+    for (const { at, count, joined } of this.changes) {
+      if (count && (before === null ? joined >= count : at - (emptySince ?? at) >= minStop)) start = at;
+      if (count !== 0) emptySince = undefined;
+      else emptySince ??= before === null ? Number.NEGATIVE_INFINITY : at;
+      before = count;
+    }
+    return start;
+  }
+
+  listSpans(since: number, until: number): readonly MemberSpan[] {
+    const spans: MemberSpan[] = [];
+    for (const [index, { at, count }] of this.changes.entries()) {
+      const [from, to] = [Math.max(at, since), Math.min(this.changes[index + 1]?.at ?? until, until)];
+      if (count === null || from >= to) continue;
+      const [last, hasMembers] = [spans.at(-1), count > 0];
+      if (last?.to === from && last.hasMembers === hasMembers) spans[spans.length - 1] = { ...last, to };
+      else spans.push({ from, to, hasMembers });
+    }
+    return spans;
+  }
+
+  /** The last change up to a time, or -1. */
+  private indexAt(time: number): number {
+    let [low, high] = [0, this.changes.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.changes[middle]?.at ?? 0) <= time) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  }
+
+  private trim(): void {
+    if (this.changes.length <= MAX_CHANGES) return;
+    this.changes = this.changes.slice(-MAX_CHANGES);
+    this.recorded &&= { ...this.recorded, from: Math.max(this.recorded.from, this.changes[0]?.at ?? 0) };
+  }
+}

@@ -1,0 +1,121 @@
+// Turns what a server remembers into samples, and observes them as if the monitor had been running.
+import type { GroupPhase, GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
+import type { GroupPast, PartitionPast, PastBacklog } from "../../../core/contract/lag-past";
+import { verbatim } from "../../../core/text";
+import { MemberProgress } from "../elsewhere";
+import { buildPartitionHistory, isMemberless, type Limits } from "../facts";
+import { at, GroupHistory } from "../history";
+import { buildGroupFacts, toStall } from "../judge";
+import { LAG_KINDS } from "../kinds";
+import { observe } from "../observe";
+import { PartitionVerdict, ruleFor } from "../rules/rules";
+import { CommitCursor } from "./commit-cursor";
+import { LagCurve } from "./curve";
+
+/** The past of a group, and the sample at its end. */
+export interface ReadGroup {
+  readonly sample: GroupSample;
+  readonly until: number;
+  readonly past: GroupPast;
+}
+
+const NOT_KEPT: Problem = { kind: "deleted", why: verbatim("") };
+/** Past owners are unknown. With one owner for all, a partition that waited for its turn is no stall. */
+const ANY_MEMBER = "";
+
+/** Returns a new history that ends with the sample. It shares the timeline of `sampled`, to which the past is added. */
+export function* replay(sampled: GroupHistory, read: ReadGroup, limits: Limits): Generator<void, GroupHistory> {
+  const { sample, until, past } = read;
+  const history = new GroupHistory(sample.partitions, sampled.slots, sampled.timeline);
+  const cursors = past.partitions.map(({ commits }) => commits && new CommitCursor(commits, limits));
+  const curve = new LagCurve();
+  let previous: GroupSample | undefined;
+  for (const [index, time] of [...past.times, until].entries()) {
+    const partitions = sample.partitions.map((present, row) => {
+      const committed = cursors[row]?.advance(time);
+      return buildPartition(present, past.partitions[row] ?? {}, index, committed, history.known[row]);
+    });
+    const { kind, id, type } = sample;
+    const next =
+      time === until ? sample : { kind, id, type, partitions, phase: findPhase(history, sample, partitions, time) };
+    if (previous) noteEndingStalls(history, previous, next, time, limits);
+    yield* observe(history, next, time, limits);
+    for (const [row, cursor] of cursors.entries())
+      if (cursor && cursor.gap < at(history.gap, row)) history.gap[row] = cursor.gap;
+    curve.add(time, at(history.totals, history.head));
+    previous = next;
+    yield;
+  }
+  history.timeline.curve.merge(curve);
+  return history;
+}
+
+function buildPartition(
+  present: PartitionSample,
+  { commits, ends, backlogs }: PartitionPast,
+  index: number,
+  committed: bigint | undefined,
+  previous: PartitionSample | undefined,
+): PartitionSample {
+  const { topic, partition, queue, end: presentEnd = 0n } = present;
+  if (queue) return { topic, partition, queue: {}, ...buildBacklog(present, backlogs?.[index]) };
+  const isUncommitted = commits ? commits.isWhole : present.lag === undefined && !present.problem;
+  if (committed === undefined && isUncommitted) return { topic, partition };
+  let end = ends?.[index];
+  if (committed === undefined || end === undefined || committed > presentEnd)
+    return { topic, partition, problem: NOT_KEPT };
+  // Clocks differ a little. A log does not shrink, and has every record that was committed.
+  for (const min of [committed, previous?.end ?? 0n]) if (end < min) end = min;
+  if (end > presentEnd) end = presentEnd;
+  return { topic, partition, committed, end, lag: end - committed, member: ANY_MEMBER };
+}
+
+const buildBacklog = ({ queue }: PartitionSample, backlog: PastBacklog | undefined): Partial<PartitionSample> =>
+  backlog
+    ? { lag: backlog.lag, queue: { ...backlog.queue, holdsForLater: queue?.holdsForLater } }
+    : { problem: NOT_KEPT };
+
+function findPhase(
+  history: GroupHistory,
+  present: GroupSample,
+  [first]: readonly PartitionSample[],
+  time: number,
+): GroupPhase {
+  if (present.isSimple) return "empty";
+  // A broker keeps no past of its consumers. Without a sign of one, the wait must not count against one that comes later.
+  if (first?.queue) return first.queue.unacknowledged || first.queue.out ? "stable" : "empty";
+  const members = history.timeline.membership.countAt(time);
+  if (members === null) return "unknown";
+  return members ? "stable" : "empty";
+}
+
+/** Judges the partitions whose long wait ends with the next sample. Judging every sample would take ten times as long. */
+function noteEndingStalls(
+  history: GroupHistory,
+  last: GroupSample,
+  next: GroupSample,
+  time: number,
+  limits: Limits,
+): void {
+  if (last.phase === "unknown") return;
+  const { wasRead } = LAG_KINDS[last.kind];
+  const { topics } = history.timeline.membership;
+  const haveLeft = isMemberless(next.phase) && !isMemberless(last.phase);
+  const ending = last.partitions.flatMap((sample, row) => {
+    const later = next.partitions[row];
+    const hasWaited = history.takenAt - at(history.waitingSince, row) >= limits.minStallTimeout;
+    if (!hasWaited || !sample.lag || later?.lag === undefined) return [];
+    const hasMoved = wasRead ? wasRead(sample, later) : later.committed !== sample.committed;
+    return hasMoved || (haveLeft && topics?.includes(sample.topic)) ? { sample, row } : [];
+  });
+  if (!ending.length) return;
+  const group = buildGroupFacts(last, history.takenAt, history, limits);
+  const progress = new MemberProgress(group, history);
+  for (const { sample, row } of ending) {
+    const seen = buildPartitionHistory(history, row, sample, group, undefined);
+    const facts = { group, sample, seen, elsewhere: progress.elsewhere(row, sample) };
+    const stall = toStall(new PartitionVerdict(ruleFor(facts), facts), sample, group);
+    // A stall that reaches the present counts as ongoing.
+    if (stall) history.timeline.addStall({ ...stall, to: time - 1 });
+  }
+}

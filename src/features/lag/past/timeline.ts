@@ -1,0 +1,60 @@
+import { LagCurve } from "./curve";
+import { Membership } from "./membership";
+import type { Incident, TimelineMemory } from "./memory";
+
+const MAX_INCIDENTS = 100;
+/** Resets of several partitions within this many milliseconds are one. */
+const SAME_RESET = 2_000;
+
+/** What is kept of a group as a whole for up to a day. `GroupHistory` has its partitions, for a shorter time. */
+export class Timeline {
+  readonly curve = new LagCurve();
+  readonly membership = new Membership();
+  incidents: readonly Incident[] = [];
+
+  /** Marks the time from a sample to the next one as unknown. */
+  interrupt(after: number): void {
+    this.curve.add(after + 1, Number.NaN);
+    this.membership.observe({ phase: "unknown" }, after + 1);
+  }
+
+  /** Stalls that overlap become one, named after the partition that stopped first. */
+  addStall(stall: Incident): void {
+    const overlapping = this.incidents.filter(
+      ({ kind, from, to }) => kind === "stall" && from < stall.to && stall.from < to,
+    );
+    const first = overlapping.reduce((one, other) => (other.from < one.from ? other : one), stall);
+    this.replace(overlapping, { ...first, to: Math.max(stall.to, ...overlapping.map(({ to }) => to)) });
+  }
+
+  /** A sample dates a reset only roughly, so the same reset from the server's records replaces it. */
+  addReset(reset: Incident): void {
+    const same = this.incidents.find(
+      ({ kind, from, to }) => kind === "reset" && from - SAME_RESET <= reset.to && reset.from <= to + SAME_RESET,
+    );
+    if (!same) this.replace([], reset);
+    else if (same.topic === reset.topic && same.partition === reset.partition) {
+      if (same.from < same.to) this.replace([same], { ...same, ...reset });
+    } else this.replace([same], { ...same, hasOthers: true });
+  }
+
+  remember(): TimelineMemory {
+    return {
+      points: this.curve.list().map(({ at, lag }) => [at, lag]),
+      members: this.membership.changes.map(({ at, count, joined }) => [at, count, joined]),
+      incidents: this.incidents,
+    };
+  }
+
+  /** Call it before anything else is added. */
+  recall({ points, members, incidents }: TimelineMemory): void {
+    for (const [at, lag] of points) this.curve.add(at, lag ?? Number.NaN);
+    this.membership.changes = members.map(([at, count, joined]) => ({ at, count, joined }));
+    this.incidents = incidents;
+  }
+
+  private replace(old: readonly Incident[], incident: Incident): void {
+    const all = [...this.incidents.filter((one) => !old.includes(one)), incident];
+    this.incidents = all.sort((one, other) => one.to - other.to).slice(-MAX_INCIDENTS);
+  }
+}

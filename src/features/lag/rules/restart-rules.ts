@@ -1,0 +1,60 @@
+// The rule for consumers that start again and again without getting further.
+import { count, joinSentences, type Text, text, time } from "../../../core/text";
+import { type Facts, formatBacklog, type GroupFacts, iso, isShare, isTail, offset, type Rule } from "../facts";
+import { exceedsDeployment } from "../past/membership";
+import { isBehindTransaction, isOneShort } from "./standing-rules";
+
+/** The number of joins since a time, if they are more than a deployment explains, and still go on. */
+export function countLoop({ membership, takenAt, limits }: GroupFacts, since: number): number | undefined {
+  const rejoins = membership?.countRejoins(since, takenAt);
+  if (!rejoins || !exceedsDeployment(rejoins.count, rejoins.maxMembers)) return undefined;
+  // Supervisors double their delay after each crash.
+  const patience = Math.min(Math.max(limits.restart, 2.5 * rejoins.interval), limits.judged);
+  return takenAt - rejoins.lastAt <= patience ? rejoins.count : undefined;
+}
+
+/** Samples miss quick restarts, so only the server's records give the whole number. */
+export function formatRejoins({ membership, takenAt, limits }: GroupFacts, rejoins: number, since: number): Text {
+  const { from = takenAt, to = 0 } = membership?.recorded ?? {};
+  const isWhole = from <= since && takenAt - to <= limits.coarse;
+  return text(
+    "Consumers have rejoined {0} times since {1}.",
+    isWhole ? count(rejoins) : text("at least {0}", count(rejoins)),
+    time(since),
+  );
+}
+
+const standingSince = ({ group, seen }: Facts): number => seen?.standingSince ?? group.takenAt;
+
+const countRejoins = (facts: Facts): number | undefined => countLoop(facts.group, standingSince(facts));
+
+/** It holds in every phase of the group, so that the verdict does not change with each crash. */
+export const CRASH_LOOP: Rule = {
+  state: "STALLED",
+  holds: (facts) => {
+    const { group, sample, seen } = facts;
+    const { lag, committed = -1n, logStart = 0n, topic } = sample;
+    if (!lag || committed < logStart || isShare(group)) return false;
+    if (group.takenAt - standingSince(facts) < Math.max(group.limits.earliest, 2 * (seen?.gap ?? 0))) return false;
+    if (group.membership?.topics?.includes(topic) === false) return false;
+    if (isTail(seen?.record) || isBehindTransaction(facts) || isOneShort(facts)) return false;
+    return countRejoins(facts) !== undefined;
+  },
+  rule: () =>
+    text(
+      "Consumers keep rejoining the group, and the committed offset does not move. They crash on the next record or a later one of its batch, or take too long between polls.",
+    ),
+  inputs: (facts) => ({
+    waitingSince: iso(standingSince(facts)),
+    waitedMs: facts.group.takenAt - standingSince(facts),
+    endThen: offset(facts.seen?.endThen),
+    rejoins: countRejoins(facts) ?? null,
+  }),
+  text: (facts) =>
+    joinSentences(
+      text("Keeps restarting at offset {0}; {1}.", count(facts.sample.committed ?? 0n), formatBacklog(facts)),
+      formatRejoins(facts.group, countRejoins(facts) ?? 0, standingSince(facts)),
+    ),
+  stalledFor: (facts) => facts.group.takenAt - standingSince(facts),
+  rejoins: countRejoins,
+};

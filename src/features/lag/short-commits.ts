@@ -1,0 +1,26 @@
+import type { GroupSample } from "../../core/contract/lag";
+import { isTail, knownRecord } from "./facts";
+import { at, type GroupHistory } from "./history";
+
+/** One commit that stops before the last record may be a consumer that fails on that record. */
+const MIN_SHORT_COMMITS = 2;
+
+/**
+ * Whether a group seems to commit the offset of the last record that it has handled, instead of the next one. It never
+ * reaches the end of any partition, and its commits stop just before a record that was already there.
+ */
+export function commitsOneShort({ kind, type, partitions, leftTopics }: GroupSample, history: GroupHistory): boolean {
+  if (kind !== "group" || type === "share") return false;
+  let commits = 0;
+  for (const [row, sample] of partitions.entries()) {
+    if (sample.lag === undefined || !sample.end || leftTopics?.includes(sample.topic)) continue;
+    const record = knownRecord(history, row, sample);
+    const progressAt = at(history.progressAt, row);
+    const writtenAt = record?.timestamp ?? Number.NaN;
+    // A commit that points at a marker, or at a record that came later, was at the end.
+    const wasAtEnd = isTail(record) || (record?.found ?? 0n) > (sample.committed ?? 0n) || writtenAt > progressAt;
+    if (wasAtEnd || !Number.isNaN(at(history.zeroAt, row))) return false;
+    commits += at(history.shortCommits, row) || Number(sample.lag === 1n && writtenAt <= progressAt);
+  }
+  return commits >= MIN_SHORT_COMMITS;
+}
