@@ -132,8 +132,8 @@ function failsCheck({ facts, decided }: JudgedPartition, history: GroupHistory, 
   if (!decided || !isProblem(decided.state)) return false;
   const { group, sample, seen } = facts;
   const { sampledSince } = history;
-  if (decided.state === "STALLED" || !seen || Math.min(seen.watchedSince, seen.waitingSince) >= sampledSince)
-    return true;
+  if (decided.state === "STALLED" || group.owners === "none") return true;
+  if (!seen || Math.min(seen.watchedSince, seen.waitingSince) >= sampledSince) return true;
   const sampled = buildPartitionHistory(history, row, sample, group, undefined, sampledSince);
   return isProblem(ruleFor({ ...facts, seen: { ...sampled, wasGrowing: false } }).state);
 }

@@ -10,8 +10,9 @@ import { MalformedRecords } from "./malformed-records";
 import { observe, observeMembers } from "./observe";
 import { maxPointsFor } from "./past/curve";
 import { fillHistory } from "./past/fill";
-import type { GroupMemory } from "./past/memory";
+import type { GroupMemory, WaitMemory } from "./past/memory";
 import type { PastResponse } from "./past/reader";
+import type { Timeline } from "./past/timeline";
 import { listWaits, recallWaits } from "./past/waits";
 import type { GroupLag, LagSnapshot } from "./snapshot";
 
@@ -28,6 +29,8 @@ export class LagJudge {
   readonly limits: Limits;
   /** What was known before a reload, of the groups that no sample has had since. */
   private readonly memories = new Map<string, GroupMemory>();
+  /** The remembered waits of groups whose offsets could not be read since. */
+  private readonly unmatched = new WeakMap<Timeline, readonly WaitMemory[]>();
   private slots = slotsFor(1);
 
   /** @param limits overrides the thresholds in tests, which cannot wait for minutes */
@@ -88,7 +91,7 @@ export class LagJudge {
       yield {
         id: sample.id,
         takenAt,
-        waits: listWaits(history, sample.kind, this.limits),
+        waits: this.unmatched.get(timeline) ?? listWaits(history, sample.kind, this.limits),
         timeline: timeline.remember(),
       };
     }
@@ -139,12 +142,20 @@ export class LagJudge {
       if (!(takenAt - history.takenAt <= maxPause)) history.resumedAt = takenAt;
       history.sampledSince = Math.min(history.sampledSince, takenAt);
       yield* observe(history, group, takenAt, this.limits);
-      if (memory && group.type !== "share") recallWaits(history, group.kind, memory.waits);
+      this.recallWaits(history, group, memory?.waits ?? this.unmatched.get(timeline));
       timeline.membership.observe(group, takenAt);
       timeline.curve.add(takenAt, at(history.totals, history.head));
       timeline.curve.thin(maxPointsFor(groups.length));
       yield;
     }
+  }
+
+  private recallWaits(history: GroupHistory, group: GroupSample, waits: readonly WaitMemory[] | undefined): void {
+    // The start offset of a share group stays while later records are settled.
+    if (!waits || group.type === "share") return;
+    recallWaits(history, group.kind, waits);
+    if (history.known.some(Boolean)) this.unmatched.delete(history.timeline);
+    else this.unmatched.set(history.timeline, waits);
   }
 
   private takeMemory(id: string, takenAt: number): GroupMemory | undefined {

@@ -87,7 +87,7 @@ describe("a partition that was stuck before anybody looked", () => {
         record: ({ partition: index }, start) => (index ? {} : { timestamp: start - 24 * MINUTE, found: 120n }),
       },
     ],
-    ["its only member rejoins every 10 s", 60, { at: (s) => owned({ [`a${Math.floor(s / 10)}`]: [STUCK, DONE] }) }],
+    ["its only member rejoins every 10 s", 50, { at: (s) => owned({ [`a${Math.floor(s / 10)}`]: [STUCK, DONE] }) }],
     [
       "the group rebalances at second 20",
       55,

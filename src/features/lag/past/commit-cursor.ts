@@ -10,9 +10,14 @@ export class CommitCursor {
   private countedAt = Number.NaN;
 
   constructor(
-    readonly log: CommitLog,
+    private readonly log: CommitLog,
     private readonly limits: Limits,
   ) {}
+
+  /** When the present offset was committed, and when the next one will be. */
+  get period(): { readonly from?: number; readonly to?: number } {
+    return { from: this.log.times[this.index], to: this.log.times[this.index + 1] };
+  }
 
   /** Returns the offset that was committed at a time. Times must ascend. */
   advance(time: number): bigint | undefined {

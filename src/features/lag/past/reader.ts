@@ -127,9 +127,9 @@ export class PastReader {
       const rank = 2 * Number(!isVisible) + Number(!group.partitions.some(({ lag }) => lag));
       if (!asked || asked.since > oldest) return { group, rank, since: oldest };
       const knownUntil = isRequested && now - asked.until >= limits.earliest ? asked.until : asked.sampledUntil;
-      // The replay replaces the history, so it must cover what the rules look at.
+      // The replay replaces the history, so it must cover what the rules look at. The overlap closes the curve.
       return knownUntil < now
-        ? { group, rank, since: Math.max(oldest, Math.min(knownUntil, now - limits.judged)) }
+        ? { group, rank, since: Math.max(oldest, Math.min(knownUntil - limits.coarse, now - limits.judged)) }
         : [];
     });
     return due.sort((one, other) => one.rank - other.rank);

@@ -31,6 +31,7 @@ export function* replay(sampled: GroupHistory, read: ReadGroup, limits: Limits):
   const curve = new LagCurve();
   let previous: GroupSample | undefined;
   for (const [index, time] of [...past.times, until].entries()) {
+    const periods = cursors.map((cursor) => cursor?.period);
     const partitions = sample.partitions.map((present, row) => {
       const committed = cursors[row]?.advance(time);
       return buildPartition(present, past.partitions[row] ?? {}, index, committed, history.known[row]);
@@ -38,7 +39,7 @@ export function* replay(sampled: GroupHistory, read: ReadGroup, limits: Limits):
     const { kind, id, type } = sample;
     const next =
       time === until ? sample : { kind, id, type, partitions, phase: findPhase(history, sample, partitions, time) };
-    if (previous) noteEndingStalls(history, previous, next, time, limits);
+    if (previous) noteEndingStalls(history, previous, next, time, periods, limits);
     yield* observe(history, next, time, limits);
     for (const [row, cursor] of cursors.entries())
       if (cursor && cursor.gap < at(history.gap, row)) history.gap[row] = cursor.gap;
@@ -89,12 +90,13 @@ function findPhase(
   return members ? "stable" : "empty";
 }
 
-/** Judges the partitions whose long wait ends with the next sample. Judging every sample would take ten times as long. */
+/** Judges the partitions whose long wait ends with the next sample. No other verdict of the past is needed. */
 function noteEndingStalls(
   history: GroupHistory,
   last: GroupSample,
   next: GroupSample,
   time: number,
+  periods: readonly (CommitCursor["period"] | undefined)[],
   limits: Limits,
 ): void {
   if (last.phase === "unknown") return;
@@ -115,7 +117,10 @@ function noteEndingStalls(
     const seen = buildPartitionHistory(history, row, sample, group, undefined);
     const facts = { group, sample, seen, elsewhere: progress.elsewhere(row, sample) };
     const stall = toStall(new PartitionVerdict(ruleFor(facts), facts), sample, group);
-    // A stall that reaches the present counts as ongoing.
-    if (stall) history.timeline.addStall({ ...stall, to: time - 1 });
+    if (!stall) continue;
+    const { from = 0, to = time } = periods[row] ?? {};
+    const beganWithCommit = from > (seen.standstill?.waitingAfter ?? time);
+    // A stall that reaches the last sample would count as ongoing.
+    history.timeline.addStall({ ...stall, from: beganWithCommit ? from : stall.from, to: Math.min(to, time - 1) });
   }
 }

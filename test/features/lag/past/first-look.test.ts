@@ -1,0 +1,183 @@
+import assert from "node:assert/strict";
+import { inEnglish } from "../../../../src/core/text";
+import type { GroupLag } from "../../../../src/features/lag/snapshot";
+import { type Offsets, type Script, steady, toSecond, toTime, World } from "./world";
+
+const NOW = 1_002;
+const look = (script: Script, second = NOW) => new World(script, second).look();
+const listStates = (groups: readonly GroupLag[]) => [...new Set(groups.map(({ verdict }) => verdict.state))];
+const listEvents = (group: GroupLag) =>
+  group.story?.(0).events.map(({ kind, from, to }) => [kind, toSecond(from), to && toSecond(to)]);
+
+const away = (from: number, to: number) => (s: number) => (s < from ? ["a"] : s < to ? [] : ["b"]);
+/** From second 600 on, a member lives for the first 2 seconds of each period. */
+const crashing = (period: number) => (s: number) =>
+  s < 602 ? ["a"] : (s - 600) % period < 2 ? [`a${Math.floor((s - 600) / period)}`] : [];
+const NEVER_JOINS = { members: () => [], more: { isSimple: true } };
+const everyMinute: Offsets = (s) => [10 * (s - (s % 60)), 10 * s + 3];
+const oneShort: Offsets = (s) => [Math.min(s, 9), Math.min(s, 9) + 1];
+const busyOneShort: Offsets = (s) => [s, s + 1];
+const slow: Offsets = (s) => [5 * (s - (s % 5)), 10 * s + 3];
+
+describe("the first look at a group with a past", () => {
+  const cases: [string, string, Script, number?][] = [
+    ["OK", "it keeps up", { partitions: [steady()] }],
+    ["OK", "it keeps up with records stamped 2020", { partitions: [steady()], hasOldTimestamps: true }],
+    ["UNKNOWN", "it is far behind records stamped 2020", { partitions: [slow], hasOldTimestamps: true }],
+    ["OK", "it has recovered from an outage", { partitions: [steady(780, 900)], members: away(781, 898) }],
+    ["OK", "a seldom fed topic has just got a record", { partitions: [(s) => [5, s < 1_000 ? 5 : 6]] }],
+    ["TXN_TAIL", "only a marker has waited", { partitions: [() => [5, 6]], markers: [5] }],
+    [
+      "UNKNOWN",
+      "a record has just followed an old marker",
+      { partitions: [(s) => [5, s < 1_000 ? 6 : 8]], markers: [5, 7] },
+    ],
+    ["SILENT", "it has hung for 42 s", { partitions: [steady(960)] }],
+    ["STALLED", "it has hung for 2 minutes", { partitions: [steady(880)] }],
+    ["STOPPED", "its members have just left", { partitions: [steady(995)], members: away(999, 2_000) }],
+    [
+      "UNKNOWN",
+      "its consumer has just started after a long stop",
+      { partitions: [steady(300)], members: away(301, 1_000) },
+    ],
+    ["OK", "it never joins, and commits every minute", { partitions: [everyMinute], ...NEVER_JOINS }, 1_015],
+    ["UNKNOWN", "it never joins, and has committed only twice", { partitions: [everyMinute], ...NEVER_JOINS }, 110],
+    ["STOPPED", "it never joins, and has stopped committing", { partitions: [steady(600)], ...NEVER_JOINS }],
+    ["STOPPED", "a tool has just set its offset twice", { partitions: [(s) => [s ? 9 : 5, 50]], ...NEVER_JOINS }, 3],
+    [
+      "STOPPED",
+      "it was stopped and then rewound",
+      { partitions: [(s) => [s < 900 ? 50 : 0, 50]], members: away(800, 2_000) },
+    ],
+    ["OK", "it commits one too low in quiet partitions", { partitions: [oneShort, oneShort] }],
+    [
+      "STALLED",
+      "it commits one too low, and one partition is stuck",
+      { partitions: [busyOneShort, oneShort, steady(600)] },
+    ],
+    ["STALLED", "it fails on the last record of one partition", { partitions: [oneShort, () => [7, 7]] }],
+    [
+      "STALLED",
+      "it hung before each partition got one record",
+      { partitions: [0, 1].map(() => (s) => [5, s < 300 ? 5 : 6]) },
+    ],
+  ];
+  for (const [state, title, script, second] of cases) {
+    it(`is ${state} if ${title}`, async () => {
+      const { verdict, isFromPast } = await look(script, second);
+      assert.deepEqual([verdict.state, isFromPast], [state, false], inEnglish(verdict.text));
+    });
+  }
+
+  it("has the time of the last progress, also from before the hour", async () => {
+    const { verdict } = await look({ partitions: [steady(45)] }, 7_245);
+    assert.deepEqual(
+      [verdict.lastProgressAt, verdict.stalledFor, verdict.isLowerBound],
+      [toTime(45), 7_200_000, false],
+    );
+  });
+
+  it("names the fix for commits that are one too low, and stays calm when a quiet partition gets a record", async () => {
+    const fed: Offsets = (s) => (s < 1_005 ? oneShort(s) : [s < 1_010 ? 9 : 10, 11]);
+    const seen = await new World({ partitions: [busyOneShort, oneShort, fed] }, NOW).follow(20);
+    assert.match(inEnglish(seen[0]?.verdict.caveat ?? { verbatim: "" }), /Commit the offset \+ 1/);
+    assert.ok(!listStates(seen).includes("STALLED"));
+  });
+
+  it("stays OK for a recovered group while samples take over from the past", async () => {
+    const world = new World({ partitions: [steady(780, 900)], members: away(781, 898) }, NOW);
+    assert.deepEqual(listStates(await world.follow(120)), ["OK"]);
+  });
+
+  for (const [state, script] of [
+    ["FALLING_BEHIND", { partitions: [slow] }],
+    ["TXN_BLOCKED", { partitions: [steady(600)], openAt: 6_000n }],
+  ] as const) {
+    it(`is ${state} at once, which fails a check only when samples show it too`, async () => {
+      const seen = await new World(script, NOW).follow(65);
+      assert.deepEqual(listStates(seen), [state]);
+      assert.deepEqual([seen[0]?.isFromPast, seen.at(-1)?.isFromPast], [true, false]);
+    });
+  }
+});
+
+describe("a crash loop", () => {
+  for (const period of [6, 100]) {
+    it(`is one finding in every phase, with a restart every ${period} s`, async () => {
+      const seen = await new World({ partitions: [steady(), steady(600)], members: crashing(period) }, NOW).follow(120);
+      const findings = seen.map(
+        ({ verdict }) => `${verdict.state} ${verdict.partition}@${verdict.inputs.committed} ${verdict.lastProgressAt}`,
+      );
+      assert.deepEqual([...new Set(findings)], [`STALLED 1@6000 ${toTime(600)}`]);
+      assert.deepEqual(
+        [seen[0]?.verdict.rejoins, seen.at(-1)?.verdict.rejoins],
+        [Math.floor(402 / period), Math.floor(522 / period)],
+      );
+    });
+  }
+
+  it("is STOPPED after the supervisor has given up", async () => {
+    const { verdict } = await look({ partitions: [steady(600)], members: (s) => (s < 800 ? crashing(6)(s) : []) });
+    assert.equal(verdict.state, "STOPPED");
+  });
+
+  it("is not seen in a deployment that replaces five members", async () => {
+    const members = (s: number) => [0, 1, 2, 3, 4].map((n) => `${s < 981 + 4 * n ? "old" : "new"}${n}`);
+    assert.equal((await look({ partitions: [steady(980)], members })).verdict.rejoins, undefined);
+  });
+
+  it("gives its count as a lower bound where only samples show it", async () => {
+    const seen = await new World({ partitions: [steady(600)], members: crashing(6), isDenied: true }, NOW).follow(120);
+    assert.deepEqual(listStates(seen.slice(-8)), ["STALLED"]);
+    assert.match(inEnglish(seen.at(-1)?.verdict.text ?? { verbatim: "" }), /rejoined at least \d+ times/);
+  });
+});
+
+describe("the story of a group", () => {
+  it("has the true lag at each point, and the time without members", async () => {
+    const offsets = steady(780, 900);
+    const group = await look({ partitions: [offsets], members: away(781, 898) });
+    const { points = [], members = [] } = group.story?.(0) ?? {};
+    assert.ok(points.length > 40);
+    for (const { at, lag } of points) assert.equal(lag, offsets(toSecond(at))[1] - offsets(toSecond(at))[0]);
+    assert.deepEqual(
+      members.filter(({ hasMembers }) => !hasMembers),
+      [{ from: toTime(781), to: toTime(898), hasMembers: false }],
+    );
+    assert.deepEqual(listEvents(group), [["outage", 781, 898]]);
+  });
+
+  it("has no lag where timestamps are unreliable", async () => {
+    const group = await look({ partitions: [steady()], hasOldTimestamps: true });
+    assert.deepEqual(
+      group.story?.(0).points.filter(({ lag }) => lag !== null),
+      [{ at: toTime(NOW), lag: 23 }],
+    );
+  });
+
+  it("has a hang that is over, with the times of its commits", async () => {
+    assert.deepEqual(listEvents(await look({ partitions: [steady(300, 480), steady(300, 480)] })), [
+      ["stall", 300, 480],
+    ]);
+  });
+
+  it("has no stall for a marker that waited for the next record", async () => {
+    const fed: Offsets = (s) => [s < 615 ? 5 : 7, s < 610 ? 6 : 8];
+    assert.deepEqual(listEvents(await look({ partitions: [fed], markers: [5, 7] })), []);
+  });
+
+  it("has a crash loop as two lines", async () => {
+    const group = await look({ partitions: [steady(600)], members: crashing(6) });
+    assert.deepEqual(listEvents(group), [
+      ["restarts", 602, undefined],
+      ["stall", 600, undefined],
+    ]);
+  });
+
+  it("has the reset of several partitions once, also after the past is read again", async () => {
+    const rewound: Offsets = (s) => [s >= 900 && s < 920 ? 0 : 50, 50];
+    const world = new World({ partitions: [rewound, rewound] }, NOW);
+    await world.look();
+    assert.deepEqual(listEvents(await world.look(100)), [["reset", 900, 900]]);
+  });
+});

@@ -1,0 +1,137 @@
+import assert from "node:assert/strict";
+import { inEnglish } from "../../../../src/core/text";
+import { LagCurve } from "../../../../src/features/lag/past/curve";
+import type { GroupMemory, LagMemory } from "../../../../src/features/lag/past/memory";
+import type { GroupLag, LagSnapshot } from "../../../../src/features/lag/snapshot";
+import { eventually } from "../../../support/eventually";
+import { MINUTE } from "../scenario";
+import { DOWN } from "../simulated";
+import { steady, toTime, World } from "./world";
+
+const HUNG = { partitions: [steady(600)] };
+const summarize = ({ past, groups }: LagSnapshot) => `${past?.state} ${groups[0]?.verdict.state}`;
+const hasHole = (group: GroupLag) => group.story?.(0).points.some(({ lag }) => lag === null);
+
+describe("reading the past", () => {
+  for (const paused of [false, true]) {
+    it(`gives a ${paused ? "paused" : "live"} view the current numbers first, and the verdict without another interval`, async () => {
+      const world = new World(HUNG, 1_000);
+      let open = () => {};
+      world.gate = () =>
+        new Promise((resolve) => {
+          open = resolve;
+        });
+      const { snapshots, subscription } = world.subscribe();
+      if (paused) {
+        subscription.set({ paused });
+        subscription.read();
+      }
+      await world.clock.pass(100);
+      assert.deepEqual(snapshots.map(summarize), ["reading UNKNOWN"]);
+      open();
+      await eventually(
+        "the second snapshot",
+        () => snapshots.length,
+        (length) => length > 1,
+      );
+      assert.deepEqual(snapshots.map(summarize), ["reading UNKNOWN", "settled STALLED"]);
+    });
+  }
+
+  it("asks once about a healthy group, and again after a pause, which leaves no hole", async () => {
+    const world = new World({ partitions: [steady()] }, 1_000);
+    await world.follow(120);
+    assert.equal(world.requests.length, 1);
+    assert.equal(hasHole(await world.look(1_000)), false);
+    assert.deepEqual(
+      world.requests.map(({ since }) => since > toTime(1_000)),
+      [false, true],
+    );
+  });
+
+  it("reads in production once for each request, and no further back", async () => {
+    const world = new World({ ...HUNG, isProduction: true }, 1_000);
+    await world.follow(10);
+    assert.deepEqual([world.requests.length, world.monitor.last?.past?.state], [0, "onRequest"]);
+    world.monitor.requestPast(15 * MINUTE);
+    assert.equal((await world.look(5)).verdict.state, "STALLED");
+    await world.follow(60);
+    await world.look(600);
+    assert.deepEqual(
+      world.requests.map(({ since, until }) => until - since),
+      [15 * MINUTE],
+    );
+  });
+
+  it("works from samples where the past is denied, says why, and lacks nothing", async () => {
+    const world = new World({ ...HUNG, isDenied: true }, 1_000);
+    await world.follow(40);
+    const { past, missing, groups } = world.monitor.last ?? {};
+    assert.deepEqual([groups?.[0]?.verdict.state, missing, world.requests.length], ["SILENT", [], 1]);
+    assert.deepEqual([past?.since, past?.why && inEnglish(past.why)], [toTime(1_000), "Denied."]);
+    assert.equal(hasHole(await world.look(600)), true);
+  });
+
+  it("tries again a minute after a failure", async () => {
+    const world = new World(HUNG, 1_000);
+    world.gate = () => Promise.reject(DOWN);
+    await world.follow(55);
+    assert.deepEqual([world.requests.length, world.monitor.last?.missing], [1, []]);
+    world.gate = async () => {};
+    assert.equal((await world.look(5)).verdict.lastProgressAt, toTime(600));
+  });
+});
+
+describe("a reload without the server's past", () => {
+  async function watchHang(members?: () => string[]): Promise<LagMemory> {
+    let saved = "[]";
+    const memory: LagMemory = {
+      load: async () => JSON.parse(saved) as GroupMemory[],
+      save: (list) => {
+        saved = JSON.stringify([...list()]);
+      },
+    };
+    await new World({ ...HUNG, members, isDenied: true, memory }, 580).follow(120);
+    return memory;
+  }
+
+  it("keeps the age of a stall at the same offset, and the curve with a hole", async () => {
+    const group = await new World({ ...HUNG, isDenied: true, memory: await watchHang() }, 800).look();
+    assert.deepEqual([group.verdict.state, group.verdict.stalledFor], ["STALLED", 200_000]);
+    assert.deepEqual([group.story?.(0).points[0]?.at, hasHole(group)], [toTime(580), true]);
+  });
+
+  it("keeps it while the coordinator is still loading", async () => {
+    const memory = await watchHang();
+    await new World({ partitions: [], isDenied: true, memory }, 750).follow(5);
+    assert.equal((await new World({ ...HUNG, isDenied: true, memory }, 800).look()).verdict.stalledFor, 200_000);
+  });
+
+  it("starts anew at another offset", async () => {
+    const world = new World({ partitions: [steady(750)], isDenied: true, memory: await watchHang() }, 800);
+    assert.equal((await world.look()).verdict.state, "UNKNOWN");
+  });
+
+  it("gives time to consumers that were stopped before it", async () => {
+    const world = new World({ ...HUNG, isDenied: true, memory: await watchHang(() => []) }, 800);
+    assert.equal((await world.look()).verdict.state, "UNKNOWN");
+  });
+});
+
+describe("the curve of a day", () => {
+  it("stays within its bound, and keeps a peak of one sample and the edges of a hole", () => {
+    const curve = new LagCurve();
+    for (let s = 0; s <= 80_000; s += 5) {
+      curve.add(toTime(s), s === 5_000 ? 9_999 : s > 9_000 && s < 9_100 ? Number.NaN : s % 50);
+      curve.thin(1_000);
+    }
+    const points = curve.list();
+    assert.ok(points.length <= 1_000);
+    assert.ok(points.some(({ at, lag }) => at === toTime(5_000) && lag === 9_999));
+    const around = curve.list(toTime(9_000), toTime(9_100)).map(({ lag }) => lag);
+    assert.deepEqual(
+      around.filter((lag, index) => lag !== around[index - 1]),
+      [0, null, 0],
+    );
+  });
+});

@@ -1,0 +1,156 @@
+// A server that remembers a script, second by second. Hours of a past cannot be had from a real one.
+import assert from "node:assert/strict";
+import type { GroupSample, LagSource, RecordQuery } from "../../../../src/core/contract/lag";
+import type { GroupPast, MemberChange, PastRequest } from "../../../../src/core/contract/lag-past";
+import { text } from "../../../../src/core/text";
+import { LagMonitor } from "../../../../src/features/lag/monitor";
+import type { LagMemory } from "../../../../src/features/lag/past/memory";
+import type { LagSnapshot } from "../../../../src/features/lag/snapshot";
+import { ManualClock } from "../../../support/manual-clock";
+import { EMPTY, group, member, partition, SECOND, STABLE, START } from "../scenario";
+
+/** The committed offset and the end of a partition at a second. */
+export type Offsets = (second: number) => readonly [committed: number, end: number];
+
+export interface Script {
+  readonly partitions: readonly Offsets[];
+  /** The IDs of the members, of which the first owns every partition. Default: one that stays. */
+  members?(second: number): readonly string[];
+  readonly more?: Partial<GroupSample>;
+  readonly markers?: readonly number[];
+  readonly openAt?: bigint;
+  readonly hasOldTimestamps?: boolean;
+  readonly isDenied?: boolean;
+  readonly isProduction?: boolean;
+  readonly memory?: LagMemory;
+}
+
+export const toTime = (second: number) => START + second * SECOND;
+export const toSecond = (time: number) => Math.floor((time - START) / SECOND);
+const range = (length: number) => Array.from({ length }, (_, n) => n);
+
+/** Ten records a second, and a commit at each fifth second outside of a pause. */
+export const steady =
+  (pauseFrom = Number.POSITIVE_INFINITY, pauseTo = Number.POSITIVE_INFINITY): Offsets =>
+  (s) => [10 * (s >= pauseFrom && s < pauseTo ? pauseFrom : s - (s % 5)), 10 * s + 3];
+
+export class World implements LagSource {
+  readonly clock: ManualClock;
+  readonly monitor: LagMonitor;
+  readonly requests: PastRequest[] = [];
+  /** Runs before the past is returned. */
+  gate = async () => {};
+
+  constructor(
+    private readonly script: Script,
+    second: number,
+  ) {
+    this.clock = new ManualClock(toTime(second));
+    this.monitor = new LagMonitor({
+      run: (signal, call) => call(this, signal),
+      clock: this.clock,
+      isProduction: () => script.isProduction === true,
+      memory: () => script.memory,
+    });
+  }
+
+  /** One read after some seconds. */
+  async look(after = 0) {
+    this.clock.jump(after * SECOND);
+    const [found] = (await this.monitor.once(new AbortController().signal, ["billing"])).groups;
+    assert.ok(found);
+    return found;
+  }
+
+  /** A read every 5 seconds. */
+  async follow(seconds: number) {
+    const seen = [await this.look()];
+    for (let passed = 0; passed < seconds; passed += 5) seen.push(await this.look(5));
+    return seen;
+  }
+
+  subscribe() {
+    const snapshots: LagSnapshot[] = [];
+    const subscription = this.monitor.subscribe({
+      intervalMs: 5 * SECOND,
+      listener: ({ snapshot }) => snapshot && snapshots.push(snapshot),
+    });
+    return { snapshots, subscription };
+  }
+
+  async sample() {
+    const { partitions, more, openAt } = this.script;
+    const second = toSecond(this.clock.now());
+    const ids = this.membersAt(second);
+    const rows = partitions.map((offsets, n) => ({
+      ...partition(offsets(second), "orders", n),
+      ...(openAt && { lastStable: openAt }),
+      member: ids[0],
+    }));
+    const members = ids.map((id, n) => member(id, ...(n ? [] : range(rows.length))));
+    return {
+      takenAt: this.clock.now(),
+      groups: [group(rows, { ...(ids.length ? STABLE : EMPTY), members, ...more })],
+      missing: [],
+    };
+  }
+
+  async recordTimes(positions: readonly RecordQuery[]) {
+    return positions.map((position) => {
+      const found = Number(position.offset) + Number(this.script.markers?.includes(Number(position.offset)) ?? 0);
+      const at = this.writtenAt(position.partition, found);
+      if (at === undefined) return position;
+      return { ...position, found: BigInt(found), timestamp: this.script.hasOldTimestamps ? Date.UTC(2020, 0) : at };
+    });
+  }
+
+  async readPast(request: PastRequest) {
+    this.requests.push(request);
+    await this.gate();
+    if (this.script.isDenied) return { groups: new Map(), why: text("Denied.") };
+    return {
+      groups: new Map([["billing", this.remember(Math.max(0, toSecond(request.since)), toSecond(request.until))]]),
+    };
+  }
+
+  retention = async () => new Map();
+  groupAddress = () => ({ profile: "local", connection: "kafka", path: [] });
+
+  private remember(since: number, until: number): GroupPast {
+    const seconds = range(until + 1);
+    const looked = seconds.filter((s) => s >= since && s < until && (until - s) % (until - s <= 60 ? 5 : 30) === 0);
+    const partitions = this.script.partitions.map((offsets, n) => {
+      const moves = seconds.filter((s) => s === 0 || offsets(s)[0] !== offsets(s - 1)[0]);
+      const commits = {
+        times: Float64Array.from(moves, toTime),
+        offsets: BigInt64Array.from(moves, (s) => BigInt(offsets(s)[0])),
+        isWhole: true,
+      };
+      if (this.script.hasOldTimestamps) return { commits };
+      return {
+        commits,
+        ends: looked.map((s) => BigInt(offsets(s)[1])),
+        nextWrittenAt: this.writtenAt(n, offsets(until)[0]),
+      };
+    });
+    const changes = seconds.flatMap((s): MemberChange[] => {
+      const [before, now] = [s ? this.membersAt(s - 1) : [], this.membersAt(s)];
+      const joined = now.filter((id) => !before.includes(id)).length;
+      return joined || now.length !== before.length
+        ? [{ at: toTime(s), count: now.length, joined, client: "app" }]
+        : [];
+    });
+    return { times: looked.map(toTime), partitions, members: { changes, topics: ["orders"] } };
+  }
+
+  private membersAt(second: number) {
+    return this.script.members?.(second) ?? ["a"];
+  }
+
+  private writtenAt(index: number, offset: number) {
+    const second = range(toSecond(this.clock.now()) + 1).find(
+      (s) => (this.script.partitions[index]?.(s)[1] ?? 0) > offset,
+    );
+    return second === undefined ? undefined : toTime(second);
+  }
+}
