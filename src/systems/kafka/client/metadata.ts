@@ -250,14 +250,23 @@ export async function clusterOperations(cluster: Cluster): Promise<number | "uns
 /** Bits of `authorizedOperations`. */
 export const DESCRIBE = 1 << 8;
 const DESCRIBE_CONFIGS = 1 << 10;
+const READ = 1 << 3;
 
-/** The topics whose configuration the user may not read. Unlike a denied request, this question is not logged. */
-export async function findDeniedConfigs(cluster: Cluster, names: readonly string[]): Promise<ReadonlySet<string>> {
+/** The topics whose configuration the user may not read. */
+export const findDeniedConfigs = (cluster: Cluster, names: readonly string[]): Promise<ReadonlySet<string>> =>
+  findDenied(cluster, names, DESCRIBE_CONFIGS);
+
+/** The topics whose records the user may not read. */
+export const findUnreadable = (cluster: Cluster, names: readonly string[]): Promise<ReadonlySet<string>> =>
+  findDenied(cluster, names, READ);
+
+/** Unlike a denied request, this question is not logged. */
+async function findDenied(cluster: Cluster, names: readonly string[], operation: number): Promise<ReadonlySet<string>> {
   const denied = new Set<string>();
   const take = (topic: Fields) => {
     // Without Describe, which every listed topic has, the server does not report permissions.
     const bits = topic.number("topicAuthorizedOperations", NOT_TOLD);
-    if (bits & DESCRIBE && !(bits & DESCRIBE_CONFIGS)) denied.add(topic.optionalString("name") ?? "");
+    if (bits & DESCRIBE && !(bits & operation)) denied.add(topic.optionalString("name") ?? "");
   };
   const fields = { ...buildMetadataRequest(names), includeTopicAuthorizedOperations: true };
   await cluster.ask("Metadata", fields, WITHOUT_CREATING, { list: "topics", take });

@@ -17,8 +17,8 @@ const WITH_ISOLATION = 2;
 /** Numbers of partitions by topic. */
 export type Named = ReadonlyMap<string, readonly number[]>;
 
-/** Receives the answer for one partition: its offset, or Kafka's error code (0: none). */
-type Take = (partition: number, offset: bigint, error: number) => void;
+/** Receives the answer for one partition: its offset, or Kafka's error code (0: none), and the record's time or -1. */
+type Take = (partition: number, offset: bigint, error: number, timestamp: bigint) => void;
 
 /**
  * Asks a leader for offsets by time, in one request.
@@ -49,8 +49,9 @@ export async function askOffsets(
       const columns = topic.columns("partitions");
       const errors = columns.numbers("errorCode");
       const offsets = columns.bigints("offset");
+      const timestamps = columns.bigints("timestamp");
       for (const [at, partition] of columns.numbers("partitionIndex").entries()) {
-        take(partition, offsets[at] ?? -1n, errors[at] ?? 0);
+        take(partition, offsets[at] ?? -1n, errors[at] ?? 0, timestamps[at] ?? -1n);
       }
     },
   };

@@ -160,6 +160,8 @@ export function groupSample(reading: GroupResponses, partitions: Partitions): Gr
     ...(members ? { members } : {}),
     partitions: partitionSamples(reading, members ?? [], partitions),
     ...(leftTopics.length ? { leftTopics } : {}),
+    // A group gets its protocol type from its first member, and keeps it.
+    ...(listing.protocolType === "" ? { isSimple: true } : {}),
     ...findProblem(reading),
   };
 }

@@ -3,19 +3,16 @@ import type { Join, Joins, JoinsMark, Missing } from "../../../core/contract/lag
 import type { LoggedRecord } from "../../../core/contract/log-changes";
 import { hasCode, isFailure, orFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import type { Decoded } from "../../../core/values/decoded";
 import { DecodeError } from "../../../decoders/budget";
 import type { Cluster } from "../client/cluster";
 import { findGroupPartition } from "../client/coordinators";
 import { findTopic, GROUPS_TOPIC } from "../client/metadata";
 import { LATEST, listOffsets } from "../client/offsets";
-import { decodeInternal } from "../records/internal-topics";
 import { readPage } from "../records/read-page";
+import { listMembers, readMemberRecord } from "./member-records";
 
 /** Pages that are read beyond the first of each partition. Commits fill the same log. */
 const MAX_FURTHER_PAGES = 16;
-/** The types of the records with members: of classic groups, and of those of KIP-848. */
-const MEMBER_RECORDS: readonly (number | undefined)[] = [2, 5];
 const UNKNOWN_END = -1n;
 const JOINS = text("Consumers that left without a commit");
 
@@ -54,28 +51,15 @@ export async function readJoins(cluster: Cluster, ids: readonly string[], since:
 
 /** Returns false if the record has an unknown format. */
 function addJoin(groups: Map<string, Join>, wanted: ReadonlySet<string>, record: LoggedRecord): boolean {
-  if (record.key?.[0] !== 0 || !MEMBER_RECORDS.includes(record.key[1])) return true;
   try {
-    const { key, value } = decodeInternal(GROUPS_TOPIC, record);
-    const id = String(getField(key, "group") ?? getField(key, "groupId"));
-    if (!wanted.has(id)) return true;
-    const topics = [
-      ...(groups.get(id)?.topics ?? []),
-      ...getList(value, "members").flatMap((member) => getList(member, "subscription")),
-      ...getList(value, "subscribedTopicNames"),
-    ].map(String);
+    const found = readMemberRecord(record);
+    if (!found || !wanted.has(found.group) || found.is === "assignment") return true;
+    const id = found.group;
+    const topics = [...(groups.get(id)?.topics ?? []), ...listMembers(found).flatMap((member) => member.topics)];
     if (topics.length) groups.set(id, { topics: [...new Set(topics)], changedAt: record.timestamp });
     return true;
   } catch (error) {
     if (error instanceof DecodeError) return false;
     throw error;
   }
-}
-
-const getField = (fields: Decoded, name: string): Decoded | undefined =>
-  fields instanceof Map ? fields.get(name) : undefined;
-
-function getList(fields: Decoded, name: string): readonly Decoded[] {
-  const list = getField(fields, name);
-  return Array.isArray(list) ? list : [];
 }

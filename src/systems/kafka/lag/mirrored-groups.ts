@@ -8,7 +8,6 @@ import { CHECKPOINTS_TOPIC, parseCheckpoint } from "../../../core/frameworks/mir
 import { text } from "../../../core/text";
 import { RecentCache } from "../../kit/recent-cache";
 import type { Cluster } from "../client/cluster";
-import type { GroupListing } from "../client/groups";
 import { fetchMetadata, type Topic } from "../client/metadata";
 import { fetchExtents, greater } from "../client/offsets";
 import { readPage } from "../records/read-page";
@@ -32,15 +31,9 @@ export class MirroredGroups {
   private readonly topics = new RecentCache<Set<Topic>>(TOPICS_TTL_MS);
 
   /** Sets `isMirrored`. It sends nothing unless a group has commits, and has never had a member. */
-  async mark(
-    cluster: Cluster,
-    groups: readonly GroupSample[],
-    listings: readonly GroupListing[],
-  ): Promise<readonly GroupSample[]> {
-    // A group gets its protocol type from its first member, and keeps it.
-    const unjoined = new Set(listings.filter(({ protocolType }) => protocolType === "").map(({ id }) => id));
+  async mark(cluster: Cluster, groups: readonly GroupSample[]): Promise<readonly GroupSample[]> {
     const candidates = groups.filter(
-      ({ id, phase, partitions }) => unjoined.has(id) && phase === "empty" && partitions.length > 0,
+      ({ isSimple, phase, partitions }) => isSimple && phase === "empty" && partitions.length > 0,
     );
     if (!candidates.every((group) => this.isMirrored(group))) {
       const timeout = Math.min(MAX_READING_MS, cluster.timeout / 4);

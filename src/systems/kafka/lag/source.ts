@@ -15,16 +15,19 @@ import { markJoins, readJoins } from "./joins";
 import { MirroredGroups } from "./mirrored-groups";
 import { readNextRecord } from "./next-record";
 import { groupProblem, missingParts, Partitions } from "./partitions";
+import { PastReader } from "./past/past-reader";
 import { fetchRecordTimes } from "./record-times";
 
 export function kafkaLag(connection: Connection, run: RunCall): LagSource {
   const sampler = new Sampler();
   const retentions = new RetentionReader();
+  const past = new PastReader();
   return {
     sample: (request, signal) => run(signal, ({ cluster }) => sampler.take(cluster, request)),
     recordTimes: (positions, signal) => run(signal, ({ cluster }) => fetchRecordTimes(cluster, positions)),
     retention: (topics, signal) => run(signal, ({ cluster }) => retentions.read(cluster, topics)),
     groupAddress: (group) => addressIn({ connection }, "groups", group),
+    readPast: (request, signal) => run(signal, ({ cluster }) => past.read(cluster, request)),
     partitions: {
       address: (topic, partition) => addressIn({ connection }, "topics", topic, String(partition)),
       nextRecord: (position, signal) => run(signal, (call) => readNextRecord(call, position)),
@@ -160,7 +163,7 @@ class Sampler {
       samples.push(groupSample(reading, partitions));
       if (slice.isOver) await slice.next(signal);
     }
-    const groups = await this.mirrored.mark(cluster, samples, listings);
+    const groups = await this.mirrored.mark(cluster, samples);
     const known = new Set(listings.map(({ id }) => id));
     const denied = await deniedGroups(
       cluster,

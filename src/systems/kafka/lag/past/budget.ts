@@ -1,0 +1,20 @@
+const MIB = 1024 * 1024;
+
+/** What one reading of the past may cost. docs/reference/limits.md states these numbers. */
+export const BUDGET = {
+  /** Bytes of `__consumer_offsets`. An hour of 500 partitions with a commit every 5 s has about 25 MiB. */
+  logBytes: 48 * MIB,
+  /** The same if only members are read, which happens several times a minute. */
+  memberBytes: 4 * MIB,
+  /** The share of those bytes that may be older than the requested period. */
+  earlierShare: 1 / 8,
+  /** Lookups of one partition at one time. For each, a broker searches an index and reads a batch. */
+  lookups: 30_000,
+  /** Bytes of the groups' topics, which show whether their timestamps are in order. */
+  probeBytes: 8 * MIB,
+  /** The time of each step, as a share of the connection's timeout. */
+  logTime: 0.3,
+  lookupTime: 0.2,
+  probeTime: 0.1,
+};
+export type PastBudget = Readonly<typeof BUDGET>;

@@ -1,0 +1,131 @@
+import { groupBy } from "../../../../core/collections/group-by";
+import type { MemberChange, MembersPast } from "../../../../core/contract/lag-past";
+import { type LoggedMember, listMembers, type MemberRecord } from "../member-records";
+
+interface Entry {
+  readonly at: number;
+  readonly record: MemberRecord;
+}
+
+/** Members by ID. Of one that joined before the records that were read, only the ID is known. */
+type Members = Map<string, LoggedMember | undefined>;
+
+/** Collects the records about the members of one group, newest first. Times are the broker's. */
+export class MemberTrack {
+  private readonly entries: Entry[] = [];
+  /** The time before which records may be missing. */
+  private brokenAt?: number;
+  private isClosed = false;
+  private isWhole = false;
+
+  /** Adds the record that precedes the others in the log. */
+  add(at: number, record: MemberRecord): void {
+    if (this.isClosed) return;
+    const isBroken = this.brokenAt !== undefined;
+    // Compaction keeps the last roster, which has held ever since.
+    if (!isBroken || (record.is === "roster" && !this.entries.length)) this.entries.push({ at, record });
+    this.isClosed = isBroken;
+  }
+
+  /** Notes that records before a time were compacted, or could not be read. */
+  interrupt(at: number, isCompacted: boolean): void {
+    this.brokenAt ??= at;
+    this.isClosed ||= !isCompacted || this.entries.length > 0;
+  }
+
+  /** Notes that the log has no older record. */
+  finish(): void {
+    this.isWhole = this.brokenAt === undefined;
+    this.isClosed = true;
+  }
+
+  get isEmpty(): boolean {
+    return !this.entries.length;
+  }
+
+  /** Whether the records alone do not tell all members. */
+  get needsPresent(): boolean {
+    return !this.isWhole && !this.beginsWithRoster;
+  }
+
+  /** Whether older records would tell the members at `since`, or, if `wantsLast`, their last change. */
+  needsEarlier(since: number, wantsLast: boolean): boolean {
+    const oldest = this.entries.at(-1);
+    return !this.isClosed && (oldest ? this.beginsWithRoster && oldest.at > since : wantsLast);
+  }
+
+  /**
+   * Replays the records.
+   * @param present the IDs of the members at some moment in the part of the log that was read
+   * @param readFrom the time at which that part begins
+   */
+  toPast(
+    present: readonly string[] | undefined,
+    readFrom: number,
+    until: number,
+    toLocal: (at: number) => number,
+  ): MembersPast | undefined {
+    // One operation, such as replacing a static member or changing the protocol, writes several records at once.
+    const steps = groupBy(this.entries.toReversed(), ({ at }) => at);
+    let members: Members = new Map();
+    let changes: MemberChange[] = [];
+    let latest: Members = members;
+    if (this.needsPresent) {
+      if (!present) return undefined;
+      members = findEarlierMembers(present, steps.values());
+      changes.push({ at: toLocal(this.brokenAt ?? readFrom), count: members.size, joined: 0 });
+    }
+    let isKnown = this.isWhole || this.needsPresent;
+    for (const [at, step] of steps) {
+      if (at > until) break;
+      const before = members;
+      members = applyStep(before, step);
+      const joined = isKnown ? [...members].filter(([id]) => !before.has(id)) : [];
+      const client = joined[0]?.[1]?.client;
+      isKnown = true;
+      if (members.size) latest = members;
+      if (!members.size && step.at(-1)?.record.is === "deleted") [changes, latest] = [[], members];
+      else if (!changes.length || joined.length || members.size !== before.size)
+        changes.push({ at: toLocal(at), count: members.size, joined: joined.length, ...(client && { client }) });
+    }
+    return changes.length ? { changes, ...findTopics(latest) } : undefined;
+  }
+
+  private get beginsWithRoster(): boolean {
+    return this.entries.at(-1)?.record.is === "roster";
+  }
+}
+
+function applyStep(before: Members, step: readonly Entry[]): Members {
+  if (step.every(({ record }) => record.is === "assignment")) return before;
+  const members = new Map(before);
+  for (const { record } of step) {
+    if (record.is === "roster" || record.is === "deleted") members.clear();
+    if (record.is === "left") members.delete(record.id);
+    for (const member of listMembers(record)) members.set(member.id, member);
+  }
+  return members;
+}
+
+/** The members before some steps. A member is also written when it changes, but only a join brings a first assignment. */
+function findEarlierMembers(present: readonly string[], steps: Iterable<readonly Entry[]>): Members {
+  const wasMember = new Map<string, boolean>();
+  const note = (id: string, was: boolean) => wasMember.set(id, wasMember.get(id) ?? was);
+  for (const step of steps) {
+    const first = new Set(
+      step.flatMap(({ record }) => (record.is === "assignment" && record.isFirst ? record.id : [])),
+    );
+    for (const { record } of step) {
+      if ("id" in record) note(record.id, true);
+      for (const { id } of listMembers(record)) note(id, record.is === "member" && !first.has(id));
+    }
+  }
+  for (const id of present) note(id, true);
+  return new Map([...wasMember].filter(([, was]) => was).map(([id]) => [id, undefined]));
+}
+
+function findTopics(members: Members): Pick<MembersPast, "topics"> {
+  const all = [...members.values()];
+  if (!all.length || all.some((member) => !member || member.hasOtherTopics)) return {};
+  return { topics: [...new Set(all.flatMap((member) => member?.topics ?? []))] };
+}

@@ -1,0 +1,47 @@
+import type { PartitionSample } from "../../../../core/contract/lag";
+import type { CommitLog, PartitionPast } from "../../../../core/contract/lag-past";
+import { findEnd, findWrittenAt } from "./judge-ends";
+import { PartitionFacts } from "./partition-facts";
+import { findDelays } from "./stamp-delays";
+
+/** Joins the commits of groups with the ends of their partitions, which groups share. */
+export class PartitionPasts {
+  private readonly facts = new Map<string, PartitionFacts>();
+  private readonly pasts = new Map<CommitLog, PartitionPast>();
+
+  get partitions(): readonly PartitionFacts[] {
+    return [...this.facts.values()];
+  }
+
+  add({ topic, partition, logStart, end }: PartitionSample, commits: CommitLog): void {
+    if (logStart === undefined || end === undefined) return;
+    const key = `${partition} ${topic}`;
+    const facts = this.facts.get(key) ?? new PartitionFacts({ topic, partition }, logStart, end);
+    this.facts.set(key, facts);
+    facts.addReader(commits);
+  }
+
+  /** Derives the ends from what has been added to `partitions`. */
+  *judge(times: readonly number[], until: number, now: number): Generator<void, void> {
+    // If no record of a partition was ever consumed, the others of its topic tell the delay of its producers.
+    const isUnread = (facts: PartitionFacts) => facts.findReached(until) <= facts.start;
+    const delays = new Map<string, number>();
+    const { partitions } = this;
+    for (const facts of [...partitions.filter((one) => !isUnread(one)), ...partitions.filter(isUnread)]) {
+      const { topic } = facts.name;
+      const stamps = findDelays(facts, until, now, isUnread(facts) ? delays.get(topic) : undefined);
+      const delay = stamps ? stamps.at(-1)?.delay : Infinity;
+      if (delay !== undefined && !isUnread(facts)) delays.set(topic, Math.max(delay, delays.get(topic) ?? 0));
+      const ends = times.map((at) => findEnd(facts, stamps, at, until));
+      for (const commits of facts.readers) {
+        const nextWrittenAt = findWrittenAt(facts, stamps, commits.offsets.at(-1) ?? facts.end, until);
+        this.pasts.set(commits, { commits, ends, ...(nextWrittenAt !== undefined && { nextWrittenAt }) });
+      }
+      yield;
+    }
+  }
+
+  get(commits: CommitLog | undefined): PartitionPast {
+    return commits ? (this.pasts.get(commits) ?? { commits }) : {};
+  }
+}

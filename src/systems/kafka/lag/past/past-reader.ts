@@ -1,0 +1,105 @@
+// The lag at a time is the end of the partition then, less the last commit before it.
+// 1. read-groups.ts reads commits and members from `__consumer_offsets`, newest first.
+// 2. read-ends.ts looks up the ends by time, and reads a few batches where the result is in doubt.
+// 3. partition-pasts.ts keeps the ends for which the producers' timestamps can be trusted.
+import type { GroupPast, LagPast, PastRequest } from "../../../../core/contract/lag-past";
+import { inSlices, TimeSlice, withDeadline } from "../../../../core/deadline";
+import { hasCode, orFailure } from "../../../../core/failure";
+import { type Text, text } from "../../../../core/text";
+import { RecentCache } from "../../../kit/recent-cache";
+import type { Cluster } from "../../client/cluster";
+import { findTopic, findUnreadable, GROUPS_TOPIC, type Topic } from "../../client/metadata";
+import { fetchControllerSkew } from "./broker-clock";
+import { BUDGET, type PastBudget } from "./budget";
+import { chooseTimes } from "./choose-times";
+import { PartitionPasts } from "./partition-pasts";
+import { readEnds } from "./read-ends";
+import { NO_LOG, readLoggedGroups } from "./read-groups";
+
+const DENIED = text("Your user is not authorized to read {0}, which has the earlier commits.", GROUPS_TOPIC);
+const FEWER_ENDS = text("The earlier lag of some partitions was not read.");
+/** How long readings of members reuse what is known about the permission and the clock. */
+const CACHE_MS = 5 * 60_000;
+
+/** Reads the past of the groups of one cluster. */
+export class PastReader {
+  private readonly refusal = new RecentCache<Text>(CACHE_MS);
+  private readonly skew = new RecentCache<number>(CACHE_MS);
+
+  constructor(private readonly budget: PastBudget = BUDGET) {}
+
+  async read(shared: Cluster, request: PastRequest): Promise<LagPast> {
+    const groups = request.groups.filter(({ problem }) => problem?.kind !== "denied");
+    const why = request.isMembersOnly ? this.refusal.get("") : undefined;
+    if (why || !groups.length) return { groups: new Map(), ...(why && { why }) };
+    // A broker handles the requests of a connection in order, and samples must not wait behind the lookups.
+    const cluster = request.isMembersOnly ? shared : shared.separate();
+    try {
+      // A broker logs each denied request, but not a question about permissions.
+      const [topic, unreadable] = await Promise.all([
+        findTopic(shared, GROUPS_TOPIC),
+        findUnreadable(shared, [GROUPS_TOPIC]),
+      ]);
+      if (!topic?.partitions.length) return this.refuse(NO_LOG);
+      if (unreadable.size) return this.refuse(DENIED);
+      this.refusal.clear();
+      const skew = await this.skew.load("", shared.signal, () => this.readSkew(shared), !request.isMembersOnly);
+      return await this.readLog(cluster, topic, { ...request, groups }, skew);
+    } catch (error) {
+      if (hasCode(error, "denied")) return this.refuse(DENIED);
+      if (hasCode(error, "unsupported")) return this.refuse(NO_LOG);
+      throw error;
+    } finally {
+      if (cluster !== shared) cluster.close();
+    }
+  }
+
+  private refuse(why: Text): LagPast {
+    this.refusal.set("", why);
+    return { groups: new Map(), why };
+  }
+
+  /** Without a controller, the request hangs, and so would all later ones on its connection. */
+  private async readSkew(shared: Cluster): Promise<number> {
+    const cluster = shared.separate();
+    const ms = cluster.timeout * this.budget.probeTime;
+    const skew = await withDeadline(text("The operation"), ms, cluster.signal, (inner) =>
+      fetchControllerSkew(cluster.with(inner)),
+    )
+      .catch(orFailure(cluster.signal))
+      .finally(() => cluster.close());
+    return typeof skew === "number" ? skew : 0;
+  }
+
+  private async readLog(
+    cluster: Cluster,
+    topic: Topic,
+    request: PastRequest,
+    controllerSkew: number,
+  ): Promise<LagPast> {
+    const { since, until } = request;
+    const logged = await readLoggedGroups(cluster, topic, request, controllerSkew, this.budget);
+    const pasts = new PartitionPasts();
+    const slice = new TimeSlice();
+    for (const { id, partitions } of request.groups) {
+      for (const [index, row] of partitions.entries()) {
+        const commits = logged.groups.get(id)?.commits[index];
+        if (commits) pasts.add(row, commits);
+      }
+      if (slice.isOver) await slice.next(cluster.signal);
+    }
+    const logs = [...logged.groups.values()].map(({ commits }) => commits.flatMap((log) => log ?? []));
+    const wanted = { partitions: pasts.partitions, times: chooseTimes(since, until, logs), until, skew: logged.skew };
+    const { times, isPartial } = await readEnds(cluster, wanted, this.budget);
+    await inSlices(pasts.judge(times, until, Date.now()), cluster.signal);
+    const groups = new Map<string, GroupPast>();
+    for (const { id, partitions: rows } of request.groups) {
+      const { commits, members } = logged.groups.get(id) ?? {};
+      if (!commits) continue;
+      const partitions = request.isMembersOnly ? [] : rows.map((_, index) => pasts.get(commits[index]));
+      groups.set(id, { times, partitions, ...(members && { members }) });
+    }
+    const why = logged.why ?? (isPartial ? FEWER_ENDS : undefined);
+    return { groups, ...(why && { why }) };
+  }
+}

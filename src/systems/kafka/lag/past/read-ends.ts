@@ -1,0 +1,81 @@
+import { TimeSlice } from "../../../../core/deadline";
+import type { Cluster } from "../../client/cluster";
+import { describePermittedConfigs } from "../../client/configs";
+import { fetchMetadata, findUnreadable } from "../../client/metadata";
+import type { PastBudget } from "./budget";
+import { ESSENTIAL_TIMES } from "./choose-times";
+import { chooseProbes } from "./judge-ends";
+import { lookUpEnds } from "./look-up-ends";
+import type { PartitionFacts } from "./partition-facts";
+import { type Probe, probeBatches } from "./probe-batches";
+
+const KEYS = [
+  "cleanup.policy",
+  "min.compaction.lag.ms",
+  "remote.storage.enable",
+  "local.retention.ms",
+  "local.retention.bytes",
+] as const;
+/** The period that is looked up even if it may be in tiered storage, since the rules need it. */
+const MIN_LOCAL_MS = 10 * 60_000;
+
+interface EndsRequest {
+  /** Both have the most important first. The first time is the oldest. */
+  readonly partitions: readonly PartitionFacts[];
+  readonly times: readonly number[];
+  readonly until: number;
+  readonly skew: number;
+}
+
+/** Adds lookups and batches to the partitions. Returns the times that were looked up, and whether partitions lack them. */
+export async function readEnds(
+  cluster: Cluster,
+  { partitions, times, until, skew }: EndsRequest,
+  budget: PastBudget,
+): Promise<{ readonly times: readonly number[]; readonly isPartial: boolean }> {
+  const [oldest] = times;
+  const moving = partitions.filter((facts) => oldest !== undefined && facts.findReached(oldest) < facts.end);
+  const chosen = moving.slice(0, budget.lookups / ESSENTIAL_TIMES);
+  const unreadable = chosen.length ? await describeTopics(cluster, chosen, until) : undefined;
+  const led = chosen.filter(({ leader }) => leader >= 0);
+  const allow = (share: number) => Math.max(1, Math.min(cluster.timeout * share, cluster.timeLeft / 2));
+  const done = await lookUpEnds(cluster, led, times, { lookups: budget.lookups, ms: allow(budget.lookupTime), skew });
+  const slice = new TimeSlice();
+  const probes: Probe[] = [];
+  for (const facts of led) {
+    if (!unreadable?.has(facts.name.topic)) probes.push({ facts, offsets: chooseProbes(facts, until), misses: 0 });
+    if (slice.isOver) await slice.next(cluster.signal);
+  }
+  await probeBatches(cluster, probes, { bytes: budget.probeBytes, ms: allow(budget.probeTime), skew });
+  // Each time costs memory for every partition, even where it needs no lookup.
+  const affordable = Math.max(ESSENTIAL_TIMES, MAX_ENDS / partitions.length);
+  return {
+    times: times.slice(0, Math.min(done, affordable)).sort((one, other) => one - other),
+    isPartial: moving.some(({ lookups }) => !lookups.length),
+  };
+}
+
+const MAX_ENDS = 500_000;
+
+/** Adds the leaders and the settings. Returns the topics whose records the user may not read. */
+async function describeTopics(cluster: Cluster, partitions: readonly PartitionFacts[], until: number) {
+  const names = [...new Set(partitions.map(({ name }) => name.topic))];
+  const [{ topics }, configs, unreadable] = await Promise.all([
+    fetchMetadata(cluster, names),
+    describePermittedConfigs(cluster, names, KEYS),
+    findUnreadable(cluster, names),
+  ]);
+  const byName = new Map(topics.map((topic) => [topic.name, topic.partitions]));
+  for (const facts of partitions) {
+    const { topic, partition } = facts.name;
+    const get = (key: (typeof KEYS)[number]) => configs.get(topic)?.entries.find(({ name }) => name === key)?.value;
+    facts.leader = byName.get(topic)?.find(({ index }) => index === partition)?.leader ?? -1;
+    facts.isCompacted = get("cleanup.policy")?.includes("compact");
+    facts.intactFrom = until - Number(get("min.compaction.lag.ms") ?? 0);
+    // A negative limit keeps the local copy for as long as the remote one.
+    const localMs = Number(get("local.retention.bytes")) >= 0 ? 0 : Number(get("local.retention.ms"));
+    if (get("remote.storage.enable") === "true" && localMs >= 0)
+      facts.localFrom = until - Math.max(MIN_LOCAL_MS, localMs);
+  }
+  return unreadable;
+}
