@@ -325,6 +325,11 @@ export interface LagOptions {
    * `group` or `id`.
    */
   readonly groups?: readonly string[];
+  /**
+   * Adds `past` and `events` from this moment on: a duration ago such as `"1h"`, a time such as `"2026-03-04T10:30Z"`, or
+   * milliseconds since 1970. At most a day is known. In a production profile, the server's past is read only with it.
+   */
+  readonly since?: string | number;
   readonly signal?: AbortSignal;
 }
 
@@ -341,6 +346,41 @@ export interface ApiLag extends ApiCompleteness, ApiIgnored {
   readonly unchecked: readonly string[];
   /** says that there are job queues outside of the address, or what an empty result cannot show */
   readonly hint?: string;
+  /** Only with `since`. A past that is unknown does not affect `complete`. */
+  readonly history?: ApiLagHistory;
+}
+
+/** How much of the requested past is known. Times are milliseconds since 1970. */
+export interface ApiLagHistory {
+  /** The start of the requested period. */
+  readonly since: number;
+  /** The earliest time in that period of which anything is known. The `past` of a group may begin later. */
+  readonly knownSince: number;
+  /** Why not more is known. */
+  readonly why?: string;
+}
+
+export interface ApiLagPoint {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** The total lag in decimal digits. Null: it is unknown from the point before this one to the point after it. */
+  readonly lag: string | null;
+}
+
+export interface ApiLagEvent {
+  /** `outage`: no members · `stall`: no progress · `restarts`: members left and rejoined · `reset`: an offset was set */
+  readonly kind: string;
+  /** Milliseconds since 1970. It may be before `since`. */
+  readonly from: number;
+  /** Null while it lasts, and equal to `from` for a moment. */
+  readonly to: number | null;
+  readonly text: string;
+  /** True: work waited because of it. */
+  readonly trouble: boolean;
+  /** The record at which the group stood, or to which it was set. */
+  readonly topic?: string;
+  readonly partition?: number;
+  readonly offset?: string;
 }
 
 /**
@@ -351,7 +391,7 @@ export type ApiJobState = "waiting" | "active" | "delayed" | "blocked" | "retryi
 
 /** It has the number of stored jobs in each state. null: the library does not record it, or it was not read. */
 export interface ApiJobQueue
-  extends Pick<ApiGroupLag, "verdict" | "problem">,
+  extends Pick<ApiGroupLag, "verdict" | "problem" | "past" | "events">,
     Readonly<Record<Exclude<ApiJobState, "waiting">, number | null>> {
   /** the queue's plain name, which other libraries, prefixes and databases may use too */
   readonly group: string;
@@ -436,7 +476,13 @@ export interface ApiGroupLag {
     readonly text: string;
     /** What the system cannot show, and so may be wrong in spite of `OK` or `CATCHING_UP`. */
     readonly caveat?: string;
+    /** True: only the past shows this problem, so it fails no `--check`. A stall never has it. */
+    readonly fromPast?: true;
   };
+  /** Only with `since`: oldest first, and unevenly spaced. It begins with a null if less is known than was requested. */
+  readonly past?: readonly ApiLagPoint[];
+  /** Only with `since`: newest first. */
+  readonly events?: readonly ApiLagEvent[];
   /** the sum over the partitions whose lag is known, in decimal digits; null if it is known for none */
   readonly lag: string | null;
   /** false: the lag of some partitions is unknown, so `lag` is a lower bound */

@@ -7,6 +7,7 @@ import { InvalidOption } from "../observer/operations/input";
 import type { OperationName, Results } from "../observer/operations/operations";
 import { COUNT_INPUT } from "../observer/operations/query-input";
 import { dataLine } from "./answer";
+import { thinPast } from "./thin-past";
 import type { ToolName } from "./tools";
 
 /** The result of one run of a tool, of any size. */
@@ -33,6 +34,8 @@ const MAX_LEADING = 5;
 const MAX_LEADING_GROUPS = 20;
 /** A change with more characters comes after the others, so that one value does not hide them. */
 const MAX_CHANGE_LENGTH = 2_000;
+/** The points of all curves of `lag`, which fill about half of an answer. */
+const MAX_POINTS = 120;
 /** How long `list` continues a scan for names before it answers with those that it has. */
 const MAX_SCAN_MS = 5_000;
 
@@ -60,12 +63,32 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
   },
   async lag({ run, options }) {
     const { groups, jobQueues, unchecked, missing: _inWhy, ...result } = await run("lag", options);
+    const rows = [...groups, ...jobQueues.map((queue) => ({ ...queue, group: queue.id }))];
+    const listEvents = (start: number, end?: number) =>
+      rows.flatMap(({ group, events = [] }) =>
+        events.slice(start, end).map((one) => dataLine("event", { group, ...one })),
+      );
+    const curves = rows.flatMap(({ group, past }) => {
+      if (!past) return [];
+      const kept = thinPast(past, MAX_POINTS / rows.length);
+      return dataLine("past", { group, thinnedFrom: kept.length < past.length ? past.length : undefined, past: kept });
+    });
     return buildReport({ groups: groups.length, jobQueues: jobQueues.length || undefined, ...result }, [
       ...toLines("unchecked", unchecked.slice(0, MAX_LEADING)),
-      ...groups.map(({ partitions, verdict, ...group }) =>
-        dataLine("group", { ...group, ...flattenVerdict(verdict), partitions: partitions.length }),
+      ...groups.map(({ partitions, verdict, past: _below, events, ...group }) =>
+        dataLine("group", {
+          ...group,
+          ...flattenVerdict(verdict),
+          partitions: partitions.length,
+          events: events?.length,
+        }),
       ),
-      ...jobQueues.map(({ verdict, ...queue }) => dataLine("jobQueue", { ...queue, ...flattenVerdict(verdict) })),
+      ...jobQueues.map(({ verdict, past: _below, events, ...queue }) =>
+        dataLine("jobQueue", { ...queue, ...flattenVerdict(verdict), events: events?.length }),
+      ),
+      ...listEvents(0, MAX_LEADING),
+      ...curves,
+      ...listEvents(MAX_LEADING),
       ...toLines("unchecked", unchecked.slice(MAX_LEADING)),
       ...groups.flatMap(({ group, partitions }) => partitions.map((one) => dataLine("partition", { group, ...one }))),
     ]);
@@ -94,10 +117,11 @@ export const REPORTS: Readonly<Record<ToolName, (call: ToolCall) => Promise<Repo
 const toLines = (label: string, items: readonly unknown[]): readonly string[] =>
   items.map((item) => dataLine(label, item));
 
-const flattenVerdict = ({ state, severity, ignored, text }: ApiGroupLag["verdict"]) => ({
+const flattenVerdict = ({ state, severity, ignored, fromPast, text }: ApiGroupLag["verdict"]) => ({
   verdict: state,
   severity,
   ignored,
+  fromPast,
   text,
 });
 

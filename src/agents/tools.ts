@@ -34,7 +34,9 @@ const DESCRIPTIONS: Readonly<Record<ToolName, string>> = {
   count:
     'Counts the matches of search, grouped by fields: by ["value.status"]. measure: a field to sum. ' +
     "minCount 2 finds duplicates.",
-  lag: "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first.",
+  lag:
+    "Lag and verdict of the consumer groups, queues and job queues of a connection, worst first. " +
+    "since (1h, max 1d): adds past lag, outages and restarts.",
   jobs: "The jobs of a Redis job queue from lag (Celery, BullMQ, Sidekiq…): task, arguments, error. Failed ones first.",
   locks: "Distributed locks of a connection, with state, holder and waiters, worst first. patterns: globs of names.",
   health: "Whether the cluster of a connection is available, how many failures it tolerates, and findings.",
@@ -49,6 +51,7 @@ const POSITION: JsonSchema = { anyOf: [{ type: "integer" }, { type: "object" }] 
 const SHORT_SCHEMAS: Readonly<Record<string, JsonSchema>> = {
   from: POSITION,
   to: POSITION,
+  since: { type: "string" },
   key: { type: "string" },
   where: { type: "array", items: { type: "object", description: "{field, equals} or {field, contains}" } },
 };

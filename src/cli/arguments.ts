@@ -7,6 +7,7 @@ import { withoutLogin } from "../core/secrets/known-secrets";
 import type { IgnoreEntry } from "../features/rules/policy";
 import { InvalidOption, PAGE_SIZE, parseInput } from "../observer/operations/input";
 import { OPERATIONS, type OperationName } from "../observer/operations/operations";
+import { parseSince } from "../observer/operations/parse-moment";
 import { COMMANDS, type CommandName, isCommand } from "./commands";
 import {
   checkTimeZone,
@@ -103,7 +104,7 @@ export function listFlags(command: CommandName): ReadonlyMap<string, FlagType> {
 export const getDefaultLimit = (operation: OperationName): number =>
   Number(v.getDefault(OPERATIONS[operation].input.limit ?? v.unknown()) ?? PAGE_SIZE);
 
-/** Throws a `UsageError`. Its message repeats nothing that may be a password. */
+/** Throws a `UsageError` or an `InvalidOption`. Its message repeats nothing that may be a password. */
 export function parseArguments(args: readonly string[], now: number = Date.now()): Invocation {
   const { command, operands, program, given } = splitArguments(args);
   const { operations } = COMMANDS[command];
@@ -116,6 +117,8 @@ export function parseArguments(args: readonly string[], now: number = Date.now()
     if (type === "array") return values.flatMap((one) => parseList(flag, one));
     if (values.length > 1) throw new UsageError(`${flag} is given more than once.`);
     if (name === "from" || name === "to") return parsePosition(flag, value, zone, now);
+    // The start is fixed here, so that the time of `--for` is added to the period.
+    if (name === "since") return parseSince(flag, value, now);
     if (name === "limit" && value === "all") return Number.POSITIVE_INFINITY;
     if (name === "updateBaseline") return value;
     if (type === "boolean" && !/^(true|false)$/.test(value)) throw new UsageError(`${flag} takes no value.`);

@@ -126,6 +126,7 @@ const TABLE = {
     summary: "Show the lag and verdict of consumer groups, queues and job queues",
     flags: {
       "groups A,B": "only these groups or queues",
+      "since TIME": "add the past lag and what happened: 1h (ago), today, 2026-03-04T10:30",
       ...SAMPLE,
       check: "exit with 4 if a verdict is bad",
       strict: "with --check: also check job queues",
@@ -134,6 +135,7 @@ const TABLE = {
     },
     examples: [
       "lag kafka://localhost:9092",
+      "lag kafka://localhost:9092 --since 1h",
       "lag kafka://localhost:9092 --groups billing --for 30s --check",
       "lag redis://localhost --check --strict",
     ],

@@ -2,6 +2,7 @@ import type { ApiGroupLag, ApiIgnored } from "../api";
 import { parseAddress } from "../core/address";
 import { throwIfAborted } from "../core/deadline";
 import { english, render } from "../core/text";
+import { isProblem } from "../features/rules/level";
 import { FindingPolicy } from "../features/rules/policy";
 import { HoldsFolder } from "../observer/monitors/holds-folder";
 import type { FrontEnd } from "../observer/operations/call";
@@ -17,6 +18,7 @@ import type { Target } from "./open-target";
 import { LINES_PER_WRITE } from "./output/changes";
 import { formatBatch, listDecodedRows, printJsonLines } from "./output/json-lines";
 import { JsonRows } from "./output/json-rows";
+import { printKnownSince } from "./output/lag-past";
 import { printError, printNote, printWarning } from "./output/messages";
 import { type Printable, printCaveats, printResult } from "./output/print-result";
 import type { ProgressLine } from "./output/progress";
@@ -277,6 +279,7 @@ export class Execution implements CommandContext {
     // Scripts rely on each line being a group, unless they ask for job queues.
     const lines = isStrict || options.groups ? rows : groups;
     this.print("lag", result, lines);
+    if (format === "jsonl") printKnownSince(result, terminal);
     for (const why of unchecked) printWarning(isStrict ? "partial" : "note", why, terminal);
     if (format === "jsonl" && lines.length < rows.length)
       printWarning(
@@ -294,6 +297,13 @@ export class Execution implements CommandContext {
     const reasons = checkLag(result, isStrict);
     if (isCheck && reasons.length < checkLag(result, true).length)
       printWarning("hint", "Job queues fail the check only with --strict.", terminal);
+    const spared = isCheck ? rows.filter(({ verdict }) => verdict.fromPast && isProblem(verdict.severity)) : [];
+    for (const { group, verdict } of spared.slice(0, MAX_REASONS))
+      printWarning(
+        "note",
+        `${group} is ${verdict.state}, but only its past shows that, so it does not fail the check.`,
+        terminal,
+      );
     return this.judge(isStrict && unchecked.length ? { complete: false } : result, reasons);
   }
 }

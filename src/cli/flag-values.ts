@@ -3,9 +3,10 @@
 import type { ApiFieldCondition, ApiPosition } from "../api";
 import type { ImportFormat } from "../core/contract/transfer";
 import { halfWidth } from "../core/input/punctuation";
-import { DAY_MS, offsetAt, parseTime, type TimeZone } from "../core/input/time";
+import { offsetAt, type TimeZone } from "../core/input/time";
 import { english, render } from "../core/text";
 import { checkRuleId, type IgnoreEntry } from "../features/rules/policy";
+import { parseMoment } from "../observer/operations/parse-moment";
 import { FORMAT_TITLES, isImportFormat } from "../observer/transfer/import-formats";
 import { parseDuration } from "../systems/kit/keys/ttl";
 import { UsageError } from "./usage-error";
@@ -70,12 +71,7 @@ export function parsePosition(flag: string, typed: string, zone: TimeZone, now: 
   }
   const [, idTime] = /^(\d{13})-\d+$/.exec(input) ?? [];
   if (idTime) throw new UsageError(`${flag} takes the time of a stream ID, without its sequence number: ${idTime}.`);
-  if (input.toLowerCase() === "now") return now;
-  const ago = /\p{L}/u.test(input) && parseDuration(input.replace(/^-|\s*ago$/gi, ""));
-  if (typeof ago === "number") return now - ago;
-  const daysAgo = ["today", "yesterday"].indexOf(input.toLowerCase());
-  const day = new Date(now + offsetAt(now, zone) - daysAgo * DAY_MS).toISOString().slice(0, 10);
-  const time = parseTime(daysAgo < 0 ? input : day, zone);
+  const time = parseMoment(input, zone, now);
   if (typeof time === "number") return time;
   const others = "Other positions look like today, 10m, offset:1042 or group:billing.";
   throw new UsageError(`${flag} “${typed}” ${render(time, english())}. ${others}`);

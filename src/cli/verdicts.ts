@@ -1,4 +1,4 @@
-// What `--check` counts as bad: whatever has the severity of an error or a warning.
+// What `--check` counts as bad: whatever has the severity of an error or a warning, except a verdict on lag that only the past shows.
 
 import type { ApiChanges, ApiHealth, ApiLag, ApiLocks } from "../api";
 import { LOCK_RULES } from "../features/rules/catalog";
@@ -7,7 +7,7 @@ import { isProblem } from "../features/rules/level";
 /** Each of these returns one line for each reason to fail the check. */
 export const checkLag = ({ groups, jobQueues }: ApiLag, isStrict: boolean): readonly string[] =>
   [...groups, ...(isStrict ? jobQueues : [])]
-    .filter(({ verdict }) => isProblem(verdict.severity))
+    .filter(({ verdict }) => isProblem(verdict.severity) && !verdict.fromPast)
     .map(({ group, verdict }) => `${group} is ${verdict.state}.`);
 
 export const checkLocks = ({ locks }: ApiLocks): readonly string[] =>

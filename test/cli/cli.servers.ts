@@ -154,6 +154,17 @@ describe("the command line", () => {
     assert.equal((await runMain(["lag", url, "--groups", "typo", "--check", "--for", "50ms"])).code, 3);
   });
 
+  it("adds the past with --since, and is not partial where the server keeps none", async () => {
+    await client.xadd("mails", "*", "to", "ada");
+    await client.xgroup("CREATE", "mails", "senders", "0");
+    const flags = ["--since", "2d", "--for", "50ms", "--groups", "0/mails/senders", "--jsonl"];
+    const { code, stdout, stderr } = await runMain(["lag", `${url}/0/mails`, ...flags]);
+    await client.del("mails");
+    const [{ past, events }] = parseLines(stdout);
+    assert.deepEqual([code, past[0].lag, past.at(-1).lag, Array.isArray(events)], [0, null, "1", true]);
+    assert.match(stderr, /last 24 hours.*Known since/s);
+  });
+
   it("takes a profile for its only connection that has locks", async () => {
     const file = join(folder, "both.json");
     const connections = [

@@ -105,7 +105,7 @@ export const TRIALS: Readonly<Record<OperationName, Readonly<Record<string, read
     minCount: [narrow(1_000_000)],
     limit: [{ ...limit, beside: { by: ["value.total"] } }],
   },
-  lag: { groups: [{ value: [NO_MATCH] }] },
+  lag: { groups: [{ value: [NO_MATCH] }], since: { provedIn: "test/cli/cli.servers.ts" } },
   jobs: { queue: [{ value: NO_MATCH }], state: [narrow("delayed")], limit: [limit], cursor: [cursor] },
   locks: { patterns: [{ value: ["no-such-*"] }, { value: ["no-such-lock"] }] },
   mark: { allowTrace: { provedIn: "test/observer/allow-trace.servers.ts" } },

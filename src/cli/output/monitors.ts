@@ -16,6 +16,7 @@ import { duration, size } from "../../core/text";
 import type { VerdictState } from "../../features/lag/snapshot";
 import { LOCK_RULES } from "../../features/rules/catalog";
 import { exactJson } from "../../observer/operations/exact-json";
+import { printPast } from "./lag-past";
 import { printNote } from "./messages";
 import { type Column, formatLabeled, formatParagraph, formatTable } from "./table";
 import { SEVERITY_STYLES, type Style, type Terminal } from "./terminal";
@@ -49,7 +50,8 @@ function printVerdict(styles: readonly (Style | undefined)[], noun: string, comp
 
 type Judged = Pick<ApiGroupLag, "verdict">;
 
-export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, terminal: Terminal): void {
+export function printLag(result: ApiLag, terminal: Terminal): void {
+  const { groups, jobQueues, unchecked, complete } = result;
   const { out } = terminal;
   const style = ({ verdict }: Judged) => chooseStyle(verdict, OPEN_VERDICTS.includes(verdict.state));
   // These are no problems of lag, but the table alone would hide them.
@@ -77,6 +79,7 @@ export function printLag({ groups, jobQueues, unchecked, complete }: ApiLag, ter
   if (groups.length && jobQueues.length) out.writeLines([""]);
   if (jobQueues.length)
     out.writeLines(formatTable(listQueueColumns(jobQueues, verdict, out.isTerminal), jobQueues, out, explain));
+  printPast(result, terminal);
   const caveats = new Set([...groups, ...jobQueues].flatMap(({ verdict }) => verdict.caveat ?? []));
   for (const caveat of caveats) printNote(caveat, terminal);
   if (groups.length) printVerdict(groups.map(style), "group", complete, terminal);

@@ -5,6 +5,7 @@ import type { MemberSample, StreamFigures } from "../../core/contract/lag";
 import { missingGap } from "../../core/coverage";
 import { count, inEnglish, type RenderText, type Text, text, verbatim } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";
+import { MAX_PAST_MS } from "../../features/lag/past/story";
 import { type GroupLag, type LagSnapshot, type PartitionLag, streamFigures } from "../../features/lag/snapshot";
 import type { Mask } from "../../features/masking/mask";
 import { listLagRules } from "../../features/rules/catalog";
@@ -12,22 +13,32 @@ import { countIgnored } from "../../features/rules/level";
 import { suggestNearest } from "../names/suggest-name";
 import type { Call } from "./call";
 import { addHints, apiCompleteness, apiMissing } from "./completeness";
+import { apiHistory, apiStory, findPastHint } from "./lag-past";
 import { apiIgnored, apiLevel } from "./levels";
+import { parseSince } from "./parse-moment";
 
 const NOT_FOUND = text("No such group was found.");
 const OUTSIDE = text("It exists, but not at this address. To check it, use the address of the connection.");
 
 export async function readLag({ observer, address, signal, render, mask }: Call, options: LagOptions): Promise<ApiLag> {
+  const now = Date.now();
+  const since = options.since === undefined ? undefined : parseSince("since", options.since, now);
+  const spanMs = since && now - since;
   const { lag } = await observer.monitors();
   const { group, topic, isParent, qualify } = lag.target(address);
   const groups = qualify ? options.groups?.map(qualify) : options.groups;
-  const { otherQueues, outside, ...snapshot } = await lag.readOnce(address, groups, signal);
+  const { otherQueues, outside, ...snapshot } = await lag.readOnce(
+    address,
+    groups,
+    signal,
+    spanMs && Math.min(spanMs, MAX_PAST_MS),
+  );
   const requested = groups ?? (group === undefined ? [] : [group]);
   const known = requested.length
     ? (lag.monitor(address).last?.groups ?? []).flatMap(({ sample }) => listRowNames(sample))
     : [];
   const suggestions = requested.map((name) => !outside.includes(name) && suggestGroupId(name, known));
-  const result = addHints(render, apiLag(snapshot, requested, render, outside), ...suggestions);
+  const result = addHints(render, apiLag(snapshot, requested, render, outside, since), ...suggestions);
   return addHints(
     render,
     mask ? { ...result, groups: await Promise.all(result.groups.map((one) => maskFailure(one, mask))) } : result,
@@ -43,6 +54,7 @@ export async function readLag({ observer, address, signal, render, mask }: Call,
       !groups &&
       lag.has(address, "group") &&
       text("A consumer that reads without a group, as Spark does, cannot be seen."),
+    findPastHint(snapshot, spanMs),
   );
 }
 
@@ -65,13 +77,18 @@ async function maskFailure(group: ApiGroupLag, mask: Mask): Promise<ApiGroupLag>
  * A snapshot for programs: in English, with offsets as decimal strings, and null for what does not exist.
  * @param requested ids of groups that the caller has named. One that is absent is a gap, so that a typo does not look healthy.
  * @param outside names of rows that exist, but not at the address
+ * @param since the time from which the past is added
  */
 export function apiLag(
-  { takenAt, groups: rows, missing, unchecked = [] }: LagSnapshot,
+  snapshot: LagSnapshot,
   requested: readonly string[] = [],
   render = inEnglish,
   outside: readonly string[] = [],
+  since?: number,
 ): ApiLag {
+  const { takenAt, groups: rows, missing, unchecked = [] } = snapshot;
+  const addStory = <Row>(row: Row, group: GroupLag): Row =>
+    row && since !== undefined ? { ...row, ...apiStory(group, since, takenAt, render) } : row;
   const groups = rows.filter(({ sample }) => sample.kind !== "jobs");
   const queues = rows.filter(({ sample }) => sample.kind === "jobs");
   const found = new Set(requested.length ? rows.flatMap(({ sample }) => listRowNames(sample)) : []);
@@ -80,8 +97,9 @@ export function apiLag(
     .map((id) => ({ what: verbatim(shown(id)), why: outside.includes(id) ? OUTSIDE : NOT_FOUND }));
   return {
     takenAt,
-    groups: groups.map((group) => apiGroup(group, render)),
-    jobQueues: queues.flatMap((row) => apiJobQueue(row, render) ?? []),
+    ...(since !== undefined && { history: apiHistory(snapshot, since, render) }),
+    groups: groups.map((group) => addStory(apiGroup(group, render), group)),
+    jobQueues: queues.flatMap((row) => addStory(apiJobQueue(row, render), row) ?? []),
     unchecked: [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)].map(({ why }) => render(why)),
     ...apiIgnored(countIgnored(rows)),
     missing: apiMissing(missing, render),
@@ -122,6 +140,7 @@ function apiVerdict(group: GroupLag, render: RenderText): ApiGroupLag["verdict"]
     inputs: verdict.inputs,
     text: render(verdict.text),
     ...(verdict.caveat && { caveat: render(verdict.caveat) }),
+    ...(group.isFromPast && { fromPast: true }),
   };
 }
 

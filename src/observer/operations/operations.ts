@@ -92,7 +92,14 @@ export const OPERATIONS: { readonly [Name in OperationName]: Operation<Name> } =
     const result = apiHealth(await health.readOnce(address, signal), frontEnd.toLink, render);
     return addHints(render, result, address.path.length > 0 && text("This is the health of the whole connection."));
   }),
-  lag: operation("address", { groups: v.optional(strings) }, readLag),
+  lag: operation(
+    "address",
+    {
+      groups: v.optional(strings),
+      since: v.optional(v.union([v.string(), v.number()], "a duration such as 1h, or a time")),
+    },
+    readLag,
+  ),
   jobs: operation(
     "address",
     {

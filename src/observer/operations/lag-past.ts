@@ -1,0 +1,65 @@
+// What the option `since` adds to the result of `lag`.
+import type { ApiGroupLag, ApiLagEvent, ApiLagHistory, ApiLagPoint } from "../../api";
+import { type RenderText, type Text, text } from "../../core/text";
+import { nameOption } from "../../core/wording/advice";
+import { type LagEvent, MAX_PAST_MS } from "../../features/lag/past/story";
+import type { GroupLag, LagSnapshot } from "../../features/lag/snapshot";
+
+/** Points are a step apart, so the first one may miss the start by this share of the period although all is known. */
+const MAX_START_SHARE = 1 / 50;
+/** A day that the caller has computed is somewhat longer by the time of the call. */
+const MAX_CALL_DELAY_MS = 60_000;
+
+export function apiStory(
+  group: GroupLag,
+  since: number,
+  takenAt: number,
+  render: RenderText,
+): Pick<ApiGroupLag, "past" | "events"> {
+  const start = Math.max(since, takenAt - MAX_PAST_MS);
+  const { points = group.trend, events = [] } = group.story?.(start) ?? {};
+  const past = points
+    .filter(({ at }) => at >= start)
+    .map(({ at, lag }): ApiLagPoint => {
+      // Points are doubles, while the present lag is known with all of its digits.
+      const digits = lag === null ? null : `${(at === takenAt && group.lag.total) || BigInt(Math.round(lag))}`;
+      return { at: Math.round(at), lag: digits };
+    });
+  const [first] = past;
+  const isKnownBefore = () =>
+    typeof group.story?.(takenAt - MAX_PAST_MS).points.findLast(({ at }) => at < since)?.lag === "number";
+  const isCovered = first?.lag && (first.at - since <= (takenAt - since) * MAX_START_SHARE || isKnownBefore());
+  return {
+    past: isCovered ? past : [{ at: since, lag: null }, ...past.slice(first?.lag === null ? 1 : 0)],
+    events: events.map((event) => apiEvent(event, render)),
+  };
+}
+
+const apiEvent = ({ kind, from, to, text, isTrouble, position }: LagEvent, render: RenderText): ApiLagEvent => ({
+  kind,
+  from: Math.round(from),
+  to: to === undefined ? null : Math.round(to),
+  text: render(text),
+  trouble: isTrouble,
+  ...(position && { topic: position.topic, partition: position.partition, offset: `${position.offset}` }),
+});
+
+export const apiHistory = ({ past, takenAt }: LagSnapshot, since: number, render: RenderText): ApiLagHistory => ({
+  since,
+  knownSince: Math.round(Math.max(since, takenAt - MAX_PAST_MS, past?.since ?? takenAt)),
+  ...(past?.why && { why: render(past.why) }),
+});
+
+/** @param spanMs the period that was asked for */
+export function findPastHint({ past, groups }: LagSnapshot, spanMs: number | undefined): Text | false {
+  if (spanMs !== undefined)
+    return spanMs > MAX_PAST_MS + MAX_CALL_DELAY_MS && text("At most the last 24 hours are kept.");
+  return (
+    past?.state === "onRequest" &&
+    groups.length > 0 &&
+    text(
+      "In production, the past is read only on request. To see stalls that began earlier, add {0} with a duration such as 1h.",
+      nameOption("since"),
+    )
+  );
+}
