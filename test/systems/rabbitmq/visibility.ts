@@ -21,6 +21,11 @@ const PASSWORD = "secret";
 const CONNECTIONS = child(TOP, "/", "connections");
 
 const sample = ({ lag }: Session): Promise<LagSample> => (lag ?? assert.fail()).sample({ describe: "all" }, NEVER);
+async function readPast(session: Session, id: string) {
+  const { groups, takenAt: until } = await sample(session);
+  const request = { groups: groups.filter((group) => group.id === id), since: until - 3_600_000, until };
+  return (await session.lag?.readPast?.(request, NEVER)) ?? assert.fail();
+}
 const notes = ({ missing }: LagSample) => missing.map(({ what, why }) => `${say(what)}: ${say(why)}`);
 const rowTexts = async (...args: Parameters<typeof allRows>) => (await allRows(...args)).map(rowText);
 
@@ -49,6 +54,32 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
     await broker.put("queues/%2F/held", { durable: true });
     await broker.fill("held", 3);
   });
+
+  it("reads the past of a queue with the tag management, and none from before it was declared", () =>
+    connected(server(), async (channel) => {
+      const declaredAt = Date.now();
+      await channel.assertQueue("young");
+      await broker.fill("young", 5);
+      channel.ack((await channel.get("young")) || assert.fail());
+      await channel.get("young");
+      const { times = [], backlogs = [] } = await as("tenant", (session) =>
+        eventually(
+          "a sample with 3 ready, 1 held and 1 consumed",
+          async () => {
+            const past = (await readPast(session, "young")).groups.get("young");
+            return { times: past?.times, backlogs: past?.partitions[0]?.backlogs };
+          },
+          ({ backlogs = [] }) =>
+            backlogs.some((one) => one?.lag === 4n && one.queue.unacknowledged === 1 && one.queue.consumed === 1),
+        ),
+      );
+      await channel.deleteQueue("young");
+      // A sample is placed in the middle of its step.
+      assert.deepEqual(
+        times.filter((at, index) => backlogs[index] && at < declaredAt - 15_000),
+        [],
+      );
+    }));
 
   it("has unknown metrics, not zeros, for a user who may see no virtual host", async () => {
     await broker.put("users/outsider", { password: PASSWORD, tags: "management" });
@@ -140,6 +171,9 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
       await whileConsumed((isConsumer) =>
         using(opened(server()), async (session) => {
           assert.match(facts(await session.check(NEVER)).Statistics ?? "", /turned off/);
+          const past = await readPast(session, "held");
+          assert.equal(past.groups.size, 0);
+          assert.match(say(past.why), /statistics are turned off/);
           const { groups } = await sample(session);
           const lags = new Map(groups.map(({ id, phase, partitions }) => [id, `${phase} ${partitions[0]?.lag}`]));
           assert.deepEqual(

@@ -35,10 +35,10 @@ export interface Queue {
 
 /** The column with the settings from policies. In a list, only the statistics have it. */
 export const POLICY = "effective_policy_definition";
-const PUBLISHED = "message_stats.publish";
+export const PUBLISHED = "message_stats.publish";
 const DELIVERED = "message_stats.deliver_get";
 
-const CONSUMED = ["ack", "deliver_no_ack", "get_no_ack"].map((name) => `message_stats.${name}`);
+export const CONSUMED = ["ack", "deliver_no_ack", "get_no_ack"].map((name) => `message_stats.${name}`);
 const OUT = CONSUMED.map((counter) => `${counter}_details.rate`);
 const IN = "message_stats.publish_details.rate";
 

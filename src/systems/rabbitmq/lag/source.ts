@@ -11,6 +11,7 @@ import type { HiddenVhost, Visibility } from "../client/visibility";
 import type { DeadLetterFinder } from "../dead-letters/finder";
 import { connectionLabel } from "../tree/nodes";
 import { nameIn, readName } from "../tree/target";
+import { readPast } from "./past";
 import { readTraffic } from "./traffic";
 
 const CONSUMER_COLUMNS =
@@ -59,6 +60,7 @@ export const rabbitLag = (api: Api, visibility: Visibility, finder: DeadLetterFi
     return { takenAt, groups: wanted ? samples.filter(({ id }) => wanted.has(id)) : samples, missing };
   },
 
+  readPast: (request, signal) => readPast(api, request, signal),
   readTraffic: (address, signal) => readTraffic(api, visibility, address, signal),
 
   /** A queue has no positions. */
