@@ -47,7 +47,7 @@ export interface Verdict {
   readonly silentFor?: number;
   /** milliseconds without progress while work waits (STALLED) */
   readonly stalledFor?: number;
-  /** When the commit of a stalled or silent partition last moved, if that is known. */
+  /** When the commit of a stalled, silent or stopped partition last moved, if that is known. */
   readonly lastProgressAt?: number;
   /** How often the consumers have rejoined without progress. Present only for a crash loop, which is STALLED. */
   readonly rejoins?: number;

@@ -99,7 +99,6 @@ function noteEndingStalls(
   periods: readonly (CommitCursor["period"] | undefined)[],
   limits: Limits,
 ): void {
-  if (last.phase === "unknown") return;
   const { wasRead } = LAG_KINDS[last.kind];
   const { topics } = history.timeline.membership;
   const haveLeft = isMemberless(next.phase) && !isMemberless(last.phase);
@@ -108,7 +107,8 @@ function noteEndingStalls(
     const hasWaited = history.takenAt - at(history.waitingSince, row) >= limits.minStallTimeout;
     if (!hasWaited || !sample.lag || later?.lag === undefined) return [];
     const hasMoved = wasRead ? wasRead(sample, later) : later.committed !== sample.committed;
-    return hasMoved || (haveLeft && topics?.includes(sample.topic)) ? { sample, row } : [];
+    const isSubscribed = topics?.includes(sample.topic) ?? !Number.isNaN(at(history.committedSince, row));
+    return hasMoved || (haveLeft && isSubscribed) ? { sample, row } : [];
   });
   if (!ending.length) return;
   const group = buildGroupFacts(last, history.takenAt, history, limits);

@@ -238,7 +238,9 @@ export class PartitionVerdict implements Verdict {
   }
 
   get lastProgressAt(): number | undefined {
-    return this.state === "STALLED" || this.state === "SILENT" ? this.facts.seen?.progressAt : undefined;
+    const { state, facts } = this;
+    const hasStopped = state === "STOPPED" && !facts.group.sample.isSimple;
+    return hasStopped || state === "STALLED" || state === "SILENT" ? facts.seen?.progressAt : undefined;
   }
 
   get rejoins(): number | undefined {

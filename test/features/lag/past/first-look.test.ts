@@ -161,6 +161,18 @@ describe("the story of a group", () => {
     ]);
   });
 
+  it("has the hang before a consumer was removed from its group", async () => {
+    const group = await look({ partitions: [steady(300)], members: away(612, 2_000) });
+    assert.deepEqual(
+      listEvents(group)?.map((event) => event.slice(0, 2)),
+      [
+        ["outage", 612],
+        ["stall", 300],
+      ],
+    );
+    assert.deepEqual([group.verdict.state, group.verdict.lastProgressAt], ["STOPPED", toTime(300)]);
+  });
+
   it("has no stall for a marker that waited for the next record", async () => {
     const fed: Offsets = (s) => [s < 615 ? 5 : 7, s < 610 ? 6 : 8];
     assert.deepEqual(listEvents(await look({ partitions: [fed], markers: [5, 7] })), []);
