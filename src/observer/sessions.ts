@@ -9,6 +9,7 @@ import type { DocumentPart, DocumentStatus } from "../core/contract/document";
 import type { EditSource } from "../core/contract/edit";
 import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { FileCopySource } from "../core/contract/file-copy";
+import type { Histogram, HistogramScope } from "../core/contract/histogram";
 import type { JobQueueSource } from "../core/contract/job-queues";
 import type { ListTable } from "../core/contract/list-table";
 import type { PageSummary, TabContent } from "../core/contract/place-page";
@@ -191,6 +192,12 @@ export class Sessions {
 
   readPageTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined> {
     return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readTab(address, tab, inner));
+  }
+
+  readHistogram(address: Address, scope: HistogramScope, signal: AbortSignal): Promise<Histogram> {
+    return this.pool.run(address, signal, ({ pages }, inner) =>
+      required(pages?.readHistogram?.(address, scope, inner), NO_PAGES),
+    );
   }
 
   readQueues(address: Address, signal: AbortSignal): Promise<QueueList | QueuePage> {

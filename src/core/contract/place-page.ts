@@ -2,6 +2,7 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Answers } from "./edit";
+import type { Histogram, HistogramScope } from "./histogram";
 import type { Missing } from "./lag";
 import type { ListColumn, ListFigure } from "./list-table";
 
@@ -44,6 +45,8 @@ export interface PageOffer {
   readonly label: Text;
   /** Present if Consumer Lag knows who reads the place, which makes the second tab. The edits' target is a group. */
   readonly consumers?: { readonly edits: readonly PageEdit[] };
+  /** True: `PageSource.readHistogram` counts its records over time. */
+  readonly hasHistogram?: boolean;
   readonly tabs: readonly TabOffer[];
 }
 
@@ -76,6 +79,7 @@ export interface PageSource {
   readSummary(address: Address, signal: AbortSignal): Promise<PageSummary>;
   /** Undefined if the place lacks an optional tab. */
   readTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined>;
+  readHistogram?(address: Address, scope: HistogramScope, signal: AbortSignal): Promise<Histogram>;
 }
 
 export interface PageSummary {

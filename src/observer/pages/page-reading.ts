@@ -2,6 +2,8 @@
 // that a slow schema registry or coordinator delays only its own tab.
 import type { Address } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
+import { same } from "../../core/collections/same";
+import type { Histogram, HistogramScope } from "../../core/contract/histogram";
 import type { PageOffer, PageSummary, TabContent } from "../../core/contract/place-page";
 import { type Clock, systemClock } from "../../core/deadline";
 import type { Failure } from "../../core/failure";
@@ -26,12 +28,18 @@ export interface PagePart<T> {
   readonly failure?: Failure;
 }
 
+export interface HistogramState extends PagePart<Histogram> {
+  /** "unasked": it waits for a request, as in production · "reading": the snapshot, if any, is of the previous scope */
+  readonly status: "unasked" | "reading" | "read";
+}
+
 export interface PageState {
   /** False: the page is read only on request, so it has to say how old it is. */
   readonly isFollowing: boolean;
   /** `rate` is in items per second. */
   readonly summary: PagePart<PageSummary & { readonly rate?: number }>;
   readonly consumers: PagePart<TopicReaders>;
+  readonly histogram?: HistogramState;
   readonly tabs: ReadonlyMap<string, PagePart<{ readonly content: TabContent | undefined }>>;
 }
 
@@ -42,6 +50,7 @@ export interface PageReadingParts {
   readonly offer: PageOffer;
   /** Whether the page may poll unasked, which it usually may not in production. */
   mayPoll(): boolean;
+  isProduction(address: Address): boolean;
   lagIntervalMs(): number;
   changed(): void;
   readonly clock?: Clock;
@@ -57,6 +66,11 @@ export class PageReading {
   private hasReadMembers = false;
   private summary: Subscription<NonNullable<PageState["summary"]["snapshot"]>> | undefined;
   private lag: Subscription<LagSnapshot> | undefined;
+  private scope: HistogramScope | undefined;
+  private histogram: Subscription<Timed<Histogram>> | undefined;
+  /** It stays on screen until the next scope has been read, so that the chart keeps its place and the focus. */
+  private previousHistogram: Timed<Histogram> | undefined;
+  private isHistogramRequested = false;
   private readonly tabs = new Map<string, Subscription<Timed<{ readonly content: TabContent | undefined }>>>();
   private readonly readers = new WeakMap<LagSnapshot, TopicReaders>();
   private readonly rate = new WriteRate();
@@ -75,6 +89,7 @@ export class PageReading {
       isFollowing: this.isConnected && this.parts.mayPoll(),
       summary: this.summary?.state ?? {},
       consumers: this.getConsumers(),
+      histogram: this.getHistogram(),
       tabs: new Map([...this.tabs].map(([id, { state }]) => [id, state])),
     };
   }
@@ -91,6 +106,24 @@ export class PageReading {
       this.open(tab);
     }
     this.update();
+  }
+
+  /** @param scope undefined: the search has no histogram */
+  setScope(scope: HistogramScope | undefined): void {
+    if (!this.parts.offer.hasHistogram || same(scope, this.scope)) return;
+    this.scope = scope;
+    this.previousHistogram = this.getHistogram()?.snapshot;
+    this.histogram?.dispose();
+    this.histogram = undefined;
+    this.update();
+  }
+
+  /** Reads the histogram, also in production. The request lasts until the page is closed. */
+  requestHistogram(): void {
+    this.isHistogramRequested = true;
+    this.histogram?.read();
+    this.update();
+    this.parts.changed();
   }
 
   /** Members and record times cost further requests, so they are read only for visible groups. */
@@ -110,12 +143,13 @@ export class PageReading {
     for (const { id, isOptional } of this.parts.offer.tabs)
       if (isOptional || id === this.tab) this.tabs.get(id)?.read();
     if (this.tab === CONSUMERS_TAB) this.lag?.refresh();
+    if (this.tab === SEARCH_TAB) this.histogram?.read();
   }
 
   dispose(): void {
     this.tab = undefined;
     this.stopListening();
-    for (const part of [this.summary, this.lag, ...this.tabs.values()]) part?.dispose();
+    for (const part of [this.summary, this.histogram, this.lag, ...this.tabs.values()]) part?.dispose();
   }
 
   private get isConnected(): boolean {
@@ -124,13 +158,28 @@ export class PageReading {
     return connection !== undefined && sessions.state(connection).state === "connected";
   }
 
+  private get mayReadHistogram(): boolean {
+    return this.isHistogramRequested || !this.parts.isProduction(this.parts.address);
+  }
+
+  private getHistogram(): HistogramState | undefined {
+    if (!this.scope || !(this.histogram || this.isConnected)) return undefined;
+    if (!this.mayReadHistogram) return { status: "unasked" };
+    const { snapshot, failure } = this.histogram?.state ?? {};
+    if (snapshot || failure) return { status: "read", snapshot, failure };
+    return { status: "reading", snapshot: this.previousHistogram };
+  }
+
   /** Starts, pauses and resumes the polls. */
   private update(): void {
-    const { offer, lag, address, mayPoll, lagIntervalMs } = this.parts;
+    const { sessions, offer, lag, address, mayPoll, lagIntervalMs } = this.parts;
     const isActive = this.tab !== undefined && this.isConnected;
     const polls = isActive && mayPoll();
     if (isActive) this.summary ??= this.start((signal) => this.readSummary(signal));
     this.summary?.set({ paused: !polls });
+    const scope = isActive && this.tab === SEARCH_TAB && this.mayReadHistogram ? this.scope : undefined;
+    if (scope) this.histogram ??= this.start((signal) => sessions.readHistogram(address, scope, signal));
+    this.histogram?.set({ paused: !polls || !scope });
     for (const { id, isOptional } of offer.tabs) {
       if (isActive && isOptional) this.open(id);
       this.tabs.get(id)?.set({ paused: !polls || id !== this.tab });

@@ -50,6 +50,7 @@ export function describePlace(address: Address): PlaceOffer | undefined {
         page: {
           label: text("Records"),
           consumers: { edits: [{ id: "resetOffsets", icon: "history", answers: { topic: target.topic } }] },
+          hasHistogram: true,
           tabs: TABS,
         },
       };

@@ -1,6 +1,7 @@
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
 import { text } from "../../core/text";
 import { toHostMap } from "../kit/fields";
+import { RecentCache } from "../kit/recent-cache";
 import { verified } from "../kit/verified-session";
 import { withAcls } from "./acls/session";
 import { Caches, runCalls } from "./call-context";
@@ -16,6 +17,7 @@ import { kafkaEdits } from "./edits/source";
 import { brokers, HTTP_SERVICES, tlsIn } from "./fields";
 import { kafkaOverview } from "./health/metrics";
 import { kafkaHealth } from "./health/source";
+import type { KnownTimes } from "./histogram/read-histogram";
 import { kafkaLag } from "./lag/source";
 import { chooseMechanism } from "./login/choose-mechanism";
 import { explainMissingLogin } from "./login/missing-login";
@@ -29,6 +31,10 @@ import { parseTarget, requireTarget } from "./target";
 import { kafkaProbe } from "./tree/probe";
 import { findNode, listChildren, readFacts, suggestions } from "./tree/rows";
 
+/** How long, and for how many topics, the lookups of a histogram are reused. Compaction slowly outdates them. */
+const TIMES_LIFETIME_MS = 600_000;
+const MAX_TIMED_TOPICS = 8;
+
 export async function openSession(connection: Connection, context: SessionContext, opening: AbortSignal) {
   const { values } = connection;
   await checkStoredSecret(values, context);
@@ -41,6 +47,9 @@ export async function openSession(connection: Connection, context: SessionContex
   };
   const cluster = new Cluster(options);
   const toControllers = cluster.separate();
+  // Lookups by time may wait for tiered storage, and the rows must not queue behind them.
+  const forHistograms = cluster.separate();
+  const knownTimes: KnownTimes = new RecentCache(TIMES_LIFETIME_MS, MAX_TIMED_TOPICS);
   const registry = createRegistry(values, context);
   const decoder = new RecordDecoder(context.decoder?.(registry), context.decoder && registry);
   const documents = new Documents();
@@ -85,6 +94,13 @@ export async function openSession(connection: Connection, context: SessionContex
         const { readTab } = await import("./tree/page/read-page");
         return run(signal, (call) => readTab(call, address, tab));
       },
+      async readHistogram(address, scope, signal) {
+        const topic = (await import("./tree/page/read-page")).requireTopicName(address);
+        const { readHistogram } = await import("./histogram/read-histogram");
+        return run(signal, (call) =>
+          readHistogram({ ...call, cluster: forHistograms.with(call.cluster.signal) }, knownTimes, topic, scope),
+        );
+      },
     },
     search: new KafkaSearch(run, backlogs),
     children: (parent, request, signal) => run(signal, (call) => listChildren(call, requireTarget(parent), request)),
@@ -109,6 +125,7 @@ export async function openSession(connection: Connection, context: SessionContex
     async close() {
       cluster.close();
       toControllers.close();
+      forHistograms.close();
       closed.abort();
       base.caches.clear();
       registry?.close();

@@ -144,6 +144,29 @@ describe("the search of a panel", () => {
     assert.equal((await panel.said("more")).place, "cluster://shop/kafka/topics/orders");
   });
 
+  it("selects bars with the keyboard, keeps their period, and clears it with one click", async () => {
+    await open();
+    const chart = panel.page.getByRole("slider", { name: "Records by Time" });
+    await chart.focus();
+    await press("Shift+ArrowRight");
+    await panel.page.locator(".histogram-axis", { hasText: /:02:00 – \d+:04:00: 11/ }).waitFor();
+    await press("Enter");
+    await panel.said("search", ({ query: { to } }) => !!to && "at" in to && Date.parse(to.at) === FROM + 240_000);
+    await button(/^Range.*:02:00 – \d+:04:00/).waitFor();
+    await button("Clear Range").click();
+    await button("Clear Range").waitFor({ state: "detached" });
+    const { from, to } = await asked();
+    assert.deepEqual([from, to], [undefined, undefined]);
+  });
+
+  it("calls the server's counts bounds, and a deleted time unknown", async () => {
+    await open();
+    const times = { from: FROM, step: 60_000, counts: [0, 9], partial: [0], precision: "upTo" } as const;
+    await panel.receive(rowsMessage([groupRow(0)], { search: { ...search, times } }));
+    await panel.page.getByText("Highest: up to 9").waitFor();
+    assert.match((await panel.page.locator(".histogram .partial").textContent()) ?? "", /: unknown$/);
+  });
+
   it("does not draw a time that was not searched as one without records", async () => {
     await open();
     assert.match((await panel.page.locator(".histogram .partial").textContent()) ?? "", /: 0 or more$/);

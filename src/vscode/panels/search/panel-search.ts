@@ -56,8 +56,7 @@ export interface PlacesSnapshot {
   /** When Live found a hit, in milliseconds since 1970. */
   readonly arrivals?: WeakMap<SearchHit, number>;
   readonly order?: Query["order"];
-  readonly wanted?: Pick<Query, "text" | "matchCase"> &
-    Partial<Pick<Query, "from" | "to" | "partitions" | "live" | "conditions">>;
+  readonly wanted?: Pick<Query, "text" | "matchCase"> & Partial<Query>;
   readonly places: readonly (SearchSnapshot & { readonly address: Address; readonly origin?: ReadSource })[];
   /** records that match, but that the rules in the settings hide */
   readonly hidden: number;

@@ -3,6 +3,7 @@ import type { Coverage } from "../../../core/contract/coverage";
 import type { SearchHit, SearchRequest, TimeSpan } from "../../../core/contract/search";
 import { coverageOf, gap, IN_PROGRESS } from "../../../core/coverage";
 import { count, plural, size, type Text, text } from "../../../core/text";
+import { chooseStep, isWorthCharting } from "../../../core/time-bars";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { seenFields } from "../../../features/search/seen-fields";
 import type { SearchView } from "../../../webview/panel/protocol/search";
@@ -16,9 +17,6 @@ import { getUnitWords } from "./units";
 /** hits whose fields are offered for columns and conditions */
 const SAMPLES = 50;
 const BARS = 60;
-/** Fewer hits, or hits within a shorter time, have no distribution that a chart could show. */
-const MIN_CHART_HITS = 10;
-const MIN_CHART_SPAN_MS = 1_000;
 
 /** Only records are searched in time order; keys and files arrive in the order of their listing. */
 const areRecords = (hits: readonly SearchHit[]): boolean => hits.every(({ item }) => item.facts.has("offset"));
@@ -136,17 +134,11 @@ export async function searchView(
   };
 }
 
-/** Round steps, so that bars begin at full minutes and hours. */
-const STEPS = [1, 10, 100, 1_000, 5_000, 10_000, 30_000, 60_000, 300_000, 600_000, 1_800_000, 3_600_000, 21_600_000];
-const DAY = 86_400_000;
-
 function histogram(times: readonly number[], unread: readonly TimeSpan[]): SearchView["times"] {
-  if (times.length < MIN_CHART_HITS) return undefined;
   let [first, last] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   for (const at of times) [first, last] = [Math.min(first, at), Math.max(last, at)];
-  if (last - first < MIN_CHART_SPAN_MS) return undefined;
-  const minStep = (last - first) / BARS;
-  const step = STEPS.find((one) => one >= minStep) ?? Math.ceil(minStep / DAY) * DAY;
+  if (!isWorthCharting(times.length, last - first)) return undefined;
+  const step = chooseStep(last - first, BARS);
   const from = Math.floor(first / step) * step;
   const barIndex = (at: number) => Math.floor((at - from) / step);
   const counts = new Array<number>(barIndex(last) + 1).fill(0);

@@ -81,8 +81,19 @@ export interface SearchView {
     readonly counts: readonly number[];
     /** the indexes of the bars whose time was not searched completely, so that they may be too low */
     readonly partial?: readonly number[];
+    /** Present if the server has counted all records. Otherwise the bars count the listed rows, exactly. */
+    readonly precision?: "about" | "upTo";
+    /** What the server has counted: "Records per 5 min". */
+    readonly title?: string;
+    /** The listed rows in each bar, if the bars also count records that do not match. */
+    readonly matches?: readonly number[];
   };
+  /** Present if the server can count all records by time. */
+  readonly histogram?: { readonly status: "unasked" | "reading" | "read"; readonly note?: string };
 }
+
+/** The `place` of a "more" message that asks the server to count all records by time. */
+export const WHOLE_HISTOGRAM = "histogram";
 
 /** How far one of the places was searched. */
 export interface SearchedPlace {

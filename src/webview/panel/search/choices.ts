@@ -2,6 +2,8 @@ import type { Bound, Position, Query, SearchChoices } from "../protocol/search";
 
 const OPEN: Bound = { kind: "open" };
 
+export const ALL_TIME: Pick<SearchChoices, "from" | "to"> = { from: OPEN, to: OPEN };
+
 /** A search for everything, the newest first. */
 export const EVERYTHING: SearchChoices = {
   places: [],

@@ -6,6 +6,7 @@ import { usePanel } from "../hooks";
 import type { Status } from "../protocol/messages";
 import type { Bound, SearchChoices } from "../protocol/search";
 import type { Words } from "../words";
+import { formatPeriod, readWallTime } from "./period";
 
 interface RangeProps {
   readonly search: SearchChoices;
@@ -22,12 +23,18 @@ const AGO = [MINUTE, 10 * MINUTE, 60 * MINUTE, 24 * 60 * MINUTE];
 
 /** Where the search begins and ends, in which partitions, and in which order. */
 export function RangeMenu({ search, problem, onChange }: RangeMenuProps) {
-  const { words } = usePanel();
+  const panel = usePanel();
+  const { words } = panel;
   const { from, to, partitions, order } = search;
+  const [first, last] = [from, to].map(readWallTime);
+  const bounds =
+    first !== undefined && last !== undefined
+      ? formatPeriod(first, last, panel)
+      : `${boundText(from, words, words.beginning)} – ${boundText(to, words, words.end)}`;
   const isBounded = from.kind !== "open" || to.kind !== "open";
   const isChosen = isBounded || partitions !== "";
   const says = [
-    ...(isBounded ? [`${boundText(from, words, words.beginning)} – ${boundText(to, words, words.end)}`] : []),
+    ...(isBounded ? [bounds] : []),
     ...(partitions ? [`${words.partitions} ${partitions}`] : []),
     order === "newest" ? words.newest : words.oldest,
   ].join(" · ");

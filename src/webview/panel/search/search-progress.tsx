@@ -44,13 +44,13 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
 /** Below the table: the places that have stopped early or skipped something, and the chart. */
 export function SearchNotes({ model, search }: ProgressProps) {
   const { words } = usePanel();
-  const { places = [], times } = search ?? {};
+  const { places = [] } = search ?? {};
   const stopped = places.filter(({ why, canContinue, traceAt }) => traceAt === undefined && (why || canContinue));
   const listed = places.length > 1 ? [...listTraceQuestions(places, words), ...stopped] : [];
   return (
     <>
       {listed.length ? <PlaceList model={model} places={listed.map((place) => ({ ...place, text: "" }))} /> : null}
-      {times ? <Histogram model={model} times={times} /> : null}
+      {search ? <Histogram model={model} search={search} /> : null}
     </>
   );
 }

@@ -1,11 +1,11 @@
 import { useRef, useState } from "preact/hooks";
-import { Chip } from "../../shared/controls";
+import { Chip, IconButton } from "../../shared/controls";
 import { CountChips, CountMenu, type CountProps } from "../../shared/count-controls";
 import { FacetMenus } from "../facets";
 import { FieldMenu } from "../field-menu";
 import type { LinesProps } from "../model";
 import type { SearchChoices } from "../protocol/search";
-import { EVERYTHING } from "./choices";
+import { ALL_TIME, EVERYTHING } from "./choices";
 import { ConditionMenu } from "./condition-menu";
 import { RangeMenu } from "./range-menu";
 import { SearchBox } from "./search-box";
@@ -25,7 +25,8 @@ export function SearchTools(props: LinesProps) {
   const seen = useRef<readonly string[]>([]);
   if (taken?.search && !taken.search.groups) seen.current = taken.search.fields;
   const counting: CountProps = { count, words, onChange: (next) => model.count(next) };
-  const hasRange = !frame.withoutRange || search.from.kind !== "open" || search.to.kind !== "open";
+  const isBounded = search.from.kind !== "open" || search.to.kind !== "open";
+  const hasRange = !frame.withoutRange || isBounded;
   const isSummary = count !== undefined && !count.group && count.by.join() === profiler?.by.join();
   return (
     <search>
@@ -33,6 +34,7 @@ export function SearchTools(props: LinesProps) {
         <SearchBox {...props} />
         <ConditionMenu fields={seen.current} onAdd={change} search={search} />
         {hasRange ? <RangeMenu search={search} problem={status.problem} onChange={change} /> : null}
+        {isBounded ? <IconButton icon="close" label={words.clearRange} onPress={() => change(ALL_TIME)} /> : null}
         <FacetMenus model={model} state={state} />
         {count && !count.group ? null : (
           <FieldMenu

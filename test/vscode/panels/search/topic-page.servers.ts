@@ -14,12 +14,15 @@ import { PanelSearch, type PlacesSnapshot } from "../../../../src/vscode/panels/
 import { buildSearchHeading } from "../../../../src/vscode/panels/search/search-heading";
 import { TableWriter } from "../../../../src/vscode/panels/table-writer";
 import { cellText } from "../../../../src/webview/panel/lines";
+import { type SearchChoices, WHOLE_HISTOGRAM } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
 import { eventually } from "../../../support/eventually";
 import { ManualClock } from "../../../support/manual-clock";
 import { at } from "../../../systems/kafka/opened";
 import { Tools } from "../../../systems/kafka/tools";
 import { choices } from "../../../webview/panel/example";
+
+const sum = (counts: readonly number[] = []) => counts.reduce((all, count) => all + count, 0);
 
 describe("the page of a topic", () => {
   const { kafka } = servers();
@@ -79,6 +82,7 @@ describe("the page of a topic", () => {
       clock,
       lagIntervalMs: () => 1_000,
       mayPoll: () => mayPoll,
+      isProduction: () => !mayPoll,
       runEdit: async (id, { path }, answers) => void edits.push([id, path.join("/"), answers]),
       showLag: () => assert.fail(),
       showRange: () => assert.fail(),
@@ -100,6 +104,19 @@ describe("the page of a topic", () => {
       page,
       frame,
       edits,
+      find: (change: Partial<SearchChoices>) => page.search?.(buildQuery({ ...EVERYTHING, ...change }, true), false),
+      /** Waits until the bars add up to a number of records. */
+      async charts(total: number, status = "read") {
+        const found = await eventually(
+          `${total} records in the chart`,
+          async () => (await table())?.search,
+          (one) =>
+            one?.histogram?.status === status &&
+            sum(one.times?.counts) === total &&
+            one.places[0]?.state !== "searching",
+        );
+        return found?.times ?? assert.fail();
+      },
       act: (action: string, row = "") => kind.act(action, row, address, page.state.snapshot, view.reader),
       says: (pattern: RegExp) => eventually(`${pattern}`, facts, (line) => pattern.test(line)),
       async rows(...columns: string[]) {
@@ -143,6 +160,60 @@ describe("the page of a topic", () => {
     await clock.pass(FACTS_DELAY_MS);
     await says(/^≤ 3 records \| \d+ B \| Compacted \| JSON \| As of /);
     assert.deepEqual([clock.pending, listSent().match(/DescribeLogDirs|ListGroups/g)], [[], ["DescribeLogDirs"]]);
+  });
+
+  /** Writes 600 records, one a second, to two partitions in turn. */
+  async function writeMinutes(topic: string) {
+    const begin = Date.now() - 3_600_000;
+    const records = Array.from({ length: 600 }, (_, id) => ({
+      key: `k${id}`,
+      value: "",
+      partition: id % 2,
+      timestamp: `${begin + id * 1_000}`,
+    }));
+    await tools.produce(topic, records);
+    return records;
+  }
+
+  it("charts all records, lists those of a bar, and follows the partitions and a writer", async () => {
+    const topic = await createTopic("chart", 2);
+    const records = await writeMinutes(topic);
+    const { rows, charts, find } = await open(topic);
+    await rows();
+    await clock.pass(FACTS_DELAY_MS);
+    const { from, step, counts } = await charts(600);
+    const edge = (bar: number) => ({ kind: "time", at: new Date(from + bar * step).toISOString() }) as const;
+    find({ from: edge(3), to: edge(4), order: "oldest" });
+    assert.ok((await charts(counts[3] ?? 0)).step < step);
+    const inBar = records.filter(({ timestamp }) => Math.floor((Number(timestamp) - from) / step) === 3);
+    assert.deepEqual(
+      await rows("key"),
+      inBar.map(({ key }) => [key]),
+    );
+
+    find({ partitions: "1", text: "k599" });
+    const { title, matches } = await charts(300);
+    assert.match(title ?? "", /^All records/);
+    assert.deepEqual([sum(matches), matches?.at(-1)], [1, 1]);
+    await write(topic, 5, 1);
+    await eventually(async () => assert.equal(clock.pending.length, 2));
+    await clock.pass(POLL_MS);
+    await charts(305);
+  });
+
+  it("charts only the listed rows in production, until it is asked for all", async () => {
+    const topic = await createTopic("asked", 2);
+    await writeMinutes(topic);
+    const { page, rows, says, charts } = await open(topic, undefined, false);
+    await rows();
+    await clock.pass(FACTS_DELAY_MS);
+    await says(/600 records/);
+    await charts(200, "unasked");
+    // The search and the facts each ask for the two ends of the log.
+    assert.equal(listSent().match(/ListOffsets/g)?.length, 4);
+    page.more?.(WHOLE_HISTOGRAM);
+    await charts(600);
+    assert.deepEqual(clock.pending, []);
   });
 
   it("lists the consumers with their lag in this topic, and resets only its offsets", async () => {

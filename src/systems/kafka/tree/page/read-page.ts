@@ -21,7 +21,7 @@ export async function readTab(call: CallContext, address: Address, tab: string):
   return tab === "schema" ? readSchemas(call, name) : undefined;
 }
 
-function requireTopicName(address: Address): string {
+export function requireTopicName(address: Address): string {
   const target = parseTarget(address);
   if (target?.is !== "topic") throw nothingAt(address);
   return target.topic;

@@ -19,6 +19,7 @@ export const createPageHost = (
   showRange,
   lagIntervalMs: () => settings.interval(lagFeature),
   mayPoll: ({ profile }) => settings.followsServer(profiles.byId(profile)?.production ?? false),
+  isProduction: ({ profile }) => profiles.byId(profile)?.production ?? false,
   async runEdit(id, target, answers) {
     const edit = findEdit(observer, target, id);
     if (edit) await editor.run(edit, [target], answers);

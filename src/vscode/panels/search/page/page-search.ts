@@ -9,9 +9,10 @@ import {
   SEARCH_TAB,
 } from "../../../../observer/pages/page-reading";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
-import type { Query } from "../../../../webview/panel/protocol/search";
+import { type Query, WHOLE_HISTOGRAM } from "../../../../webview/panel/protocol/search";
 import type { InitialChoices, PanelSubscription } from "../../kind";
 import type { PlacesSnapshot } from "../panel-search";
+import { findScope } from "./page-histogram";
 
 /** A search with the page around it. Before its first step has ended, it has no places. */
 export interface PageSnapshot extends PlacesSnapshot {
@@ -65,6 +66,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
         this.mayRead = true;
         this.updateReading();
       });
+      this.reading.setScope(findScope(parts.address, this.inner.state.snapshot));
       if (this.tab === SEARCH_TAB) this.publish();
     });
   }
@@ -78,7 +80,8 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
   }
 
   more(place: string, isAlways?: boolean): void {
-    this.inner.more?.(place, isAlways);
+    if (place === WHOLE_HISTOGRAM) this.reading.requestHistogram();
+    else this.inner.more?.(place, isAlways);
   }
 
   choose(choices: Choices): void {

@@ -12,11 +12,13 @@ import type { PlacesSnapshot } from "../panel-search";
 import { findPlaceOffer, isOnlyPlace, listEditActions } from "../place-offer";
 import { consumersFrame, consumersTable, exportConsumers, SHOW_LAG, SHOW_UNREAD } from "./consumers-tab";
 import { listPageFacts, listTabs } from "./page-heading";
+import { withHistogram } from "./page-histogram";
 import { PageSearch, type PageSnapshot, resolveTab } from "./page-search";
 import { exportTab, getTable, SHOW_PARTITION, tabDetails, tabFrame, tabTable } from "./system-tab";
 
 /** What a page needs of the editor. */
-export interface PageHost extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "clock"> {
+export interface PageHost
+  extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
   mayPoll(address: Address): boolean;
   runEdit(id: string, target: Address, answers: Answers): Promise<void>;
   showLag(group: Address): Promise<void>;
@@ -77,12 +79,14 @@ export function withPages(search: PanelKind<PlacesSnapshot>, host: PageHost): Pa
     async table(snapshot, view) {
       const { page, places } = snapshot;
       if (!page) return search.table(snapshot, view);
+      const write = new TableWriter(view.reader);
       if (page.tab === SEARCH_TAB) {
         if (!places.length) return { ...NO_ROWS, isLoading: true };
         const written = getOrCreate(tables, places, () => new WeakMap());
-        return getOrCreate(written, view.choices, () => search.table(snapshot, view));
+        const table: Table = await getOrCreate(written, view.choices, () => search.table(snapshot, view));
+        if (!table.search || !page.histogram) return table;
+        return { ...table, search: withHistogram(write, table.search, snapshot, page.histogram) };
       }
-      const write = new TableWriter(view.reader);
       const edits = listRowActions(write, view.connection, page.tab);
       const { snapshot: read, failure } = (page.tab === CONSUMERS_TAB ? page.consumers : page.tabs.get(page.tab)) ?? {};
       if (!read) return { ...NO_ROWS, isLoading: !failure };

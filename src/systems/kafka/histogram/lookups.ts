@@ -1,0 +1,87 @@
+import { groupBy } from "../../../core/collections/group-by";
+import type { Failure } from "../../../core/failure";
+import type { Cluster } from "../client/cluster";
+import { partitionText } from "../client/offsets";
+import { responseFailure } from "../client/protocol/errors";
+import type { TimeIndex } from "./time-index";
+
+/** Asks ListOffsets for the record with the largest timestamp, from this version on (Kafka 3.0). */
+const MAX_TIMESTAMP = -3;
+const WITH_MAX_TIMESTAMP = 7;
+/** A request can name a partition only once, so each time needs its own. So many share one round trip. */
+const MAX_IN_FLIGHT = 16;
+/** The share of the remaining time for one round, so that a frozen broker leaves time for the others. */
+const ROUND_SHARE = 0.6;
+
+/** Fills the indexes of a topic's partitions until a deadline. A partition that fails is not asked again. */
+export class Lookups {
+  /** Why the first partition has dropped out. */
+  failure: Failure | undefined;
+  private readonly endsAt: number;
+
+  /** @param indexes the partitions that have answered everything so far */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly topic: string,
+    public indexes: readonly TimeIndex[],
+    budgetMs: number,
+  ) {
+    this.endsAt = performance.now() + budgetMs;
+  }
+
+  /** Looks up the first and the largest timestamps. */
+  findEnds(): Promise<void> {
+    return this.find([0, MAX_TIMESTAMP]);
+  }
+
+  async find(times: readonly number[]): Promise<void> {
+    const byLeader = groupBy(this.indexes, ({ log }) => log.leader);
+    const refused = new Set<TimeIndex>();
+    const { failures } = await this.cluster.each(
+      byLeader.keys(),
+      async (leader, cluster) => {
+        for (let at = 0; at < times.length; at += MAX_IN_FLIGHT) {
+          const own = byLeader.get(leader)?.filter((index) => !refused.has(index)) ?? [];
+          const round = times.slice(at, at + MAX_IN_FLIGHT);
+          await Promise.all(round.map((time) => this.ask(cluster, leader, own, time, refused)));
+        }
+      },
+      () => Math.max(1, Math.round((this.endsAt - performance.now()) * ROUND_SHARE)),
+    );
+    this.failure ??= [...failures.values()][0];
+    this.indexes = this.indexes.filter((index) => times.every((time) => time === MAX_TIMESTAMP || index.find(time)));
+  }
+
+  private async ask(
+    cluster: Cluster,
+    leader: number,
+    indexes: readonly TimeIndex[],
+    time: number,
+    refused: Set<TimeIndex>,
+  ): Promise<void> {
+    const { topic } = this;
+    const isLatest = time === MAX_TIMESTAMP;
+    if (isLatest && (cluster.supportedVersions(leader, "ListOffsets")?.maxVersion ?? 0) < WITH_MAX_TIMESTAMP) return;
+    const open = indexes.filter((index) => (isLatest ? index.size && index.latest === undefined : !index.find(time)));
+    if (!open.length) return;
+    const byPartition = new Map(open.map((index) => [index.log.partition, index]));
+    const timestamp = BigInt(time);
+    const partitions = open.map(({ log }) => ({ partitionIndex: log.partition, currentLeaderEpoch: -1, timestamp }));
+    const timeoutMs = Math.ceil(cluster.nodeTimeout);
+    const request = { replicaId: -1, isolationLevel: 0, timeoutMs, topics: [{ name: topic, partitions }] };
+    // `askOffsets` skips the timestamps of the response, which tell for how long an answer holds.
+    const response = await cluster.askNode(leader, "ListOffsets", request, 1);
+    for (const answer of response.list("topics").flatMap((one) => one.list("partitions"))) {
+      const [partition, error] = [answer.number("partitionIndex"), answer.number("errorCode")];
+      const stamp = { offset: answer.bigint("offset"), time: Number(answer.bigint("timestamp")) };
+      const index = byPartition.get(partition);
+      if (!index) continue;
+      if (isLatest) index.latest = error || stamp.time < 0 ? undefined : stamp.time;
+      else if (!error) index.add(time, stamp);
+      else {
+        refused.add(index);
+        this.failure ??= responseFailure(error, partitionText({ topic, partition }));
+      }
+    }
+  }
+}

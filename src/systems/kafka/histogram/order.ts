@@ -1,0 +1,112 @@
+// Checks a histogram against a few real records. ListOffsets finds the first record of a time, so a record is counted
+// at the largest timestamp up to its offset. Only the records themselves show whether that is their own.
+import { groupBy } from "../../../core/collections/group-by";
+import type { Cluster } from "../client/cluster";
+import { lesser } from "../client/offsets";
+import { PartitionLog } from "../client/records/log";
+import { type Sample, sumOver, type TimeIndex } from "./time-index";
+
+/** The offsets are divided into so many equal stretches, of which each gets a sample. */
+const STRETCHES = 12;
+/** The size of a sample. The broker returns at least one batch, however large. */
+const SAMPLE_BYTES = 4_096;
+const SAMPLE_RECORDS = 20n;
+const MAX_IN_FLIGHT = 4;
+/** A sample fails if more of its records are in the wrong bar. One stray record does not change the picture. */
+const MAX_MISPLACED_SHARE = 0.1;
+/** If more samples fail, the bars say nothing. */
+const MAX_FAILED_SHARE = 0.75;
+
+/** "mixed": some samples contradict the bars · "disordered": most do · "unchecked": some could not be read */
+export type Order = "ordered" | "mixed" | "disordered" | "unchecked";
+
+/** Offsets of one partition, counted from its start; `to` is exclusive. */
+interface Stretch {
+  readonly index: TimeIndex;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The times between the bars, and the partitions in which all of them were looked up. */
+export interface Grid {
+  readonly step: number;
+  readonly edges: readonly number[];
+  readonly indexes: readonly TimeIndex[];
+}
+
+export async function checkOrder(cluster: Cluster, topic: string, grid: Grid, budgetMs: number): Promise<Order> {
+  const stretches = [...listSuspects(grid), ...divideEvenly(grid.indexes)];
+  const unread = groupBy(
+    stretches.filter((stretch) => !findSample(stretch)),
+    ({ index }) => index.log.leader,
+  );
+  await cluster.each(
+    unread.keys(),
+    async (leader, inner) => {
+      const own = unread.get(leader) ?? [];
+      for (let at = 0; at < own.length; at += MAX_IN_FLIGHT)
+        await Promise.all(own.slice(at, at + MAX_IN_FLIGHT).map((stretch) => readSample(inner, topic, stretch)));
+    },
+    () => budgetMs,
+  );
+  const verdicts = stretches.flatMap((stretch) => {
+    const sample = findSample(stretch);
+    return sample ? [isMisplaced(sample, stretch.index, grid)] : [];
+  });
+  const failed = verdicts.filter(Boolean).length;
+  if (failed) return failed > stretches.length * MAX_FAILED_SHARE ? "disordered" : "mixed";
+  return verdicts.length < stretches.length ? "unchecked" : "ordered";
+}
+
+/** Lays the partitions end to end. Of a stretch that spans several, it takes the part in which its middle lies. */
+function divideEvenly(indexes: readonly TimeIndex[]): readonly Stretch[] {
+  const width = Math.max(1, sumOver(indexes, ({ size }) => size) / STRETCHES);
+  const stretches: Stretch[] = [];
+  let middle = width / 2;
+  for (const index of indexes) {
+    for (; middle < index.size; middle += width) {
+      const from = Math.max(0, Math.floor(middle - width / 2));
+      stretches.push({ index, from, to: Math.min(index.size, Math.ceil(middle + width / 2)) });
+    }
+    middle -= index.size;
+  }
+  return stretches;
+}
+
+/** Records that follow a later one pile up in its bar, or after the last bar. So the largest such piles are checked. */
+function listSuspects({ edges, indexes }: Grid): readonly Stretch[] {
+  const piles = indexes.map((index) => {
+    const positions = edges.map((edge) => index.countBefore(edge));
+    return positions.map((from, bar) => ({ index, from, to: positions[bar + 1] ?? index.size }));
+  });
+  return [piles.flatMap((bars) => bars.slice(0, -1)), piles.flatMap((bars) => bars.slice(-1))].flatMap((all) =>
+    all
+      .filter(({ from, to }) => to > from)
+      .sort((one, other) => other.to - other.from - (one.to - one.from))
+      .slice(0, 1),
+  );
+}
+
+const findSample = ({ index: { samples, log }, from, to }: Stretch): Sample | undefined =>
+  samples.find(({ offset }) => offset - log.start >= from && offset - log.start < to);
+
+async function readSample(cluster: Cluster, topic: string, { index, from, to }: Stretch): Promise<void> {
+  const { leader, partition, start, end } = index.log;
+  const offset = start + BigInt(Math.floor((from + to - 1) / 2));
+  const log = new PartitionLog(cluster, leader, { topic, partition });
+  const piece = await log.read(offset, lesser(end, offset + SAMPLE_RECORDS), SAMPLE_BYTES);
+  const stamps = piece?.entries.flatMap((entry) =>
+    entry.is === "record" ? [{ offset: entry.record.offset, time: Number(entry.record.timestamp) }] : [],
+  );
+  if (stamps) index.samples.push({ offset, stamps });
+}
+
+/** A record may be one bar off: concurrent producers always overtake each other a little. */
+function isMisplaced({ stamps }: Sample, index: TimeIndex, { edges, step }: Grid): boolean {
+  const positions = edges.map((edge) => index.countBefore(edge));
+  const misplaced = stamps.filter(({ offset, time }) => {
+    const countedAt = edges[positions.findLastIndex((position) => position <= offset - index.log.start)];
+    return countedAt !== undefined && time < countedAt - step;
+  });
+  return misplaced.length > stamps.length * MAX_MISPLACED_SHARE;
+}
