@@ -311,7 +311,10 @@ function findLateArrival(
   if (position === undefined || isTail(record)) return undefined;
   const first = isOneShort || !record ? position + 1n : (record.found ?? position);
   if (first === position || (history.endThen[row] ?? 0n) > first) return undefined;
-  const arrival = findArrival(history, row, first);
+  const found = findArrival(history, row, first);
+  // A timestamp between the two samples is plausible, and more exact.
+  const stamp = isOneShort ? Number.NaN : (record?.timestamp ?? Number.NaN);
+  const arrival = stamp > (found.after ?? found.since) && stamp < found.since ? { since: stamp, after: stamp } : found;
   // An offset that was not read may be a marker. That doubt applies only to the past: samples have time to read it.
   return record || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
 }

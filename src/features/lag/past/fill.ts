@@ -56,9 +56,9 @@ function learnCommits(history: GroupHistory, row: number, log: CommitLog, until:
   if (last > 0 || isWhole) history.progressAt[row] = at(times, last);
   const keepsUp = read > 0n && read >= (history.known[row]?.lag ?? 0n);
   if (keepsUp) history.keptUpAt[row] = until;
-  // A row whose past lag is unknown has begun with the last sample, which counts as the start of a backlog.
-  const isIdle = until - at(times, last) > quietFor(knownAt(history.gap, row), limits);
-  if (at(history.watchedSince, row) === until && (keepsUp || isIdle)) history.busyUntil[row] = Number.NaN;
+  // The first sample with a known lag counts as the start of a backlog. The commits tell whether it was one.
+  const hasJustMoved = until - at(history.progressAt, row) <= quietFor(knownAt(history.gap, row), limits);
+  if (!hasJustMoved || (keepsUp && at(history.watchedSince, row) === until)) history.busyUntil[row] = Number.NaN;
   const movedAt = (index: number) =>
     (offsets[index] ?? 0n) > (offsets[index - 1] ?? offsets[index] ?? 0n) ? at(times, index) : Number.NaN;
   const isByTool =

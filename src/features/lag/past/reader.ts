@@ -39,8 +39,8 @@ export class PastReader {
   running?: Promise<void>;
   private isFilling = false;
   private response?: PastResponse;
-  private asked = new Map<string, Asked>();
-  private deferred: ReadonlySet<string> = new Set();
+  private readonly asked = new Map<string, Asked>();
+  private readonly deferred = new Set<string>();
   private spanMs = DEFAULT_PAST_MS;
   private requestedMs?: number;
   private lastSample?: { readonly takenAt: number; readonly ids: ReadonlySet<string> };
@@ -94,7 +94,7 @@ export class PastReader {
     this.requestedMs = undefined;
     if (!request) return;
     this.isFilling = !request.isMembersOnly;
-    this.running = this.read(request, signal);
+    this.running = this.read(request, visible, signal);
   }
 
   private follow({ groups, takenAt, missing }: LagSample): void {
@@ -107,6 +107,7 @@ export class PastReader {
       if (pause < 0 || (!ids.has(id) && pause > judged)) this.asked.delete(id);
       else if (ids.has(id) && pause <= coarse) asked.sampledUntil = takenAt;
     }
+    for (const id of this.deferred) if (!ids.has(id)) this.deferred.delete(id);
     // A group that was just created has no past before the last sample.
     for (const id of isUnbroken && !this.parts.needsRequest() ? ids : []) {
       if (lastSample?.ids.has(id) === false && !this.asked.has(id)) {
@@ -137,7 +138,7 @@ export class PastReader {
 
   private select(due: readonly Due[], until: number): PastRequest {
     const groups: GroupSample[] = [];
-    const deferred = new Set(this.deferred);
+    const { deferred } = this;
     let [partitions, earliest] = [0, until];
     for (const { group, since } of due) {
       if (partitions >= MAX_PARTITIONS) {
@@ -149,7 +150,6 @@ export class PastReader {
       partitions += group.partitions.length;
       earliest = Math.min(earliest, since);
     }
-    this.deferred = deferred;
     return { groups, since: earliest, until };
   }
 
@@ -166,10 +166,10 @@ export class PastReader {
     return { groups, since: Math.max(since, until - judged), until, isMembersOnly: true };
   }
 
-  private async read(request: PastRequest, signal: AbortSignal): Promise<void> {
+  private async read(request: PastRequest, visible: ReadonlySet<string>, signal: AbortSignal): Promise<void> {
     try {
       const past = await this.parts.read(request, signal);
-      this.noteAsked(request, past);
+      this.noteAsked(request, past, visible);
       this.response = { request, past };
     } catch (error) {
       this.isFilling = false;
@@ -181,8 +181,17 @@ export class PastReader {
     }
   }
 
-  private noteAsked({ groups, since, until, isMembersOnly }: PastRequest, past: LagPast): void {
+  private noteAsked(
+    { groups, since, until, isMembersOnly }: PastRequest,
+    past: LagPast,
+    visible: ReadonlySet<string>,
+  ): void {
     for (const { id } of groups) {
+      // The source has spent its budget on the groups before this one.
+      if (!isMembersOnly && past.why && past.groups.size && !past.groups.has(id) && !visible.has(id)) {
+        this.deferred.add(id);
+        continue;
+      }
       const before = this.asked.get(id);
       const membersUntil = past.groups.get(id)?.members && until;
       const earliest = before && before.sampledUntil >= since ? Math.min(before.since, since) : since;

@@ -77,6 +77,11 @@ describe("the first look at a group with a past", () => {
     );
   });
 
+  it("counts a wait from the record that follows a marker", async () => {
+    const { verdict } = await look({ partitions: [(s) => [5, s < 500 ? 6 : 8]], markers: [5, 7] });
+    assert.equal(verdict.stalledFor, 502_000);
+  });
+
   it("names the fix for commits that are one too low, and stays calm when a quiet partition gets a record", async () => {
     const fed: Offsets = (s) => (s < 1_005 ? oneShort(s) : [s < 1_010 ? 9 : 10, 11]);
     const seen = await new World({ partitions: [busyOneShort, oneShort, fed] }, NOW).follow(20);
