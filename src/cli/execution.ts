@@ -289,7 +289,7 @@ export class Execution implements CommandContext {
       );
     const needsHistory =
       rows.some(({ verdict }) => verdict.state === "UNKNOWN") ||
-      groups.some(({ verdict }) => verdict.state === "SILENT");
+      groups.some(isBrieflySilent);
     if (sampleMs === undefined && needsHistory)
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))
@@ -307,6 +307,10 @@ export class Execution implements CommandContext {
     return this.judge(isStrict && unchecked.length ? { complete: false } : result, reasons);
   }
 }
+
+/** Whether sampling would add much to what is known of a silent group. A stream has no past, so it always does. */
+const isBrieflySilent = ({ verdict, stream }: ApiGroupLag): boolean =>
+  verdict.state === "SILENT" && (stream !== undefined || Number(verdict.inputs.waitedMs ?? 0) < 30_000);
 
 /** Whether a running group has a partition with records and no commit. Kafka Streams first commits after 30 s. */
 const mayCommitSoon = ({ state, partitions }: ApiGroupLag): boolean =>

@@ -30,7 +30,7 @@ export function printPast(result: ApiLag, terminal: Terminal): void {
     { title: "PEAK", cell: ({ past = [] }) => formatPeak(past, out.isTerminal), kind: "number" },
   ];
   out.writeLines(["", ...formatTable(columns, rows, out)]);
-  printNote(`Each curve is scaled to its peak. ${LEVELS[0]} is no lag, and ${UNKNOWN} is unknown.`, terminal);
+  printNote(`Each curve has its own scale. ${LEVELS[0]} is no lag, and ${UNKNOWN} is unknown.`, terminal);
   const lines = rows.flatMap(({ group, events = [] }) => [
     ...(events.length ? formatParagraph(group, 2, out) : []),
     ...events.flatMap((event) =>
@@ -60,7 +60,8 @@ export function drawCurve(past: readonly ApiLagPoint[], from: number, to: number
     for (let step = 1; step < steps; step++)
       cells[cell + step] = Number(lag) + ((Number(next.lag) - Number(lag)) * step) / steps;
   }
-  const peak = Math.max(1, ...cells.map((lag) => lag ?? 0));
+  // A single record in flight must not look like a backlog.
+  const peak = Math.max(LEVELS.length - 1, ...cells.map((lag) => lag ?? 0));
   return cells
     .map((lag) => (lag === undefined ? UNKNOWN : LEVELS[Math.ceil((lag / peak) * (LEVELS.length - 1))]))
     .join("");

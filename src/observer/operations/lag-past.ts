@@ -20,6 +20,7 @@ export function apiStory(
   const { points = group.trend, events = [] } = group.story?.(start) ?? {};
   const past = points
     .filter(({ at }) => at >= start)
+    .filter(({ lag }, index, all) => lag !== null || all[index - 1]?.lag !== null)
     .map(({ at, lag }): ApiLagPoint => {
       // Points are doubles, while the present lag is known with all of its digits.
       const digits = lag === null ? null : `${(at === takenAt && group.lag.total) || BigInt(Math.round(lag))}`;

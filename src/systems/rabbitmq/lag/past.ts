@@ -45,7 +45,6 @@ export async function readPast(
 ): Promise<LagPast> {
   const readings = groups
     .filter(({ partitions }) => partitions[0]?.lag !== undefined)
-    .sort((one, other) => rankQueue(one) - rankQueue(other))
     .map((group): QueueReading => ({ group, samples: [] }));
   if (isMembersOnly || !readings.length) return { groups: new Map() };
   const ranges = await readRanges(api, signal);
@@ -81,9 +80,6 @@ export async function readPast(
   const isBeyond = until - since > (longest.age + longest.step) * 1_000;
   return finish(isBeyond ? text("RabbitMQ keeps its samples for {0}.", duration(longest.age * 1_000)) : undefined);
 }
-
-/** Only a queue with messages and consumers can be stalled, so these come first, and empty queues last. */
-const rankQueue = ({ partitions, phase }: GroupSample): number => (!partitions[0]?.lag ? 2 : phase === "empty" ? 1 : 0);
 
 /** The ranges that the policies for queues cover, shortest first. Beyond them, the server may repeat an old value. */
 async function readRanges(api: Pick<Api, "object">, signal: AbortSignal): Promise<readonly Range[]> {
