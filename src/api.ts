@@ -356,7 +356,7 @@ export interface ApiLagHistory {
   readonly since: number;
   /** The earliest time in that period of which anything is known. The `past` of a group may begin later. */
   readonly knownSince: number;
-  /** Why not more is known. */
+  /** Why not more is known. Absent if no `past` has a null. */
   readonly why?: string;
 }
 

@@ -287,9 +287,7 @@ export class Execution implements CommandContext {
         "There are job queues. --json lists them, and --jsonl does with --groups or --strict.",
         terminal,
       );
-    const needsHistory =
-      rows.some(({ verdict }) => verdict.state === "UNKNOWN") ||
-      groups.some(isBrieflySilent);
+    const needsHistory = rows.some(({ verdict }) => verdict.state === "UNKNOWN") || groups.some(isBrieflySilent);
     if (sampleMs === undefined && needsHistory)
       printWarning("hint", "Some verdicts need history. Add --for 30s to sample first.", terminal);
     else if (sampleMs === undefined && groups.some(mayCommitSoon))

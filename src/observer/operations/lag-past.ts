@@ -45,11 +45,17 @@ const apiEvent = ({ kind, from, to, text, isTrouble, position }: LagEvent, rende
   ...(position && { topic: position.topic, partition: position.partition, offset: `${position.offset}` }),
 });
 
-export const apiHistory = ({ past, takenAt }: LagSnapshot, since: number, render: RenderText): ApiLagHistory => ({
-  since,
-  knownSince: Math.round(Math.max(since, takenAt - MAX_PAST_MS, past?.since ?? takenAt)),
-  ...(past?.why && { why: render(past.why) }),
-});
+export function apiHistory(
+  { past, takenAt }: LagSnapshot,
+  rows: readonly Pick<ApiGroupLag, "past">[],
+  since: number,
+  render: RenderText,
+): ApiLagHistory {
+  const knownSince = Math.round(Math.max(since, takenAt - MAX_PAST_MS, past?.since ?? takenAt));
+  // The monitor's reason may concern an earlier time, or other groups.
+  if (rows.every((row) => row.past?.every(({ lag }) => lag !== null))) return { since, knownSince };
+  return { since, knownSince, why: render(past?.why ?? text("The server has no record of the rest.")) };
+}
 
 /** @param spanMs the period that was asked for */
 export function findPastHint({ past, groups }: LagSnapshot, spanMs: number | undefined): Text | false {

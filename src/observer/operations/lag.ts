@@ -95,11 +95,13 @@ export function apiLag(
   const absent = requested
     .filter((id) => !found.has(id))
     .map((id) => ({ what: verbatim(shown(id)), why: outside.includes(id) ? OUTSIDE : NOT_FOUND }));
+  const lags = groups.map((group) => addStory(apiGroup(group, render), group));
+  const jobQueues = queues.flatMap((row) => addStory(apiJobQueue(row, render), row) ?? []);
   return {
     takenAt,
-    ...(since !== undefined && { history: apiHistory(snapshot, since, render) }),
-    groups: groups.map((group) => addStory(apiGroup(group, render), group)),
-    jobQueues: queues.flatMap((row) => addStory(apiJobQueue(row, render), row) ?? []),
+    ...(since !== undefined && { history: apiHistory(snapshot, [...lags, ...jobQueues], since, render) }),
+    groups: lags,
+    jobQueues,
     unchecked: [...unchecked.map(missingGap), ...queues.flatMap(groupGaps)].map(({ why }) => render(why)),
     ...apiIgnored(countIgnored(rows)),
     missing: apiMissing(missing, render),
