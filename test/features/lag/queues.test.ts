@@ -30,6 +30,15 @@ describe("lag of a queue without offsets", () => {
     assert.equal(mail?.verdict.state, "UNKNOWN");
   });
 
+  it("is OK with a message in flight just after it was empty, but not with a burst", async () => {
+    for (const [state, backlog] of Object.entries({ OK: 1, UNKNOWN: 500 })) {
+      const scenario = new Scenario();
+      for (const after of [0, 20 * SECOND, 20 * SECOND, 100]) await scenario.take(after, [queue(0, { in: 1, out: 1 })]);
+      await scenario.take(100, [queue(backlog, { in: 1, out: 1 })]);
+      assert.equal(scenario.group().verdict.state, state);
+    }
+  });
+
   it("has the unacknowledged messages in its first verdict", async () => {
     const { groups } = await new Scenario().take(0, [queue(12, { ready: 5, unacknowledged: 7 })]);
     assert.deepEqual([groups[0]?.verdict.inputs.ready, groups[0]?.verdict.inputs.unacknowledged], [5, 7]);

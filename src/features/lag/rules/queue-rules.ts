@@ -55,9 +55,13 @@ export const STALLED: Rule = {
   text: (facts) => text("Nothing was consumed for {0}; {1}.", formatWait(facts), formatBacklog(facts)),
 };
 
+/** Whether the backlog is within the noise. The history may have replaced the empty sample that a trend begins with. */
+const isInFlight = (facts: Facts): boolean =>
+  facts.seen?.zeroAt !== undefined && (facts.sample.lag ?? 0n) < step(facts);
+
 export const INCOMPLETE: Rule = {
   state: "UNKNOWN",
-  holds: (facts) => !facts.seen?.course || watched(facts) < facts.group.limits.evidence,
+  holds: (facts) => !(facts.seen?.course || isInFlight(facts)) || watched(facts) < facts.group.limits.evidence,
   rule: ({ group }) => text("The backlog trend is evaluated after {0}.", duration(group.limits.evidence)),
   inputs,
   text: (facts) => text("Too early to tell the trend; {0}.", formatBacklog(facts)),

@@ -10,7 +10,7 @@ import { parseSamples, parseSeries, type QueueSample, SAMPLE_COLUMNS } from "./s
 
 /** The budget of one read. A response has up to 40 KB. */
 const MAX_REQUESTS = 400;
-const MAX_READ_MS = 2_000;
+const MAX_READ_MS = 4_000;
 const MAX_PARALLEL = 4;
 
 /** The seconds between the requested values, for each length of a policy that the server can report. */
@@ -22,7 +22,7 @@ const STEPS: ReadonlyMap<number, number> = new Map([
   [86_400, 900],
 ]);
 
-const TOO_MANY = text("There are too many queues to read the whole past of each.");
+const TOO_MANY = text("The server has too many queues, or is too slow, to read the whole past of each.");
 
 /** In seconds. */
 interface Range {
