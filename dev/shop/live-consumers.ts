@@ -7,6 +7,7 @@ import { launch, running, stop } from "../servers/process";
 import type { KafkaServer } from "../servers/shared";
 import { CUSTOMERS, HOUR, PRODUCTS } from "./catalogue";
 import { PAYMENTS } from "./lagging-groups";
+import { fillReviews, REVIEWS } from "./reviews";
 import { createShopClient } from "./topics";
 
 const NAME = "shop";
@@ -30,7 +31,7 @@ export interface LiveExamples {
 }
 
 /**
- * Starts the clicks and consumers of the example shop: they keep up, catch up, fall behind, hang, never commit or
+ * Starts the clicks and consumers of the example shop: they keep up, catch up, fall behind, hang, crash, never commit or
  * wait for an open transaction. They run in one background process, which outlives this one and mostly sleeps.
  * It ends with the brokers or with `stop`. Needs the data of `fillExamples`.
  */
@@ -39,7 +40,7 @@ export async function startLiveConsumers(server: KafkaServer): Promise<LiveExamp
   const end = () => stopLiveConsumers(server.dir);
   if (running(NAME, dir)) return { started: false, stop: end };
   const { command, args } = await actorsProgram(server);
-  const fresh = await makeTopics(server);
+  const [fresh] = await Promise.all([makeTopics(server), fillReviews(server)]);
   const file = join(server.dir, "living.jsonl");
   rmSync(laterFile(server), { force: true });
   writeCommands(file, [...(fresh ? backlog() : []), ...feeds(), ...consumers()]);
@@ -125,6 +126,13 @@ function consumers(): Command[] {
       config: { "group.protocol": "consumer", "max.poll.records": "100", "max.partition.fetch.bytes": "4000" },
     }),
     consumer(PAYMENTS.group, PAYMENTS.topic, { config: { "isolation.level": "read_committed" } }),
+    {
+      do: "crash",
+      name: REVIEWS.group,
+      topic: REVIEWS.topic,
+      backoff: 5_000,
+      config: { "group.id": REVIEWS.group, "client.id": REVIEWS.group },
+    },
     {
       do: "share",
       name: "coupon-mail",

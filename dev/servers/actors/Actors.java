@@ -70,6 +70,7 @@ public final class Actors {
     String name = command.path("name").asText();
     switch (command.get("do").asText()) {
       case "consume" -> begin(name, new Consuming(bootstrap, command));
+      case "crash" -> begin(name, new Crashing(bootstrap, command));
       case "share" -> begin(name, new Sharing(bootstrap, command));
       case "streams" -> begin(name, new Streaming(bootstrap, command));
       case "transact" -> begin(name, new Transacting(bootstrap, command));

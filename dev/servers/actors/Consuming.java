@@ -72,7 +72,7 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
   }
 
   /**
-   * Changes rate, commits or polling; `seek` continues from other offsets and commits them: [{topic, partition,
+   * Changes rate, commits, polling or paused; `seek` continues from other offsets and commits them: [{topic, partition,
    * offset}].
    */
   @Override
@@ -82,6 +82,8 @@ final class Consuming implements Actor, Runnable, ConsumerRebalanceListener {
     tasks.add(() -> {
       try {
         for (JsonNode to : command.path("seek")) move(to);
+        if (command.path("paused").asBoolean(false)) consumer.pause(consumer.assignment());
+        else if (command.has("paused")) consumer.resume(consumer.assignment());
         done.complete(null);
       } catch (WakeupException late) {
         throw late;

@@ -58,6 +58,16 @@ export interface ChangeConsumer extends Named, Pick<Consume, "rate" | "commits" 
   readonly do: "change";
   /** continues from these offsets and commits them */
   readonly seek?: readonly Place[];
+  /** true: it keeps polling, but fetches nothing */
+  readonly paused?: boolean;
+}
+
+/** A consumer that fails on a record that is no JSON, and is restarted: Crashing.java */
+export interface Crash extends Named, Configured {
+  readonly do: "crash";
+  readonly topic: string;
+  /** milliseconds before each restart */
+  readonly backoff: number;
 }
 
 /** A producer with an open transaction: Transacting.java */
@@ -107,4 +117,4 @@ export interface Dry extends Named {
   readonly do: "dry";
 }
 
-export type Command = Consume | ChangeConsumer | Transact | ChangeTransaction | End | Work | Fill | Feed | Dry;
+export type Command = Consume | ChangeConsumer | Crash | Transact | ChangeTransaction | End | Work | Fill | Feed | Dry;

@@ -3,20 +3,23 @@
 import assert from "node:assert/strict";
 import { servers } from "../../../dev/servers/shared";
 import { startLiveConsumers } from "../../../dev/shop/live-consumers";
+import { lookOnce } from "../../features/lag/watched";
 import { eventually } from "../../support/eventually";
+import { opened } from "../../systems/kafka/opened";
 import { Tools } from "../../systems/kafka/tools";
 
 const { kafka } = servers();
 const tools = new Tools(kafka);
-const TOPICS = ["clicks", "catalogue-changes", "coupons"];
+const TOPICS = ["clicks", "catalogue-changes", "coupons", "reviews"];
 const GROUPS = ["web-analytics", "recommendations", "session-replay", "ab-tests", "search-index", "coupon-mail"];
+const CRASHING = "review-import";
 
 describe("the example shop", () => {
   after(async () => {
     const admin = tools.client.admin();
     await admin.connect();
     // Groups that never existed cannot be deleted, which does not matter here.
-    await admin.deleteGroups(GROUPS).catch(() => {});
+    await admin.deleteGroups([...GROUPS, CRASHING]).catch(() => {});
     await admin.deleteTopics({ topics: TOPICS });
     await admin.disconnect();
   });
@@ -38,11 +41,16 @@ describe("the example shop", () => {
       const ends = await tools.offsets("clicks|catalogue-changes", -1);
       assert.ok(Number(ends["catalogue-changes:0"]) >= 10_000);
       assert.ok(Number(ends["clicks:1"]) > 0);
+      const session = await opened({ brokers: kafka.brokers });
+      await eventually(async () => {
+        const { verdict } = await lookOnce(session.lag ?? assert.fail(), CRASHING);
+        assert.deepEqual([verdict.state, verdict.inputs.committed, Boolean(verdict.rejoins)], ["STALLED", "42", true]);
+      }).finally(() => session.close());
     } finally {
       await examples.stop();
     }
     const after = await states();
-    for (const group of [...GROUPS.slice(0, 5), "payment-ledger"]) assert.equal(after[group], "Empty", group);
+    for (const group of [...GROUPS.slice(0, 5), "payment-ledger", CRASHING]) assert.equal(after[group], "Empty", group);
     const ends = await tools.offsets("clicks", -1);
     await new Promise((resolve) => setTimeout(resolve, 2_500));
     assert.deepEqual(await tools.offsets("clicks", -1), ends);

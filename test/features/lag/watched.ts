@@ -7,7 +7,7 @@ import type { Session } from "../../../src/core/contract/system";
 import { LagMonitor } from "../../../src/features/lag/monitor";
 import type { GroupLag, LagSnapshot, PartitionLag, VerdictState } from "../../../src/features/lag/snapshot";
 import { eventually } from "../../support/eventually";
-import { say } from "../../support/session";
+import { NEVER, say } from "../../support/session";
 import { opened } from "../../systems/kafka/opened";
 import { Tools } from "../../systems/kafka/tools";
 
@@ -25,6 +25,13 @@ const LIMITS = {
 const INTERVAL = 500;
 /** milliseconds that a group may take to come into a state on a busy machine */
 const TIMEOUT_MS = 120_000;
+
+/** What a new monitor says of a group after one sample. */
+export async function lookOnce(lag: LagSource, id: string, limits: Partial<typeof LIMITS> = {}): Promise<GroupLag> {
+  const monitor = new LagMonitor({ run: (signal, call) => call(lag, signal), limits });
+  const { groups } = await monitor.once(NEVER, [id]).finally(() => monitor.dispose());
+  return groups.find(({ sample }) => sample.id === id) ?? assert.fail(`${id} is not listed`);
+}
 
 /** Real groups of a test, and a monitor that looks at them closely all the time. Names begin with `prefix`. */
 export class Watched {
@@ -82,6 +89,10 @@ export class Watched {
         for (const tell of waiting) tell();
       },
     });
+  }
+
+  lookOnce(short: string): Promise<GroupLag> {
+    return lookOnce(this.lag, this.name(short), LIMITS);
   }
 
   group(short: string): GroupLag | undefined {
