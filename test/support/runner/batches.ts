@@ -33,6 +33,7 @@ const STAGE_SECONDS: Readonly<Record<Stage, number>> = {
   ui: 40,
   faults: 200,
   load: 600,
+  trial: 500,
 };
 const NEED_SECONDS: Readonly<Partial<Record<Need, number>>> = {
   "own:cassandra": 100,

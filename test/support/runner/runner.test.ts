@@ -17,10 +17,10 @@ describe("the test runner", () => {
     assert.throws(() => file("a", "reddis"), /a: unknown word "reddis"/);
   });
 
-  it("puts every file except the load test in exactly one of core and rest", () => {
+  it("puts every file except the load test and the trials in exactly one of core and rest", () => {
     const all = findTestFiles();
     const batches = [[], ["rest"]].flatMap((args) => planBatches(select(args, all).files));
-    const expected = all.filter(({ stage }) => stage !== "load").map(({ path }) => path);
+    const expected = all.filter(({ stage }) => stage !== "load" && stage !== "trial").map(({ path }) => path);
     assert.deepEqual(batches.flatMap(({ paths }) => paths).sort(), expected.sort());
   });
 

@@ -4,8 +4,10 @@ import { filesEnding } from "../files";
 import { listChangedPaths, readImports, selectChanged } from "./changed";
 import { type Declaration, parseDeclaration } from "./declaration";
 
-const STAGES = ["unit", "servers", "host", "ui", "faults", "load"] as const;
+const STAGES = ["unit", "servers", "host", "ui", "faults", "load", "trial"] as const;
 export type Stage = (typeof STAGES)[number];
+/** Stages that take too long for CI. */
+const RUN_WHEN_NAMED: readonly Stage[] = ["load", "trial"];
 const NAMES: readonly string[] = ["core", "rest", "all", "changed", "check", "audit", "oldest", "desktop", ...STAGES];
 
 export interface TestFile extends Declaration {
@@ -71,7 +73,8 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   const files = matching.filter(
     (file) =>
       names.includes(file.stage) ||
-      (file.stage !== "load" && (names.includes(file.core ? "core" : "rest") || changed.includes(file))) ||
+      (!RUN_WHEN_NAMED.includes(file.stage) &&
+        (names.includes(file.core ? "core" : "rest") || changed.includes(file))) ||
       (names.includes("desktop") && runsOnDesktop(file, platform)),
   );
   const oldest = matching.filter(
