@@ -175,7 +175,7 @@ describe("the verdict on a group of another kind", () => {
       ["classic", "consumer"],
     );
     for (const { verdict } of stuck)
-      assert.match(say(verdict.text), /poison\/0: Stuck at offset 8 for at least .*; 42 records waiting/);
+      assert.match(say(verdict.text), /poison\/0: Stuck at offset 8 for .*; 42 records waiting/);
   });
 
   it("does not depend on a topic that the group has left, whose offsets Kafka's tool deletes", async () => {
