@@ -81,7 +81,8 @@ export async function compactLog(admin: Admin, dir: string, maxLeft = 0): Promis
   await eventually("the compaction of the log", () =>
     [1, 2, 3].every((id) => {
       const cleaned = readFileSync(join(dir, `data-${id}`, "cleaner-offset-checkpoint"), "utf8");
-      const findOffset = (partition: number) => Number(new RegExp(`${LOG} ${partition} (\\d+)`).exec(cleaned)?.[1] ?? 0);
+      const findOffset = (partition: number) =>
+        Number(new RegExp(`${LOG} ${partition} (\\d+)`).exec(cleaned)?.[1] ?? 0);
       return ends.filter(({ partition, high }) => findOffset(partition) < Number(high)).length <= maxLeft;
     }),
   );

@@ -96,10 +96,10 @@ describe("the first look at real groups, after their trouble began", () => {
       const group = await all.lookOnce("crashes");
       assert.deepEqual([group.verdict.state, Boolean(group.verdict.rejoins)], ["STALLED", true]);
       const lasting = readStory(group).events.filter(({ to }) => to === undefined);
-      assert.deepEqual(
-        lasting.map(({ kind, position }) => [kind, position?.offset]).sort(),
-        [["restarts", undefined], ["stall", 13n]],
-      );
+      assert.deepEqual(lasting.map(({ kind, position }) => [kind, position?.offset]).sort(), [
+        ["restarts", undefined],
+        ["stall", 13n],
+      ]);
       await sleep(200);
     }
   });

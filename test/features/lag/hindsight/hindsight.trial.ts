@@ -113,10 +113,10 @@ describe("the first look at consumers that a poller has watched", () => {
       assert.deepEqual(listWrongPoints(look, group), []);
       // The timestamps of these topics are not the times of writing.
       if (group.topic === "stamped-2020" || group.topic === "one-busy") return;
+      // Nobody has read these records, so nothing confirms their timestamps, and the lag just after them is unknown.
+      if (group.topic === "open-txn") return;
       const points = findGroup(look, id).past?.filter(({ at }) => at > played.wholeSince) ?? [];
-      assert.deepEqual(
-        points.filter(({ lag }) => lag === null).length, 0, "some points are unknown",
-      );
+      assert.deepEqual(points.filter(({ lag }) => lag === null).length, 0, "some points are unknown");
       assert.ok(points.length >= 4, `only ${points.length} points`);
     });
 
