@@ -11,7 +11,8 @@ const MIN_SHORT_COMMITS = 2;
  */
 export function commitsOneShort({ kind, type, partitions, leftTopics }: GroupSample, history: GroupHistory): boolean {
   if (kind !== "group" || type === "share") return false;
-  let commits = 0;
+  // A commit whose time is unknown may be older than its record, so it only supports other evidence.
+  let [commits, undated] = [0, 0];
   for (const [row, sample] of partitions.entries()) {
     if (sample.lag === undefined || !sample.end || leftTopics?.includes(sample.topic)) continue;
     const record = knownRecord(history, row, sample);
@@ -21,6 +22,7 @@ export function commitsOneShort({ kind, type, partitions, leftTopics }: GroupSam
     const wasAtEnd = isTail(record) || (record?.found ?? 0n) > (sample.committed ?? 0n) || writtenAt > progressAt;
     if (wasAtEnd || !Number.isNaN(at(history.zeroAt, row))) return false;
     commits += at(history.shortCommits, row) || Number(sample.lag === 1n && writtenAt <= progressAt);
+    if (sample.lag === 1n && Number.isNaN(progressAt) && !at(history.shortCommits, row)) undated++;
   }
-  return commits >= MIN_SHORT_COMMITS;
+  return commits > 0 && commits + undated >= MIN_SHORT_COMMITS;
 }

@@ -82,6 +82,11 @@ describe("the first look at a group with a past", () => {
     assert.equal(verdict.stalledFor, 502_000);
   });
 
+  it("recognizes commits that are one too low from one move, if the times of the others are unknown", async () => {
+    const seen = await new World({ partitions: [busyOneShort, oneShort, oneShort], isDenied: true }, NOW).follow(60);
+    assert.deepEqual(listStates(seen.slice(1)), ["OK"]);
+  });
+
   it("names the fix for commits that are one too low, and stays calm when a quiet partition gets a record", async () => {
     const fed: Offsets = (s) => (s < 1_005 ? oneShort(s) : [s < 1_010 ? 9 : 10, 11]);
     const seen = await new World({ partitions: [busyOneShort, oneShort, fed] }, NOW).follow(20);
