@@ -9,6 +9,7 @@ import { SentLog } from "../core/contract/sent";
 import type { Connection, Session, SessionContext, System } from "../core/contract/system";
 import { endable, timedOut } from "../core/deadline";
 import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from "../core/failure";
+import { LOCK_MASTERS } from "../core/input/lock-settings";
 import { remembered, withoutSecrets } from "../core/secrets/known-secrets";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
@@ -111,6 +112,15 @@ export class SessionPool {
   /** See `SessionContext.historyKey`. */
   historyKey(address: Address): object | undefined {
     return this.entries.get(connectionKey(address))?.historyKey;
+  }
+
+  /** The same text for connections that lead to the same data, also in another process. Store only a digest of it. */
+  identifyServers(address: Address): string | undefined {
+    const { system, connection } = this.entries.get(connectionKey(address)) ?? {};
+    if (!system || !connection) return undefined;
+    const { values } = connection;
+    const fields = [...SERVER_FIELDS, LOCK_MASTERS].filter((name) => values[name] !== undefined);
+    return JSON.stringify([system.id, system.endpoint(values), ...fields.map((name) => [name, values[name]])]);
   }
 
   state(connection: Connection): ConnectionState {

@@ -59,6 +59,12 @@ export const HOLDS_FOLDER = [".cluster-observer", "locks"] as const;
 /** The digest of a lock's database, name and value; then since when it is held and when it expires, in milliseconds since 1970. */
 export type StoredHold = readonly [digest: string, since: number, end: number];
 
+/**
+ * In the global storage folder: files `lag-SERVERS-UUID.json` with a `GroupMemory[]` (`features/lag/past/memory.ts`), and
+ * `locks-SERVERS-UUID.json` with a `Sighting[]` (`features/locks/sightings.ts`). SERVERS is a digest. It is a cache.
+ */
+export const HISTORY_FOLDER = "history";
+
 /** In `workspaceState`: the findings that the next run checks again, as `observer/changes/open-findings.ts` declares them. */
 export const OPEN_FINDINGS_KEY = "openFindings";
 

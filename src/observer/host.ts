@@ -24,6 +24,11 @@ export interface ObserverHost extends RouteHost, Pick<SessionHost, "setting" | "
   readonly consent?: ConsentHost;
   /** The editor's own storage for the starts of lock holds. */
   readonly lockHolds?: HoldStore;
+  /**
+   * The folder in which monitors keep their history across a reload. Only the editor has one, so that a check on the
+   * command line does not depend on what a window has seen.
+   */
+  readonly historyFolder?: string;
   /** Keeps the findings of a run for the next one. Absent: they stay in memory. */
   readonly openFindings?: ListStore<unknown>;
   /** Keeps the shapes of runs for the next ones. Absent: they stay in memory. */

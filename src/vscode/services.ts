@@ -1,5 +1,12 @@
+import { join } from "node:path";
 import { commands, type ExtensionContext, env, type LogOutputChannel, l10n, window, workspace } from "vscode";
-import { CONSENT_KEY, LOCK_HOLDS_KEY, OPEN_FINDINGS_KEY, PREVIOUS_RUNS_KEY } from "../connections/stored";
+import {
+  CONSENT_KEY,
+  HISTORY_FOLDER,
+  LOCK_HOLDS_KEY,
+  OPEN_FINDINGS_KEY,
+  PREVIOUS_RUNS_KEY,
+} from "../connections/stored";
 import { shown } from "../core/bytes";
 import { systemClock } from "../core/deadline";
 import { createObserver, type Observer } from "../observer/observer";
@@ -66,6 +73,7 @@ export function createServices(context: ExtensionContext): Services {
       store: (fingerprints) => context.workspaceState.update(CONSENT_KEY, fingerprints),
       ask: ({ question, detail }) => confirm(localize(question), detail.map(localize).join("\n"), l10n.t("Allow")),
     },
+    historyFolder: join(context.globalStorageUri.fsPath, HISTORY_FOLDER),
     sharesLockHolds: true,
     lockHolds: {
       load: () => context.globalState.get(LOCK_HOLDS_KEY),

@@ -20,6 +20,8 @@ export interface Convention {
    * them where values are not read.
    */
   readonly releasedByLibrary?: { hasUsualName(name: string): boolean };
+  /** true if the library makes a new random token for each hold */
+  readonly hasTokenPerHold?: boolean;
   /** true if a program stores a value of its own choice, which may have to be decoded */
   readonly isPlain?: boolean;
   /**

@@ -6,8 +6,11 @@ import type { Holder } from "./snapshot";
 export interface HoldStart {
   /** milliseconds since 1970 by the local clock */
   readonly since: number;
-  /** value: the holder wrote the time · seen: the first sample that showed it · remembered: from before a reload */
-  readonly by: EntryAge["by"] | "value" | "seen" | "remembered";
+  /**
+   * value: the holder wrote the time · seen: the first sample that showed it · remembered: from before a reload, with
+   * the same expiry · resumed: from before a reload, with the same holder
+   */
+  readonly by: EntryAge["by"] | "value" | "seen" | "remembered" | "resumed";
 }
 
 export const earlier = (one: HoldStart, other: HoldStart | undefined): HoldStart =>
@@ -47,6 +50,8 @@ export function explainStart({ by }: HoldStart, heldFor: number): Text {
       );
     case "remembered":
       return text("The hold time was measured in an earlier window or run. The lock's expiry has not changed since.");
+    case "resumed":
+      return text("The hold time continues from an earlier window, which saw the same holder.");
     case "seen":
       return text("This holder was first seen {0} ago. When it acquired the lock is not known.", duration(heldFor));
   }

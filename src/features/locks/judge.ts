@@ -1,5 +1,6 @@
 import type { Missing } from "../../core/contract/lag";
 import type { LockSample, LockSource, Notice } from "../../core/contract/locks";
+import { isComplete } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
 import { type Text, text } from "../../core/text";
 import { type ActiveJobs, findActiveJobs } from "./active-jobs";
@@ -19,6 +20,7 @@ import {
   type SampledLock,
   sampledLocks,
 } from "./sampled-lock";
+import type { Sightings } from "./sightings";
 import { type LockSnapshot, type LockStatus, rankLock, type TimelineEntry } from "./snapshot";
 import { judge } from "./status";
 import { formatLockId, type Tracked, type Tracker, trackedKey } from "./tracker";
@@ -56,6 +58,7 @@ export class LockJudge {
   constructor(
     private readonly limits: Partial<Limits> = {},
     private readonly memory?: HoldMemory,
+    private readonly sightings?: Sightings,
   ) {}
 
   async take(taken: Taken, signal: AbortSignal): Promise<LockSnapshot> {
@@ -84,7 +87,7 @@ export class LockJudge {
       const known = one.lock.by !== undefined || one.lock.given !== undefined || isHidden(one);
       const { by, given } = one.lock;
       const isShown = known && (given !== undefined || by?.expects === undefined);
-      const judged = isShown ? buildCases(one, context, jobs).map((lock) => judge(lock, limits)) : [];
+      const judged = isShown ? buildCases(one, context, jobs).map((lock) => judge(lock, limits, this.sightings)) : [];
       for (const { status, history } of judged) {
         histories.set(status.id, history);
         locks.push(status);
@@ -102,13 +105,16 @@ export class LockJudge {
     const away = masters.flatMap(({ id, problem }) =>
       problem ? [{ what: text("The locks on {0}", id), why: problem.why }] : [],
     );
+    const missing = [...away, ...sample.missing, ...taken.missing];
+    const isScanned = taken.coverage !== undefined && isComplete(taken.coverage);
+    this.sightings?.endSample(isScanned && missing.length === 0);
     return {
       takenAt: sample.takenAt,
       masters: masters.map(masterStatus),
       locks: sorted(locks),
       ...(taken.database === undefined ? {} : { database: taken.database }),
       ...(taken.coverage ? { coverage: taken.coverage } : {}),
-      missing: [...away, ...sample.missing, ...taken.missing],
+      missing,
     };
   }
 

@@ -12,6 +12,7 @@ import type { HoldMemory } from "./hold-memory";
 import { LockJudge, type LockToRead } from "./judge";
 import { type Budget, LockSearch, type RunLocks } from "./lock-search";
 import type { Limits } from "./rules";
+import { type SightingMemory, Sightings } from "./sightings";
 import type { LockSnapshot } from "./snapshot";
 import { type Asked, asRequest, formatLockId, MAX_LOCKS, Tracker } from "./tracker";
 
@@ -19,6 +20,7 @@ export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read
   readonly run: RunLocks;
   readonly limits?: Partial<Limits>;
   readonly memory?: HoldMemory;
+  readonly sightings?: SightingMemory;
   /** how much of the keyspace is searched for locks */
   readonly budget?: Partial<Budget>;
 }
@@ -27,6 +29,9 @@ export interface LockMonitorParts extends Omit<MonitorParts<LockSnapshot>, "read
 interface Followed extends LockName {
   readonly asked: Asked;
 }
+
+const createJudge = ({ limits, memory, sightings }: LockMonitorParts): LockJudge =>
+  new LockJudge(limits, memory, sightings && new Sightings(sightings));
 
 /** Watches the locks of one connection. Keep it for as long as the connection lives: it holds the history. */
 export class LockMonitor extends Monitor<LockSnapshot> {
@@ -42,12 +47,12 @@ export class LockMonitor extends Monitor<LockSnapshot> {
 
   constructor(private readonly source: LockMonitorParts) {
     super({ ...source, read: (signal) => this.read(signal) });
-    this.judge = new LockJudge(source.limits, source.memory);
+    this.judge = createJudge(source);
     this.search = new LockSearch(source.run, source);
   }
 
   override reset(): void {
-    this.judge = new LockJudge(this.source.limits, this.source.memory);
+    this.judge = createJudge(this.source);
     this.search = new LockSearch(this.source.run, this.source);
     this.tracker = undefined;
     this.added = new Map(this.followed);

@@ -15,6 +15,7 @@ import {
   warnOfLongHold,
   worse,
 } from "./rules";
+import type { Sightings } from "./sightings";
 import type { LockStatus, Quorum } from "./snapshot";
 import { findExemption, type LockToJudge, Verdict } from "./verdict";
 
@@ -23,16 +24,18 @@ interface Judged {
   readonly history: LockHistory;
 }
 
-/** Judges one lock. Pure: the same case gives the same status. */
-export function judge(one: LockToJudge, limits: Limits): Judged {
+/** Judges one lock. Without `sightings` it is pure: the same case gives the same status. */
+export function judge(one: LockToJudge, limits: Limits, sightings?: Sightings): Judged {
   const { observations } = one;
   const largest =
     one.history?.hold?.largestTtl ?? Math.max(0, ...observations.map((observation) => heldIn(observation)?.ttl ?? 0));
   const count = one.quorum && observations.length > 1 ? countVotes(observations.map(toVote), largest) : undefined;
   const winners = findWinners(observations, count);
-  const history = nextHistory(one.history, buildMoment(one, winners, count));
-  const ruled = judgeState(one, count, winners, history, limits);
   const held = winners[0] && heldIn(winners[0]);
+  const moment = buildMoment(one, winners, count);
+  const own = nextHistory(one.history, moment);
+  const history = sightings && moment.state !== "unknown" ? sightings.follow(one, held, own, limits) : own;
+  const ruled = judgeState(one, count, winners, history, limits);
   const quorum = count ? withoutToken(count) : held?.entries && entriesQuorum(held.entries);
   return { status: new Verdict(one, ruled, quorum, winners, history, limits), history };
 }

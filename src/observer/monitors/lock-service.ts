@@ -12,6 +12,7 @@ import { LockTrends } from "../../features/locks/trends";
 import type { ObserverHost } from "../host";
 import { FeatureService } from "./feature-service";
 import { HoldMemories, type HoldsHost } from "./hold-memories";
+import { StoredSightings } from "./stored-sightings";
 
 export const locksById = indexBy(
   ({ locks }: LockSnapshot) => locks,
@@ -26,12 +27,13 @@ const isTaken = ({ state }: LockStatus): boolean => state !== "free" && state !=
 /** The locks of each connection. */
 export class LockService extends FeatureService<"locks", LockSnapshot, LockMonitor> {
   readonly memories: HoldMemories;
+  private readonly sightings: StoredSightings | undefined;
   private readonly trends = new WeakMap<object, LockTrends>();
 
   constructor(
     private readonly pool: SessionPool,
     report: (error: unknown) => void,
-    host: HoldsHost & Partial<Pick<ObserverHost, "setting">> = {},
+    host: HoldsHost & Partial<Pick<ObserverHost, "setting" | "historyFolder">> = {},
   ) {
     const { fallback, min, max } = WARN_AFTER;
     const limits = {
@@ -40,18 +42,24 @@ export class LockService extends FeatureService<"locks", LockSnapshot, LockMonit
       },
     };
     const memories = new HoldMemories(host, report);
+    const sightings = host.historyFolder
+      ? new StoredSightings({ folder: host.historyFolder, pool, report })
+      : undefined;
     super({
       feature: "locks",
       pool,
-      monitor: (parts) => new LockMonitor({ ...parts, limits, memory: memories.create() }),
+      monitor: (parts, connection) =>
+        new LockMonitor({ ...parts, limits, memory: memories.create(), sightings: sightings?.open(connection) }),
       unsupported: (name) => text("{0} has no locks to show.", name),
       report,
     });
     this.memories = memories;
+    this.sightings = sightings;
   }
 
   override dispose(): void {
     this.memories.flush();
+    this.sightings?.dispose();
     super.dispose();
   }
 

@@ -2,6 +2,9 @@
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Redis } from "ioredis";
 import { child, root } from "../../../src/core/address";
 import { LockChanges } from "../../../src/observer/edits/lock-changes";
@@ -122,6 +125,37 @@ describe("locks in a window that was opened after the trouble began", () => {
     const [kept, renewed] = (await (await open({ url: `${server.url}/2` }, { lockHolds })).read()).locks;
     assert.deepEqual([kept?.name, kept?.warning !== undefined, renewed?.warning], ["lock:kept", true, undefined]);
     assertHeldFor(kept?.heldForMs, 19 * MINUTE);
+  });
+
+  it("stay stuck in the next window, but not if they were free, through other servers or for a program", async () => {
+    const historyFolder = mkdtempSync(join(tmpdir(), "history-"));
+    const [token, worker] = ["5ca1ab1e".repeat(4), randomUUID()];
+    const listStuck = async ({ read }: Awaited<ReturnType<typeof open>>) =>
+      (await read()).locks.flatMap(({ name, state }) => (state === "stuck" ? name : [])).sort();
+    await leave(0, "lock:kept", token, HOUR, 19 * MINUTE);
+    await leave(0, "lock:retaken", worker, HOUR, 19 * MINUTE);
+    const first = await open({}, { historyFolder, sharesLockHolds: true });
+    await first.read();
+    for (const name of ["lock:kept", "lock:retaken"]) await client.pexpire(name, 2 * HOUR);
+    assert.deepEqual(await listStuck(first), ["lock:kept", "lock:retaken"]);
+    await observers.pop()?.dispose();
+
+    await client.del("lock:retaken");
+    await client.pexpire("lock:kept", 3 * HOUR);
+    const second = await open({}, { historyFolder, sharesLockHolds: true });
+    assert.deepEqual(await listStuck(second), ["lock:kept"]);
+    await client.set("lock:retaken", worker, "PX", 3 * HOUR);
+    assert.deepEqual(await listStuck(second), ["lock:kept"]);
+    await observers.pop()?.dispose();
+
+    assert.deepEqual(
+      await listStuck(await open({ natMap: { "127.0.0.1:1": `127.0.0.1:${server.port}` } }, { historyFolder })),
+      [],
+    );
+    const { locks } = await (await open({}, { sharesLockHolds: true })).read();
+    assert.equal(locks.length, 2);
+    for (const { heldForMs } of locks) assertHeldFor(heldForMs, 0);
+    rmSync(historyFolder, { recursive: true });
   });
 
   it("keep their hold time if the user has opened the key first, but not for the next holder", async () => {

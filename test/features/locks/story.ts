@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { encodeUtf8 } from "../../../src/core/bytes";
-import type { Entry, LockSample, Notice } from "../../../src/core/contract/locks";
+import type { Entry, LockSample, Notice, OwnConvention } from "../../../src/core/contract/locks";
 import { LockJudge } from "../../../src/features/locks/judge";
+import { type SightingMemory, Sightings } from "../../../src/features/locks/sightings";
 import type { LockSnapshot, LockStatus } from "../../../src/features/locks/snapshot";
 import { asRequest, Tracker } from "../../../src/features/locks/tracker";
 import { string } from "./entries";
@@ -20,14 +21,15 @@ export type Keeps = Readonly<Record<string, Entry>> | "away";
 /** A story of one lock: each step is what the masters have, and how many milliseconds after the step before. */
 export class Story {
   private readonly tracker: Tracker;
-  private readonly judge = new LockJudge({ stuckAfter: 60_000 });
-  private now = START;
+  private judge = new LockJudge({ stuckAfter: 60_000 });
+  now = START;
 
   constructor(
     name = "lk",
     private readonly masters = 1,
+    conventions: readonly OwnConvention[] = [],
   ) {
-    this.tracker = new Tracker({ masters: [], patterns: [name], conventions: [] }, masters);
+    this.tracker = new Tracker({ masters: [], patterns: [name], conventions }, masters);
     this.tracker.add({ name: encodeUtf8(name) }, name);
   }
 
@@ -54,6 +56,11 @@ export class Story {
   /** What a server told by itself, right after the step before. */
   notice(name: string, what: Notice["what"]): void {
     this.judge.notice({ name: encodeUtf8(name), master: "redis-1:6379", at: this.now + 10, what });
+  }
+
+  /** Continues in a new window, which knows only what is stored. */
+  reload(memory: SightingMemory): void {
+    this.judge = new LockJudge({ stuckAfter: 60_000 }, undefined, new Sightings(memory));
   }
 
   /** The user extends the lock. */

@@ -19,7 +19,7 @@ import { casLock, SET_NX_LOCK } from "./plain-lock";
 
 /** Libraries whose lock is one string: `SET key token NX PX`, with the token compared to release and to extend it. */
 
-interface StringLock extends Pick<Convention, "id" | "title" | "parseLockName" | "quorum"> {
+interface StringLock extends Pick<Convention, "id" | "title" | "parseLockName" | "quorum" | "hasTokenPerHold"> {
   /** @param ttl null: it never expires */
   recognise(value: string, name: string, ttl: number | null): Recognised | undefined;
   /** what the library wrote into the value */
@@ -90,6 +90,7 @@ export const laravel = stringLock({
 export const nodeRedlock = stringLock({
   id: "node-redlock",
   title: verbatim("node-redlock"),
+  hasTokenPerHold: true,
   quorum: true,
   recognise: (value) =>
     HEX32.test(value) && !isUuid1(value)
@@ -106,6 +107,7 @@ export const anyRedlock: Convention = {
   id: "redlock",
   title: verbatim("RedLock"),
   isPlain: true,
+  hasTokenPerHold: false,
   read: casLock.read,
   recognise: (_, [entry]) =>
     entry?.type === "string" ? guess("It is a string on several masters: the RedLock algorithm.") : undefined,
@@ -115,6 +117,7 @@ export const anyRedlock: Convention = {
 export const redsync = stringLock({
   id: "redsync",
   title: verbatim("redsync"),
+  hasTokenPerHold: true,
   quorum: true,
   recognise: (value, _, ttl) =>
     ttl !== null && /^[A-Za-z0-9+/]{21}[AQgw]==$/.test(value)
@@ -126,6 +129,7 @@ export const redsync = stringLock({
 export const redLockNet = stringLock({
   id: "redlock-net",
   title: verbatim("RedLock.net"),
+  hasTokenPerHold: true,
   quorum: true,
   parseLockName: (name) => (name.startsWith("redlock:") ? name : undefined),
   recognise: (value, name) =>
@@ -192,6 +196,7 @@ function listWakeChannels(name: string) {
 const redisPyLock = stringLock({
   id: "redis-py",
   title: verbatim("redis-py Lock"),
+  hasTokenPerHold: true,
   recognise(value) {
     if (isUuid1(value)) {
       return shape("The value is a version 1 UUID in 32 hexadecimal digits, as written by {0}.", "redis-py");
