@@ -73,8 +73,23 @@ export class LockHolders {
     await this.shopClient.set(name, "5ca1ab1e".repeat(4), "PX", 60 * MINUTE, "NX");
   }
 
-  async renewAtShop(name: string): Promise<void> {
-    await this.shopClient.pexpire(name, 2 * 60 * MINUTE);
+  /** Writes a lock into database 2 that was taken 19 minutes ago. */
+  async leaveAtShop(name: string, token: string): Promise<void> {
+    const other = writer(this.shop, 2);
+    // The panel must not see the lock before it has its age.
+    const [, dumped] = (await other.multi().set(name, token).dumpBuffer(name).del(name).exec()) ?? [];
+    const dump = dumped?.[1] as Buffer;
+    await other.call("RESTORE", name, 41 * MINUTE, dump, "IDLETIME", 19 * 60);
+    other.disconnect();
+  }
+
+  async renewAtShop(name: string, database = 0): Promise<void> {
+    await this.shopClient
+      .multi()
+      .select(database)
+      .pexpire(name, 2 * 60 * MINUTE)
+      .select(0)
+      .exec();
   }
 
   /** milliseconds */
@@ -147,18 +162,7 @@ export class LockHolders {
     await cas.acquire("shop:lock:newsletter", 60 * MINUTE);
     await this.shopClient.set("shop:lock:refunds", "a3f1".repeat(8));
     await this.shopClient.rpush("shop:inbox", "a mail");
-    const other = writer(this.shop, 2);
-    await other.set(FORGOTTEN, UUID);
-    await other.call(
-      "RESTORE",
-      FORGOTTEN,
-      41 * MINUTE,
-      await other.dumpBuffer(FORGOTTEN),
-      "REPLACE",
-      "IDLETIME",
-      19 * 60,
-    );
-    other.disconnect();
+    await this.leaveAtShop(FORGOTTEN, UUID);
   }
 
   private async on(indexes: readonly number[], call: (client: Redis, index: number) => Promise<unknown>) {

@@ -1,6 +1,8 @@
 // @needs own:redis @window:standalone
 
 import assert from "node:assert/strict";
+import type { Sighting } from "../../src/features/locks/sightings";
+import { computeDigest } from "../../src/observer/monitors/history-store";
 import { eventually } from "../support/eventually";
 import { assertAccessible } from "../workbench/accessibility";
 import { screenshotOnFailure } from "../workbench/screenshot-on-failure";
@@ -147,7 +149,15 @@ describe("locks in the workbench", () => {
   });
 
   it("survives a reload of the window, with what was open and how long it has been held", async () => {
+    const renewed = "lock:customer:18";
+    await holders.leaveAtShop(renewed, "0ddba11e".repeat(4));
+    await panel.has(renewed, "Held long");
+    await holders.renewAtShop(renewed, 2);
+    await panel.has(renewed, "Stuck");
+    await workbench.waitForHistory<Sighting>("locks", ({ id }) => id === computeDigest(`2/${renewed}`));
     await workbench.reload();
+    await panel.has(renewed, "Stuck");
+    await workbench.picture("locks-reloaded");
     await panel.opened(`db2 › ${FORGOTTEN}`);
     await panel.has(FORGOTTEN, "Held long");
   });

@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
 import { redisCli } from "../../dev/servers/redis";
+import type { GroupMemory } from "../../src/features/lag/past/memory";
 import { replayScenario } from "../core/frameworks/job-queues/replay";
 import { fillBullQueue } from "../support/bull-queue";
 import { eventually } from "../support/eventually";
@@ -113,11 +114,19 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.runCommand("View: Close Editor");
   });
 
-  it("keeps the queue, its tab and the open job after a reload", async () => {
+  it("keeps the queue, its tab, the open job and the age of a wait after a reload", async () => {
+    const before = await workbench.waitForHistory<GroupMemory>("lag", ({ waits }) => waits.length > 0);
     await workbench.reload();
+    const reloadedAt = Date.now();
     await tab(/^Failed\s*12/, true).waitFor();
     await panel.details.locator("pre", { hasText: "card declined for order 4" }).waitFor();
     await assertAccessible(panel.frame);
+    const after = await workbench.waitForHistory<GroupMemory>(
+      "lag",
+      ({ id, takenAt }) => id === before?.id && takenAt > reloadedAt,
+    );
+    assert.equal(after?.waits[0]?.since, before?.waits[0]?.since);
+    assert.deepEqual(after?.timeline.points[0], before?.timeline.points[0]);
   });
 
   it("retries the checked jobs after editing was allowed, and removes the matching ones and then all", async () => {

@@ -7,7 +7,9 @@ import { dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { atExit, makeScratch, removeScratch } from "../../dev/workbench/cleanup";
 import { QUIET, type Settings, writeSettingsFile } from "../../dev/workbench/settings";
+import manifest from "../../package.json";
 import { FOLDER_VARIABLE } from "../../src/agents/bridge/window-files";
+import { HISTORY_FOLDER } from "../../src/connections/stored";
 import { eventually } from "../support/eventually";
 import {
   type BrowserWorkbench,
@@ -80,6 +82,17 @@ export class SharedWorkbench extends WorkbenchPage {
     };
     // The folder is created with the first backup, and its files are replaced meanwhile.
     await eventually("a backup of the unsaved text", () => hasBackup().catch(() => false));
+  }
+
+  /** Waits until a monitor has stored an accepted item. A reload does not wait for the last write of the old window. */
+  async waitForHistory<Item>(feature: "lag" | "locks", accept: (item: Item) => boolean): Promise<Item | undefined> {
+    const storage = join(dirname(this.window.settingsFile), "globalStorage", `${manifest.publisher}.${manifest.name}`);
+    const folder = join(storage, HISTORY_FOLDER);
+    const read = async () =>
+      readdirSync(folder)
+        .filter((name) => name.startsWith(feature) && name.endsWith(".json"))
+        .flatMap((name): Item[] => JSON.parse(readFileSync(join(folder, name), "utf8")));
+    return (await eventually(`the stored history of ${feature}`, read, (items) => items.some(accept))).find(accept);
   }
 
   /** Resolves when the setting is in effect. */
