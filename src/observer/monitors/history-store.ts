@@ -31,6 +31,8 @@ export interface HistoryFormat<Item extends Measured> {
   readonly maxBytes: number;
   /** @param isTime accepts a time that is not in the future */
   isItem(value: unknown, isTime: Check): value is Item;
+  /** Keeps only what a verdict needs. It applies to the items that do not fit into the first half of the limit. */
+  shrink?(item: Item): Item;
 }
 
 export interface HistoryStoreParts {
@@ -126,12 +128,13 @@ export class HistoryStore<Item extends Measured> {
   }
 
   private write(servers: string, own: Iterable<Item>): void {
-    const { maxBytes } = this.format;
+    const { maxBytes, shrink } = this.format;
     const files = this.openFiles(servers);
     const kept: Item[] = [];
     let total = "[]".length;
-    for (const item of mergeItems(own, this.read(files))) {
-      const bytes = Buffer.byteLength(JSON.stringify(item)) + ",".length;
+    for (const whole of mergeItems(own, this.read(files))) {
+      const item = shrink && (total > maxBytes / 2 || total + measure(whole) > maxBytes / 2) ? shrink(whole) : whole;
+      const bytes = measure(item);
       // One huge item must not push out all others.
       if (bytes > maxBytes / 2) continue;
       total += bytes;
@@ -154,6 +157,8 @@ export class HistoryStore<Item extends Measured> {
     }
   }
 }
+
+const measure = (item: Measured): number => Buffer.byteLength(JSON.stringify(item)) + ",".length;
 
 const chooseLater = <Item extends Measured>(one: Item, other: Item | undefined): Item =>
   other && other.takenAt > one.takenAt ? other : one;

@@ -6,7 +6,7 @@ import { type Check, HistoryStore, type HistoryStoreParts } from "./history-stor
 /** What the lag monitors have measured of their groups and queues. */
 export class StoredGroups extends HistoryStore<GroupMemory> {
   constructor(parts: HistoryStoreParts) {
-    super({ name: "lag", maxBytes: 2 ** 20, isItem: isGroup }, parts);
+    super({ name: "lag", maxBytes: 2 ** 20, isItem: isGroup, shrink: withoutTimeline }, parts);
   }
 
   readonly open = (connection: Address): LagMemory => ({
@@ -14,6 +14,11 @@ export class StoredGroups extends HistoryStore<GroupMemory> {
     save: (list) => this.save(connection, list),
   });
 }
+
+const withoutTimeline = (group: GroupMemory): GroupMemory => ({
+  ...group,
+  timeline: { points: [], members: [], incidents: [] },
+});
 
 const isAmount: Check = (value) => typeof value === "number" && value >= 0 && Number.isFinite(value);
 const isOffset: Check = (value) => typeof value === "string" && /^-?\d{1,40}$/.test(value);
@@ -49,4 +54,5 @@ const isIncident = (value: unknown, isTime: Check): boolean =>
   [value.from, value.to].every(isTime) &&
   typeof value.topic === "string" &&
   Number.isInteger(value.partition) &&
+  typeof (value.hasOthers ?? false) === "boolean" &&
   areOptional([value.offset, value.before], isOffset);

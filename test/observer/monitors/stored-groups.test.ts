@@ -89,6 +89,19 @@ describe("the stored history of consumer groups", () => {
     assert.deepEqual(await loadIds(), ["0", "1", "2"]);
   });
 
+  it("gives up charts before it gives up the age of a stall", async () => {
+    const { timeline, waits, takenAt } = group("");
+    const points = Array.from({ length: 1_000 }, (_, lag) => [takenAt - HOUR + lag, lag] as const);
+    open().save(() =>
+      Array.from({ length: 500 }, (_, id) => ({ ...group(`${id}`), timeline: { ...timeline, points } })),
+    );
+    const groups = await open().load();
+    assert.deepEqual(
+      [groups[0]?.timeline.points, groups[499]?.timeline.points, groups[499]?.waits],
+      [points, [], waits],
+    );
+  });
+
   it("leaves out what is older than a day or lies in the future", async () => {
     const ahead = group("ahead", clock.now() + 2 * HOUR);
     open().save(() => [
