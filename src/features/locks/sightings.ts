@@ -92,14 +92,15 @@ export class Sightings {
   ): Hold | undefined {
     const known = new Map(holders);
     const wasWatched = !this.hasSeenAll && at - takenAt <= MAX_PAUSE_MS;
+    // A counter that is deleted with its lock begins at 0 or 1 in every hold.
+    const hasTokenPerHold = by.hasTokenPerHold || Number(held.fencing) > 1;
     const times = held.holders.map((holder) => {
       const since = known.get(this.identify(id, held, holder));
       const path = findPart(holder, "path");
       if (since === undefined || FIRST_NODE.test(path)) return undefined;
-      const isProven = held.fencing !== undefined || RANDOM_NAME.test(path);
       // A worker's own ID can look like a library's token. So such a lock stays stuck, but does not become so.
-      const staysStuck = by.hasTokenPerHold && takenAt - since >= stuckAfter;
-      return wasWatched || isProven || staysStuck ? since : undefined;
+      const staysStuck = hasTokenPerHold && takenAt - since >= stuckAfter;
+      return wasWatched || RANDOM_NAME.test(path) || staysStuck ? since : undefined;
     });
     if (!hold || times.every((since) => since === undefined)) return undefined;
     const starts = hold.starts.map((start, index) => earlier(start, { since: times[index] ?? at, by: "resumed" }));

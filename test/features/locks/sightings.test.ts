@@ -72,6 +72,7 @@ describe("a lock that is renewed or never expires, after a reload", () => {
     ["a thread that nobody has watched", redisson, redisson, 91_000],
     ["an owner that nobody has watched", row("7"), row("7"), 91_000, ROW],
     ["an owner whose row has got an expiry", row("7", null), row("7"), RELOAD, ROW],
+    ["a fencing token that begins again", row("1"), row("1"), HOUR, FENCED],
     ["another fencing token", row("7"), row("8"), RELOAD, FENCED],
     ["a znode of another session", znode("lock-0000000007"), znode("lock-0000000007", "0x2"), RELOAD],
     ["the first znode of a new queue", znode("lock-0000000000"), znode("lock-0000000000"), RELOAD],
