@@ -10,6 +10,7 @@ import { LagService } from "./monitors/lag-service";
 import { LockEvents } from "./monitors/lock-events";
 import { LockService } from "./monitors/lock-service";
 import { MetricsService } from "./monitors/metrics-service";
+import { StoredGroups } from "./monitors/stored-groups";
 import { TroubleBoard } from "./monitors/trouble-board";
 import { OverviewFeed } from "./overview/overview-feed";
 import type { OverviewSnapshot } from "./overview/snapshot";
@@ -37,9 +38,10 @@ interface MonitorsParts {
 }
 
 export function createMonitors({ host, pool, profiles, consent, report }: MonitorsParts): Monitors {
+  const groups = host.historyFolder ? new StoredGroups({ folder: host.historyFolder, pool, report }) : undefined;
   const services = {
     health: new HealthService(pool, consent, report),
-    lag: new LagService(pool, report, undefined, ({ profile }) => profiles.byId(profile)?.production === true),
+    lag: new LagService(pool, report, groups?.open, ({ profile }) => profiles.byId(profile)?.production === true),
     locks: new LockService(pool, report, host),
     metrics: new MetricsService(pool, report),
   };
@@ -66,6 +68,7 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
       trouble.dispose();
       lockEvents.dispose();
       for (const stop of listening) stop();
+      groups?.dispose();
       for (const service of Object.values(services)) service.dispose();
     },
   };

@@ -58,13 +58,19 @@ async function runTests(args: readonly string[]): Promise<void> {
     if (usesBrowser(batch.stage)) await workbench;
     return runBatch(batch, await servers.get(batch), signal);
   };
+  const users = new Set(parallel.filter((batch) => batch.servers.length > 0));
+  const runAndRelease = (batch: Batch): Promise<Results> =>
+    run(batch).finally(async () => {
+      const isLast = users.delete(batch) && ![...users].some(({ cluster }) => cluster === batch.cluster);
+      if (isLast) await servers.release(batch.cluster);
+    });
 
   [results.build] = await Promise.all([
     runScript("build", ["scripts/build.mjs", "--no-maps"], signal),
     compileSources(compiled),
   ]);
   const audited = audit ? runAudit() : undefined;
-  Object.assign(results, await runBatches(parallel, CAPACITY, run, RESERVE));
+  Object.assign(results, await runBatches(parallel, CAPACITY, runAndRelease, RESERVE));
   if (audited) results["npm audit"] = await audited;
   // Even idle servers take processor time from the tests that need a quiet machine.
   await servers.stop();

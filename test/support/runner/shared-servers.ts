@@ -30,6 +30,13 @@ export class SharedServers {
     return Object.assign({}, ...(await Promise.all(servers.map((name) => this.startOnce(cluster, name)))));
   }
 
+  /** Stops a cluster that no batch needs any more. Idle, it would take about 4% of a core. */
+  async release(cluster: ClusterName): Promise<void> {
+    const folder = this.folders.get(cluster);
+    // `stop` tries again, and reports a failure.
+    if (folder) await stopCluster(folder).catch(() => {});
+  }
+
   /** Stops the servers and deletes their data. */
   async stop(): Promise<void> {
     const folders = [...this.folders.values()];
