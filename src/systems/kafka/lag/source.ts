@@ -15,13 +15,13 @@ import { markJoins, readJoins } from "./joins";
 import { MirroredGroups } from "./mirrored-groups";
 import { readNextRecord } from "./next-record";
 import { groupProblem, missingParts, Partitions } from "./partitions";
-import { PastReader } from "./past/past-reader";
+import { KafkaPastReader } from "./past/past-reader";
 import { fetchRecordTimes } from "./record-times";
 
 export function kafkaLag(connection: Connection, run: RunCall): LagSource {
   const sampler = new Sampler();
   const retentions = new RetentionReader();
-  const past = new PastReader();
+  const past = new KafkaPastReader();
   return {
     sample: (request, signal) => run(signal, ({ cluster }) => sampler.take(cluster, request)),
     recordTimes: (positions, signal) => run(signal, ({ cluster }) => fetchRecordTimes(cluster, positions)),

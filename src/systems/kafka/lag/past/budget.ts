@@ -6,15 +6,16 @@ export const BUDGET = {
   logBytes: 48 * MIB,
   /** The same if only members are read, which happens several times a minute. */
   memberBytes: 4 * MIB,
-  /** The share of those bytes that may be older than the requested period. */
-  earlierShare: 1 / 8,
+  /** How many of those bytes may be older than the requested period. */
+  earlierBytes: 6 * MIB,
   /** Lookups of one partition at one time. For each, a broker searches an index and reads a batch. */
   lookups: 30_000,
   /** Bytes of the groups' topics, which show whether their timestamps are in order. */
   probeBytes: 8 * MIB,
   /** The time of each step, as a share of the connection's timeout. */
+  clockTime: 0.15,
   logTime: 0.3,
-  lookupTime: 0.2,
-  probeTime: 0.1,
+  lookupTime: 0.3,
+  probeTime: 0.15,
 };
 export type PastBudget = Readonly<typeof BUDGET>;

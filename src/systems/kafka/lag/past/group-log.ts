@@ -99,19 +99,23 @@ export class GroupLog {
   /** Whether older batches may add to what is known from `since` on. */
   needsEarlier(since: number): boolean {
     if (this.isForeign) return false;
-    if (this.oldestAt > since && this.compactedAt === undefined) return true;
+    if (this.oldestAt > since) return true;
+    // Only the log tells the members before a rebalance, and since when a group has been empty.
+    const wantsLast = ({ phase, isSimple }: GroupSample) =>
+      phase === "rebalancing" || (phase === "empty" && !isSimple && !this.isMembersOnly);
     return [...this.groups.values()].some(
       ({ sample, commits, members }) =>
-        members.needsEarlier(since, !this.isMembersOnly && sample.phase !== "stable" && !sample.isSimple) ||
-        commits.some((track) => track?.needsEarlier(since)),
+        members.needsEarlier(since, wantsLast(sample)) || commits.some((track) => track?.needsEarlier(since)),
     );
   }
 
-  /** Before a hole, only the newest record of a key is sure to have held until the next one that was read. */
+  /**
+   * The cleaner removes the oldest records of a key first. So the newest one before a hole has held from the hole on, and
+   * from its own time if the key has no later record. Any older ones are ignored.
+   */
   private noteHole(): void {
     if (this.compactedAt !== undefined) return;
     this.compactedAt = this.oldestAt;
-    for (const track of this.commits.values()) if (!track.isEmpty) track.close("broken");
     for (const { members } of this.groups.values()) members.interrupt(this.oldestAt, true);
   }
 
@@ -121,7 +125,7 @@ export class GroupLog {
     if (!track) return;
     const isReadable = valueLength >= 10 && view.getUint16(valueAt) <= MAX_COMMIT_VERSION;
     const offset = isReadable ? view.getBigInt64(valueAt + 2) : -1n;
-    if (offset >= 0n) track.add(at, offset);
+    if (offset >= 0n) track.add(track.isEmpty ? at : Math.max(at, this.compactedAt ?? at), offset);
     // A tombstone is written when the offset expires, or when it, its group or its topic is deleted.
     if (valueLength < 0) track.close("whole");
     else if (offset < 0n || this.compactedAt !== undefined) track.close("broken");

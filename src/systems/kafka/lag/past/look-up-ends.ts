@@ -59,7 +59,9 @@ export async function lookUpEnds(
       await Promise.all(wave.map(([at, open]) => lookUp(at, open)));
     }
   };
-  await cluster.each(byLeader.keys(), readLeader, () => ms);
+  // Samples must not wait behind a lookup that is slow, as in tiered storage.
+  const separate = cluster.separate();
+  await separate.each(byLeader.keys(), readLeader, () => ms).finally(() => separate.close());
   // A broker that has failed early leaves its own partitions unknown, and does not thin out the others.
   const counts = [...done.values()].filter((count) => count >= ESSENTIAL_TIMES);
   return Math.min(times.length, ...(counts.length || !partitions.length ? counts : [ESSENTIAL_TIMES]));

@@ -21,16 +21,17 @@ export class MemberTrack {
   /** Adds the record that precedes the others in the log. */
   add(at: number, record: MemberRecord): void {
     if (this.isClosed) return;
-    const isBroken = this.brokenAt !== undefined;
-    // Compaction keeps the last roster, which has held ever since.
-    if (!isBroken || (record.is === "roster" && !this.entries.length)) this.entries.push({ at, record });
-    this.isClosed = isBroken;
+    const { brokenAt, entries } = this;
+    this.isClosed = brokenAt !== undefined;
+    if (brokenAt === undefined) entries.push({ at, record });
+    // Of what compaction has left, only a roster tells all members.
+    else if (record.is === "roster") entries.push({ at: entries.length ? brokenAt - 1 : at, record });
   }
 
   /** Notes that records before a time were compacted, or could not be read. */
   interrupt(at: number, isCompacted: boolean): void {
     this.brokenAt ??= at;
-    this.isClosed ||= !isCompacted || this.entries.length > 0;
+    this.isClosed ||= !isCompacted;
   }
 
   /** Notes that the log has no older record. */
@@ -39,12 +40,8 @@ export class MemberTrack {
     this.isClosed = true;
   }
 
-  get isEmpty(): boolean {
-    return !this.entries.length;
-  }
-
   /** Whether the records alone do not tell all members. */
-  get needsPresent(): boolean {
+  private get needsPresent(): boolean {
     return !this.isWhole && !this.beginsWithRoster;
   }
 

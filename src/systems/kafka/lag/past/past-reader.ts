@@ -22,35 +22,31 @@ const FEWER_ENDS = text("The earlier lag of some partitions was not read.");
 const CACHE_MS = 5 * 60_000;
 
 /** Reads the past of the groups of one cluster. */
-export class PastReader {
+export class KafkaPastReader {
   private readonly refusal = new RecentCache<Text>(CACHE_MS);
   private readonly skew = new RecentCache<number>(CACHE_MS);
 
   constructor(private readonly budget: PastBudget = BUDGET) {}
 
-  async read(shared: Cluster, request: PastRequest): Promise<LagPast> {
+  async read(cluster: Cluster, request: PastRequest): Promise<LagPast> {
     const groups = request.groups.filter(({ problem }) => problem?.kind !== "denied");
     const why = request.isMembersOnly ? this.refusal.get("") : undefined;
     if (why || !groups.length) return { groups: new Map(), ...(why && { why }) };
-    // A broker handles the requests of a connection in order, and samples must not wait behind the lookups.
-    const cluster = request.isMembersOnly ? shared : shared.separate();
     try {
       // A broker logs each denied request, but not a question about permissions.
       const [topic, unreadable] = await Promise.all([
-        findTopic(shared, GROUPS_TOPIC),
-        findUnreadable(shared, [GROUPS_TOPIC]),
+        findTopic(cluster, GROUPS_TOPIC),
+        findUnreadable(cluster, [GROUPS_TOPIC]),
       ]);
       if (!topic?.partitions.length) return this.refuse(NO_LOG);
       if (unreadable.size) return this.refuse(DENIED);
       this.refusal.clear();
-      const skew = await this.skew.load("", shared.signal, () => this.readSkew(shared), !request.isMembersOnly);
+      const skew = await this.skew.load("", cluster.signal, () => this.readSkew(cluster), !request.isMembersOnly);
       return await this.readLog(cluster, topic, { ...request, groups }, skew);
     } catch (error) {
       if (hasCode(error, "denied")) return this.refuse(DENIED);
       if (hasCode(error, "unsupported")) return this.refuse(NO_LOG);
       throw error;
-    } finally {
-      if (cluster !== shared) cluster.close();
     }
   }
 
@@ -62,7 +58,7 @@ export class PastReader {
   /** Without a controller, the request hangs, and so would all later ones on its connection. */
   private async readSkew(shared: Cluster): Promise<number> {
     const cluster = shared.separate();
-    const ms = cluster.timeout * this.budget.probeTime;
+    const ms = cluster.timeout * this.budget.clockTime;
     const skew = await withDeadline(text("The operation"), ms, cluster.signal, (inner) =>
       fetchControllerSkew(cluster.with(inner)),
     )

@@ -45,7 +45,7 @@ export async function readLoggedGroups(
   const { scans, failures } = await openScans(cluster, topic, request, ms / 2);
   const readAt = Date.now();
   const bytes = request.isMembersOnly ? budget.memberBytes : budget.logBytes;
-  const earlierBytes = bytes * budget.earlierShare;
+  const { earlierBytes } = budget;
   await readBackwards(cluster, scans, { since: since + Math.min(0, controllerSkew), bytes, earlierBytes, ms });
 
   const groups = new Map<string, LoggedGroup>();
