@@ -17,6 +17,7 @@ import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
 import { describeAcls } from "./acls/secured-cases";
 import { apply, Editor, toExport } from "./edits/editor";
+import { describePast } from "./lag/past/server-cases";
 import { FollowedTree } from "./live/followed-tree";
 import { at, document, opened, rows, withSession } from "./opened";
 import { Tools } from "./tools";
@@ -58,6 +59,7 @@ describe("a secured cluster", () => {
       "ssl.keystore.type": "PKCS12",
       "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
       "super.users": "User:ANONYMOUS",
+      "log.cleaner.backoff.ms": "200",
     };
     tools = new Tools(await startKafka({ libs: ".local/lib", dir, port, controllerPort, properties }));
     await tools.createTopics(
@@ -367,6 +369,30 @@ describe("a secured cluster", () => {
   });
 
   describeAcls(() => ({ tools, alice: login("plain"), password: PASSWORD }));
+
+  describe("the permission for the past of groups", () => {
+    it("is Read on their log, and without it no Fetch is sent", async () => {
+      const sent = new SentLog();
+      await withSession(login("plain"), { secrets: { password: PASSWORD }, sent }, async (session) => {
+        const read = async () => {
+          assert.ok(session.lag?.readPast);
+          const { groups, takenAt } = await session.lag.sample({ groups: ["mine"], describe: "all" }, NEVER);
+          const past = await session.lag.readPast({ groups, since: takenAt - 60_000, until: takenAt }, NEVER);
+          return `${past.groups.size} ${say(past.why)}`;
+        };
+        const denied = /^0 .*not authorized to read __consumer_offsets/;
+        assert.match(await read(), denied);
+        await allow("__consumer_offsets", AclOperationTypes.DESCRIBE);
+        await eventually(async () => assert.ok(await session.lag?.partitions?.markJoins(NEVER)));
+        assert.match(await read(), denied);
+        assert.ok(!sent.after(0).some(({ operation }) => operation.includes("Fetch") && !operation.includes("Offset")));
+        await allow("__consumer_offsets", AclOperationTypes.READ);
+        await eventually(async () => assert.match(await read(), /^1 /));
+      });
+    });
+  });
+
+  describePast(() => tools);
 });
 
 /** A key and a certificate that signs itself; the certificate as PEM for `ca`. Returns the key store. */

@@ -159,6 +159,22 @@ describe("the lag of groups, compared with Kafka's own tools", () => {
     assert.deepEqual(member?.assigned, [{ topic: READ, partitions: [0, 1, 2, 3] }]);
   });
 
+  it("has a past with the members of every type of group, and with commits except for share groups", async () => {
+    const names = ["classic", "static", "consumer", "streams", "share"];
+    await eventually(async () => {
+      const { groups, takenAt } = await lag.sample(
+        { groups: names.map((name) => `${NAME}-${name}`), describe: new Set() },
+        NEVER,
+      );
+      const past = await lag.readPast?.({ groups, since: takenAt - 3_600_000, until: takenAt }, NEVER);
+      for (const name of names) {
+        const { members, partitions } = past?.groups.get(`${NAME}-${name}`) ?? {};
+        const { count, joined } = members?.changes.at(-1) ?? {};
+        assert.deepEqual([count, joined, partitions?.some(({ commits }) => commits)], [1, 1, name !== "share"], name);
+      }
+    });
+  });
+
   it("is never negative, and counts nothing that is deleted", async () => {
     const rows = (found: GroupSample) => found.partitions.map(({ partition, lag }) => [partition, lag]);
     assert.deepEqual(rows(await group("empty")), [

@@ -17,5 +17,4 @@ export const BUDGET = {
   logTime: 0.3,
   lookupTime: 0.3,
   probeTime: 0.15,
-};
-export type PastBudget = Readonly<typeof BUDGET>;
+} as const;

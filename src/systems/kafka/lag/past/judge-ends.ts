@@ -1,11 +1,13 @@
 // Decides what lookups by time prove about the ends of a partition, and which records must be seen for that.
 import { greater, lesser } from "../../client/offsets";
-import type { Lookup, PartitionFacts } from "./partition-facts";
+import type { Lookup, PartitionFacts, ProbedBatch } from "./partition-facts";
 import { type DelayedStamp, findStamp, PROMPT_MS } from "./stamp-delays";
 
 /** The pauses of one partition before which a record is read. */
 const MAX_PAUSE_PROBES = 4;
 const MAX_COMPACTION_PROBES = 64;
+/** Records that are stamped within this time count as written together. */
+const MAX_BURST_MS = 1_000;
 
 /** The offsets whose batches should be read, the most useful first. A partition that is consumed promptly has none. */
 export function chooseProbes(facts: PartitionFacts, until: number): bigint[] {
@@ -20,8 +22,14 @@ export function chooseProbes(facts: PartitionFacts, until: number): bigint[] {
   const compactable =
     facts.isCompacted === undefined
       ? toLast(lookups.filter(({ offset }) => offset > start).slice(0, 1))
-      : toLast(lookups.filter(({ at }) => facts.isCompacted && at < facts.intactFrom)).slice(-MAX_COMPACTION_PROBES);
-  const offsets = [...standing, ...pauses.slice(-MAX_PAUSE_PROBES), ...findBurst(facts), ...compactable];
+      : toLast(lookups.filter((lookup) => mayBeCompacted(facts, lookup, lookup.at))).slice(-MAX_COMPACTION_PROBES);
+  const offsets = [
+    ...standing,
+    ...pauses.slice(-MAX_PAUSE_PROBES),
+    ...findBurst(facts),
+    ...findLongestWait(facts),
+    ...compactable,
+  ];
   return [...new Set(offsets)].filter((offset) => offset >= start && offset < end);
 }
 
@@ -42,6 +50,16 @@ function findBurst(facts: PartitionFacts): bigint[] {
   return found;
 }
 
+/** The record that seems to have waited longest for a commit, if that was long. */
+function findLongestWait(facts: PartitionFacts): bigint[] {
+  let [longest, found]: [number, bigint[]] = [PROMPT_MS, []];
+  for (const { offset, stamp } of facts.lookups) {
+    const passedAt = facts.findPassedAt(offset);
+    if (passedAt < Infinity && passedAt - stamp > longest) [longest, found] = [passedAt - stamp, [offset]];
+  }
+  return found;
+}
+
 /** The end of a partition at a time; undefined if it is not certain. */
 export function findEnd(
   facts: PartitionFacts,
@@ -56,7 +74,9 @@ export function findEnd(
   const end = lesser(lookup.offset, facts.end);
   if (end <= reached) return reached;
   // The records just before the one that was found may have been written later, and then removed.
-  if (end <= facts.start || mayBeCompacted(facts, end - 1n, at)) return undefined;
+  if (end <= facts.start || mayBeCompacted(facts, lookup, at)) return undefined;
+  if (facts.batches.some((batch) => isBackdated(batch) && reached <= batch.first && batch.first < end))
+    return undefined;
   if (!facts.batches.length && isBeforePause(facts, lookup, at, until)) return undefined;
   const index = findStamp(stamps, end - 1n);
   const next = stamps[index];
@@ -64,12 +84,14 @@ export function findEnd(
   return next?.offset !== end - 1n && stamps[index - 1]?.delay === 0 ? end : undefined;
 }
 
-/** Records that are stamped within this time count as written together. */
-const MAX_BURST_MS = 1_000;
+/** A batch is written at once, so stamps that lie far apart are older. A stream processor that catches up writes such. */
+const isBackdated = ({ firstStamp, lastStamp }: ProbedBatch): boolean => lastStamp - firstStamp > PROMPT_MS;
 
-function mayBeCompacted(facts: PartitionFacts, offset: bigint, at: number): boolean {
+/** Whether compaction may have removed records between a time and the one that was found for it. */
+function mayBeCompacted(facts: PartitionFacts, { offset, stamp }: Lookup, at: number): boolean {
   const { isCompacted = !facts.batches.length, intactFrom } = facts;
-  return isCompacted && at < intactFrom && facts.findBatch(offset)?.hasHoles !== false;
+  if (!isCompacted || at >= intactFrom || stamp - at <= MAX_BURST_MS) return false;
+  return facts.findBatch(lesser(offset, facts.end) - 1n)?.hasHoles !== false;
 }
 
 /** The earliest time by which the record at a commit is known to have been written. */
@@ -81,8 +103,10 @@ export function findWrittenAt(
 ): number | undefined {
   if (committed >= facts.end) return undefined;
   const offset = greater(committed, facts.start);
+  const batch = facts.findBatch(offset);
+  const usable = !stamps || (batch && isBackdated(batch)) ? [] : stamps;
   // A batch is written at once, so a commit beyond its first record proves all of it, whatever the stamps say.
-  let at = facts.findPassedAt(lesser(committed, facts.findBatch(offset)?.first ?? committed));
-  for (const { stamp, delay } of stamps?.slice(findStamp(stamps, offset)) ?? []) at = Math.min(at, stamp + delay);
+  let at = facts.findPassedAt(lesser(committed, batch?.first ?? committed));
+  for (const { stamp, delay } of usable.slice(findStamp(usable, offset))) at = Math.min(at, stamp + delay);
   return at < until ? at : undefined;
 }

@@ -10,7 +10,7 @@ import { RecentCache } from "../../../kit/recent-cache";
 import type { Cluster } from "../../client/cluster";
 import { findTopic, findUnreadable, GROUPS_TOPIC, type Topic } from "../../client/metadata";
 import { fetchControllerSkew } from "./broker-clock";
-import { BUDGET, type PastBudget } from "./budget";
+import { BUDGET } from "./budget";
 import { chooseTimes } from "./choose-times";
 import { PartitionPasts } from "./partition-pasts";
 import { readEnds } from "./read-ends";
@@ -25,8 +25,6 @@ const CACHE_MS = 5 * 60_000;
 export class KafkaPastReader {
   private readonly refusal = new RecentCache<Text>(CACHE_MS);
   private readonly skew = new RecentCache<number>(CACHE_MS);
-
-  constructor(private readonly budget: PastBudget = BUDGET) {}
 
   async read(cluster: Cluster, request: PastRequest): Promise<LagPast> {
     const groups = request.groups.filter(({ problem }) => problem?.kind !== "denied");
@@ -58,7 +56,7 @@ export class KafkaPastReader {
   /** Without a controller, the request hangs, and so would all later ones on its connection. */
   private async readSkew(shared: Cluster): Promise<number> {
     const cluster = shared.separate();
-    const ms = cluster.timeout * this.budget.clockTime;
+    const ms = cluster.timeout * BUDGET.clockTime;
     const skew = await withDeadline(text("The operation"), ms, cluster.signal, (inner) =>
       fetchControllerSkew(cluster.with(inner)),
     )
@@ -74,7 +72,7 @@ export class KafkaPastReader {
     controllerSkew: number,
   ): Promise<LagPast> {
     const { since, until } = request;
-    const logged = await readLoggedGroups(cluster, topic, request, controllerSkew, this.budget);
+    const logged = await readLoggedGroups(cluster, topic, request, controllerSkew);
     const pasts = new PartitionPasts();
     const slice = new TimeSlice();
     for (const { id, partitions } of request.groups) {
@@ -86,7 +84,7 @@ export class KafkaPastReader {
     }
     const logs = [...logged.groups.values()].map(({ commits }) => commits.flatMap((log) => log ?? []));
     const wanted = { partitions: pasts.partitions, times: chooseTimes(since, until, logs), until, skew: logged.skew };
-    const { times, isPartial } = await readEnds(cluster, wanted, this.budget);
+    const { times, isPartial } = await readEnds(cluster, wanted);
     await inSlices(pasts.judge(times, until, Date.now()), cluster.signal);
     const groups = new Map<string, GroupPast>();
     for (const { id, partitions: rows } of request.groups) {

@@ -12,13 +12,13 @@ import { responseFailure } from "../../client/protocol/errors";
 import { decompressedRecords, type RecordBatch, readBatchesBefore } from "../../client/records/batch";
 import type { GroupLog } from "./group-log";
 
-/** The first slice is small, since it often suffices, and must arrive in time over a slow link. */
-const FIRST_OFFSETS = 64;
+/** The size of a commit that is assumed until one has been read. */
+const COMMIT_BYTES = 128;
 const MIN_FETCH_BYTES = 8 * 1024;
 /** The bytes of all partitions in one round. */
 const MAX_ROUND_BYTES = 2 * 1024 * 1024;
 const MAX_BATCH = { unpacked: 16 * 1024 * 1024 };
-const GROWTH = 3;
+const GROWTH = 4;
 
 /** The position of the reading in one partition of `__consumer_offsets`. */
 export class LogScan {
@@ -27,7 +27,7 @@ export class LogScan {
   failure?: Failure;
   /** The offset and the size of the next request. */
   offset: bigint;
-  bytes = MIN_FETCH_BYTES;
+  bytes: number;
   /** The responses in a row that had no room for the next batch. */
   misses = 0;
   private from: bigint;
@@ -40,9 +40,11 @@ export class LogScan {
     readonly leader: number,
     private readonly start: bigint,
     end: bigint,
+    firstBytes = 0,
   ) {
+    this.bytes = toFetchSize(firstBytes);
     this.to = end;
-    this.offset = this.from = greater(start, end - BigInt(FIRST_OFFSETS));
+    this.offset = this.from = greater(start, end - BigInt(Math.floor(this.bytes / COMMIT_BYTES)));
     if (start >= end) this.state = "done";
   }
 
@@ -90,8 +92,11 @@ interface ScanLimits {
   readonly ms: number;
 }
 
-/** Advances the scans until they are done or a limit is reached. A scan whose broker fails gets that `failure`. */
-export async function readBackwards(cluster: Cluster, scans: readonly LogScan[], limits: ScanLimits): Promise<void> {
+/**
+ * Advances the scans until they are done or a limit is reached. A scan whose broker fails gets that `failure`. Returns
+ * true if the bytes are spent.
+ */
+export async function readBackwards(cluster: Cluster, scans: readonly LogScan[], limits: ScanLimits): Promise<boolean> {
   let { bytes, earlierBytes } = limits;
   const stopAt = performance.now() + limits.ms * 0.8;
   const isEarlier = ({ log }: LogScan) => log.oldestAt <= limits.since;
@@ -138,4 +143,5 @@ export async function readBackwards(cluster: Cluster, scans: readonly LogScan[],
   };
   const { failures } = await cluster.each(byLeader.keys(), readLeader, () => limits.ms);
   for (const scan of scans) if (scan.state === "reading") scan.failure ??= failures.get(scan.leader);
+  return bytes <= 0;
 }

@@ -2,7 +2,7 @@ import { TimeSlice } from "../../../../core/deadline";
 import type { Cluster } from "../../client/cluster";
 import { describePermittedConfigs } from "../../client/configs";
 import { fetchMetadata, findUnreadable } from "../../client/metadata";
-import type { PastBudget } from "./budget";
+import { BUDGET } from "./budget";
 import { ESSENTIAL_TIMES } from "./choose-times";
 import { chooseProbes } from "./judge-ends";
 import { lookUpEnds } from "./look-up-ends";
@@ -31,22 +31,21 @@ interface EndsRequest {
 export async function readEnds(
   cluster: Cluster,
   { partitions, times, until, skew }: EndsRequest,
-  budget: PastBudget,
 ): Promise<{ readonly times: readonly number[]; readonly isPartial: boolean }> {
   const [oldest] = times;
   const moving = partitions.filter((facts) => oldest !== undefined && facts.findReached(oldest) < facts.end);
-  const chosen = moving.slice(0, budget.lookups / ESSENTIAL_TIMES);
+  const chosen = moving.slice(0, BUDGET.lookups / ESSENTIAL_TIMES);
   const unreadable = chosen.length ? await describeTopics(cluster, chosen, until) : undefined;
   const led = chosen.filter(({ leader }) => leader >= 0);
   const allow = (share: number) => Math.max(1, Math.min(cluster.timeout * share, cluster.timeLeft / 2));
-  const done = await lookUpEnds(cluster, led, times, { lookups: budget.lookups, ms: allow(budget.lookupTime), skew });
+  const done = await lookUpEnds(cluster, led, times, { lookups: BUDGET.lookups, ms: allow(BUDGET.lookupTime), skew });
   const slice = new TimeSlice();
   const probes: Probe[] = [];
   for (const facts of led) {
     if (!unreadable?.has(facts.name.topic)) probes.push({ facts, offsets: chooseProbes(facts, until), misses: 0 });
     if (slice.isOver) await slice.next(cluster.signal);
   }
-  await probeBatches(cluster, probes, { bytes: budget.probeBytes, ms: allow(budget.probeTime), skew });
+  await probeBatches(cluster, probes, { bytes: BUDGET.probeBytes, ms: allow(BUDGET.probeTime), skew });
   // Each time costs memory for every partition, even where it needs no lookup.
   const affordable = Math.max(ESSENTIAL_TIMES, MAX_ENDS / partitions.length);
   return {

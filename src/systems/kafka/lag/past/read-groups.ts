@@ -2,18 +2,24 @@ import { groupBy } from "../../../../core/collections/group-by";
 import type { CommitLog, MembersPast, PastRequest } from "../../../../core/contract/lag-past";
 import { TimeSlice } from "../../../../core/deadline";
 import { type Text, text } from "../../../../core/text";
+import { INCREASE_TIMEOUT } from "../../../../core/wording/advice";
 import type { Cluster } from "../../client/cluster";
 import { findGroupPartition } from "../../client/coordinators";
 import { GROUPS_TOPIC, type Topic } from "../../client/metadata";
 import { fetchExtents } from "../../client/offsets";
 import { estimateSkew } from "./broker-clock";
-import type { PastBudget } from "./budget";
+import { BUDGET } from "./budget";
 import { GroupLog } from "./group-log";
 import { listPresentMembers } from "./present-members";
 import { LogScan, readBackwards } from "./read-backwards";
 
 export const NO_LOG = text("This cluster does not show its commits in {0}.", GROUPS_TOPIC);
 const PARTLY_READ = text("Only a part of {0} was read.", GROUPS_TOPIC);
+const TOO_SLOW = text("Earlier commits could not be read in time. To see more, {0}.", INCREASE_TIMEOUT);
+const TOO_LARGE = text("Earlier commits were not read, to limit the load on the cluster.");
+const COMPACTED = text("Kafka has removed earlier commits by compaction.");
+/** Enough to save round trips, and little enough to arrive in time over a slow link. */
+const FIRST_ROUND_BYTES = 768 * 1024;
 
 interface LoggedGroup {
   /** In the order of the sample's partitions. */
@@ -34,19 +40,23 @@ export async function readLoggedGroups(
   topic: Topic,
   request: PastRequest,
   controllerSkew: number,
-  budget: PastBudget,
 ): Promise<LoggedGroups> {
   const { since, until } = request;
-  const ms = cluster.timeout * budget.logTime;
+  const ms = cluster.timeout * BUDGET.logTime;
   const findCoordinator = (id: string) =>
     topic.partitions[findGroupPartition(id, topic.partitions.length)]?.leader ?? -1;
   // The members come before the ends of the log, so that it has the join of each.
   const present = await listPresentMembers(cluster, request.groups, findCoordinator, ms / 3);
   const { scans, failures } = await openScans(cluster, topic, request, ms / 2);
   const readAt = Date.now();
-  const bytes = request.isMembersOnly ? budget.memberBytes : budget.logBytes;
-  const { earlierBytes } = budget;
-  await readBackwards(cluster, scans, { since: since + Math.min(0, controllerSkew), bytes, earlierBytes, ms });
+  const bytes = request.isMembersOnly ? BUDGET.memberBytes : BUDGET.logBytes;
+  const { earlierBytes } = BUDGET;
+  const isSpent = await readBackwards(cluster, scans, {
+    since: since + Math.min(0, controllerSkew),
+    bytes,
+    earlierBytes,
+    ms,
+  });
 
   const groups = new Map<string, LoggedGroup>();
   const read = scans.filter(({ log }) => Number.isFinite(log.oldestAt));
@@ -55,7 +65,7 @@ export async function readLoggedGroups(
   if (scans.some(({ log }) => log.isForeign)) return { groups, skew: 0, why: NO_LOG };
   const slice = new TimeSlice();
   const skews: number[] = [];
-  let why: Text | undefined;
+  const reasons = new Set<Text | undefined>();
   for (const own of groupBy(read, ({ leader }) => leader).values()) {
     const skew = estimateSkew(
       Array.from(own, ({ log }) => log),
@@ -67,7 +77,7 @@ export async function readLoggedGroups(
     skews.push(skew);
     for (const scan of own) {
       const { oldestAt } = scan.log;
-      why ??= explainLimit(scan, since + skew);
+      reasons.add(explainLimit(scan, since + skew, isSpent));
       for (const [id, tracks] of scan.log.groups) {
         const commits = tracks.commits.map((track) => track?.toLog(oldestAt, toLocal));
         const members = tracks.members.toPast(present.get(id), oldestAt, until + skew, toLocal);
@@ -77,7 +87,8 @@ export async function readLoggedGroups(
     }
   }
   const covered = scans.filter((scan) => scan.state === "done" || read.includes(scan));
-  if (covered.reduce((sum, { log }) => sum + log.groups.size, 0) < request.groups.length) why ??= PARTLY_READ;
+  if (covered.reduce((sum, { log }) => sum + log.groups.size, 0) < request.groups.length) reasons.add(PARTLY_READ);
+  const why = [TOO_SLOW, PARTLY_READ, TOO_LARGE, COMPACTED].find((reason) => reasons.has(reason));
   return { groups, skew: skews.sort((one, other) => one - other)[skews.length >> 1] ?? 0, why };
 }
 
@@ -101,15 +112,15 @@ async function openScans(cluster: Cluster, topic: Topic, { groups, isMembersOnly
       log.addGroup(group);
       if (slice.isOver) await slice.next(cluster.signal);
     }
-    scans.push(new LogScan(log, index, leader, start, end));
+    scans.push(new LogScan(log, index, leader, start, end, isMembersOnly ? 0 : FIRST_ROUND_BYTES / wanted.length));
   }
   return { scans, failures: [{ failures }, ...responses.values()].flatMap((one) => [...one.failures.values()]) };
 }
 
 /** Why a partition of the log is not known back to `since`. */
-function explainLimit({ log, state, failure }: LogScan, since: number): Text | undefined {
-  if ((log.compactedAt ?? since) > since) return text("Kafka has removed earlier commits by compaction.");
+function explainLimit({ log, state, failure }: LogScan, since: number, isSpent: boolean): Text | undefined {
+  if ((log.compactedAt ?? since) > since) return COMPACTED;
   if (state === "done" || log.oldestAt <= since) return undefined;
   if (state === "unreadable" || (failure && failure.code !== "timeout")) return PARTLY_READ;
-  return text("Earlier commits were not read, to limit the load on the cluster.");
+  return isSpent ? TOO_LARGE : TOO_SLOW;
 }
