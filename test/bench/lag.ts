@@ -5,6 +5,7 @@ import { stopKafka } from "../../dev/servers/kafka";
 import { folderOf, LARGE_SHAPE, openCluster, type Shape } from "./lag/cluster";
 import { type Comparison, compare } from "./lag/compare";
 import { measurePanel } from "./lag/panel";
+import { measurePast } from "./lag/past/measure";
 import { PEERS } from "./lag/peers";
 import type { Rounds } from "./lag/race";
 import { type BenchOptions, runParts } from "./options";
@@ -53,6 +54,8 @@ export async function run(options: BenchOptions): Promise<object> {
   return runParts(options, {
     largeGroups: () => measureWithAims(LARGE_GROUPS),
     manyGroups: () => measureWithAims(MANY_GROUPS),
+    past: () => measurePast(1),
+    pastTenfold: () => measurePast(10),
     async panel() {
       const panel = await measurePanel(MANY_GROUPS.shape.groups, 21);
       return { ...panel, ...below(panel.script.median, PANEL_AIM) };

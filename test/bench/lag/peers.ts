@@ -9,7 +9,7 @@ export const PEERS = ["javaAdmin", "javaAdminEnds", "confluentKafka", "kafkaPyth
 export type Peer = (typeof PEERS)[number];
 
 /** The newest of each at the time of writing. */
-const PACKAGES = { folder: "python-lag-1", packages: ["confluent-kafka==2.16.1", "kafka-python==3.0.12"] };
+export const PACKAGES = { folder: "python-lag-1", packages: ["confluent-kafka==2.16.1", "kafka-python==3.0.12"] };
 
 /** The programs that find the same lags by other means. */
 export async function peers({ admin, server }: LagCluster): Promise<Readonly<Record<Peer, Command>>> {
@@ -28,9 +28,9 @@ export async function peers({ admin, server }: LagCluster): Promise<Readonly<Rec
 }
 
 /** Ours is bundled as the extension is: modules that are loaded one by one run slower. */
-export async function ours(dir: string): Promise<Command> {
+export async function ours(dir: string, file = "ours.ts"): Promise<Command> {
   const outfile = join(dir, "lag-ours.cjs");
-  const entryPoints = [join(__dirname, "ours.ts")];
+  const entryPoints = [join(__dirname, file)];
   const options = { bundle: true, minify: true, platform: "node", format: "cjs", logLevel: "warning" } as const;
   await build({ entryPoints, outfile, ...options });
   return { command: process.execPath, args: ["--expose-gc", outfile] };
