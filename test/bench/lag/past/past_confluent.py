@@ -1,4 +1,4 @@
-"""The lag of the last hour with confluent-kafka: every commit, and the ends at 60 times. It checks no timestamps."""
+"""The lag of the last hour with confluent-kafka: every commit, and the ends at 32 times. It checks no timestamps."""
 import json
 import sys
 import time
@@ -49,7 +49,7 @@ def main():
     latest = admin.list_offsets({place: OffsetSpec.latest() for _, place in commits})
     latest = {place: future.result().offset for place, future in latest.items()}
     lags = defaultdict(int)
-    for at in range(now, now - 3_600_000, -60_000):
+    for at in range(now, now - 3_600_000, -3_600_000 // 32):
         ends = consumer.offsets_for_times([TopicPartition(place.topic, place.partition, at) for _, place in commits])
         for ((group, place), (times, offsets)), end in zip(commits.items(), ends):
             committed = int.from_bytes(offsets[bisect_right(times, at) - 1], "big")

@@ -2,14 +2,14 @@ const MIB = 1024 * 1024;
 
 /** What one reading of the past may cost. docs/reference/limits.md states these numbers. */
 export const BUDGET = {
-  /** Bytes of `__consumer_offsets`. An hour of 500 partitions with a commit every 5 s has about 25 MiB. */
+  /** Bytes of `__consumer_offsets`. An hour of 500 partitions with a commit every 5 s has about 28 MiB. */
   logBytes: 48 * MIB,
   /** The same if only members are read, which happens several times a minute. */
   memberBytes: 4 * MIB,
   /** How many of those bytes may be older than the requested period. */
   earlierBytes: 6 * MIB,
   /** Lookups of one partition at one time. For each, a broker searches an index and reads a batch. */
-  lookups: 30_000,
+  lookups: 16_000,
   /** Bytes of the groups' topics, which show whether their timestamps are in order. */
   probeBytes: 8 * MIB,
   /** The time of each step, as a share of the connection's timeout. */

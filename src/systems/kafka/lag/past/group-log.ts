@@ -5,6 +5,7 @@ import { endOfTransaction, type RecordBatch } from "../../client/records/batch";
 import { RecordCursor } from "../../client/records/record-cursor";
 import { MEMBER_TYPES, readMemberRecord } from "../member-records";
 import { CommitTrack } from "./commit-track";
+import { KeyIndex } from "./key-index";
 import { MemberTrack } from "./member-track";
 
 /** Keys of the types 0 and 1 are commits. Up to this version, their value begins with the offset. */
@@ -34,7 +35,7 @@ export class GroupLog {
   /** True: the server places groups otherwise than Kafka, so the absence of a commit here proves nothing. */
   isForeign = false;
   /** By their keys without the type, as binary text. A commit is thus found without decoding it. */
-  private readonly commits = new Map<string, CommitTrack>();
+  private readonly commits = new KeyIndex<CommitTrack>();
   /** By producer: when the transaction that is being read was committed. */
   private readonly committedAt = new Map<bigint, number>();
   private readonly cursor = new RecordCursor();
@@ -84,7 +85,7 @@ export class GroupLog {
       const type = view.getUint16(cursor.keyAt);
       if (type <= MAX_COMMIT_TYPE) {
         if (!start && this.checks++ < MAX_PLACEMENT_CHECKS) this.isForeign ||= !this.belongsHere(this.readGroup(bytes));
-        if (this.commits.size) this.addCommit(at, bytes, view);
+        if (!this.isMembersOnly) this.addCommit(at, bytes, view);
       } else if (MEMBER_TYPES.has(type)) this.addMembers(at, bytes, batch);
     }
   }
@@ -92,8 +93,10 @@ export class GroupLog {
   /** Notes that the log has no older batch. */
   finish(): void {
     if (this.next > 0n) this.noteHole();
-    for (const track of this.commits.values()) track.close(this.compactedAt === undefined ? "whole" : "broken");
-    for (const { members } of this.groups.values()) members.finish();
+    for (const { commits, members } of this.groups.values()) {
+      for (const track of commits) track?.close(this.compactedAt === undefined ? "whole" : "broken");
+      members.finish();
+    }
   }
 
   /** Whether older batches may add to what is known from `since` on. */
@@ -121,7 +124,7 @@ export class GroupLog {
 
   private addCommit(at: number, bytes: Buffer, view: DataView): void {
     const { keyAt, keyLength, valueAt, valueLength } = this.cursor;
-    const track = this.commits.get(bytes.toString("latin1", keyAt + 2, keyAt + keyLength));
+    const track = this.commits.find(bytes, keyAt + 2, keyAt + keyLength);
     if (!track) return;
     const isReadable = valueLength >= 10 && view.getUint16(valueAt) <= MAX_COMMIT_VERSION;
     const offset = isReadable ? view.getBigInt64(valueAt + 2) : -1n;
