@@ -28,7 +28,7 @@ async function main(brokers: string): Promise<void> {
     });
   });
   const [ms, { user, system }] = [performance.now() - begin, process.cpuUsage(cpu)];
-  const curves = groups.map((group) => group.story(0).points.filter((point) => point.lag !== null));
+  const curves = groups.map((group) => group.story?.(0).points.filter((point) => point.lag !== null) ?? []);
   const figures = {
     ms,
     cpuMs: (user + system) / 1_000,
