@@ -1,15 +1,6 @@
 // What a server remembers of its groups and queues. All times are milliseconds since 1970 by this machine's clock.
 import type { Text } from "../text";
-import type { GroupSample, QueueFigures } from "./lag";
-
-export interface PastRequest {
-  /** The groups as they were at `until`, the most important first. */
-  readonly groups: readonly GroupSample[];
-  readonly since: number;
-  readonly until: number;
-  /** True: only the changes of members are needed, so `times` and `partitions` may be empty. */
-  readonly isMembersOnly?: boolean;
-}
+import type { QueueFigures } from "./queue-figures";
 
 export interface LagPast {
   /** By group ID. A group of which nothing could be read is absent. */
@@ -71,6 +62,8 @@ export interface MemberChange {
   readonly count: number;
   /** How many of them are new. */
   readonly joined: number;
+  /** True: it is a rebalance whose earlier members are unknown, so all may be new although `joined` is 0. */
+  readonly mayBeStart?: boolean;
   /** The client ID of one that is new. */
   readonly client?: string;
 }

@@ -1,8 +1,9 @@
 import type { Address } from "../address";
 import type { FailureLink } from "../failure";
 import type { Text } from "../text";
-import type { LagPast, PastRequest } from "./lag-past";
+import type { LagPast } from "./lag-past";
 import type { PendingSource } from "./pending";
+import type { QueueFigures } from "./queue-figures";
 import type { StreamsSample, TrafficSample } from "./queue-progress";
 
 /**
@@ -128,6 +129,15 @@ export interface LagRequest {
   readonly isBackground?: boolean;
 }
 
+export interface PastRequest {
+  /** The groups as they were at `until`, the most important first. */
+  readonly groups: readonly GroupSample[];
+  readonly since: number;
+  readonly until: number;
+  /** True: only the changes of members are needed, so `times` and `partitions` may be empty. */
+  readonly isMembersOnly?: boolean;
+}
+
 export interface LagSample {
   /** milliseconds since 1970 at which the commits were read; the ends were read after them, so that no lag is negative */
   readonly takenAt: number;
@@ -230,52 +240,6 @@ export interface PartitionSample {
   /** only for a queue without offsets: then `lag` is its backlog, `topic` its name, and the partition is 0 */
   readonly queue?: QueueFigures;
   readonly problem?: Problem;
-}
-
-/** The counters of a system without offsets (RabbitMQ). Each is absent if the system does not report it. */
-export interface QueueFigures {
-  /** the two parts of the lag: messages that wait for a consumer, and those that one holds */
-  readonly ready?: number;
-  readonly unacknowledged?: number;
-  /** true: its consumers are known to keep messages unacknowledged until they are due */
-  readonly holdsForLater?: boolean;
-  /** messages per second that are written and read */
-  readonly in?: number;
-  readonly out?: number;
-  /** A counter of all messages that were consumed. It shows a slow consumer, whose rate is 0 in most samples. */
-  readonly consumed?: number;
-  /** milliseconds since 1970 at which the oldest waiting message was written */
-  readonly oldestAt?: number;
-  /** only for a consumer group of a Redis stream, whose rates come from the history */
-  readonly stream?: StreamFigures;
-}
-
-export interface StreamFigures {
-  /** the two parts of the lag; `undelivered` is absent where it is unknown */
-  readonly undelivered?: bigint;
-  readonly pending: bigint;
-  /** false: `undelivered` is the server's figure, which can be too high after entries were removed */
-  readonly isExact: boolean;
-  /** entries removed before they were delivered. "some": at least one · "unknown": possibly some · absent: none */
-  readonly lost?: bigint | "some" | "unknown";
-  readonly lastDelivered: string;
-  readonly consumers: number;
-  /** entries in the stream, and all that were ever added (Redis 7 and later) */
-  readonly length: bigint;
-  readonly added?: bigint;
-  /** Absent if no entry is pending, or if `isPendingUnread`. */
-  readonly oldestPending?: OldestPending;
-  /** True: the server did not list the pending entries. */
-  readonly isPendingUnread?: boolean;
-}
-
-/** The pending entry with the lowest ID. Like a committed offset, it stays the same until its consumer has finished it. */
-export interface OldestPending {
-  readonly id: string;
-  /** The ID of the member that holds it. */
-  readonly member: string;
-  /** Milliseconds since it was last delivered or claimed. */
-  readonly idle: number;
 }
 
 /** Why a figure of a group or partition is unknown. An unknown figure is never shown as 0. */

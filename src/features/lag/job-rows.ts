@@ -1,7 +1,8 @@
 // Job queues as rows of Consumer Lag.
 import { shown } from "../../core/bytes";
 import type { JobQueue, JobQueueSample } from "../../core/contract/job-queues";
-import type { GroupSample, Problem, QueueFigures } from "../../core/contract/lag";
+import type { GroupSample, Problem } from "../../core/contract/lag";
+import type { QueueFigures } from "../../core/contract/queue-figures";
 import { text } from "../../core/text";
 
 /** What the list of a queue's active jobs shows beyond their number. */

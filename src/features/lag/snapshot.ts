@@ -1,4 +1,5 @@
-import type { GroupSample, Missing, PartitionSample, StreamFigures } from "../../core/contract/lag";
+import type { GroupSample, Missing, PartitionSample } from "../../core/contract/lag";
+import type { StreamFigures } from "../../core/contract/queue-figures";
 import type { Text } from "../../core/text";
 import type { Leveled } from "../rules/level";
 import type { GroupStory, PastStatus, TrendPoint } from "./past/story";

@@ -1,7 +1,8 @@
 import type { ApiGroupLag, ApiJobQueue, ApiLag, ApiPartitionLag, ApiStreamGroup, LagOptions } from "../../api";
 import { shown } from "../../core/bytes";
 import type { Gap } from "../../core/contract/coverage";
-import type { MemberSample, StreamFigures } from "../../core/contract/lag";
+import type { MemberSample } from "../../core/contract/lag";
+import type { StreamFigures } from "../../core/contract/queue-figures";
 import { missingGap } from "../../core/coverage";
 import { count, inEnglish, type RenderText, type Text, text, verbatim } from "../../core/text";
 import { jobFigures, listRowNames } from "../../features/lag/job-rows";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import type { GroupSample, PartitionSample, QueueFigures } from "../../../src/core/contract/lag";
+import type { GroupSample, PartitionSample } from "../../../src/core/contract/lag";
+import type { QueueFigures } from "../../../src/core/contract/queue-figures";
 import { say } from "../../support/session";
 import { MINUTE, Scenario, SECOND, START } from "./scenario";
 

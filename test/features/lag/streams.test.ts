@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import type { GroupSample, StreamFigures } from "../../../src/core/contract/lag";
+import type { GroupSample } from "../../../src/core/contract/lag";
+import type { StreamFigures } from "../../../src/core/contract/queue-figures";
 import { say } from "../../support/session";
 import { MINUTE, Scenario, SECOND } from "./scenario";
 

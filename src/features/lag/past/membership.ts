@@ -89,8 +89,8 @@ export class Membership {
     let start: number | undefined;
     let emptySince: number | undefined;
     let before: number | null = null;
-    for (const { at, count, joined } of this.changes) {
-      if (count && (before === null ? joined >= count : at - (emptySince ?? at) >= minStop)) start = at;
+    for (const { at, count, joined, mayBeStart } of this.changes) {
+      if (count && (before === null ? mayBeStart || joined >= count : at - (emptySince ?? at) >= minStop)) start = at;
       if (count !== 0) emptySince = undefined;
       else emptySince ??= before === null ? Number.NEGATIVE_INFINITY : at;
       before = count;

@@ -1,5 +1,5 @@
-import type { GroupSample, LagSample } from "../../../core/contract/lag";
-import type { LagPast, PastRequest } from "../../../core/contract/lag-past";
+import type { GroupSample, LagSample, PastRequest } from "../../../core/contract/lag";
+import type { LagPast } from "../../../core/contract/lag-past";
 import { errorMessage, isFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import type { Limits } from "../facts";

@@ -1,7 +1,7 @@
 // The past of queues, from the samples of the management plugin. Each retention policy is read with one request for
 // each queue, the shortest policy first, so that a spent budget shortens the past before it leaves out a queue.
-import type { GroupSample } from "../../../core/contract/lag";
-import type { GroupPast, LagPast, PastBacklog, PastRequest } from "../../../core/contract/lag-past";
+import type { GroupSample, PastRequest } from "../../../core/contract/lag";
+import type { GroupPast, LagPast, PastBacklog } from "../../../core/contract/lag-past";
 import { hasCode } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { type Api, type Fields, fieldsIn } from "../client/api";

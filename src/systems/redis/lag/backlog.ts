@@ -1,5 +1,5 @@
 // What XINFO proves about a group. The stream is read before its groups, so a fast consumer never looks overtaken.
-import type { StreamFigures } from "../../../core/contract/lag";
+import type { StreamFigures } from "../../../core/contract/queue-figures";
 import type { GroupInfo, StreamInfo } from "../values/xinfo";
 
 export interface Undelivered {

@@ -1,4 +1,4 @@
-import type { StreamFigures } from "../../../core/contract/lag";
+import type { StreamFigures } from "../../../core/contract/queue-figures";
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import type { EntryId } from "../values/stream-ids";
 import { countLost, isLossCertain } from "./backlog";

@@ -2,16 +2,9 @@ import { type Address, child, segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
 import { groupBy } from "../../../core/collections/group-by";
-import type {
-  GroupSample,
-  LagRequest,
-  LagSample,
-  LagSource,
-  MemberSample,
-  Missing,
-  StreamFigures,
-} from "../../../core/contract/lag";
+import type { GroupSample, LagRequest, LagSample, LagSource, MemberSample, Missing } from "../../../core/contract/lag";
 import type { PendingSource } from "../../../core/contract/pending";
+import type { StreamFigures } from "../../../core/contract/queue-figures";
 import type { PendingEntry, StreamProgress, StreamsSample } from "../../../core/contract/queue-progress";
 import { missingGap } from "../../../core/coverage";
 import { type Failure, hasCode, isFailure, orFailure } from "../../../core/failure";

@@ -1,4 +1,5 @@
-import type { GroupSample, StreamFigures } from "../../../core/contract/lag";
+import type { GroupSample } from "../../../core/contract/lag";
+import type { StreamFigures } from "../../../core/contract/queue-figures";
 import { count, duration, type Text, text, verbatim } from "../../../core/text";
 import { streamFigures } from "../../../features/lag/snapshot";
 import type { Section } from "../../../webview/panel/protocol/sections";

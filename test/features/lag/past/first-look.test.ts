@@ -34,6 +34,11 @@ describe("the first look at a group with a past", () => {
     ],
     ["SILENT", "it has hung for 42 s", { partitions: [steady(960)] }],
     ["STALLED", "it has hung for 2 minutes", { partitions: [steady(880)] }],
+    [
+      "UNKNOWN",
+      "only its start 2 s ago has survived compaction",
+      { partitions: [steady(300)], members: away(301, 1_000), isCompacted: true },
+    ],
     ["STOPPED", "its members have just left", { partitions: [steady(995)], members: away(999, 2_000) }],
     [
       "UNKNOWN",

@@ -31,7 +31,7 @@ describe("reading the past", () => {
       open();
       await eventually(
         "the second snapshot",
-        () => snapshots.length,
+        async () => snapshots.length,
         (length) => length > 1,
       );
       assert.deepEqual(snapshots.map(summarize), ["reading UNKNOWN", "settled STALLED"]);

@@ -1,7 +1,7 @@
 // A server that remembers a script, second by second. Hours of a past cannot be had from a real one.
 import assert from "node:assert/strict";
-import type { GroupSample, LagSource, RecordQuery } from "../../../../src/core/contract/lag";
-import type { GroupPast, MemberChange, PastRequest } from "../../../../src/core/contract/lag-past";
+import type { GroupSample, LagSource, PastRequest, RecordQuery } from "../../../../src/core/contract/lag";
+import type { GroupPast, MemberChange } from "../../../../src/core/contract/lag-past";
 import { text } from "../../../../src/core/text";
 import { LagMonitor } from "../../../../src/features/lag/monitor";
 import type { LagMemory } from "../../../../src/features/lag/past/memory";
@@ -20,6 +20,8 @@ export interface Script {
   readonly markers?: readonly number[];
   readonly openAt?: bigint;
   readonly hasOldTimestamps?: boolean;
+  /** True: of its members, the server has only the last rebalance. */
+  readonly isCompacted?: boolean;
   readonly isDenied?: boolean;
   readonly isProduction?: boolean;
   readonly memory?: LagMemory;
@@ -140,7 +142,10 @@ export class World implements LagSource {
         ? [{ at: toTime(s), count: now.length, joined, client: "app" }]
         : [];
     });
-    return { times: looked.map(toTime), partitions, members: { changes, topics: ["orders"] } };
+    const kept = this.script.isCompacted
+      ? changes.slice(-1).map((last) => ({ ...last, joined: 0, mayBeStart: true }))
+      : changes;
+    return { times: looked.map(toTime), partitions, members: { changes: kept, topics: ["orders"] } };
   }
 
   private membersAt(second: number) {

@@ -79,11 +79,18 @@ export class MemberTrack {
       members = applyStep(before, step);
       const joined = isKnown ? [...members].filter(([id]) => !before.has(id)) : [];
       const client = joined[0]?.[1]?.client;
+      const doubt = !isKnown && members.size > 0 && { mayBeStart: true };
       isKnown = true;
       if (members.size) latest = members;
       if (!members.size && step.at(-1)?.record.is === "deleted") [changes, latest] = [[], members];
       else if (!changes.length || joined.length || members.size !== before.size)
-        changes.push({ at: toLocal(at), count: members.size, joined: joined.length, ...(client && { client }) });
+        changes.push({
+          at: toLocal(at),
+          count: members.size,
+          joined: joined.length,
+          ...(client && { client }),
+          ...doubt,
+        });
     }
     return changes.length ? { changes, ...findTopics(latest) } : undefined;
   }

@@ -2,7 +2,9 @@
 // 1. read-groups.ts reads commits and members from `__consumer_offsets`, newest first.
 // 2. read-ends.ts looks up the ends by time, and reads a few batches where the result is in doubt.
 // 3. partition-pasts.ts keeps the ends for which the producers' timestamps can be trusted.
-import type { GroupPast, LagPast, PastRequest } from "../../../../core/contract/lag-past";
+
+import type { PastRequest } from "../../../../core/contract/lag";
+import type { GroupPast, LagPast } from "../../../../core/contract/lag-past";
 import { inSlices, TimeSlice, withDeadline } from "../../../../core/deadline";
 import { hasCode, orFailure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";

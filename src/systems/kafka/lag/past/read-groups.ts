@@ -1,5 +1,6 @@
 import { groupBy } from "../../../../core/collections/group-by";
-import type { CommitLog, MembersPast, PastRequest } from "../../../../core/contract/lag-past";
+import type { PastRequest } from "../../../../core/contract/lag";
+import type { CommitLog, MembersPast } from "../../../../core/contract/lag-past";
 import { TimeSlice } from "../../../../core/deadline";
 import { type Text, text } from "../../../../core/text";
 import { INCREASE_TIMEOUT } from "../../../../core/wording/advice";
