@@ -84,7 +84,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     const drop = system.edits?.some((edit) => edit.drop) && new FileDrop(system, dropped, log);
     return new ClusterView(system, services, features.getOverlays(system), context.workspaceState, drop || undefined);
   });
-  const trouble = new TroubleRows(services, () => features.load());
+  const trouble = new TroubleRows(services, views, () => features.load());
   const favorites = new Favorites(context.globalState);
   const sent = new SentView(observer);
   context.subscriptions.push(

@@ -146,4 +146,16 @@ describe("trees beside a running program, without Refresh", () => {
       .waitFor();
     await workbench.picture("trouble-jobs");
   });
+
+  it("keeps checking with the Redis view collapsed after a restart, and opens no production connection", async () => {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.restartExtension();
+    const view = await workbench.view("Profiles", { alone: true });
+    await shows(view, /^dev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/);
+    const badge = workbench.page.locator(".activitybar .badge-content");
+    await badge.getByText("3", { exact: true }).waitFor();
+    await workbench.view("Redis", { alone: true });
+    await redis.del("lock:report");
+    await badge.getByText("2", { exact: true }).waitFor();
+  });
 });

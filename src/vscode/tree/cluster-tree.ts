@@ -331,8 +331,19 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
       color: known?.color,
       production: known?.production ?? false,
       endpoint: this.system.endpoint(connection.values),
-      isExpanded: this.connections.size === 1 && this.initial.has(connection) && this.mayExpandUnasked(connection),
+      isExpanded: this.isExpandedAlone(connection),
     };
+  }
+
+  private isExpandedAlone(connection: Connection): boolean {
+    return this.connections.size === 1 && this.initial.has(connection) && this.mayExpandUnasked(connection);
+  }
+
+  /** The connections that this tree opens without a click, as soon as its own view shows it. */
+  listSelfOpening(): Connection[] {
+    return this.roots().flatMap((row) =>
+      this.isExpandedAlone(row.connection) || this.isRestored(row) ? row.connection : [],
+    );
   }
 
   /** Expanding connects, which must neither ask a question nor reach production without a click. */

@@ -28,7 +28,7 @@ export const viewAt = (views: readonly ClusterView[], address: Address, observer
 
 export class ClusterView implements Disposable {
   readonly tree: ClusterTree;
-  private readonly view: TreeView<Row>;
+  readonly view: TreeView<Row>;
   /** its own view and the single tree; a setting decides which of them is shown */
   private readonly hosts: Host[] = [];
   private readonly subscriptions: Disposable[];

@@ -9,15 +9,18 @@ import {
   workspace,
 } from "vscode";
 import type { Profile } from "../../connections/profile";
+import { connectionAddress } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
 import { Listeners } from "../../core/collections/listeners";
 import { same } from "../../core/collections/same";
+import type { Connection } from "../../core/contract/system";
 import { type Text, text } from "../../core/text";
 import type { TroubleSummary, TroubleTopic } from "../../features/trouble/summary";
 import type { TroubleBoard } from "../../observer/monitors/trouble-board";
 import { localize, localizeAll } from "../localize";
 import { report } from "../notifications";
 import { LIVE_TREES, SECTION, settings } from "../settings";
+import type { ClusterView } from "./cluster-view";
 import { TONES, wrappable } from "./items";
 import type { TreeServices } from "./tree-services";
 
@@ -41,6 +44,10 @@ export class TroubleRows implements Disposable {
   private readonly rows = new Map<string, readonly TroubleRow[]>();
   /** the IDs of the expanded profiles in each view */
   private readonly expanded = new Map<{ readonly visible: boolean }, Set<string>>();
+  /** The IDs of the profiles whose rows the user has collapsed. */
+  private readonly collapsed = new Set<string>();
+  /** The connections that have been opened once. After a failure or “Disconnect”, only the user opens them again. */
+  private readonly opened = new WeakSet<Connection>();
   private readonly listeners = new Listeners<[rows: TroubleRow[] | undefined]>();
   /** Gets the rows that look different, or undefined if some have come or gone. */
   readonly onDidChange = this.listeners.add;
@@ -49,10 +56,17 @@ export class TroubleRows implements Disposable {
   /** @param loadFeatures loads the monitors with their overlays, which put the count on the activity icon */
   constructor(
     private readonly services: TreeServices,
+    private readonly systemViews: readonly ClusterView[],
     private readonly loadFeatures: () => Promise<unknown>,
   ) {
     this.subscriptions = [
-      { dispose: services.observer.onDidChangeState(() => this.update()) },
+      ...systemViews.map(({ view }) => view.onDidChangeVisibility(() => this.update())),
+      {
+        dispose: services.observer.onDidChangeState((connection) => {
+          this.opened.add(connection);
+          this.update();
+        }),
+      },
       { dispose: services.profiles.onDidChange(() => this.update()) },
       workspace.onDidChangeConfiguration((event) => {
         if (event.affectsConfiguration(`${SECTION}.${LIVE_TREES}`)) this.update();
@@ -71,8 +85,8 @@ export class TroubleRows implements Disposable {
     const expanded = getOrCreate(this.expanded, view, () => new Set<string>());
     const setExpanded = (profile: Profile | undefined, isExpanded: boolean) => {
       if (!profile || expanded.has(profile.id) === isExpanded) return;
-      if (isExpanded) expanded.add(profile.id);
-      else expanded.delete(profile.id);
+      (isExpanded ? expanded : this.collapsed).add(profile.id);
+      (isExpanded ? this.collapsed : expanded).delete(profile.id);
       this.update();
     };
     this.subscriptions.push(
@@ -89,13 +103,29 @@ export class TroubleRows implements Disposable {
   private update(): void {
     const { profiles, observer, log } = this.services;
     const visible = new Set([...this.expanded].flatMap(([view, ids]) => (view.visible ? [...ids] : [])));
-    const shown = settings.followsServer(false) ? profiles.all.filter(({ id }) => visible.has(id)) : [];
+    // With the Profiles view collapsed, the count on the activity icon still needs the checks.
+    const isSidebarOpen = this.systemViews.some(({ view }) => view.visible);
+    const isShown = ({ id }: Profile) => visible.has(id) || (isSidebarOpen && !this.collapsed.has(id));
+    const shown = settings.followsServer(false) ? profiles.all.filter(isShown) : [];
+    if (shown.length && !settings.singleTree()) this.openForCollapsedViews(shown);
     this.board?.setPolled(shown.filter(mayPoll).map(({ id }) => id));
     const isConnected = ({ connections }: Profile) =>
       connections.some((one) => observer.state(one).state === "connected");
     if (this.isLoading || !shown.some(isConnected)) return;
     this.isLoading = true;
     this.load().catch((error: unknown) => report(error, log));
+  }
+
+  /** Opens the connections that a view would have opened if it were expanded, since only open ones are checked. */
+  private openForCollapsedViews(shown: readonly Profile[]): void {
+    for (const connection of this.systemViews.flatMap(({ view, tree }) =>
+      view.visible ? [] : tree.listSelfOpening(),
+    )) {
+      if (this.opened.has(connection) || !shown.some(({ id }) => id === connection.profile.id)) continue;
+      this.opened.add(connection);
+      // The connection's row shows a failure.
+      this.services.observer.check(connectionAddress(connection), new AbortController().signal).catch(() => {});
+    }
   }
 
   private async load(): Promise<void> {
