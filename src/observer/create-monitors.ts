@@ -2,7 +2,6 @@ import type { SessionPool } from "../connections/session-pool";
 import { type Address, connectionAddress } from "../core/address";
 import { applyToHealth, applyToLag, applyToLocks } from "../features/rules/apply-policy";
 import { FindingPolicy } from "../features/rules/policy";
-import type { SubscribeOptions } from "../features/subscription";
 import type { Consent } from "./consent";
 import type { ObserverHost } from "./host";
 import { HealthService } from "./monitors/health-service";
@@ -12,8 +11,8 @@ import { LockService } from "./monitors/lock-service";
 import { MetricsService } from "./monitors/metrics-service";
 import { StoredGroups } from "./monitors/stored-groups";
 import { TroubleBoard } from "./monitors/trouble-board";
-import { OverviewFeed } from "./overview/overview-feed";
-import type { OverviewSnapshot } from "./overview/snapshot";
+import { OverviewFeed, type OverviewOptions } from "./overview/overview-feed";
+import { TroubleHistory } from "./overview/trouble-history";
 import type { Profiles } from "./profiles";
 
 /** The features that poll. Panels, trees, watches and the API share them, and with that their history. */
@@ -21,10 +20,11 @@ export interface Monitors {
   readonly health: HealthService;
   readonly lag: LagService;
   readonly locks: LockService;
+  readonly metrics: MetricsService;
   readonly lockEvents: LockEvents;
   readonly trouble: TroubleBoard;
   /** Follows a profile for its Overview, or a connection for its own page. */
-  followOverview(subject: Address, options: SubscribeOptions<OverviewSnapshot>): OverviewFeed;
+  followOverview(subject: Address, options: OverviewOptions): OverviewFeed;
   dispose(): void;
 }
 
@@ -51,6 +51,7 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
   services.locks.adjust = (snapshot) => applyToLocks(snapshot, readPolicy());
   const lockEvents = new LockEvents(services.locks, report);
   const trouble = new TroubleBoard({ ...services, pool, allowsTrace: (connection) => consent.allowsTrace(connection) });
+  const history = new TroubleHistory({ ...services, pool, readPolicy });
   const listening = [
     profiles.onDidChange(() => {
       for (const service of Object.values(services)) service.configured();
@@ -63,7 +64,7 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
     ...services,
     lockEvents,
     trouble,
-    followOverview: (subject, options) => new OverviewFeed(subject, { ...services, pool, trouble }, options),
+    followOverview: (subject, options) => new OverviewFeed(subject, { ...services, pool, trouble, history }, options),
     dispose() {
       trouble.dispose();
       lockEvents.dispose();

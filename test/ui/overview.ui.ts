@@ -81,6 +81,16 @@ describe("the Overview", () => {
     }
   });
 
+  it("moves a finding that has ended below the current ones, and opens its page", async () => {
+    await client.del("lock:payout");
+    const ended = find(".block-recent .block-card", "lock:payout");
+    await ended.waitFor();
+    await workbench.picture("overview-ended");
+    await ended.getByRole("button", { name: "Show Lock" }).press("Enter");
+    await workbench.page.locator(".tab.active", { hasText: "Lock Status" }).waitFor();
+    await showOverview();
+  });
+
   it("opens the page of a server, whose tables are also JSON documents", async () => {
     await find(".tile", "Redis").press("Enter");
     await find(".chart", "Commands").waitFor();

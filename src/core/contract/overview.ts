@@ -17,7 +17,7 @@ export interface MetricsSample {
   readonly about: readonly Text[];
   /** The one that a card draws, and then the four that operators look at first. */
   readonly metrics: readonly [Metric, Metric, Metric, Metric, Metric];
-  /** Reveals a restart after which a counter has already passed its old value. */
+  /** The uptime of the node that started last. It reveals a restart, even if a counter has passed its old value. */
   readonly uptimeMs?: number;
   readonly topics?: TopicCounters;
   readonly routes?: readonly Route[];

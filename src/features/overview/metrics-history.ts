@@ -9,7 +9,7 @@ const MAX_TOPIC_POINTS = 12;
 /** Between samples that are closer, the time that a request takes would distort a rate. */
 const MIN_SPAN_MS = 750;
 
-export interface MetricsSnapshot extends Pick<MetricsSample, "about" | "routes" | "missing" | "topics"> {
+export interface MetricsSnapshot extends Pick<MetricsSample, "about" | "routes" | "missing" | "topics" | "uptimeMs"> {
   /** Milliseconds since 1970, like `times`. */
   readonly takenAt: number;
   readonly times: readonly number[];

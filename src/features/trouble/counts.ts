@@ -1,5 +1,5 @@
 import { groupBy } from "../../core/collections/group-by";
-import { count, plural, type Text, text } from "../../core/text";
+import { count, duration, plural, type Text, text } from "../../core/text";
 import { isProblem, RULE_LEVELS, type Severity } from "../rules/level";
 import type { TroubleFinding, TroubleState } from "./findings";
 
@@ -48,20 +48,35 @@ function formatCount(state: TroubleState, amount: number, areJobQueues: boolean)
   return (areJobQueues && JOB_COUNTS[state]?.(amount)) || STATES[state](count(amount));
 }
 
+const MINUTE = 60_000;
+
+/** "1 stalled for 17 min", if the duration of each is known. Whole minutes keep a row from changing at every read. */
+function appendAge(words: Text, findings: readonly TroubleFinding[]): Text {
+  const longest = findings.reduce((max, { stalledFor = 0 }) => Math.max(max, stalledFor), 0);
+  if (longest < MINUTE || findings.some(({ stalledFor }) => !stalledFor)) return words;
+  const age = duration(longest - (longest % MINUTE));
+  return findings.length > 1 ? text("{0} for up to {1}", words, age) : text("{0} for {1}", words, age);
+}
+
 export const bySeverity = (one: { severity: Severity }, other: { severity: Severity }): number =>
   RULE_LEVELS.indexOf(one.severity) - RULE_LEVELS.indexOf(other.severity);
 
-/** Counts findings by their state, worst first. */
-export function countFindings(findings: readonly TroubleFinding[], areJobQueues = false): readonly TroubleCount[] {
+/** Counts findings by their state, worst first. @param withAge true: stalls get their duration */
+export function countFindings(
+  findings: readonly TroubleFinding[],
+  areJobQueues = false,
+  withAge = false,
+): readonly TroubleCount[] {
   const sorted = [...findings].sort(bySeverity);
   // Beside real trouble, a verdict that is still to come is not worth the space.
   const named = isProblem(sorted[0]?.severity) ? sorted.filter(({ state }) => state !== "measuring") : sorted;
   return [...groupBy(named, ({ state }) => state)].map(([state, own]) => {
     const total = own.reduce((sum, { amount = 1 }) => sum + amount, 0);
+    const words = formatCount(state, total, areJobQueues);
     return {
       severity: own[0]?.severity ?? "info",
       rows: own.length,
-      words: formatCount(state, total, areJobQueues),
+      words: withAge ? appendAge(words, own) : words,
     };
   });
 }

@@ -21,6 +21,8 @@ export interface TroubleFinding {
   readonly severity: Severity;
   /** how many it counts for; absent: 1 */
   readonly amount?: number;
+  /** The milliseconds that a group has been stalled, unless that is only a lower bound. */
+  readonly stalledFor?: number;
 }
 
 export interface Findings {
@@ -30,6 +32,8 @@ export interface Findings {
   readonly findings: readonly TroubleFinding[];
   /** what was not read */
   readonly gaps: readonly Text[];
+  /** True: the server's past is being read, which may add findings in a moment. */
+  readonly isProvisional?: boolean;
 }
 
 const SEVERITIES: Readonly<Record<RuledState, Severity>> = { ...LAG_RULES, ...LOCK_RULES };
@@ -46,8 +50,10 @@ function applyLevel(id: string, state: RuledState, { level }: Leveled): TroubleF
 
 function judgeGroup(group: GroupLag): TroubleFinding[] {
   const { id } = group.sample;
-  const { state } = group.verdict;
+  const { state, stalledFor, isLowerBound } = group.verdict;
   if (getDeadLetters(group)) return applyLevel(id, "STOPPED", group).map((one) => ({ ...one, state: "deadLetters" }));
+  if (state === "STALLED" && stalledFor && !isLowerBound)
+    return applyLevel(id, state, group).map((one) => ({ ...one, stalledFor }));
   if (isRuled(state)) return applyLevel(id, state, group);
   if (group.malformed) return [{ id, state: "malformed", severity: "warning" }];
   if (state === "SILENT") return [{ id, state: "silent", severity: "info" }];
@@ -67,10 +73,10 @@ function judgeLock(lock: LockStatus): TroubleFinding[] {
 }
 
 /** @param hasJobs whether the snapshot's `unchecked` is about job queues, and not about connectors */
-export function findInGroups({ groups, missing, unchecked = [] }: LagSnapshot, hasJobs: boolean): Findings {
+export function findInGroups({ groups, missing, unchecked = [], past }: LagSnapshot, hasJobs: boolean): Findings {
   const own = groups.filter(({ sample }) => sample.kind !== "jobs");
   const gaps = [...missing, ...(hasJobs ? [] : unchecked)].map(formatMissing);
-  return { rows: own.length, findings: own.flatMap(judgeGroup), gaps };
+  return { rows: own.length, findings: own.flatMap(judgeGroup), gaps, isProvisional: past?.state === "reading" };
 }
 
 export function findInJobs({ groups, unchecked = [] }: LagSnapshot): Findings {

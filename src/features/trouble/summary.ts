@@ -72,15 +72,19 @@ export function summarizeTrouble(topic: TroubleTopic, all: readonly ConnectionFi
     .flatMap(({ connection, findings }) => findings.map((finding) => ({ connection, ...finding })))
     .sort(bySeverity);
   const [worst] = findings;
-  const counts = countFindings(findings, topic === "jobs").map(({ words }) => words);
+  const counts = countFindings(findings, topic === "jobs", topic === "lag").map(({ words }) => words);
   const isSilent = findings.some(({ state }) => state === "silent");
-  const quiet = isSilent ? "info" : worst || gaps.length ? "unknown" : "ok";
-  const unread = all.flatMap(({ connection, result }) => (isUnread(result) ? connection.connection : []));
+  const isChecking = all.some(({ result }) => (isUnread(result) ? result.cause === "checking" : result.isProvisional));
+  const quiet = isSilent ? "info" : worst || isChecking || gaps.length ? "unknown" : "ok";
+  const unread = all.flatMap(({ connection, result }) =>
+    isUnread(result) && result.cause !== "checking" ? connection.connection : [],
+  );
   const hasRows = read.some(({ rows }) => rows > 0);
   // "OK" would be false comfort about a connection that was read only in part.
   const isPartial = read.some((one) => one.gaps.length > 0);
-  const calm = isPartial ? [] : hasRows ? [text("OK")] : unread.length ? [] : [text("none found")];
+  const calm = isPartial || isChecking ? [] : hasRows ? [text("OK")] : unread.length ? [] : [text("none found")];
   const caveats = [
+    ...(isChecking ? [CAUSES.checking] : []),
     ...(isPartial ? [text("not fully checked")] : []),
     ...(unread.length ? [text("{0} not checked", unread.join(", "))] : []),
   ];

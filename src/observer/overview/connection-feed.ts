@@ -7,6 +7,7 @@ import type { LagSnapshot } from "../../features/lag/snapshot";
 import type { LockSnapshot } from "../../features/locks/snapshot";
 import { Monitor } from "../../features/monitor";
 import type { MetricsSnapshot } from "../../features/overview/metrics-history";
+import { RECENT_MS } from "../../features/trouble/ended";
 import type { HealthService } from "../monitors/health-service";
 import type { LagService } from "../monitors/lag-service";
 import type { LockService } from "../monitors/lock-service";
@@ -15,6 +16,10 @@ import type { TroubleBoard } from "../monitors/trouble-board";
 import { JobErrors } from "./job-errors";
 import { type Pace, PacedSubscription } from "./paced-subscription";
 import type { ConnectionOverview, Reading, TakenTable } from "./snapshot";
+import type { TroubleHistory } from "./trouble-history";
+
+/** The time between the samples of a hidden page. It is below the gap that charts draw as a break. */
+const HIDDEN_INTERVAL_MS = 30_000;
 
 export interface FeedParts {
   readonly pool: SessionPool;
@@ -23,6 +28,7 @@ export interface FeedParts {
   readonly lag: LagService;
   readonly locks: LockService;
   readonly trouble: TroubleBoard;
+  readonly history: TroubleHistory;
 }
 
 /**
@@ -74,6 +80,10 @@ export class ConnectionFeed {
       lag: check("lag", this.lag),
       locks: check("locks", this.locks),
       table: this.table && read(this.table),
+      recent: this.checks.length
+        ? parts.history.list(address, { lag: this.lag?.snapshot, metrics: this.metrics?.snapshot })
+        : undefined,
+      readPast: () => this.readPast(),
       hasJobs: parts.lag.has(address, "jobs"),
       jobErrors: this.jobErrors.byQueue,
       unscanned: this.locks?.snapshot?.locks.length === 0 ? parts.locks.explainUnscanned(address) : undefined,
@@ -106,7 +116,8 @@ export class ConnectionFeed {
 
   set(pace: Pace): void {
     this.pace = pace;
-    for (const part of this.running) part.set(part === this.table ? this.tablePace : pace);
+    for (const part of this.running)
+      part.set(part === this.table ? this.tablePace : part === this.metrics ? this.metricsPace : pace);
   }
 
   refresh(): void {
@@ -124,6 +135,19 @@ export class ConnectionFeed {
 
   private get tablePace(): Pace {
     return this.table?.snapshot?.isCostly ? { ...this.pace, paused: true } : this.pace;
+  }
+
+  /** A hidden page samples only over an open connection, so that it repeats no rejected login. */
+  private get metricsPace(): Pace {
+    const { pace, parts, connection } = this;
+    if (!pace.keepsSampling?.() || parts.pool.state(connection).state !== "connected") return pace;
+    return { paused: false, intervalMs: Math.max(pace.intervalMs, HIDDEN_INTERVAL_MS) };
+  }
+
+  private readPast(): void {
+    if (this.lag?.snapshot?.past?.state !== "onRequest") return;
+    this.parts.lag.monitor(this.address).requestPast(RECENT_MS);
+    if (this.pace.paused) this.lag.read();
   }
 
   private offers(feature: MonitoredFeature): boolean {
@@ -163,6 +187,7 @@ export class ConnectionFeed {
     const { signal } = this.closing;
     if (signal.aborted) return;
     if (this.lag?.snapshot) this.jobErrors.update(this.lag.snapshot, signal);
+    if (this.pace.isHidden) this.metrics?.set(this.metricsPace);
     if (this.table?.snapshot) this.table.set(this.tablePace);
     this.changed();
   }

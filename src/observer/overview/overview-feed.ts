@@ -7,6 +7,11 @@ import type { OverviewSnapshot } from "./snapshot";
 /** Monitors that end their reads within this time cause one update of the page. */
 const BATCH_MS = 250;
 
+export interface OverviewOptions extends SubscribeOptions<OverviewSnapshot> {
+  /** Whether metrics may be read while the page is hidden, so that its charts have no hole. */
+  readonly maySampleHidden?: () => boolean;
+}
+
 /**
  * Joins the monitors of a profile's connections, or those that the page of one server needs. Each reads at its own
  * pace, so a dead server delays no other.
@@ -24,7 +29,7 @@ export class OverviewFeed implements Subscription<OverviewSnapshot> {
   constructor(
     private readonly subject: Address,
     private readonly parts: FeedParts,
-    private readonly options: SubscribeOptions<OverviewSnapshot>,
+    private readonly options: OverviewOptions,
   ) {
     this.pace = { intervalMs: options.intervalMs, paused: true, isHidden: true };
     // The board hears of all changes of profiles, sessions and consent. Some of them come from a running update.
@@ -39,7 +44,9 @@ export class OverviewFeed implements Subscription<OverviewSnapshot> {
   }
 
   set({ intervalMs = this.pace.intervalMs, paused = this.pace.paused, isHidden = false }: Partial<Pace>): void {
-    this.pace = { intervalMs, paused, isHidden };
+    const wasRunning = !this.pace.paused || this.pace.keepsSampling !== undefined;
+    const keepsSampling = isHidden && wasRunning ? this.options.maySampleHidden : undefined;
+    this.pace = { intervalMs, paused, isHidden, keepsSampling };
     for (const feed of this.feeds) feed.set(this.pace);
     this.update();
     this.publish();
@@ -63,7 +70,11 @@ export class OverviewFeed implements Subscription<OverviewSnapshot> {
   }
 
   private update(): void {
-    if (this.isDisposed || this.pace.isHidden) return;
+    if (this.isDisposed) return;
+    if (this.pace.isHidden) {
+      for (const feed of this.feeds) feed.set(this.pace);
+      return;
+    }
     const { subject, parts, feeds: before } = this;
     const checks = subject.connection ? [] : (["lag", "locks"] as const);
     this.feeds = parts.pool

@@ -6,6 +6,8 @@ export interface Pace {
   readonly intervalMs: number;
   readonly paused: boolean;
   readonly isHidden?: boolean;
+  /** Present while a page that was running is hidden. Returns whether its charts may still be sampled. */
+  readonly keepsSampling?: () => boolean;
 }
 
 /** A read that takes longer stretches the interval in proportion. At 5 seconds, a monitor then works 1 % of the time. */
@@ -49,6 +51,10 @@ export class PacedSubscription<S> {
     }
     // A paused page needs one read to show anything.
     if (pace.paused && !pace.isHidden && !this.snapshot && !this.failure) this.subscription.read();
+  }
+
+  read(): void {
+    this.subscription.read();
   }
 
   refresh(): void {

@@ -6,6 +6,7 @@ import type { HealthSnapshot } from "../../features/health/snapshot";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import type { LockSnapshot } from "../../features/locks/snapshot";
 import type { MetricsSnapshot } from "../../features/overview/metrics-history";
+import type { EndedTrouble } from "../../features/trouble/ended";
 
 export interface OverviewSnapshot {
   /** In the order of the profile. */
@@ -31,6 +32,15 @@ export interface ConnectionOverview {
   readonly jobErrors: ReadonlyMap<string, string>;
   /** Why no lock is looked for, if the profile would have to say where. */
   readonly unscanned?: Text;
+  readonly recent?: RecentTrouble;
+  /** Reads a past that waits for a request, also while the page is paused. */
+  readPast?(): void;
+}
+
+export interface RecentTrouble {
+  readonly ended: readonly EndedTrouble[];
+  /** When this process first checked the connection. */
+  readonly watchedSince: number;
 }
 
 /** Empty while the first read is under way. */

@@ -34,6 +34,14 @@ describe("the line about a profile's trouble", () => {
     assert.deepEqual(summarize(...results)?.target, { connection: root("dev", "c1"), id: "stalled", state: "STALLED" });
   });
 
+  it("says how long groups have been stalled, unless that is only a lower bound", () => {
+    const stalled = (minutes: number, isLowerBound = false) =>
+      judged("STALLED", { verdict: verdict("STALLED", { stalledFor: minutes * 60_000, isLowerBound }) });
+    assert.equal(say(groups(stalled(17.5))), "error: 1 stalled for 17 min");
+    assert.equal(say(groups(stalled(6), stalled(17))), "error: 2 stalled for up to 17 min");
+    assert.equal(say(groups(stalled(6, true), stalled(17))), "error: 2 stalled");
+  });
+
   it("is calm about idle groups, and follows the user's levels", () => {
     assert.equal(say(groups(judged("OK"), judged("IDLE"), judged("STOPPED", { level: "off" }))), "ok: OK");
     assert.equal(say(groups(judged("STOPPED", { level: "warning" }))), "warning: 1 stopped");
@@ -46,6 +54,13 @@ describe("the line about a profile's trouble", () => {
       say(groups(judged("SILENT"), measuring, judged("UNKNOWN"))),
       "info: 1 silent · 1 being measured · 1 unknown",
     );
+  });
+
+  it("does not say OK while the past or another connection is still being read", () => {
+    const reading = findInGroups({ ...snapshot([judged("OK")]), past: { state: "reading", since: 0 } }, false);
+    assert.equal(say(reading), "unknown: checking…");
+    assert.equal(say(groups(judged("OK")), { cause: "checking", why }), "unknown: checking…");
+    assert.equal(say(groups(judged("STALLED")), reading), "error: 1 stalled · checking…");
   });
 
   it("adds up failed jobs apart from the groups, and says if some cannot be counted", () => {

@@ -4,10 +4,17 @@ import { createPlainObserver } from "../../../src/observer/plain-host";
 import { overviewContent } from "../../../src/vscode/panels/overview/overview-page";
 
 /** The Overview of some connections, without an editor. @param server the name of one, for its own page */
-export async function openOverview(connections: readonly object[], { paused = false, server = "" } = {}) {
+export async function openOverview(
+  connections: readonly object[],
+  { paused = false, server = "", samplesHidden = true } = {},
+) {
   const observer = createPlainObserver({ profiles: [{ name: "dev", connections }], timeoutMs: 600_000 });
   const monitors = await observer.monitors();
-  const feed = monitors.followOverview(root("dev", server), { intervalMs: 200, listener: () => {} });
+  const feed = monitors.followOverview(root("dev", server), {
+    intervalMs: 200,
+    listener: () => {},
+    maySampleHidden: () => samplesHidden,
+  });
   feed.set({ paused });
   const getBlock = (id: string) =>
     feed.state.snapshot &&
@@ -22,8 +29,8 @@ export async function openOverview(connections: readonly object[], { paused = fa
     getBlock,
     getServer,
     getMetric: (id: string) => getServer()?.metrics?.snapshot?.metrics.find((metric) => metric.id === id),
-    listCards: () =>
-      getBlock("attention")
+    listCards: (block = "attention") =>
+      getBlock(block)
         ?.cards?.map(({ subject, text }) => `${subject} ${text}`)
         .join("\n") ?? "",
     close() {

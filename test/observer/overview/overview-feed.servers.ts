@@ -7,7 +7,7 @@ import { freezeRedis } from "../../../dev/servers/redis";
 import { root } from "../../../src/core/address";
 import { fillBullQueue } from "../../support/bull-queue";
 import { eventually } from "../../support/eventually";
-import { say } from "../../support/session";
+import { NEVER, say } from "../../support/session";
 import { type OwnServer, ownServer, writer } from "../../systems/redis/own-server";
 import { openOverview } from "./opened-overview";
 
@@ -79,6 +79,40 @@ describe("the Overview of a real Redis", () => {
     assert.equal(countPolled(), 0);
   });
 
+  for (const [name, options, isSampled] of [
+    ["samples a hidden page's metrics until the connection is lost", {}, true],
+    ["does not sample a hidden page that was paused", { paused: true }, false],
+    ["does not sample a hidden page unless that is allowed", { samplesHidden: false }, false],
+  ] as const)
+    it(name, async () => {
+      await open({}, options);
+      await eventually(async () => assert.ok(page.getMetric("keys")));
+      for (let times = 0; times < 2; times++) page.feed.set({ paused: true, isHidden: true });
+      assert.equal(page.monitors.metrics.current(REDIS) !== undefined, isSampled);
+      await server.end();
+      await assert.rejects(page.observer.check(REDIS, NEVER));
+      await eventually(async () => assert.equal(page.monitors.metrics.current(REDIS), undefined));
+    });
+
+  it("lists a leaked lock as ended once it is gone, but not while it cannot be read", async () => {
+    await open({ allowTrace: true });
+    await says(/lock:payout/);
+    await redis.acl("SETUSER", "default", "resetkeys");
+    await eventually(async () => assert.doesNotMatch(page.listCards(), /lock:payout/));
+    for (let reads = 0; reads < 3; reads++)
+      await page.monitors.locks
+        .monitor(REDIS)
+        .once(NEVER)
+        .catch(() => {});
+    page.feed.set({});
+    assert.doesNotMatch(page.listCards("recent"), /lock:payout/);
+    await redis.acl("SETUSER", "default", "allkeys");
+    await redis.del("lock:payout");
+    await eventually(async () =>
+      assert.match(page.listCards("recent"), /lock:payout It was held without a time to live/),
+    );
+  });
+
   it("shows an outage instead of old figures, and draws a break after the restart", async () => {
     await open({ allowTrace: true });
     await waitForRate();
@@ -89,6 +123,8 @@ describe("the Overview of a real Redis", () => {
     await eventually(async () => {
       const signs = page.getMetric("commands")?.values.map((rate) => (rate === null ? " " : rate < 0 ? "-" : "+"));
       assert.match(signs?.join("") ?? "", /^ \++ +\++$/);
+      assert.match(page.listCards("recent"), /Redis A server was started or restarted/);
+      assert.match(page.listCards("recent"), /Redis No longer reported: /);
     });
   });
 

@@ -24,7 +24,10 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
   const keys = sumAll(replies.map((reply) => (isFailure(reply) ? undefined : countKeys(textIn(reply)))));
   const valkey = infos[0]?.get("valkey_version");
   const version = valkey ? `Valkey ${valkey}` : infos[0]?.get("redis_version");
+  const uptimes = infos.flatMap((info) => parseTotal(info.get("uptime_in_seconds")) ?? []).map(Number);
   return {
+    // Redis counts whole seconds. Rounding up keeps the first second of a server from looking like another restart.
+    uptimeMs: uptimes.length ? (Math.min(...uptimes) + 1) * 1_000 : undefined,
     about: [
       ...(version ? [verbatim(shown(version))] : []),
       ...(nodes.length > 1 ? [text("{0} primaries", count(nodes.length))] : []),

@@ -1,8 +1,11 @@
 // The block “Needs attention”: the findings of all connections, the worst first.
 
 import type { Problem } from "../../../connections/profile";
+import { clip } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import { count, plural, type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
+import type { GroupLag } from "../../../features/lag/snapshot";
 import { bySeverity } from "../../../features/trouble/counts";
 import { TRACE_OF_CHECKS } from "../../../features/trouble/summary";
 import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/overview/snapshot";
@@ -11,7 +14,7 @@ import type { Block, Card } from "../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import { describeChecks, needsConsent } from "./checks";
-import { type Concern, listConcerns } from "./concerns";
+import { type Concern, listConcerns, MAX_NAME_LENGTH } from "./concerns";
 import { locate, writeLink } from "./links";
 
 export const OPEN_SETTINGS = "openProfilesSetting";
@@ -50,6 +53,7 @@ export function buildAttention(
   const remarks = [
     ...further.flatMap((own) => noteFurther(own, write)),
     ...describeChecks(snapshot, findings > 0, write),
+    ...connections.flatMap((one) => writeNotes(one, write)),
   ];
   return {
     block: { id: "attention", title: cards.length ? write.say(text("Needs attention")) : undefined, cards, remarks },
@@ -64,7 +68,7 @@ const rank = ({ topic, state }: Concern): number =>
 const worstFirst = (one: Concern, other: Concern): number => bySeverity(one, other) || rank(one) - rank(other);
 
 function writeConcern({ connection, severity, describe }: Concern, namesConnection: boolean, write: TableWriter): Card {
-  const { subject, sentence, button, ...destination } = describe();
+  const { subject, sentence, button, fixes = [], ...destination } = describe();
   const said = write.say(sentence);
   const link = writeLink(button, destination, write);
   return {
@@ -73,7 +77,7 @@ function writeConcern({ connection, severity, describe }: Concern, namesConnecti
     subject: namesConnection ? `${connection.name} › ${subject}` : subject,
     // The failure of a connection begins with the name of its system.
     text: said.startsWith(`${subject} `) ? said.slice(subject.length + 1) : said,
-    buttons: [link],
+    buttons: [...fixes.map((fix) => writeLink(fix.button, fix, write)), link],
   };
 }
 
@@ -93,6 +97,33 @@ function noteFurther(concerns: readonly Concern[], write: TableWriter): Sentence
     // Only Consumer Lag lists all job queues.
     link: writeLink(text("Show All"), locate(topic === "jobs" ? "lag" : topic, connection), write),
   }));
+}
+
+/** Likely mistakes of consumers for which no work is known to wait. Inputs are built on access, so they are tested last. */
+const NOTES: readonly { applies(group: GroupLag): unknown; format(names: string): Text }[] = [
+  {
+    applies: ({ verdict }) => verdict.state === "OK" && verdict.caveat && verdict.inputs.commitsOneShort,
+    format: (names) => text("The commits of {0} seem to be one too low.", names),
+  },
+  {
+    applies: ({ verdict }) => verdict.state === "NO_COMMIT" && verdict.inputs.rejoins,
+    format: (names) => text("The consumers of {0} keep rejoining, and have committed nothing.", names),
+  },
+];
+
+function writeNotes({ connection, lag }: ConnectionOverview, write: TableWriter): Sentence[] {
+  return NOTES.flatMap(({ applies, format }) => {
+    const groups = lag?.snapshot?.groups.filter(applies) ?? [];
+    const names = abbreviateNames(groups.map(({ sample }) => clip(sample.id, MAX_NAME_LENGTH)));
+    return groups.slice(0, 1).map(
+      ({ sample, verdict }): Sentence => ({
+        text: write.say(format(names)),
+        note: verdict.caveat && write.say(verdict.caveat),
+        tone: "info",
+        link: writeLink(text("Show Lag"), locate("lag", connection, sample.id), write),
+      }),
+    );
+  });
 }
 
 const askForConsent = ({ connection }: ConnectionOverview, write: TableWriter): Card => ({

@@ -46,7 +46,8 @@ function listChecks(overview: ConnectionOverview): Checks {
     ...parts,
     name: connectionLabel(connection),
     hasHealth: health !== undefined && !health.isUnread && health.level !== "unknown",
-    isPending: [overview.health, ...(isOpen ? [lag, locks] : [])].some(isPending),
+    isPending:
+      [overview.health, ...(isOpen ? [lag, locks] : [])].some(isPending) || read.some((one) => one.isProvisional),
     needsConsent: needsConsent(overview),
     measuring: countState("measuring"),
     ignored:

@@ -5,15 +5,16 @@ import { formatReason } from "../../../core/failure";
 import { joinSentences, plural, type Text, text } from "../../../core/text";
 import { healthAfter } from "../../../features/health/failed";
 import type { Health } from "../../../features/health/snapshot";
-import { isStanding } from "../../../features/lag/malformed-records";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import type { LockSnapshot } from "../../../features/locks/snapshot";
 import { isProblem, type Severity } from "../../../features/rules/level";
 import { findInGroups, findInJobs, findInLocks, type TroubleFinding } from "../../../features/trouble/findings";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";
 import { connectionLabel } from "../../../systems/index";
+import { describeFinding } from "../lag/finding-text";
 import { headline } from "../lag/group-rows";
 import { groupName } from "../lag/kinds";
+import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "../lag/partition-table";
 import { verdictText } from "../locks/lock-rows";
 import { type Destination, locate } from "./links";
 
@@ -31,10 +32,16 @@ interface Description extends Destination {
   readonly subject: string;
   readonly sentence: Text;
   readonly button: Text;
+  /** Buttons that come before the one that opens its page. */
+  readonly fixes?: readonly (Destination & { readonly button: Text })[];
 }
 
-const MAX_NAME_LENGTH = 100;
+export const MAX_NAME_LENGTH = 100;
 const MAX_ERROR_LENGTH = 140;
+
+const LOOP_ADVICE = text(
+  "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
+);
 
 /** The verdict on a connection, also if its login was rejected. Undefined until the first read has ended. */
 export function getHealth({ health }: ConnectionOverview): Health | undefined {
@@ -105,19 +112,29 @@ function describeGroup(
   }
   if (sample.kind === "jobs")
     return { subject, sentence: headline(group), button: text("Show Jobs"), ...locate("jobs", connection, id) };
-  const sentence = explainLag(group);
+  const sentence = describeFinding(group);
   if (state === "deadLetters")
     return { subject, sentence, button: text("Show Queue"), ...locate("queue", connection, id) };
-  return { subject, sentence, button: text("Show Lag"), ...locate("lag", connection, id) };
+  const fixes = listRecordFixes(group, connection);
+  return {
+    subject,
+    sentence: fixes?.some(({ action }) => action === "skipRecord") ? joinSentences(sentence, LOOP_ADVICE) : sentence,
+    fixes,
+    button: text("Show Lag"),
+    ...locate("lag", connection, id),
+  };
 }
 
-/** The verdict, with its likely cause if one is known. */
-function explainLag(group: GroupLag): Text {
-  const { malformed } = group;
-  if (malformed && isStanding(group))
-    return text("Does not get past the record {0}, which is malformed. {1}", malformed.name, malformed.fault);
-  if (malformed) return joinSentences(headline(group), text("The next record, {0}, is malformed.", malformed.name));
-  return headline(group);
+/** The buttons for the record at which a consumer keeps restarting. */
+function listRecordFixes({ sample, verdict }: GroupLag, connection: Connection): Description["fixes"] {
+  const { rejoins, topic, partition } = verdict;
+  if (rejoins === undefined || topic === undefined || partition === undefined || sample.type === "share") return [];
+  const { open, skip } = PARTITION_ACTIONS;
+  const row = partitionRowId(sample.id, { topic, partition });
+  return (hasEditableOffsets(sample) ? [open, skip] : [open]).map(({ id, label }) => ({
+    button: label,
+    ...locate(id, connection, row),
+  }));
 }
 
 function listLockConcerns(connection: Connection, snapshot: LockSnapshot): Concern[] {

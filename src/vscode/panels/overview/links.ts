@@ -7,6 +7,8 @@ import type { TableWriter } from "../table-writer";
 
 export type OverviewAction =
   | "lag"
+  | "openRecord"
+  | "skipRecord"
   | "jobs"
   | "failedJobs"
   | "locks"

@@ -1,4 +1,4 @@
-// The Overview of a profile: its heading, and its three blocks.
+// The Overview of a profile: its heading, and its blocks.
 import type { Problem, Profile } from "../../../connections/profile";
 import { groupBy } from "../../../core/collections/group-by";
 import { type LocaleContext, text } from "../../../core/text";
@@ -13,6 +13,7 @@ import { type StateWord, TableWriter } from "../table-writer";
 import { buildAttention } from "./attention";
 import { getHealth, isDisconnected } from "./concerns";
 import { buildFlows } from "./flow";
+import { buildRecent } from "./recent";
 import { buildServers } from "./servers";
 
 /** The commands of a profile that its page offers. The first is a button. */
@@ -76,7 +77,12 @@ export function overviewContent(
   const write = new TableWriter(reader);
   const { connections } = snapshot;
   const { block, summary } = buildAttention(snapshot, problems, write);
-  const blocks = [block, buildFlows(connections, write), buildServers(snapshot, write)].flatMap((one) => one ?? []);
+  const blocks = [
+    block,
+    buildRecent(connections, write),
+    buildFlows(connections, write),
+    buildServers(snapshot, write),
+  ].flatMap((one) => one ?? []);
   return {
     rows: [],
     facets: [],

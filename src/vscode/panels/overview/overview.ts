@@ -12,12 +12,15 @@ import { addressOfUri, openDocument, PRESERVE_FOCUS, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel, type TroublePanel } from "../feature";
 import type { PanelKind } from "../kind";
+import { actOnPartition } from "../lag/group-actions";
+import { PARTITION_ACTIONS } from "../lag/partition-table";
 import { Panels } from "../panels";
 import { exportTab, getTable, tabDetails } from "../search/page/system-tab";
 import { TableWriter } from "../table-writer";
 import { OPEN_SETTINGS } from "./attention";
 import type { OverviewAction } from "./links";
 import { overviewContent, overviewFrame, PROFILE_COMMANDS } from "./overview-page";
+import { READ_PAST } from "./recent";
 import { CHARTS_TAB, getOffer, OPEN_JSON, serverContent, serverFrame } from "./server-page";
 
 type TroublePanels = Readonly<Record<TroubleTopic, TroublePanel>>;
@@ -35,7 +38,11 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
     if (address?.profile === profile && Object.hasOwn(links, action)) await links[action]?.(address);
   };
   const shared = {
-    subscribe: monitors.followOverview,
+    subscribe: (address, options) =>
+      monitors.followOverview(address, {
+        ...options,
+        maySampleHidden: () => !profiles.byId(address.profile)?.production && settings.followsServer(false),
+      }),
     startsPaused: ({ profile }) => Boolean(profiles.byId(profile)?.production) && !settings.followsServer(true),
     details: (snapshot, row, { reader }) => tabDetails(new TableWriter(reader), getShownTable(snapshot), row, []),
     exported: (snapshot, rows) => exportTab("", getShownTable(snapshot), rows),
@@ -51,9 +58,10 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
       frame: (reader, { profile }, snapshot) => overviewFrame(reader, profiles.byId(profile), snapshot),
       table: async (snapshot, { reader, connection }) =>
         overviewContent(snapshot, reader, profiles.listProblems(connection.profile)),
-      async act(action, row, address) {
+      async act(action, row, address, snapshot) {
         const profile = profiles.byId(address.profile);
         if (action === OPEN_SETTINGS) await commands.executeCommand(`${SECTION}.${action}`, profile?.origin);
+        else if (action === READ_PAST) for (const one of snapshot?.connections ?? []) one.readPast?.();
         else if (profile && PROFILE_COMMANDS.some(({ id }) => id === action))
           await run(action, { type: "profile", profile });
         else await follow(action, row, address);
@@ -100,10 +108,16 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
 }
 
 function createLinks(
-  { services: { observer }, reveal }: FeatureContext,
+  context: FeatureContext,
   { trouble, lag }: Monitors,
   troubles: TroublePanels,
 ): Record<OverviewAction, (address: Address) => unknown> {
+  const { observer } = context.services;
+  const runOnPartition = (action: string) => (address: Address) => {
+    const connection = { ...address, path: [] };
+    const state = { service: lag, context, connection, snapshot: lag.monitor(connection).last };
+    return actOnPartition(state, action, segmentText(address.path[0] ?? "") ?? "");
+  };
   const showRow =
     (topic: TroubleTopic, state?: "failed") =>
     ({ path: [row], ...connection }: Address) =>
@@ -114,6 +128,8 @@ function createLinks(
   };
   return {
     lag: showRow("lag"),
+    openRecord: runOnPartition(PARTITION_ACTIONS.open.id),
+    skipRecord: runOnPartition(PARTITION_ACTIONS.skip.id),
     jobs: showRow("jobs"),
     failedJobs: showRow("jobs", "failed"),
     locks: showRow("locks"),
@@ -127,7 +143,7 @@ function createLinks(
       await run("showQueues", toUri(await lag.groupAddress(address, id, new AbortController().signal)));
     },
     stream: (address) => run("showEntries", toUri(address)),
-    reveal,
+    reveal: context.reveal,
     check: (address) => trouble.allowTrace(address),
     allowTrace: (address) => saveAllowTrace(observer, address),
   };

@@ -35,10 +35,12 @@ function show(groups: GroupLag[], { rates = {}, routes, ...more }: Scene = {}) {
     ...more,
   };
   const { blocks = [] } = overviewContent({ connections: [connection], isPaused: false }, english()).overview ?? {};
-  const [attention, flow] = ["attention", "flow"].map((id) => blocks.find((block) => block.id === id));
+  const [attention, flow, recent] = ["attention", "flow", "recent"].map((id) =>
+    blocks.find((block) => block.id === id),
+  );
   const { nodes = [], edges = [], height = 0 } = flow?.flows?.[0] ?? {};
   const { cards = [], remarks = [] } = attention ?? {};
-  return { cards, remarks, nodes, edges, height, omitted: flow?.remarks?.at(-1)?.text };
+  return { cards, remarks, recent, nodes, edges, height, omitted: flow?.remarks?.at(-1)?.text };
 }
 
 describe("the Overview", () => {
@@ -64,6 +66,65 @@ describe("the Overview", () => {
     const measured = reader("b", "t", "UNKNOWN", { verdict: verdict("UNKNOWN", { inputs: { spanMs: 1 } }) });
     assert.match(show([healthy], { locks: {} }).remarks[0]?.text ?? "", /^Checking Kafka/);
     assert.doesNotMatch(show([healthy, measured]).remarks[0]?.text ?? assert.fail(), /No problem found/);
+    const lag = { snapshot: { ...snapshot([healthy]), past: { state: "reading", since: 0 } } } as const;
+    assert.deepEqual(show([], { lag }).remarks, [{ text: "Checking Kafka…", tone: "muted" }]);
+  });
+
+  it("leads with the age of the oldest unread record if the wait is only a lower bound", () => {
+    const describe = (isLowerBound: boolean) => {
+      const silent = verdict("SILENT", { silentFor: 50_000, isLowerBound });
+      return show([reader("a", "t", "SILENT", { verdict: silent, timeLag: { ms: 1_500_000, method: "record" } })])
+        .cards[0]?.text;
+    };
+    assert.equal(describe(true), "The oldest unread record is 25 min old. why it is SILENT");
+    assert.equal(describe(false), "why it is SILENT");
+  });
+
+  it("offers the record of a crash loop and its skip, also if it is malformed", () => {
+    const looping = verdict("STALLED", { rejoins: 190, topic: "gps", partition: 0 });
+    for (const malformed of [undefined, { name: "gps/0@900", topic: "gps", fault: verbatim("Cut off.") }]) {
+      const [card] = show([reader("a", "gps", "STALLED", { verdict: looping, malformed })]).cards;
+      assert.match(card?.text ?? "", /^why it is STALLED.*skip/);
+      assert.deepEqual(
+        card?.buttons?.map(({ label }) => label),
+        ["Open Next Record", "Skip Next Record…", "Show Lag"],
+      );
+    }
+  });
+
+  it("only notes a consumer that commits one too low", () => {
+    const short = verdict("OK", { caveat: verbatim("Add 1."), inputs: { commitsOneShort: true } });
+    const { cards, remarks } = show([reader("a", "t", "OK", { verdict: short }), reader("b", "t", "OK")]);
+    assert.deepEqual(
+      [cards, remarks[1]?.text, remarks[1]?.note],
+      [[], "The commits of a seem to be one too low.", "Add 1."],
+    );
+  });
+
+  it("notes consumers that keep rejoining before their first commit", () => {
+    const looping = reader("a", "t", "NO_COMMIT", { verdict: verdict("NO_COMMIT", { inputs: { rejoins: 9 } }) });
+    assert.match(show([looping, reader("b", "t", "NO_COMMIT")]).remarks[1]?.text ?? "", /of a keep rejoining/);
+  });
+
+  it("lists what has ended, newest first, and lets no crowd of groups hide a restart", () => {
+    const base = { names: [], text: verbatim("Over."), from: 0 };
+    const groups = ["a", "b", "c", "d", "d"].map((id, at) => ({ ...base, kind: "group" as const, id, to: at + 1 }));
+    const ended = [...groups, { ...base, kind: "server" as const, id: "", to: 0 }];
+    const { cards, remarks } = show([], { recent: { ended, watchedSince: 0 } }).recent ?? {};
+    assert.deepEqual(
+      cards?.map(({ subject, text, buttons }) => `${subject} ${text} ${buttons?.[0]?.action}`),
+      ["d Over. It had 1 earlier incident. lag", "c Over. lag", "b Over. lag", "Kafka Over. server"],
+    );
+    assert.equal(remarks?.[0]?.text, "1 more in Kafka: a");
+  });
+
+  it("says since when it knows, and offers to read a past that is read only on request", () => {
+    const recent = { ended: [], watchedSince: Date.now() };
+    const describe = (state: "settled" | "onRequest", since: number) =>
+      show([], { recent, lag: { snapshot: { ...snapshot([]), past: { state, since } } } }).recent?.remarks?.[0];
+    assert.match(describe("settled", 0)?.text ?? "", /^Past lag in Kafka is known for the last hour/);
+    assert.equal(describe("settled", 0)?.link, undefined);
+    assert.equal(describe("onRequest", recent.watchedSince)?.link?.label, "Read the Last Hour");
   });
 
   it("puts the worst first, and lets no crowd of stopped groups hide another finding", () => {

@@ -1,0 +1,55 @@
+// Joins the findings that were seen to end with what a server tells of its past.
+import { getOrCreate, groupBy } from "../../core/collections/group-by";
+import { text } from "../../core/text";
+import type { LagEvent } from "../lag/past/story";
+import type { LagSnapshot } from "../lag/snapshot";
+import type { MetricsSnapshot } from "../overview/metrics-history";
+import { isProblem } from "../rules/level";
+import type { FindingPolicy } from "../rules/policy";
+import { type EndedTrouble, RECENT_MS } from "./ended";
+import { toGroupTrouble } from "./sightings";
+
+export interface RecentSources {
+  readonly seen: readonly EndedTrouble[];
+  readonly lag?: LagSnapshot;
+  readonly metrics?: Pick<MetricsSnapshot, "takenAt" | "uptimeMs">;
+}
+
+/** The rule that reports each kind of event while it lasts. */
+const EVENT_RULES: Readonly<Record<LagEvent["kind"], string>> = {
+  outage: "lag-stopped",
+  stall: "lag-stalled",
+  restarts: "lag-stalled",
+  reset: "lag-rewound",
+};
+
+/** A page is drawn again after each read of any of its monitors, while the stories change only with this one. */
+const eventsBySnapshot = new WeakMap<LagSnapshot, readonly EndedTrouble[]>();
+
+/** The trouble of one connection that has ended within `RECENT_MS`, without what the user has accepted. */
+export function listRecent({ seen, lag, metrics }: RecentSources, policy: FindingPolicy, now: number): EndedTrouble[] {
+  const events = lag ? getOrCreate(eventsBySnapshot, lag, () => listEvents(lag)) : [];
+  const byGroup = groupBy(events, ({ kind, id }) => `${kind} ${id}`);
+  const isTold = ({ kind, id, rule = "", from, to }: EndedTrouble) =>
+    Object.values(EVENT_RULES).includes(rule) &&
+    byGroup.get(`${kind} ${id}`)?.some((event) => event.from <= to && from <= event.to);
+  const isAccepted = ({ rule, names }: EndedTrouble) =>
+    rule !== undefined && names.some((subject) => !isProblem(policy.findLevel({ rule, subject, severity: "warning" })));
+  return [...events, ...seen.filter((one) => !isTold(one)), ...listStart(metrics)].filter(
+    (one) => now - one.to <= RECENT_MS && !isAccepted(one),
+  );
+}
+
+const listEvents = ({ groups, takenAt }: LagSnapshot): EndedTrouble[] =>
+  groups.flatMap((group) =>
+    (group.story?.(takenAt - RECENT_MS).events ?? []).flatMap(({ isTrouble, kind, from, to, text: sentence }) =>
+      isTrouble && to !== undefined ? { ...toGroupTrouble(group, EVENT_RULES[kind], sentence), from, to } : [],
+    ),
+  );
+
+/** An uptime does not tell a restart from the first start. */
+function listStart(metrics: RecentSources["metrics"]): EndedTrouble[] {
+  if (metrics?.uptimeMs === undefined) return [];
+  const at = metrics.takenAt - metrics.uptimeMs;
+  return [{ kind: "server", id: "", names: [], text: text("A server was started or restarted."), from: at, to: at }];
+}
