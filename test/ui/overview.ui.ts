@@ -21,6 +21,8 @@ describe("the Overview", () => {
     client = writer(server);
     await client.client("SETNAME", "player-api");
     await fillBullQueue(server.port, { failed: [{}], charge: () => assert.fail("card declined") });
+    // BullMQ leaves a key that would expire while a test waits for the number of keys.
+    for (const key of await client.keys("*")) await client.persist(key);
     await client.set("lock:payout", randomUUID());
     await client.xadd("events", "1-1", "episode", "pilot");
     await client.xgroup("CREATE", "events", GROUP, "0");
