@@ -126,6 +126,11 @@ describe("consumer lag", () => {
     );
   });
 
+  it("gives a past that is unknown before the first commit, and ends at the present lag", async () => {
+    const { past = [] } = named((await observer.lag(connection, { since: "1h" })).groups, "lag-host-behind");
+    assert.deepEqual([past[0]?.lag, String(past.at(-1)?.lag)], [null, "17"]);
+  });
+
   it("reports the groups of a Redis stream", async () => {
     const { groups } = await observer.lag(Uri.parse("cluster://local/redis/0/shop:events", true));
     assert.deepEqual(

@@ -175,7 +175,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     await hideSidebar(workbench);
     await run(workbench, "Consumer Lag");
     await workbench.quickInput.widget.locator(".monaco-list-row", { hasText: /local.*kafka/i }).click();
-    await panel.row("session-replay").getByText("Stalled", { exact: true }).waitFor({ timeout: STALL_TIMEOUT_MS });
+    await panel
+      .row("session-replay")
+      .getByText(/^Stalled for/)
+      .waitFor({ timeout: STALL_TIMEOUT_MS });
     await panel.open("session-replay");
     await resize(workbench, 728, 1_300);
     await shoot(workbench, "lag", "editor");

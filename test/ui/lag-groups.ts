@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Admin } from "kafkajs";
 import { Actors } from "../../dev/servers/actors/actors";
 import { kafkaClient } from "../../dev/servers/kafka-client";
@@ -89,6 +90,26 @@ export class LagGroups {
   /** Stops the consumer that is stuck. */
   async stopCheckout(): Promise<void> {
     await this.actors.tell({ do: "end", name: "lag-ui-checkout" });
+  }
+
+  /** Lets that consumer join and leave without a commit, again and again, while something runs. */
+  async whileCheckoutCrashes(run: () => Promise<void>): Promise<void> {
+    const name = "lag-ui-checkout";
+    let isOver = false;
+    const loop = async () => {
+      while (!isOver) {
+        await this.actors.tell({ do: "consume", name, topics: [name], config: { "group.id": name }, commits: 0 });
+        await this.stopCheckout();
+        await sleep(1_000);
+      }
+    };
+    const crashing = loop();
+    try {
+      await Promise.race([run(), crashing]);
+    } finally {
+      isOver = true;
+      await crashing;
+    }
   }
 
   async checkoutOffsets(): Promise<readonly string[]> {

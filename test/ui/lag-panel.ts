@@ -28,9 +28,12 @@ export class LagPanel {
     await eventually(what, () => this.rows(), accept);
   }
 
-  async has(group: string, verdict: string): Promise<void> {
+  async has(group: string, verdict: string | RegExp): Promise<void> {
     await this.shows(`${group} to be ${verdict}`, (rows) =>
-      rows.some((row) => row.group === group && row.verdict === verdict),
+      rows.some(
+        (row) =>
+          row.group === group && (typeof verdict === "string" ? row.verdict === verdict : verdict.test(row.verdict)),
+      ),
     );
   }
 

@@ -22,7 +22,7 @@ describe("consumer lag in the workbench", () => {
     const connections = [{ system: "kafka", brokers: servers().kafka.brokers }];
     const profiles = [
       { name: "local", access: "edit", connections },
-      { name: "second", connections },
+      { name: "second", production: true, connections },
     ];
     const settings = { "clusterObserver.profiles": profiles, "clusterObserver.lag.interval": 2 };
     workbench = await useSharedWindow({ settings, viewport: { width: 1440, height: 900 } });
@@ -49,9 +49,13 @@ describe("consumer lag in the workbench", () => {
     await panel.has("lag-ui-archive", "Stopped");
     await panel.has("lag-ui-import", "No commit");
     await panel.has("lag-ui-mail", "OK");
-    await panel.has("lag-ui-checkout", "Stalled");
-    const [first, second] = await panel.rows();
-    assert.deepEqual([first?.group, second?.verdict], ["lag-ui-checkout", "Data loss"]);
+    await panel.has("lag-ui-checkout", /^Stalled for /);
+    // A stopped group's place depends on how long ago its last member left.
+    const order = ["lag-ui-checkout", "lag-ui-audit", "lag-ui-import", "lag-ui-mail"];
+    assert.deepEqual(
+      own(await panel.rows()).filter((group) => order.includes(group)),
+      order,
+    );
   });
 
   const detailsText = async () => (await panel.details.textContent()) ?? "";
@@ -60,7 +64,7 @@ describe("consumer lag in the workbench", () => {
     // The worst row opens without a click.
     await panel.opened("lag-ui-checkout");
     const said = await eventually("the record", detailsText, (text) => text.includes('"card":NaN'));
-    assert.match(said, /lag-ui-checkout\/0: Stuck at offset 109 for at least .*; 1,891 records waiting\./);
+    assert.match(said, /lag-ui-checkout\/0: Stuck at offset 109 for .*; 1,891 records waiting\./);
     assert.match(said, /Malformed: Not valid JSON at character 22/);
     assert.match(said, /The group has left lag-ui-orders/);
     await workbench.picture("lag-stalled");
@@ -100,6 +104,7 @@ describe("consumer lag in the workbench", () => {
     assert.doesNotMatch(said, /inPerSecond/);
     assert.match(said, /lag-ui-statistics-1/);
     await panel.details.locator("canvas").first().waitFor();
+    await panel.details.locator(".lane .lane-bar").first().waitFor();
   });
 
   it("shows a consumer that catches up", async () => {
@@ -137,13 +142,19 @@ describe("consumer lag in the workbench", () => {
   });
 
   it("survives a reload of the window, with what was chosen, and also if nothing was", async () => {
+    const period = () => panel.frame.getByRole("combobox", { name: "Period" });
+    await period().selectOption({ label: "Last 24 hours" });
     await openFromPalette("second");
     await panel.opened("lag-ui-audit");
     await panel.has("lag-ui-archive", "Stopped");
     await workbench.reload();
     await panel.has("lag-ui-archive", "Stopped");
+    // This profile is production, so the server's past waits for a click.
+    await panel.press("Read History");
+    await panel.frame.getByRole("button", { name: "Read History" }).waitFor({ state: "detached" });
     await workbench.page.locator(".tab.active", { hasText: "second" }).click({ button: "middle" });
     await panel.opened("lag-ui-statistics");
+    assert.equal(await period().inputValue(), "86400000");
     await panel.has("lag-ui-archive", "Stopped");
     const order = own(await panel.rows());
     assert.deepEqual(
@@ -194,10 +205,31 @@ describe("consumer lag in the workbench", () => {
     await eventually("the row to say nothing", description, (said) => !said.includes("watched"));
   });
 
+  it("shows a crash loop with its record, and skips that between two attempts", async () => {
+    await groups.whileCheckoutCrashes(async () => {
+      await panel.open("lag-ui-checkout");
+      const card = panel.details.locator(".cause");
+      await eventually(
+        "the loop",
+        async () => (await card.textContent()) ?? "",
+        (text) => /Keeps restarting at offset 111.*NaN/s.test(text),
+      );
+      await eventually("its event", detailsText, (text) => /What Happened.*left and rejoined \d+ times/.test(text));
+      await card.getByRole("button", { name: "Skip Next Record…" }).click();
+      // The button depends on whether the group has a member at this moment.
+      await workbench.page.getByRole("button", { name: /^(Wait and Skip|Skip Record)$/ }).click();
+      await workbench.dismiss("lag-ui-checkout continues at offset 112");
+    });
+    assert.deepEqual(await groups.checkoutOffsets(), ["112", "2000", "2000"]);
+  });
+
   it("offers to allow editing where a profile is read-only", async () => {
     await workbench.runCommand("View: Close All Editors");
     await openFromPalette("second");
     await panel.open("lag-ui-archive");
+    // Rows far below the visible part are not drawn.
+    await eventually("the record", detailsText, (text) => text.includes('"order"'));
+    await panel.details.getByRole("treegrid", { name: "Topics and Partitions" }).scrollIntoViewIfNeeded();
     const row = panel.details.getByRole("row").filter({ hasText: "1,200" });
     await row.click({ button: "right" });
     await panel.frame.getByRole("menuitem", { name: "Reset Offset…" }).click();

@@ -82,6 +82,7 @@ const choices = compactObject({
   panel: v.optional(string),
   view: v.optional(string),
   tab: lenient(string),
+  periodMs: lenient(v.number()),
   fields: lenient(strings),
   search: lenient(searchChoices),
   notifies: lenient(v.boolean()),

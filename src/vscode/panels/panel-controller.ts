@@ -240,7 +240,7 @@ export class PanelController<S> {
     if (isOther("fields")) this.host.attempt(async () => this.host.keptFields?.write(choices.fields));
     const selects = this.frame?.selects ? (["filter", "facets", "sort", "view"] as const) : [];
     if (
-      (["utc", "tab", "fields", ...selects] as const).some(isOther) ||
+      (["utc", "tab", "fields", "periodMs", ...selects] as const).some(isOther) ||
       !same(choices.search?.fields, before.search?.fields)
     )
       this.rewriteTable();

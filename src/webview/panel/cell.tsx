@@ -4,7 +4,7 @@ import type { Tone } from "../shared/heading";
 import { Icon } from "../shared/icons";
 import { findMatches, markMatches } from "../shared/marks";
 import { fill, visibleText } from "../shared/text";
-import { sparkPath, spell } from "./format";
+import { sparkArea, sparkPath, spell } from "./format";
 import { usePanel } from "./hooks";
 import type { Cell, Column, Mark, Row } from "./protocol/table";
 
@@ -22,7 +22,7 @@ export function CellContent({ cell, shapes, highlight, isNarrow }: CellProps) {
   if (typeof cell === "string") return <span class="text">{markCell(visibleText(cell), highlight)}</span>;
   switch (cell.kind) {
     case "spark":
-      return <Spark values={cell.values} title={cell.title} />;
+      return <Spark {...cell} />;
     case "bar":
       return <Bar cell={cell} shapes={shapes} />;
     case "countdown":
@@ -101,20 +101,32 @@ export function cellTitle(cell: Cell | undefined): string | undefined {
 const WIDTH = 100;
 const HEIGHT = 14;
 
-/** Without a title, it only illustrates the figure beside it. */
-export const Spark = ({ values, title }: { readonly values: readonly (number | null)[]; readonly title?: string }) => (
-  <svg
-    class="spark"
-    viewBox={`0 -1 ${WIDTH} ${HEIGHT + 2}`}
-    preserveAspectRatio="none"
-    role="img"
-    aria-label={title}
-    aria-hidden={!title}
-  >
-    <title>{title}</title>
-    <path d={sparkPath(values, WIDTH, HEIGHT)} />
-  </svg>
-);
+interface SparkProps {
+  readonly values: readonly (number | null)[];
+  /** Without a title, it only illustrates the figure beside it. */
+  readonly title?: string;
+  readonly minTop?: number;
+  /** With a tone, the area below the line is filled. */
+  readonly tone?: Tone;
+}
+
+export function Spark({ values, title, minTop, tone }: SparkProps) {
+  const path = sparkPath(values, WIDTH, HEIGHT, minTop);
+  return (
+    <svg
+      class={`spark ${toneClass(tone)}`}
+      viewBox={`0 -1 ${WIDTH} ${HEIGHT + 2}`}
+      preserveAspectRatio="none"
+      role="img"
+      aria-label={title}
+      aria-hidden={!title}
+    >
+      <title>{title}</title>
+      {tone ? <path class="spark-area" d={sparkArea(path, HEIGHT)} /> : null}
+      <path d={path} />
+    </svg>
+  );
+}
 
 interface TickingProps {
   /** milliseconds since 1970 on the host's clock */

@@ -2,6 +2,12 @@ import type uPlot from "uplot";
 import type { Tone } from "../shared/heading";
 import { figure } from "../shared/text";
 import { type Clock, tick } from "./format";
+import type { Period, Section } from "./protocol/sections";
+
+export type ChartData = Extract<Section, { kind: "chart" }>;
+
+/** The pixels between the axes. */
+export type PlotBox = Readonly<Record<"left" | "top" | "width" | "height", number>>;
 
 /** Dash patterns by series, which tell the lines apart without colours. */
 const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3], [4, 4], [1, 2]];
@@ -37,6 +43,10 @@ interface ChartOptions {
   readonly clock: Clock;
   readonly width: number;
   readonly height: number;
+  /** Pixels that stay free for lanes above the labels of the time axis, and for their names left of the plot. */
+  readonly laneSpace: { readonly width: number; readonly height: number };
+  readonly getRange: () => Period;
+  readonly onLayout: (box: PlotBox) => void;
   /** which point the pointer is at */
   readonly onPoint: (index: number | null) => void;
 }
@@ -54,19 +64,26 @@ const areWhole = (values: uPlot.AlignedData[number]): boolean =>
 /** The first samples are not stretched over the whole width. */
 const MIN_SPAN_MS = 30_000;
 
-function spanTimes(times: ArrayLike<number>): [number, number] {
-  const first = times[0] ?? Date.now();
-  return [first, Math.max(times[times.length - 1] ?? first, first + MIN_SPAN_MS)];
+export function spanTimes({ range, times }: ChartData): Period {
+  const from = times[0] ?? Date.now();
+  return range ?? { from, to: Math.max(times.at(-1) ?? from, from + MIN_SPAN_MS) };
+}
+
+/** uPlot breaks a line at null, and draws it across undefined. */
+export function toPlotData({ times, series, hasSparseSeries }: ChartData): uPlot.AlignedData {
+  const toGap = (index: number) => (hasSparseSeries && series[0]?.values[index] !== null ? undefined : null);
+  return [[...times], ...series.map(({ values }) => values.map((value, index) => value ?? toGap(index)))];
 }
 
 /** The points without a neighbor, which no line would show. */
 function listLonePoints({ data }: uPlot, series: number): number[] {
-  const values = [...(data[series] ?? [])];
-  const has = (at: number) => typeof values[at] === "number";
-  return [...values.keys()].filter((at) => has(at) && !has(at - 1) && !has(at + 1));
+  const points = [...[...(data[series] ?? [])].entries()].filter(([, value]) => value !== undefined);
+  const has = (at: number) => typeof points[at]?.[1] === "number";
+  return points.filter((_, at) => has(at) && !has(at - 1) && !has(at + 1)).map(([index]) => index);
 }
 
-export function chartOptions({ element, tone, labels, clock, width, height, onPoint }: ChartOptions): uPlot.Options {
+export function chartOptions(options: ChartOptions): uPlot.Options {
+  const { element, tone, labels, clock, width, height, laneSpace, getRange, onLayout, onPoint } = options;
   const ink = inks(element, tone);
   const axis = {
     stroke: ink.text,
@@ -83,13 +100,14 @@ export function chartOptions({ element, tone, labels, clock, width, height, onPo
     legend: { show: false },
     cursor: { drag: { x: false, y: false }, points: { size: 6 } },
     scales: {
-      x: { range: ({ data: [times] }) => spanTimes(times) },
+      x: { range: () => [getRange().from, getRange().to] },
       y: { range: (_, min, max) => [Math.min(0, min ?? 0), Math.max(max ?? 0, 0) * 1.15 || 1] },
     },
     axes: [
       {
         ...axis,
-        size: 24,
+        size: 24 + laneSpace.height,
+        gap: axis.gap + laneSpace.height,
         space: 70,
         values: (_, splits, _axis, _space, step) => splits.map((at) => tick(at, clock, step)),
       },
@@ -99,7 +117,7 @@ export function chartOptions({ element, tone, labels, clock, width, height, onPo
         // Half a record is no value.
         incrs: ({ data }) => (data.slice(1).every(areWhole) ? STEPS.filter((step) => step >= 1) : STEPS),
         values: (_, splits) => splits.map((value) => figure(value, clock.locale, true)),
-        size: (_, values) => Math.max(0, ...(values ?? []).map((value) => value.length)) * FIGURE + GAP,
+        size: (_, values) => Math.max(laneSpace.width, ...(values ?? []).map((value) => value.length * FIGURE)) + GAP,
       },
     ],
     series: [
@@ -114,6 +132,12 @@ export function chartOptions({ element, tone, labels, clock, width, height, onPo
         spanGaps: false,
       })),
     ],
-    hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? null)] },
+    hooks: {
+      setCursor: [({ cursor }) => onPoint(cursor.idx ?? null)],
+      setSize: [
+        ({ over }) =>
+          onLayout({ left: over.offsetLeft, top: over.offsetTop, width: over.offsetWidth, height: over.offsetHeight }),
+      ],
+    },
   };
 }

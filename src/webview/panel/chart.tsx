@@ -4,15 +4,23 @@ import uPlot from "uplot";
 import { Folding, IconButton } from "../shared/controls";
 import { useWidth } from "../shared/hooks";
 import { figure } from "../shared/text";
-import { chartOptions, colorVariable, dashPattern } from "./chart-options";
-import { moment } from "./format";
+import {
+  type ChartData,
+  chartOptions,
+  colorVariable,
+  dashPattern,
+  type PlotBox,
+  spanTimes,
+  toPlotData,
+} from "./chart-options";
+import { ChartOverlay } from "./chart-overlay";
+import { formatPeriod, moment } from "./format";
 import { usePanel } from "./hooks";
+import { findState, LANE_HEIGHT, LaneKeys } from "./lanes";
 import { buildLines } from "./lines";
-import type { Section } from "./protocol/sections";
 import type { Row, Sort } from "./protocol/table";
 import { Table } from "./table";
-
-type ChartData = Extract<Section, { kind: "chart" }>;
+import { measureText } from "./text-width";
 
 interface ChartSectionProps {
   readonly section: ChartData;
@@ -43,7 +51,7 @@ export function ChartSection({ section, scroller, theme }: ChartSectionProps) {
 
 const TIME = "time";
 
-function ChartTable({ section: { title, times, series }, scroller }: Omit<ChartSectionProps, "theme">) {
+function ChartTable({ section: { title, times, series, lanes }, scroller }: Omit<ChartSectionProps, "theme">) {
   const panel = usePanel();
   const { words, locale } = panel;
   const id = useId();
@@ -51,21 +59,24 @@ function ChartTable({ section: { title, times, series }, scroller }: Omit<ChartS
   const columns = [
     { id: TIME, label: words.time, sortable: true, minWidth: 120 },
     ...series.map(({ label }, index) => ({ id: `${index}`, label, sortable: true, align: "end" as const })),
+    ...(lanes ?? []).map(({ label }) => ({ id: `lane ${label}`, label, sortable: true, minWidth: 100 })),
   ];
   const rows = useMemo(() => {
     const now = Date.now();
+    const unknown = { text: words.unknown, tone: "muted", sort: "" } as const;
     const values = series.map((one, index) => [`${index}`, one.values] as const);
     return times
       .map((at, index): Row => {
         const cells = values.map(([column, numbers]) => {
           const value = numbers[index] ?? undefined;
-          return [column, value === undefined ? "" : { text: figure(value, locale), sort: value }] as const;
+          return [column, value === undefined ? unknown : { text: figure(value, locale), sort: value }] as const;
         });
+        const states = (lanes ?? []).map((lane) => [`lane ${lane.label}`, findState(lane, at) ?? unknown] as const);
         const time = { text: moment(at, panel, now), sort: at };
-        return { id: `${at}`, cells: Object.fromEntries([[TIME, time], ...cells]) };
+        return { id: `${at}`, cells: Object.fromEntries([[TIME, time], ...cells, ...states]) };
       })
       .reverse();
-  }, [times, series, panel, locale]);
+  }, [times, series, lanes, panel, words, locale]);
   const lines = useMemo(() => buildLines(rows, { sort, locale, isOpen: () => true }), [rows, sort, locale]);
   return (
     <Table id={id} label={title} columns={columns} lines={lines} scroller={scroller} sort={sort} onSort={setSort} />
@@ -78,23 +89,33 @@ interface ChartProps {
   readonly theme: number;
 }
 
+/** Pixels without lanes. A chart of a chosen range is the subject of its page, and gets more. */
 const HEIGHT = 120;
+const RANGE_HEIGHT = 160;
 
 export function Chart({ section, theme }: ChartProps) {
-  const { locale, utc } = usePanel();
-  const { title, unit, times, series, tone } = section;
+  const panel = usePanel();
+  const { locale, utc, words } = panel;
+  const { title, unit, times, series, tone, range, unknown = [], marks = [], lanes = [] } = section;
+  const laneWidth = Math.ceil(Math.max(0, ...lanes.map(({ label }) => measureText(label))));
+  const laneHeight = lanes.length * LANE_HEIGHT;
+  const height = (range ? RANGE_HEIGHT : HEIGHT) + laneHeight;
+  const [box, setBox] = useState<PlotBox>();
+  // The keyboard's choice is a time, since the indexes shift with each refresh.
+  const [chosen, setChosen] = useState<number>();
+  const chosenIndex = Math.max(
+    0,
+    times.findLastIndex((at) => at <= (chosen ?? at)),
+  );
   const container = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>(undefined);
   const width = useWidth(container);
   const [point, setPoint] = useState<number | null>(null);
   const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
   const labels = JSON.stringify(series.map(({ label }) => label));
-  const data = useMemo<uPlot.AlignedData>(
-    () => [[...times], ...series.map(({ values }) => [...values])],
-    [times, series],
-  );
-  const latest = useRef(data);
-  latest.current = data;
+  const data = useMemo(() => toPlotData(section), [section]);
+  const latest = useRef({ data, section });
+  latest.current = { data, section };
 
   useLayoutEffect(() => {
     const element = container.current;
@@ -107,20 +128,23 @@ export function Chart({ section, theme }: ChartProps) {
         labels: JSON.parse(labels),
         clock: { locale, utc },
         width: element.clientWidth,
-        height: HEIGHT,
+        height,
+        laneSpace: { width: laneWidth, height: laneHeight },
+        getRange: () => spanTimes(latest.current.section),
+        onLayout: setBox,
         onPoint: setPoint,
       }),
-      latest.current,
+      latest.current.data,
       element,
     );
     plot.current = made;
     return () => made.destroy();
-  }, [theme, tone, labels, locale, utc]);
+  }, [theme, tone, labels, locale, utc, height, laneWidth, laneHeight]);
 
   useLayoutEffect(() => plot.current?.setData(data), [data]);
   useLayoutEffect(() => {
-    if (width) plot.current?.setSize({ width, height: HEIGHT });
-  }, [width]);
+    if (width) plot.current?.setSize({ width, height });
+  }, [width, height]);
   useLayoutEffect(() => {
     for (const [index, { label }] of series.entries()) plot.current?.setSeries(index + 1, { show: !hidden.has(label) });
   }, [series, hidden]);
@@ -131,25 +155,77 @@ export function Chart({ section, theme }: ChartProps) {
     setHidden(next);
   };
 
+  const now = Date.now();
+  const description = [
+    `${title} (${unit})`,
+    ...marks.map(({ at, label }) => `${label}: ${moment(at, panel, now)}`),
+    ...unknown.map(({ from, to }) => `${words.unknown}: ${formatPeriod(from, to, panel, now)}`),
+  ];
   return (
     <div class="chart">
-      <div class="chart-canvas" ref={container} role="img" aria-label={`${title} (${unit})`} />
-      <ChartLegend section={section} point={point} hidden={hidden} onToggle={toggle} />
+      <div class="chart-frame">
+        <div
+          class="chart-canvas"
+          style={{ height: `${height}px` }}
+          ref={container}
+          role="img"
+          aria-label={description.join("; ")}
+        />
+        {box ? <ChartOverlay section={section} box={box} cursor={chosen} /> : null}
+        <ChartSlider section={section} index={chosenIndex} onChoose={setChosen} />
+      </div>
+      <ChartLegend section={section} index={point ?? chosenIndex} hidden={hidden} onToggle={toggle} />
     </div>
+  );
+}
+
+interface ChartSliderProps {
+  readonly section: ChartData;
+  readonly index: number;
+  readonly onChoose: (at: number | undefined) => void;
+}
+
+/** An invisible slider, with which the keyboard moves through the points and a screen reader reads them. */
+function ChartSlider({ section: { title, times, series, lanes = [] }, index, onChoose }: ChartSliderProps) {
+  const panel = usePanel();
+  const { words, locale } = panel;
+  const at = times[index];
+  if (at === undefined) return null;
+  const reading = [
+    moment(at, panel, Date.now()),
+    ...series.map(({ label, values }) => `${label}: ${show(values[index], locale) ?? words.unknown}`),
+    ...lanes.map((lane) => `${lane.label}: ${findState(lane, at) ?? words.unknown}`),
+  ];
+  return (
+    <input
+      type="range"
+      class="hidden"
+      max={times.length - 1}
+      value={index}
+      aria-label={title}
+      aria-valuetext={reading.join("; ")}
+      onInput={(event) => onChoose(times[event.currentTarget.valueAsNumber])}
+      onFocus={() => onChoose(at)}
+      onBlur={() => onChoose(undefined)}
+    />
   );
 }
 
 interface ChartLegendProps {
   readonly section: ChartData;
-  /** the point whose values are shown; null: the last */
-  readonly point: number | null;
+  /** the point whose values are shown */
+  readonly index: number;
   readonly hidden: ReadonlySet<string>;
   readonly onToggle: (label: string) => void;
 }
 
-function ChartLegend({ section: { times, series, tone }, point, hidden, onToggle }: ChartLegendProps) {
+function ChartLegend({
+  section: { times, series, tone, lanes = [], unknown },
+  index,
+  hidden,
+  onToggle,
+}: ChartLegendProps) {
   const panel = usePanel();
-  const index = point ?? times.length - 1;
   const at = times[index];
   return (
     <div class="chart-legend">
@@ -165,13 +241,20 @@ function ChartLegend({ section: { times, series, tone }, point, hidden, onToggle
               stroke-dasharray={dashPattern(order).join(" ")}
             />
           </svg>
-          {label}: <span class="muted">{show(values[index], panel.locale)}</span>
+          {label}: <span class="muted">{show(values[index], panel.locale) ?? "–"}</span>
         </button>
       ))}
+      <LaneKeys lanes={lanes} />
+      {unknown?.length ? (
+        <span class="lane-key">
+          <span class="hatched" />
+          {panel.words.unknown}
+        </span>
+      ) : null}
       {at === undefined ? null : <span class="muted">{moment(at, panel, Date.now())}</span>}
     </div>
   );
 }
 
-const show = (value: number | null | undefined, locale: string): string =>
-  value === null || value === undefined ? "–" : figure(value, locale);
+const show = (value: number | null | undefined, locale: string): string | undefined =>
+  value === null || value === undefined ? undefined : figure(value, locale);

@@ -2,8 +2,10 @@ import { cellText, type Line } from "./lines";
 import { type Cell, type Column, FIELD, type Row } from "./protocol/table";
 
 const MIN_WIDTH = 64;
-/** pixels of a digit, and of the padding on both sides */
-const DIGIT = 7.6;
+/** Allows for the difference between the measured and the drawn width of a number. */
+const SLACK = 1.04;
+/** pixels of a cell's icon, and of the padding on both sides */
+const ICON = 22;
 const PADDING = 16;
 /** pixels of an average character of a name, and of a tree's twistie and each of its levels */
 const LETTER = 7;
@@ -118,17 +120,23 @@ export const gridTemplate = (columns: readonly Column[]): string =>
 /**
  * Makes numeric columns wide enough for the longest number: a truncated number would be wrong.
  * @param known the widths so far, by column id: they only grow, so that columns do not jitter
+ * @param measure returns the pixels of a text
  */
 export function widenNumberColumns(
   columns: readonly Column[],
   lines: readonly Line[],
   known: Map<string, number>,
+  measure: (text: string) => number,
 ): Column[] {
   return columns.map((column) => {
     if (column.align !== "end") return column;
     let longest = 0;
-    for (const { row } of lines) longest = Math.max(longest, cellText(row.cells[column.id]).length);
-    const width = Math.max(known.get(column.id) ?? 0, Math.ceil(longest * DIGIT + PADDING));
+    for (const { row } of lines) {
+      const cell = row.cells[column.id];
+      const icon = typeof cell === "object" && "icon" in cell ? ICON : 0;
+      longest = Math.max(longest, measure(cellText(cell)) * SLACK + icon);
+    }
+    const width = Math.max(known.get(column.id) ?? 0, Math.ceil(longest + PADDING));
     known.set(column.id, width);
     const narrow = column.narrow && { ...column.narrow, minWidth: Math.max(column.narrow.minWidth, width) };
     return { ...column, minWidth: Math.max(minWidth(column), width), ...(narrow && { narrow }) };

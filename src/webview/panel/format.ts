@@ -48,6 +48,18 @@ export function moment(at: number, clock: Clock, now: number): string {
   return day.format(at) === day.format(now) ? time : `${day.format(at)} ${time}`;
 }
 
+/** A moment, or a period: "13:46:02 to 13:52:40". The end has a date only if it is on another day than the start. */
+export function formatPeriod(
+  from: number,
+  to: number | "now" | undefined,
+  clock: Clock & { readonly words: Words },
+  now: number,
+): string {
+  const start = moment(from, clock, now);
+  if (to === "now") return fill(clock.words.untilNow, start);
+  return to === undefined || to - from < 1000 ? start : fill(clock.words.fromTo, start, moment(to, clock, from));
+}
+
 /**
  * The label of a time on an axis: the date at midnight or if a step is a day or more, with seconds if it is less than a minute.
  */
@@ -63,9 +75,9 @@ export function tick(at: number, clock: Clock, stepMs: number): string {
  * A sparkline as an SVG path of that size. The scale starts at 0, so that a small change of a large number
  * looks small. Unknown numbers interrupt the line.
  */
-export function sparkPath(values: readonly (number | null)[], width: number, height: number): string {
+export function sparkPath(values: readonly (number | null)[], width: number, height: number, minTop = 0): string {
   const known = values.filter((value) => value !== null);
-  const top = Math.max(0, ...known);
+  const top = Math.max(minTop, ...known);
   const bottom = Math.min(0, ...known);
   const range = top - bottom || 1;
   const step = values.length > 1 ? width / (values.length - 1) : 0;
@@ -85,3 +97,7 @@ export function sparkPath(values: readonly (number | null)[], width: number, hei
   });
   return path;
 }
+
+/** The area between a `sparkPath` and its bottom. Each piece of the line is closed by itself, so gaps stay empty. */
+export const sparkArea = (path: string, height: number): string =>
+  path.replace(/M(\S+) [^M]+/g, (piece, left: string) => `${piece}V${height}H${left}Z`);

@@ -8,12 +8,13 @@ import { figure, fill, visibleLines, visibleText } from "../shared/text";
 import { Legend, Shapes } from "./cell";
 import { ChartSection } from "./chart";
 import { DiagramSection } from "./diagram";
-import { moment } from "./format";
+import { formatPeriod } from "./format";
 import { usePanel, useTheme } from "./hooks";
 import { buildLines } from "./lines";
-import { OPEN_RULE, type Section, type Sentence, type TimelineEvent } from "./protocol/sections";
+import { OPEN_RULE, type Section, type Sentence } from "./protocol/sections";
 import type { Sort } from "./protocol/table";
 import { Table } from "./table";
+import { TrailingLink } from "./trailing-link";
 
 /** The content of a row's details, or of a tab without a table. */
 export function Sections({
@@ -86,7 +87,7 @@ function SectionView({ section, scroller, theme, onAction }: SectionProps) {
       return (
         <Folding title={section.title} collapsed={section.collapsed}>
           {section.note ? <p class="muted">{section.note}</p> : null}
-          <Timeline events={section.events} />
+          <Timeline section={section} onAction={onAction} />
         </Folding>
       );
   }
@@ -110,7 +111,10 @@ const Counts = ({ section: { counts, row }, onAction }: PropsOf<"counts">) => (
   </div>
 );
 
-function Cause({ section: { text, tone = "info", note, rules, link }, onAction }: PropsOf<"cause">) {
+function Cause({
+  section: { text, tone = "info", note, rules, link, quote, alternative },
+  onAction,
+}: PropsOf<"cause">) {
   const isTrouble = tone === "error" || tone === "warning";
   return (
     <div class={`cause cause-${tone}`}>
@@ -118,11 +122,18 @@ function Cause({ section: { text, tone = "info", note, rules, link }, onAction }
       <div>
         <p class="cause-text">{text}</p>
         {note ? <p>{note}</p> : null}
+        {quote ? <p class="cause-quote">{visibleText(quote)}</p> : null}
         <div class="cause-buttons">
           {link ? (
             <ActionButton
               action={{ label: link.label, isPrimary: isTrouble }}
               onPress={() => onAction(link.action, link.row)}
+            />
+          ) : null}
+          {alternative ? (
+            <ActionButton
+              action={{ label: alternative.label }}
+              onPress={() => onAction(alternative.action, alternative.row)}
             />
           ) : null}
           <RuleLinks rules={rules} onAction={onAction} />
@@ -210,19 +221,32 @@ function RuleLinks({ rules = [], onAction }: Pick<Sentence, "rules"> & Pick<Sect
   ));
 }
 
-function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
+function Timeline({ section: { events, limit = events.length }, onAction }: PropsOf<"timeline">) {
   const panel = usePanel();
+  const { words, locale } = panel;
+  const [showsAll, setShowsAll] = useState(false);
   const now = Date.now();
   return (
-    <ol class="timeline">
-      {events.map(({ at, text, tone = "muted" }, index) => (
-        <li key={`${at} ${index + 1}`}>
-          <time dateTime={new Date(at).toISOString()}>{moment(at, panel, now)}</time>
-          <Icon name={tone} />
-          <span>{text}</span>
-        </li>
-      ))}
-    </ol>
+    <>
+      <ol class="timeline">
+        {(showsAll ? events : events.slice(0, limit)).map(({ at, until, text, tone = "muted", link }, index) => (
+          <li key={`${at} ${index + 1}`}>
+            <time dateTime={new Date(at).toISOString()}>{formatPeriod(at, until, panel, now)}</time>
+            <Icon name={tone} />
+            <span>
+              {text} <TrailingLink link={link} onAction={onAction} />
+            </span>
+          </li>
+        ))}
+      </ol>
+      {events.length > limit ? (
+        <p>
+          <button type="button" class="link" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
+            {showsAll ? words.showFewer : fill(words.showAll, figure(events.length, locale))}
+          </button>
+        </p>
+      ) : null}
+    </>
   );
 }
 

@@ -21,6 +21,7 @@ import type { Column, Sort } from "./protocol/table";
 import { CheckAll, type RowSelection, useToggle } from "./row-selection";
 import { TableHead } from "./table-head";
 import { TableRow } from "./table-row";
+import { measureText } from "./text-width";
 
 interface TableProps {
   /** unique on the page */
@@ -79,7 +80,10 @@ export function Table(props: TableProps) {
     header: ROW_HEIGHT,
     onVisible: ({ from, to }) => props.onSight?.(lines.slice(from, to).map(({ row }) => row.id)),
   });
-  const widened = useMemo(() => widenNumberColumns(props.columns, lines, widths.current), [props.columns, lines]);
+  const widened = useMemo(
+    () => widenNumberColumns(props.columns, lines, widths.current, measureText),
+    [props.columns, lines],
+  );
   // It only grows, so that columns do not jitter as rows come and go.
   const nameWidth = useRef(0);
   nameWidth.current = useMemo(() => Math.max(nameWidth.current, measureNames(props.columns, lines)), [widened]);

@@ -12,7 +12,7 @@ import { TrailingLink } from "./trailing-link";
 /** The row above a table: what narrows it, then which rows it has, and what can be done with them. */
 export function Toolbar(props: LinesProps) {
   const { model, state, frame } = props;
-  const { words, views, filterMode } = frame;
+  const { words, views, periods, filterMode } = frame;
   const { filter, view = views?.[0]?.id } = state.choices;
   const narrow = (to: string, isTyping: boolean) => model.choose({ filter: to }, isTyping);
   return (
@@ -38,6 +38,20 @@ export function Toolbar(props: LinesProps) {
         >
           {views.map(({ id, label }) => (
             <option key={id} value={id}>
+              {label}
+            </option>
+          ))}
+        </select>
+      ) : null}
+      {periods ? (
+        <select
+          aria-label={words.period}
+          title={words.period}
+          value={periods.offered.find(({ ms }) => ms === state.choices.periodMs)?.ms ?? periods.selected}
+          onChange={(event) => model.choose({ periodMs: Number(event.currentTarget.value) })}
+        >
+          {periods.offered.map(({ ms, label }) => (
+            <option key={ms} value={ms}>
               {label}
             </option>
           ))}

@@ -63,13 +63,14 @@ describe("columns", () => {
     const lines = (b: string) =>
       buildLines([{ id: "1", cells: { a: "x".repeat(99), b } }], { locale: "en", isOpen: () => true });
     const known = new Map<string, number>();
-    const wide = widenNumberColumns(columns, lines("18,446,744,073,709,551,615"), known).map(
+    const measure = (text: string) => text.length * 9;
+    const wide = widenNumberColumns(columns, lines("18,446,744,073,709,551,615"), known, measure).map(
       ({ minWidth }) => minWidth,
     );
     assert.deepEqual([wide[0], wide[2]], [100, undefined]);
-    assert.ok((wide[1] ?? 0) > 26 * 7);
+    assert.ok((wide[1] ?? 0) > 26 * 9);
     assert.deepEqual(
-      widenNumberColumns(columns, lines("1"), known).map(({ minWidth }) => minWidth),
+      widenNumberColumns(columns, lines("1"), known, measure).map(({ minWidth }) => minWidth),
       wide,
     );
   });

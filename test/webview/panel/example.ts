@@ -161,6 +161,7 @@ export function partitionSection(topics: number, partitions: number): Section {
 }
 
 export function detailsMessage(row: string, more: readonly Section[] = []): ToPanel {
+  const between = (from: number, to: number) => ({ from: TAKEN_AT - from * 60_000, to: TAKEN_AT - to * 60_000 });
   const times = Array.from({ length: 60 }, (_, at) => TAKEN_AT - (60 - at) * 10_000);
   return {
     type: "details",
@@ -207,6 +208,19 @@ export function detailsMessage(row: string, more: readonly Section[] = []): ToPa
         title: "Lag and Rates",
         unit: "records",
         times,
+        range: between(12, 0),
+        unknown: [between(12, 10)],
+        marks: [{ at: between(3, 0).from, label: "Last progress" }],
+        lanes: [
+          {
+            label: "Members",
+            spans: [
+              { ...between(10, 6), label: "present", shape: "bar" },
+              { ...between(6, 3), label: "not present", shape: "line" },
+              { ...between(3, 0), label: "restarting", shape: "stripes", tone: "error" },
+            ],
+          },
+        ],
         series: [
           { label: "lag", values: times.map((_, at) => (at === 20 ? null : 4000 + at * 120 + ((at * 37) % 90))) },
           { label: "written", values: times.map((_, at) => 3000 + ((at * 53) % 700)) },

@@ -354,6 +354,33 @@ describe("a panel", () => {
     await says(".details .section thead", /<img src=x/);
   });
 
+  it("aligns a chart's lanes with its time axis, and reads both with the keyboard", async () => {
+    await open({ rows: 20, row: "group-0" });
+    await panel.receive(detailsMessage("group-0"));
+    await find(".chart-unknown").getByText("unknown").waitFor();
+    const edges = (selector: string) =>
+      ask<string>(selector, "[Math.round(element.getBoundingClientRect().x), element.offsetWidth].join()");
+    await eventually("the same edges", async () => (await edges(".lane")) === (await edges(".u-over")));
+    await panel.page.getByRole("slider", { name: "Lag and Rates" }).press("Home");
+    await find('[aria-valuetext*="lag: 4,000"][aria-valuetext$="Members: present"]').waitFor();
+    await press("End");
+    await find('[aria-valuetext$="Members: restarting"]').waitFor();
+  });
+
+  it("cuts no number in a narrow column", async () => {
+    await open();
+    const columns = [
+      { id: "group", label: "Group" },
+      { id: "lag", label: "Lag", align: "end", minWidth: 20, grow: 0 },
+    ] as const;
+    await panel.receive({ type: "frameChanged", frame: { ...frame, columns } });
+    for (const lag of ["≥ 345", "888888888"]) {
+      await panel.receive(rowsMessage([{ id: "a", cells: { group: "a", lag } }]));
+      await panel.page.getByText(lag).waitFor();
+      assert.equal(await ask<number>('[data-cell="lag"] .text', "element.scrollWidth - element.clientWidth"), 0, lag);
+    }
+  });
+
   it("draws its charts again when the theme changes", async () => {
     await open({ rows: 20, row: "group-0" });
     await panel.receive(detailsMessage("group-0"));

@@ -35,7 +35,9 @@ export const CRASH_LOOP: Rule = {
     const { group, sample, seen } = facts;
     const { lag, committed = -1n, logStart = 0n, topic } = sample;
     if (!lag || committed < logStart || isShare(group)) return false;
-    if (group.takenAt - standingSince(facts) < Math.max(group.limits.earliest, 2 * (seen?.gap ?? 0))) return false;
+    // An earlier stall counts as a long gap between commits, and must not hide the next loop.
+    const usualWait = Math.min(2 * (seen?.gap ?? 0), group.limits.restart);
+    if (group.takenAt - standingSince(facts) < Math.max(group.limits.earliest, usualWait)) return false;
     if (group.membership?.topics?.includes(topic) === false) return false;
     if (isTail(seen?.record) || isBehindTransaction(facts) || isOneShort(facts)) return false;
     return countRejoins(facts) !== undefined;

@@ -17,7 +17,7 @@ export type GetRecord = (position: Position, version: string) => RecordState;
 const MAX_KEY_LENGTH = 300;
 const MAX_VALUE_LENGTH = 20_000;
 
-function readNext({ sample, verdict }: PartitionLag, getRecord: GetRecord): RecordState | undefined {
+export function readNext({ sample, verdict }: PartitionLag, getRecord: GetRecord): RecordState | undefined {
   const { topic, partition } = sample;
   const offset = nextReadableOffset(sample);
   return offset === undefined
@@ -41,9 +41,12 @@ export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: 
     const { sample, verdict } = own;
     const { topic, partition, member } = sample;
     // A consumer that hangs on one record stops reading all its partitions.
-    const first =
-      member === undefined ? undefined : held.slice(0, index).find((other) => other.sample.member === member);
-    const behind = first && `${first.sample.topic}/${first.sample.partition}`;
+    // In a crash loop, the owners come and go.
+    const isLoop = group.verdict.rejoins !== undefined;
+    const first = held
+      .slice(0, index)
+      .find((other) => isLoop || (member !== undefined && other.sample.member === member));
+    const behind = first && warnOfOther(`${first.sample.topic}/${first.sample.partition}`, isLoop);
     const state = readNext(own, getRecord);
     if (!state) return [];
     const record = state.is === "read" ? state.record : undefined;
@@ -63,14 +66,25 @@ export function blockingRecords(group: GroupLag, write: TableWriter, getRecord: 
   });
 }
 
+const warnOfOther = (partition: string, isLoop: boolean): Text =>
+  isLoop
+    ? text(
+        "The group is also stuck in {0}, so this record may only be waiting. Skip at most one record, and then check again.",
+        partition,
+      )
+    : text(
+        "The same consumer is stuck in {0}, so this record may only be waiting. Skip at most one record, and then check again.",
+        partition,
+      );
+
 const MAY_BE_GOOD = text("This may be a good record: a consumer that commits in batches can fail on a later one.");
 
 interface RecordPlace {
   readonly id: string;
   readonly title: Text;
   readonly row: string;
-  /** another partition in which its consumer is held up */
-  readonly behind?: string;
+  /** Names another partition in which its consumer may be held up. */
+  readonly behind?: Text;
 }
 
 function recordSections(
@@ -88,17 +102,7 @@ function recordSections(
     write.sentences(id, title, [
       ...faults.map((fault) => line(text("Malformed: {0}", fault), "error")),
       ...obstacles.map((obstacle) => line(text("Not decoded: {0}", obstacle), "warning")),
-      ...(behind
-        ? [
-            line(
-              text(
-                "The same consumer is stuck in {0}, so this record may only be waiting. Skip at most one record, and then check again.",
-                behind,
-              ),
-              "warning",
-            ),
-          ]
-        : []),
+      ...(behind ? [line(behind, "warning")] : []),
       ...(aborted
         ? [line(plural(aborted, "1 aborted record comes before it.", "{0} aborted records come before it."), "info")]
         : []),

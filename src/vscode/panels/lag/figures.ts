@@ -113,6 +113,25 @@ export function rowWords(group: GroupLag): Text {
   return text("{0} · {1}", verdictWords(verdict), text("{0} failed", count(failed)));
 }
 
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+
+/** Like `rowWords`, but with the age of a plain stall: "Stalled for 17 min". It is rounded down to fit its column. */
+export function cellWords(group: GroupLag): Text {
+  const words = rowWords(group);
+  const { stalledFor, isLowerBound } = group.verdict;
+  if (words !== VERDICT.STALLED.word || !stalledFor) return words;
+  const unit = [HOUR, MINUTE].find((ms) => stalledFor >= ms) ?? 1;
+  const age = duration(stalledFor - (stalledFor % unit));
+  return text("Stalled for {0}", isLowerBound ? text("≥ {0}", age) : age);
+}
+
+/** Why the lag of a healthy consumer group may mislead. Any of its partitions can have the reason. */
+export const findLagCaveat = ({ sample, verdict, partitions }: GroupLag): Text | undefined =>
+  sample.kind === "group" && VERDICT[verdict.state].tone === "ok"
+    ? (verdict.caveat ?? partitions.find((own) => own.sample.lag && own.verdict.caveat)?.verdict.caveat)
+    : undefined;
+
 /** The verdict, with the duration if it is SILENT: "Silent 1 min 9 s", or "Silent ≥ 41 s" for a lower bound. */
 function verdictWords(verdict: Verdict): Text {
   const { silentFor, isLowerBound } = verdict;

@@ -8,12 +8,14 @@ import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { lagHeading } from "./heading";
 import type { KindView } from "./kind-view";
 import { PARTITION_ACTIONS } from "./partition-table";
+import { choosePeriod, PERIODS } from "./period";
 
 export function lagFrame(
   reader: LocaleContext,
   views: readonly KindView[],
   snapshot?: LagSnapshot,
   connection?: Connection,
+  period = choosePeriod(),
 ): FrameParts {
   const write = new TableWriter(reader);
   const join = (word: keyof KindView["words"], separator = " ") =>
@@ -22,6 +24,7 @@ export function lagFrame(
   return {
     heading: lagHeading(write, views, snapshot, connection),
     hasLongDetails: true,
+    periods: { offered: PERIODS.map(({ ms, label }) => ({ ms, label: write.say(label) })), selected: period.ms },
     columns: [
       write.column("group", join("name", " / "), {
         grow: 4,
@@ -33,13 +36,19 @@ export function lagFrame(
       write.column("verdict", text("Verdict"), {
         help: join("verdict", "\n"),
         grow: 2,
-        minWidth: Math.max(...views.map(({ verdictWidth = 150 }) => verdictWidth)),
-        priority: 2,
-        narrow: { minWidth: 150 },
+        minWidth: 185,
+        priority: 3,
+        narrow: { minWidth: 172 },
       }),
-      { ...write.figures("lag", text("Lag"), 80, join("lag", "\n")), priority: 2, narrow: { minWidth: 50 } },
+      { ...write.figures("lag", text("Lag"), 80, join("lag", "\n")), priority: 3, narrow: { minWidth: 50 } },
       { ...write.figures("timeLag", text("Time Lag"), 90, join("timeLag", "\n")), priority: 1 },
-      write.column("trend", text("Trend"), { help: text("The lag over recent samples."), grow: 2, minWidth: 90 }),
+      write.column("trend", text("Trend"), {
+        help: text("The lag in the known part of the period. Sorts by its recent growth."),
+        grow: 3,
+        minWidth: 100,
+        priority: 2,
+        narrow: { minWidth: 70 },
+      }),
       write.column("cause", text("Cause"), { grow: 12, minWidth: 260, optional: true, sortable: false }),
       ...own.values(),
     ],

@@ -9,6 +9,7 @@ import type { LagService } from "../../../observer/monitors/lag-service";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { CONNECTOR_ACTIONS } from "./group-fixes";
+import { parsePosition } from "./lag-events";
 import { PARTITION_ACTIONS, parsePartitionRowId } from "./partition-table";
 
 interface PanelState {
@@ -48,9 +49,18 @@ export async function actOnPartition(panel: PanelState, action: string, row: str
   // Without a partition, the edit asks for one.
   const targets = [await service.groupAddress(connection, group, signal), ...(partition ? [partition] : [])];
   const run = () => context.editor.run(edit, targets);
-  const isStopped = findGroup(panel, group)?.verdict.state === "STOPPED";
+  const verdict = findGroup(panel, group)?.verdict;
+  const isStopped = verdict?.state === "STOPPED" || verdict?.rejoins !== undefined;
   await (isStopped ? service.monitor(connection).whileEditing(group, run) : run());
   service.refresh(connection);
+}
+
+/** Opens the record of an event, or the next one if its offset holds a transaction marker or was compacted away. */
+export async function openPosition(service: LagService, connection: Address, name: string): Promise<void> {
+  const position = parsePosition(name);
+  const record = position && (await service.nextRecord(connection, position, new AbortController().signal));
+  if (!record) throw new Failure({ code: "notFound", what: text("The record {0} no longer exists.", name) });
+  await openDocument(toUri(record.address));
 }
 
 function findOnlyHeldUp(group: GroupLag) {

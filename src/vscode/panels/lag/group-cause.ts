@@ -1,7 +1,8 @@
 // Chooses the advice and the one button for a verdict. An edit is the button only where the evidence shows that it is the fix.
 
 import { formatAddress } from "../../../core/address";
-import type { LagKind } from "../../../core/contract/lag";
+import { clip } from "../../../core/bytes";
+import type { LagKind, NextRecord, PartitionSample } from "../../../core/contract/lag";
 import { plural, type Text, text } from "../../../core/text";
 import { getDeadLetters } from "../../../features/lag/dead-letters";
 import { listHeldUp } from "../../../features/lag/held-up";
@@ -13,8 +14,8 @@ import { OPEN_LINK } from "../failure-link";
 import type { Cause, NextStep } from "../monitors/cause";
 import { QUEUE_EDITS } from "../queues/queue-edits";
 import { linkRules } from "../rule-links";
-import { findMalformed, type GetRecord } from "./blocking-record";
-import { groupTone } from "./figures";
+import { findMalformed, type GetRecord, readNext } from "./blocking-record";
+import { findLagCaveat, groupTone } from "./figures";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { headline } from "./group-rows";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
@@ -83,10 +84,39 @@ function chooseGroupStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   if (sample.connector?.edits.includes(edit))
     return { advice: undefined, button: CONNECTOR_ACTIONS.find(({ id }) => id === edit) };
   if (verdict.state === "FALLING_BEHIND") return { advice: adviseScaling(group) };
+  if (verdict.rejoins !== undefined) return chooseLoopStep(group, getRecord);
+  // Without a commit, the record at which a loop starts is unknown.
+  if (verdict.inputs.rejoins) return { advice: ADVICE.STALLED };
+  const caveat = findLagCaveat(group);
+  if (caveat) return { advice: caveat };
   const [held] = listHeldUp(group);
   if (held && isStanding(group))
     return { button: { ...PARTITION_ACTIONS.open, row: partitionRowId(sample.id, held.sample) } };
   return verdict.state === "STOPPED" || verdict.state === "DATA_LOSS" ? { button: GROUP_ACTIONS.unread } : {};
+}
+
+const MAX_QUOTE_LENGTH = 200;
+
+const quoteRecord = ({ topic, partition }: PartitionSample, { offset, value = "null" }: NextRecord): string =>
+  `${topic}/${partition}@${offset}: ${clip(value, MAX_QUOTE_LENGTH).replace(/\n\s*/g, " ")}`;
+
+/** A crash loop at a well-formed record. Nothing here depends on the members, which come and go. */
+function chooseLoopStep(group: GroupLag, getRecord?: GetRecord): NextStep {
+  const { sample, verdict } = group;
+  const advice = text(
+    "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
+  );
+  const held =
+    group.partitions.find(({ sample: own }) => own.topic === verdict.topic && own.partition === verdict.partition) ??
+    listHeldUp(group)[0];
+  if (!held) return {};
+  const row = partitionRowId(sample.id, held.sample);
+  const next = getRecord && readNext(held, getRecord);
+  return {
+    button: { ...PARTITION_ACTIONS.open, row },
+    ...(next?.is === "read" && next.record && { quote: quoteRecord(held.sample, next.record) }),
+    ...(hasEditableOffsets(sample) && { advice, alternative: { ...PARTITION_ACTIONS.skip, row } }),
+  };
 }
 
 /** Outside of a share group, only one member reads a partition, so more members do not always help. */
@@ -115,6 +145,7 @@ function chooseMalformedStep(group: GroupLag, getRecord: GetRecord): NextStep | 
       "The next record, {0}, is malformed. If the consumer fails on it, fix the consumer or skip the record.",
       name,
     ),
+    quote: quoteRecord(sample, record),
     button: { ...PARTITION_ACTIONS.skip, row },
   };
 }

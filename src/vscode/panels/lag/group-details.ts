@@ -11,16 +11,18 @@ import type { Details } from "../kind";
 import { type Cause, collapse, withoutButton, withoutLink, writeCause, writeSentence } from "../monitors/cause";
 import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
-import { groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
+import { findLagCaveat, groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
 import { explainFailedJobs, explainVerdict } from "./group-cause";
 import { GROUP_ACTIONS, listFixes } from "./group-fixes";
 import { isStoppedGroup } from "./group-rows";
 import type { Extras } from "./kind-view";
 import { KIND_VIEWS } from "./kinds";
 import { lagChart } from "./lag-chart";
+import { listEvents } from "./lag-events";
+import { choosePeriod, readStory } from "./period";
 
 export function groupDetails(
-  { groups }: LagSnapshot,
+  { groups, takenAt }: LagSnapshot,
   id: string,
   reader: LocaleContext,
   actions: readonly string[],
@@ -30,7 +32,9 @@ export function groupDetails(
   if (!group) return undefined;
   const write = new TableWriter(reader);
   const view = KIND_VIEWS[group.sample.kind];
-  const chart = lagChart(group, write);
+  const period = { from: takenAt - (extras.periodMs ?? choosePeriod().ms), to: takenAt };
+  const story = readStory(group, period);
+  const chart = lagChart(group, story, period, write);
   const verdict = explainVerdict(group, actions, extras.getRecord);
   const failed = explainFailedJobs(group);
   const [cause, second] = failed && !isTrouble(groupTone(group)) ? [failed, verdict] : [verdict, failed];
@@ -38,6 +42,7 @@ export function groupDetails(
     ...(second && !hasOnlyFailures(group) ? [writeSentence(second, id, write)] : []),
     ...listNotes(group, cause, write),
   ];
+  const own = (view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause));
   const members = view.members(group.sample, write);
   const facts = { ...factsSection(group, write), title: write.say(text("Statistics")) };
   return {
@@ -45,8 +50,11 @@ export function groupDetails(
     sections: [
       writeCause(cause, id, write),
       { kind: "sentences", id: "notes", lines: notes },
+      // Counts have no title, and would look like a part of the section above them.
+      ...own.filter(({ kind }) => kind === "counts"),
       ...(chart ? [chart] : []),
-      ...(view.sections?.(group, write, extras) ?? []).map((section) => withoutLink(section, cause)),
+      ...listEvents(group, story.events, write),
+      ...own.filter(({ kind }) => kind !== "counts"),
       // Where there are no partitions, the consumers are the evidence.
       group.sample.kind === "group" ? collapse(members) : members,
       view.sections && !hasDoubts(group) ? collapse(facts) : facts,
@@ -87,7 +95,7 @@ function listNotes(group: GroupLag, { button }: Cause, write: TableWriter): read
         link: { label: write.say(GROUP_ACTIONS.queue.label), action: GROUP_ACTIONS.queue.id, row: id },
       }),
     ),
-    ...line(verdict.caveat, "muted"),
+    ...line(findLagCaveat(group) ? undefined : verdict.caveat, "muted"),
     // Without partitions, the verdict itself gives the reason.
     ...line(partitions.length ? sample.problem?.why : undefined, "warning"),
     ...line(

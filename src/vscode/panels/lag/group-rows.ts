@@ -13,15 +13,14 @@ import {
   VERDICTS,
   type VerdictState,
 } from "../../../features/lag/snapshot";
+import type { Period } from "../../../webview/panel/protocol/sections";
 import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { Table } from "../kind";
 import { isTrouble, NONE, TableWriter, writeRows } from "../table-writer";
-import { groupLag, rowTone, rowWords, timeLagCell, VERDICT } from "./figures";
+import { cellWords, findLagCaveat, groupLag, rowTone, timeLagCell, VERDICT } from "./figures";
 import type { KindView } from "./kind-view";
 import { KIND_VIEWS, listViews } from "./kinds";
-
-/** Number of points in a row's line chart. */
-const SPARK = 60;
+import { sparkCell } from "./lag-spark";
 
 export const formatRowCount = ([view, other]: readonly KindView[], all: number): Text =>
   view && !other ? view.summarize(all) : text("{0} queues and groups", count(all));
@@ -50,7 +49,7 @@ export async function groupTable(
   const sorted = [...urgent, ...groups.filter((group) => !needsLook(group))];
   return {
     ...(urgent[0] && { suggested: urgent[0].sample.id }),
-    rows: await writeRows(sorted, (group) => groupRow(group, reader, actions(group.sample), false)),
+    rows: await writeRows(sorted, (group) => groupRow(group, reader, actions(group.sample))),
     facets: [write.states("verdict", text("Verdict"), VERDICTS, VERDICT, verdicts), ...facets],
     takenAt,
     summary: write.summary(groups, rowTone, (all) => formatRowCount(views, all)),
@@ -58,8 +57,10 @@ export async function groupTable(
   };
 }
 
-/** @param closely adds the line chart of the lag and the tooltips */
-export function groupRow(group: GroupLag, reader: LocaleContext, actions: readonly string[], closely: boolean): Row {
+/** @param range only for a visible row: adds the tooltips, and the line chart of the lag in that time */
+export function groupRow(group: GroupLag, reader: LocaleContext, actions: readonly string[], range?: Period): Row {
+  const closely = range !== undefined;
+  const caveat = closely ? findLagCaveat(group) : undefined;
   const write = new TableWriter(reader);
   const { sample, verdict } = group;
   const view = KIND_VIEWS[sample.kind];
@@ -68,13 +69,16 @@ export function groupRow(group: GroupLag, reader: LocaleContext, actions: readon
     cells: {
       group: view.formatName(sample.id),
       verdict: {
-        ...write.state({ word: rowWords(group), tone: rowTone(group) }),
+        ...write.state({ word: cellWords(group), tone: rowTone(group) }),
         ...(closely ? { title: write.say(headline(group)) } : {}),
         sort: groupRank(group),
       },
-      lag: write.figure(groupLag(group), group.lag.total?.toString(), sample.problem?.why ?? leftLag(group)),
+      lag: {
+        ...write.figure(groupLag(group), group.lag.total?.toString(), sample.problem?.why ?? caveat ?? leftLag(group)),
+        ...(caveat && { icon: { name: "info", label: write.say(caveat) } }),
+      },
       timeLag: timeLagCell(group, write, view.timeLagMethod),
-      trend: trendCell(group, write, closely),
+      trend: sparkCell(group, write, range),
       cause: needsLook(group) ? write.say(headline(group)) : "",
       eta: etaCell(group, write),
       ...view.cells(group, write, closely),
@@ -122,21 +126,6 @@ const leftLag = (group: GroupLag): Text | undefined =>
   group.leftLag === undefined
     ? undefined
     : text("Includes {0} in topics that the group has left.", count(group.leftLag));
-
-function trendCell({ trend }: GroupLag, write: TableWriter, closely: boolean): Cell {
-  const points = trend.slice(-SPARK);
-  const [first, last] = [points[0], points.at(-1)];
-  const known = points.filter((point) => point.lag !== null);
-  if (!first || !last || known.length < 2) return write.muted();
-  const [from, to] = [known[0]?.lag ?? 0, known.at(-1)?.lag ?? 0];
-  if (!closely) return { kind: "spark", values: [], title: "", sort: to - from };
-  return {
-    kind: "spark",
-    values: points.map((point) => point.lag),
-    title: write.say(text("Lag over {0}: from {1} to {2}", duration(last.at - first.at), count(from), count(to))),
-    sort: to - from,
-  };
-}
 
 /**
  * When unread records will be lost, if that is soon; otherwise when the group will have caught up, or how long records

@@ -23,8 +23,9 @@ export const JOBS_VIEW: KindView = {
     noRows: text("No job queue was found."),
   },
   nameWidth: 180,
-  verdictWidth: 185,
   unit: text("jobs"),
+  noPast: text("Redis keeps no history."),
+  readers: text("Workers"),
   timeLagMethod: text("The time lag is how long the oldest job has waited."),
   facets: [{ id: "type", label: text("Library"), getValues: ({ sample }) => [sample.type ?? ""] }],
   actions(sample) {

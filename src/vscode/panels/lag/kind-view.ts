@@ -9,6 +9,8 @@ import type { GetRecord } from "./blocking-record";
 /** What the details show beside the snapshot, and read on demand. */
 export interface Extras {
   readonly getRecord?: GetRecord;
+  /** The length of the past that is shown. */
+  readonly periodMs?: number;
 }
 
 /** How the panel shows the rows of one kind. */
@@ -17,11 +19,13 @@ export interface KindView {
   readonly words: Readonly<Record<"name" | "verdict" | "lag" | "timeLag" | "noRows", Text>>;
   /** Min pixels of the first column, if names are long. */
   readonly nameWidth?: number;
-  /** Min pixels of the verdict, if more follows it. */
-  readonly verdictWidth?: number;
   /** What the lag counts, and the label of its line in the chart. */
   readonly unit: Text;
   readonly total?: Text;
+  /** What its consumers are called, for their lane in the chart. */
+  readonly readers: Text;
+  /** Why only what was measured is known, if its server keeps no past. */
+  readonly noPast?: Text;
   /** How the time lag is known, if not from a record's timestamp. */
   readonly timeLagMethod?: Text;
   /** The filters apart from the verdict. */

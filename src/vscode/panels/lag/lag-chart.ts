@@ -1,35 +1,97 @@
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import { text } from "../../../core/text";
-import type { TrendPoint } from "../../../features/lag/past/story";
+import type { GroupStory, TrendPoint } from "../../../features/lag/past/story";
 import type { GroupLag, PartitionLag } from "../../../features/lag/snapshot";
-import type { Section, Series } from "../../../webview/panel/protocol/sections";
+import type { Lane, LaneSpan, Period, Section, Series } from "../../../webview/panel/protocol/sections";
 import { isTrouble, type TableWriter } from "../table-writer";
 import { groupTone } from "./figures";
 import { KIND_VIEWS } from "./kinds";
+import { eventTone } from "./lag-events";
+import { fitRange } from "./period";
 
 /** Largest number of lines, so that they can be told apart. */
 const LINES = 8;
 
-/**
- * The lag over time: one line for each topic. If there is only one topic, one line for each of its worst partitions.
- */
-export function lagChart(group: GroupLag, write: TableWriter): Section | undefined {
-  const times = group.trend.map((point) => point.at);
-  const byTopic = groupBy(group.partitions, (partition) => partition.sample.topic);
-  const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(group.partitions, times);
+/** Only the recent samples have the lag of each partition. Lines over less of the chart than this would be a smudge. */
+const MIN_LINE_SHARE = 0.25;
+
+/** The lag and the members of a group in a period. Undefined if there is nothing to see. */
+export function lagChart(group: GroupLag, story: GroupStory, period: Period, write: TableWriter): Section | undefined {
+  const first = story.points.find(({ lag }) => lag !== null);
+  if (!first || !(story.members.length || story.points.some(({ lag }) => lag))) return undefined;
+  const range = fitRange(period, Math.min(first.at, story.members[0]?.from ?? first.at));
+  const { points, lines } = addLines(group, story.points, range) ?? { points: story.points, lines: [] };
   const { unit, total = text("Lag") } = KIND_VIEWS[group.sample.kind];
-  const all: Series = { label: write.say(total), values: valuesAt(times, group.trend) };
-  if ([all, ...lines].every(({ values }) => values.every((value) => !value))) return undefined;
+  const { lastProgressAt: at } = group.verdict;
   return {
     kind: "chart",
     id: "chart",
     title: write.say(text("Lag over Time")),
     unit: write.say(unit),
-    times,
+    times: points.map((point) => point.at),
     ...(isTrouble(groupTone(group)) && { tone: groupTone(group) }),
-    series: lines.length > 1 ? [all, ...lines] : [all],
+    series: [{ label: write.say(lines.length ? total : text("Lag")), values: points.map(({ lag }) => lag) }, ...lines],
+    hasSparseSeries: true,
+    range,
+    unknown: listUnknown(points, range),
+    marks: at !== undefined && at >= range.from ? [{ at, label: write.say(text("Last progress")) }] : [],
+    lanes: story.members.length ? [memberLane(group, story, write)] : [],
   };
+}
+
+/** The parts of a range that are not between two known points in a row. */
+function listUnknown(points: readonly TrendPoint[], range: Period): readonly Period[] {
+  const unknown: Period[] = [];
+  let from = range.from;
+  let isKnown = false;
+  for (const { at, lag } of points) {
+    if (lag !== null && at > from) {
+      if (!isKnown) unknown.push({ from, to: at });
+      from = at;
+    }
+    isKnown = lag !== null;
+  }
+  return isKnown ? unknown : [...unknown, { from, to: range.to }];
+}
+
+/** Restarts are drawn as one striped span, since each of them is usually narrower than a pixel. */
+function memberLane(group: GroupLag, { members, events }: GroupStory, write: TableWriter): Lane {
+  const end = members.at(-1)?.to ?? 0;
+  const restarts = events
+    .filter(({ kind }) => kind === "restarts")
+    .map(
+      (event): LaneSpan => ({
+        from: event.from,
+        to: event.to ?? end,
+        label: write.say(text("restarting")),
+        shape: "stripes",
+        tone: eventTone(event, group),
+      }),
+    );
+  const present = { label: write.say(text("present")), shape: "bar" } as const;
+  const absent = { label: write.say(text("not present")), shape: "line" } as const;
+  const spans = members
+    .filter(({ from, to }) => !restarts.some((restart) => restart.from <= from && to <= restart.to))
+    .map(({ from, to, hasMembers }) => ({ from, to, ...(hasMembers ? present : absent) }));
+  return { label: write.say(KIND_VIEWS[group.sample.kind].readers), spans: [...spans, ...restarts] };
+}
+
+/**
+ * One line for each topic, or for the worst partitions of the only topic. All lines of a chart have the same times, so
+ * the recent samples are added to the story's points. Undefined if the lines would add nothing.
+ */
+function addLines({ trend, partitions }: GroupLag, story: readonly TrendPoint[], { from, to }: Period) {
+  const recent = trend.filter(({ at }) => at >= from);
+  const start = recent[0]?.at ?? to;
+  if (start > (story[0]?.at ?? start) && to - start < (to - from) * MIN_LINE_SHARE) return undefined;
+  const all = [...recent.filter(({ lag }) => lag !== null), ...story];
+  const points = [...new Map(all.map((point) => [point.at, point])).values()].sort((one, other) => one.at - other.at);
+  // No line enters the time in which the total is unknown.
+  const times = points.map(({ at, lag }) => (lag === null ? Number.NaN : at));
+  const byTopic = groupBy(partitions, (partition) => partition.sample.topic);
+  const lines = byTopic.size > 1 ? topicLines(byTopic, times) : partitionLines(partitions, times);
+  return lines.length > 1 ? { points, lines } : undefined;
 }
 
 function topicLines(byTopic: ReadonlyMap<string, readonly PartitionLag[]>, times: readonly number[]): Series[] {

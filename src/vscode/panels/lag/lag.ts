@@ -20,6 +20,7 @@ import {
 import { lagRecords } from "../../../observer/exports/lag-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import { systems } from "../../../systems/index";
+import type { Choices } from "../../../webview/panel/protocol/messages";
 import { openRow } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
@@ -33,15 +34,18 @@ import { SET_POSITION } from "../pending/pending-frame";
 import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
 import { findEdit } from "../search/place-offer";
 import type { OpenSearch } from "../search/search";
-import { isTrouble, NONE } from "../table-writer";
+import { isTrouble, NONE, TableWriter } from "../table-writer";
 import type { Watches } from "../watches";
 import { groupLag, groupTone, rate, rowTone, rowWords, stateWord, timeLag, VERDICT } from "./figures";
 import { lagFrame } from "./frame";
-import { actOnPartition } from "./group-actions";
+import { actOnPartition, openPosition } from "./group-actions";
 import { groupDetails } from "./group-details";
 import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
 import { groupName, KIND_VIEWS, listViews } from "./kinds";
+import { OPEN_POSITION } from "./lag-events";
 import { NextRecords } from "./next-records";
+import { PastRequests } from "./past-requests";
+import { choosePeriod, describePast, fitRange, READ_PAST } from "./period";
 import { describeQueueRow } from "./queue-detail";
 
 const groupsById = indexBy(
@@ -164,6 +168,9 @@ function lagPanel(
     return connection && getOrCreate(nextRecords, connection, create);
   };
 
+  // Each page passes its own address object to all calls.
+  const pastRequests = new WeakMap<Address, PastRequests>();
+
   const readGroupAddress = (connection: Address, group: string) =>
     service.groupAddress(connection, group, new AbortController().signal);
 
@@ -184,24 +191,40 @@ function lagPanel(
     id: feature.id,
     title: text("Consumer Lag"),
     gone: text("This no longer exists."),
-    frame: (reader, connection, snapshot) =>
+    frame: (reader, connection, snapshot, choices) =>
       lagFrame(
         reader,
         listViews(snapshot?.groups ?? [], service.offer(connection)?.kinds),
         snapshot,
         services.observer.connection(connection),
+        choosePeriod(choices),
       ),
-    subscribe: (connection, options) => service.subscribe(connection, options),
-    table: (snapshot, { reader, connection }) =>
-      groupTable(snapshot, reader, actions(connection), service.offer(connection)?.kinds),
-    visibleRow: (snapshot, id, { reader, connection }) => {
-      const group = groupsById(snapshot).get(id);
-      return group && groupRow(group, reader, actions(connection)(group.sample), true);
+    subscribe(connection, options) {
+      const subscription = service.subscribe(connection, options);
+      const read = (spanMs: number) => {
+        service.monitor(connection).requestPast(spanMs);
+        if (subscription.state.status === "paused") subscription.read();
+      };
+      const requests = new PastRequests(read, () => services.profiles.byId(connection.profile)?.production === true);
+      pastRequests.set(connection, requests);
+      return Object.assign(subscription, { choose: (choices: Choices) => requests.choose(choosePeriod(choices).ms) });
     },
-    details: (snapshot, id, { reader, connection }) => {
+    async table(snapshot, { reader, connection }) {
+      const isOffered = snapshot.past && pastRequests.get(connection)?.isOffered(snapshot.past);
+      const table = await groupTable(snapshot, reader, actions(connection), service.offer(connection)?.kinds);
+      return { ...table, extent: describePast(snapshot, new TableWriter(reader), isOffered) };
+    },
+    visibleRow: (snapshot, id, { reader, connection, choices }) => {
+      const group = groupsById(snapshot).get(id);
+      const from = snapshot.takenAt - choosePeriod(choices).ms;
+      // All rows have the same range, so that their lines can be compared.
+      const range = fitRange({ from, to: snapshot.takenAt }, snapshot.past?.since ?? from);
+      return group && groupRow(group, reader, actions(connection)(group.sample), range);
+    },
+    details: (snapshot, id, { reader, connection, choices }) => {
       const group = groupsById(snapshot).get(id);
       const records = getRecords(connection);
-      const own = { getRecord: records?.get.bind(records) };
+      const own = { getRecord: records?.get.bind(records), periodMs: choosePeriod(choices).ms };
       return group && groupDetails(snapshot, id, reader, actions(connection)(group.sample), own);
     },
     exported: (snapshot, ids) => ({
@@ -213,6 +236,8 @@ function lagPanel(
       const queue = row && jobFigures(row.sample);
       if (action === "watch") await watches.watch(connection, group);
       else if (action === "unwatch") await watches.stop(connection, group);
+      else if (action === READ_PAST) pastRequests.get(connection)?.click();
+      else if (action === OPEN_POSITION) await openPosition(service, connection, group);
       else if (action === "reveal") await reveal(queue?.address ?? (await readGroupAddress(connection, group)));
       else if (action === "unread") search(await readGroupAddress(connection, group));
       else if (action === "queue") await showQueue(connection, group);

@@ -7,6 +7,10 @@ export interface NextStep {
   readonly advice?: Text;
   /** Absent if nothing in the editor helps. Its `row` is needed only if that is not the open row. */
   readonly button?: { readonly id: string; readonly label: Text; readonly row?: string };
+  /** A second button, where the evidence leaves the choice to the user. */
+  readonly alternative?: NextStep["button"];
+  /** One line of the data that the buttons are about. */
+  readonly quote?: string;
 }
 
 export interface Cause extends NextStep, Pick<Sentence, "tone" | "rules"> {
@@ -14,10 +18,18 @@ export interface Cause extends NextStep, Pick<Sentence, "tone" | "rules"> {
 }
 
 /** The box that the details of a monitored row begin with. */
-export const writeCause = (cause: Cause, row: string, write: TableWriter): Section => ({
+export const writeCause = ({ alternative, quote, ...cause }: Cause, row: string, write: TableWriter): Section => ({
   kind: "cause",
   id: "cause",
   ...writeSentence(cause, row, write),
+  ...(quote && { quote }),
+  ...(alternative && { alternative: writeLink(alternative, row, write) }),
+});
+
+const writeLink = (button: NonNullable<NextStep["button"]>, row: string, write: TableWriter): Sentence["link"] => ({
+  label: write.say(button.label),
+  action: button.id,
+  row: button.row ?? row,
 });
 
 /** A cause as a line with a link, for one that is not the row's main one. */
@@ -29,12 +41,12 @@ export const writeSentence = (
   text: write.say(finding),
   ...more,
   ...(advice && { note: write.say(advice) }),
-  ...(button && { link: { label: write.say(button.label), action: button.id, row: button.row ?? row } }),
+  ...(button && { link: writeLink(button, row, write) }),
 });
 
 /** The actions of the details without the cause's button, so that none is offered twice. */
-export const withoutButton = (actions: readonly string[], { button }: NextStep): readonly string[] =>
-  actions.filter((action) => action !== button?.id);
+export const withoutButton = (actions: readonly string[], { button, alternative }: NextStep): readonly string[] =>
+  actions.filter((action) => action !== button?.id && action !== alternative?.id);
 
 /** A section without the bare link that does the same as the cause's button. */
 export function withoutLink(section: Section, { button }: NextStep): Section {

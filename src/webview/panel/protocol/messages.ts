@@ -86,6 +86,8 @@ export interface Frame {
   readonly filterMode?: Action;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */
   readonly views?: readonly { readonly id: string; readonly label: string }[];
+  /** The lengths of the past that the page can show, and the one that it shows. */
+  readonly periods?: { readonly offered: Frame["intervals"]; readonly selected: number };
   /** true: the table has a few long rows, so the details are always below it and take the remaining height */
   readonly hasFewRows?: boolean;
   /** True: the details matter as much as the table, so they get half of the page, and more beside a few rows. */
@@ -121,6 +123,8 @@ export interface Choices {
   readonly fields?: readonly string[];
   /** the id of one of `Frame.views` */
   readonly view?: string;
+  /** One of `Frame.periods`. Absent or unknown: the host chooses. */
+  readonly periodMs?: number;
 }
 
 /** From the host to the webview. */

@@ -4,7 +4,14 @@ import type { Column, Row } from "./table";
 /** The parts of the details, in this order. */
 export type Section =
   /** What is wrong and why, in a box. Its `link` is the one button that fixes it. */
-  | ({ readonly kind: "cause"; readonly id: string } & Sentence)
+  | ({
+      readonly kind: "cause";
+      readonly id: string;
+      /** One line of the data that it is about. */
+      readonly quote?: string;
+      /** A second, plain button. */
+      readonly alternative?: Sentence["link"];
+    } & Sentence)
   | {
       readonly kind: "sentences";
       readonly id: string;
@@ -70,6 +77,15 @@ export type Section =
       readonly tone?: Tone;
       readonly times: readonly number[];
       readonly series: readonly Series[];
+      /** True: the later series were measured less often than the first, so their lines break only where it does. */
+      readonly hasSparseSeries?: boolean;
+      /** The ends of the time axis. Absent: those of `times`. */
+      readonly range?: Period;
+      /** The periods that are hatched, and labelled as unknown. */
+      readonly unknown?: readonly Period[];
+      /** Moments that get a vertical line. */
+      readonly marks?: readonly { readonly at: number; readonly label: string }[];
+      readonly lanes?: readonly Lane[];
     }
   | {
       readonly kind: "timeline";
@@ -78,6 +94,8 @@ export type Section =
       readonly title: string;
       readonly note?: string;
       readonly events: readonly TimelineEvent[];
+      /** The number of events that are listed until the user asks for all. */
+      readonly limit?: number;
     }
   | {
       readonly kind: "diagram";
@@ -125,8 +143,30 @@ export interface Series {
   readonly values: readonly (number | null)[];
 }
 
+/** Both ends are milliseconds since 1970. */
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The states of something over time, as a strip. A later span covers an earlier one, and time without any is unknown. */
+export interface Lane {
+  readonly label: string;
+  readonly spans: readonly LaneSpan[];
+}
+
+export interface LaneSpan extends Period {
+  /** The name of the state, for the legend and screen readers. */
+  readonly label: string;
+  readonly shape: "bar" | "line" | "stripes";
+  readonly tone?: Tone;
+}
+
 export interface TimelineEvent {
   readonly at: number;
+  /** The end of an event that is more than a moment. */
+  readonly until?: number | "now";
+  readonly link?: Sentence["link"];
   readonly text: string;
   readonly tone?: Tone;
 }

@@ -67,7 +67,10 @@ export type Cell =
   | {
       readonly kind: "spark";
       readonly values: readonly (number | null)[];
+      /** The scale reaches at least this number, so that smaller ones look small. */
+      readonly minTop?: number;
       readonly title: string;
+      readonly tone?: Tone;
       readonly sort?: number;
     }
   /** marks on a line, with positions from 0 to 1: log start, committed, last stable, end */

@@ -54,6 +54,19 @@ describe("the cause of a lag verdict", () => {
     assert.equal(open(judged("STALLED", { type: "streams" }), MALFORMED).button, "Open Next Record");
   });
 
+  it("is the same in every phase of a crash loop, with the record and a labelled Skip", () => {
+    const loop = verdict("STALLED", { rejoins: 16, topic: "orders", partition: 0 });
+    const [first, ...others] = (["stable", "rebalancing", "empty"] as const).map((phase) => {
+      const { cause, actions } = open({ ...judged("STALLED", { phase }), verdict: loop });
+      return { ...cause, actions };
+    });
+    assert.deepEqual(others, [first, first]);
+    assert.deepEqual(
+      [first?.quote, first?.link?.label, first?.alternative?.label, first?.actions],
+      ["orders/0@7: {}", "Open Next Record", "Skip Next Record…", ["watch"]],
+    );
+  });
+
   it("does not repeat its button beside the record", () => {
     for (const record of [VALID, MALFORMED])
       assert.equal(JSON.stringify(open(judged("STALLED"), record).sections).split("Open Next Record").length, 2);

@@ -9,7 +9,7 @@ import { NextRecords } from "../../../../src/vscode/panels/lag/next-records";
 import { parsePartitionRowId } from "../../../../src/vscode/panels/lag/partition-table";
 import type { Section } from "../../../../src/webview/panel/protocol/sections";
 import type { Cell } from "../../../../src/webview/panel/protocol/table";
-import { group, partition, snapshot, verdict } from "./snapshot";
+import { group, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 
 function section<K extends Section["kind"]>(lag: GroupLag, kind: K, id: string) {
   const found = groupDetails(snapshot([lag]), lag.sample.id, english(), [])?.sections.find((one) => one.id === id);
@@ -159,8 +159,8 @@ describe("an open group", () => {
 
   it("draws a line for each topic, of the partitions that have a lag", () => {
     const trend = (one: number | null, other: number | null) => [
-      { at: 1, lag: one },
-      { at: 2, lag: other },
+      { at: TAKEN_AT - 1, lag: one },
+      { at: TAKEN_AT, lag: other },
     ];
     const lag = group(
       "g",
@@ -170,19 +170,19 @@ describe("an open group", () => {
         partition({ topic: "a", partition: 2 }, { trend: trend(null, null) }),
         partition({ topic: "b" }, { trend: trend(10, 20) }),
       ],
-      { trend: trend(14, null) },
+      { trend: trend(14, 22) },
     );
     const { times, series } = section(lag, "chart", "chart");
-    assert.deepEqual(times, [1, 2]);
+    assert.deepEqual(times, [TAKEN_AT - 1, TAKEN_AT]);
     assert.deepEqual(series, [
-      { label: "all partitions", values: [14, null] },
+      { label: "all partitions", values: [14, 22] },
       { label: "b", values: [10, 20] },
       { label: "a", values: [4, null] },
     ]);
   });
 
   it("names the lines of one topic after their partitions", () => {
-    const trend = [1, 2].map((at) => ({ at, lag: 41 }));
+    const trend = [TAKEN_AT - 1, TAKEN_AT].map((at) => ({ at, lag: 41 }));
     const lag = group("g", [partition({}, { trend }), partition({ partition: 1 }, { trend })], { trend });
     assert.deepEqual(
       section(lag, "chart", "chart").series.map(({ label }) => label),

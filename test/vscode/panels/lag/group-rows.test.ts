@@ -9,7 +9,7 @@ import type { Cell } from "../../../../src/webview/panel/protocol/table";
 import { Scenario } from "../../../features/lag/scenario";
 import { group, jobQueue, partition, snapshot, TAKEN_AT, verdict } from "./snapshot";
 
-const row = (lag: GroupLag) => groupRow(lag, english(), [], true);
+const row = (lag: GroupLag) => groupRow(lag, english(), [], { from: 0, to: 2_000 });
 const said = (cell: Cell | undefined): string =>
   cell === undefined || typeof cell === "string" ? (cell ?? "") : "text" in cell ? cell.text : "";
 const sortOf = (cell: Cell | undefined) => (typeof cell === "object" && "sort" in cell ? cell.sort : undefined);
@@ -97,6 +97,17 @@ describe("a group as a row of the lag panel", () => {
     assert.equal(said(row(group("g", [], {}, { members: [member, { ...member, id: "n" }] })).cells.members), "2");
   });
 
+  it("says for how long a group has been stalled, rounded down", () => {
+    const say = (stalledFor: number, isLowerBound = false) =>
+      said(row(group("g", [], { verdict: verdict("STALLED", { stalledFor, isLowerBound }) })).cells.verdict);
+    assert.deepEqual([say(1_079_000), say(45_000, true)], ["Stalled for 17 min", "Stalled for ≥ 45 s"]);
+  });
+
+  it("marks the lag of a healthy group that has a caveat", () => {
+    const low = partition({ lag: 1n }, { verdict: verdict("OK", { caveat: verbatim("One too low.") }) });
+    assert.partialDeepStrictEqual(row(group("g", [partition({}), low])).cells.lag, { icon: { label: "One too low." } });
+  });
+
   it("draws a line where there are two figures, with gaps where there are none", () => {
     const trend = [
       { at: 0, lag: 5 },
@@ -105,8 +116,8 @@ describe("a group as a row of the lag panel", () => {
     ];
     const cell = row(group("g", [], { trend })).cells.trend;
     assert.ok(typeof cell === "object" && cell.kind === "spark");
-    assert.deepEqual(cell.values, [5, null, 9]);
-    assert.equal(cell.title, "Lag over 2 s: from 5 to 9");
+    assert.deepEqual(cell.values, [5, ...Array(58).fill(null), 9]);
+    assert.equal(cell.title, "Lag over 2 s: from 5 to 9, with a peak of 9");
     assert.equal(said(row(group("g", [], { trend: trend.slice(0, 2) })).cells.trend), "–");
   });
 
@@ -115,7 +126,7 @@ describe("a group as a row of the lag panel", () => {
       { at: 0, lag: 5 },
       { at: 1_000, lag: 9 },
     ];
-    const { cells } = groupRow(group("g", [partition({ lag: 9n })], { trend }), english(), [], false);
+    const { cells } = groupRow(group("g", [partition({ lag: 9n })], { trend }), english(), []);
     assert.deepEqual(cells.trend, { kind: "spark", values: [], title: "", sort: 4 });
     assert.ok(typeof cells.verdict === "object" && !("title" in cells.verdict));
   });
