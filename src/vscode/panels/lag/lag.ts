@@ -36,11 +36,12 @@ import { findEdit } from "../search/place-offer";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE, TableWriter } from "../table-writer";
 import type { Watches } from "../watches";
-import { groupLag, groupTone, rate, rowTone, rowWords, stateWord, timeLag, VERDICT } from "./figures";
+import { cellWords, groupLag, groupTone, rate, rowTone, rowWords, stateWord, timeLag, VERDICT } from "./figures";
+import { describeFinding } from "./finding-text";
 import { lagFrame } from "./frame";
 import { actOnPartition, openPosition } from "./group-actions";
 import { groupDetails } from "./group-details";
-import { buildNotice, groupRow, groupTable, headline } from "./group-rows";
+import { buildNotice, groupRow, groupTable } from "./group-rows";
 import { groupName, KIND_VIEWS, listViews } from "./kinds";
 import { OPEN_POSITION } from "./lag-events";
 import { NextRecords } from "./next-records";
@@ -58,7 +59,8 @@ export function activateLag(context: FeatureContext, service: LagService, search
   const tree = treeRows(service);
   const watches = addWatches<LagSnapshot, GroupLag, VerdictState>(context, feature, {
     service,
-    rowsOf: groupsById,
+    // A watch notifies once, so it waits for the verdicts that the past may correct.
+    rowsOf: (snapshot) => (snapshot.past?.state === "reading" ? new Map() : groupsById(snapshot)),
     idAt: (address) => tree.at(address)?.id,
     show: (connection, open): void => panels.show(connection, { open }),
     kind: {
@@ -69,7 +71,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
         const notice = buildNotice(told, state);
         if (!notice) return undefined;
         const name = verbatim(groupName(sample));
-        const why = headline(group);
+        const why = describeFinding(group);
         const isWarning = notice.kind === "trouble";
         const message = isWarning
           ? text("{0}: {1}. {2}", name, VERDICT[state].word, why)
@@ -132,7 +134,7 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
   detail: (lag) =>
     lag.sample.kind === "queue"
       ? (describeQueueRow(lag) ?? [])
-      : [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), rowWords(lag)],
+      : [...(groupLag(lag) === NONE ? [] : [text("lag {0}", groupLag(lag))]), cellWords(lag)],
   replacesDetail: (lag) => describeQueueRow(lag) !== undefined,
   icon: (lag) => {
     const tone = groupTone(lag);
@@ -261,7 +263,7 @@ function lagPanel(
 }
 
 const treeFacts = (lag: GroupLag): readonly Fact[] => [
-  { label: getDeadLetters(lag) ? rowWords(lag) : stateWord(lag.verdict).word, value: headline(lag) },
+  { label: getDeadLetters(lag) ? rowWords(lag) : stateWord(lag.verdict).word, value: describeFinding(lag) },
   { label: text("Lag"), value: groupLag(lag) },
   ...(lag.timeLag ? [{ label: text("Time lag"), value: timeLag(lag.timeLag) }] : []),
   ...(lag.rates.in === undefined ? [] : [{ label: text("Produced"), value: rate(lag.rates.in) }]),
