@@ -211,7 +211,11 @@ function commit(
     const pace = Math.max(gap, knownAt(history.gap, row) ?? 0);
     history.busyUntil[row] = takenAt + Math.min(quietFor(pace, limits), limits.stallTimeout);
   }
-  if (seen && takenAt - history.takenAt <= limits.coarse) history.gap[row] = decayGap(at(history.gap, row), gap);
+  // A wait that took a restart to end was a stall. As a commit interval, it would hide the next one.
+  const wasStall =
+    gap > at(history.gap, row) && history.timeline.membership.countRejoins(takenAt - gap, takenAt) !== undefined;
+  if (seen && !wasStall && takenAt - history.takenAt <= limits.coarse)
+    history.gap[row] = decayGap(at(history.gap, row), gap);
   if (sample.lag === 1n) history.shortCommits[row] = (knownAt(history.shortCommits, row) ?? 0) + 1;
   history.committedBefore[row] = since;
   history.committedSince[row] = takenAt;

@@ -131,6 +131,12 @@ describe("a crash loop", () => {
     });
   }
 
+  it("is found again at the next bad record, soon after a long loop", async () => {
+    const twice: Offsets = (s) => (s < 1_900 ? steady(600) : steady(1_910))(s);
+    const { verdict } = await look({ partitions: [twice], members: crashing(6) }, 1_953);
+    assert.deepEqual([verdict.rejoins, verdict.inputs.committed], [7, "19100"]);
+  });
+
   it("is STOPPED after the supervisor has given up", async () => {
     const { verdict } = await look({ partitions: [steady(600)], members: (s) => (s < 800 ? crashing(6)(s) : []) });
     assert.equal(verdict.state, "STOPPED");
