@@ -17,6 +17,8 @@ export type Figure =
   | { readonly as: "time"; readonly value: number }
   /** the same as logs write it, for tables: "2026-03-04 14:30:00.250" */
   | { readonly as: "timestamp"; readonly value: number }
+  /** the same to the second, and without the date if that is today: "14:30:00" */
+  | { readonly as: "clock"; readonly value: number }
   /** milliseconds since 1970, shown as the time that has passed since */
   | { readonly as: "age"; readonly value: number }
   /** the same in the fewest characters, for a row: "8h" */
@@ -84,6 +86,7 @@ export const size = (value: number | bigint): Figure => ({ as: "size", value });
 export const duration = (value: number): Figure => ({ as: "duration", value });
 export const time = (value: number): Figure => ({ as: "time", value });
 export const timestamp = (value: number): Figure => ({ as: "timestamp", value });
+export const clockTime = (value: number): Figure => ({ as: "clock", value });
 export const age = (value: number): Figure => ({ as: "age", value });
 export const shortAge = (value: number): Figure => ({ as: "shortAge", value });
 export const expiry = (value: number): Figure => ({ as: "expiry", value });
@@ -182,6 +185,8 @@ function renderFigure(figure: Figure, reader: LocaleContext): string {
       return renderTime(figure.value, reader);
     case "timestamp":
       return renderTimestamp(figure.value, reader.timeZone);
+    case "clock":
+      return renderClock(figure.value, reader);
     case "age":
       return renderAge(figure.value, reader, false);
     case "shortAge":
@@ -245,6 +250,13 @@ function renderTimestamp(value: number, timeZone: string | undefined): string {
   // Swedish writes dates as ISO 8601 does.
   const day = getOrCreate(times, `day ${timeZone}`, () => new Intl.DateTimeFormat("sv", { timeZone }));
   return `${day.format(date)} ${clockFormat(timeZone).format(date)}`;
+}
+
+function renderClock(value: number, { now, timeZone }: LocaleContext): string {
+  const [today] = renderTimestamp(now, timeZone).split(" ");
+  return renderTimestamp(value, timeZone)
+    .replace(`${today} `, "")
+    .replace(/\.\d+$/, "");
 }
 
 function renderAge(value: number, reader: LocaleContext, isShort: boolean): string {

@@ -1,5 +1,5 @@
 import type { ApiGroupLag, ApiLag, ApiLagEvent, ApiLagPoint } from "../../api";
-import { offsetAt } from "../../core/input/time";
+import { clockTime, english, render } from "../../core/text";
 import { MAX_PAST_MS } from "../../features/lag/past/story";
 import { printNote } from "./messages";
 import { type Column, formatParagraph, formatTable } from "./table";
@@ -76,8 +76,4 @@ const formatPeriod = ({ from, to }: ApiLagEvent, now: number): string =>
   formatTime(from, now) + (to === from ? "" : ` to ${to === null ? "now" : formatTime(to, now)}`);
 
 /** In this machine's zone, and with the date unless that is today's. */
-function formatTime(at: number, now: number): string {
-  const split = (instant: number) => new Date(instant + offsetAt(instant, undefined)).toISOString().split(/[T.]/);
-  const [day, clock = ""] = split(at);
-  return day === split(now)[0] ? clock : `${day} ${clock}`;
-}
+const formatTime = (at: number, now: number): string => render(clockTime(at), { ...english(), now });

@@ -1,5 +1,5 @@
 // The rule for consumers that start again and again without getting further.
-import { count, joinSentences, type Text, text, time } from "../../../core/text";
+import { clockTime, count, joinSentences, type Text, text } from "../../../core/text";
 import { type Facts, formatBacklog, type GroupFacts, iso, isShare, isTail, offset, type Rule } from "../facts";
 import { exceedsDeployment } from "../past/membership";
 import { isBehindTransaction, isOneShort } from "./standing-rules";
@@ -20,7 +20,7 @@ export function formatRejoins({ membership, takenAt, limits }: GroupFacts, rejoi
   return text(
     "Consumers have rejoined {0} times since {1}.",
     isWhole ? count(rejoins) : text("at least {0}", count(rejoins)),
-    time(since),
+    clockTime(since),
   );
 }
 

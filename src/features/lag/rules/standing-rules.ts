@@ -1,5 +1,5 @@
 import { isSingleUseGroup } from "../../../core/frameworks/consumer-groups";
-import { count, duration, joinSentences, type Text, text, time } from "../../../core/text";
+import { clockTime, count, duration, joinSentences, type Text, text } from "../../../core/text";
 import {
   type Facts,
   formatBacklog,
@@ -38,7 +38,9 @@ const formatStandstill = (facts: Facts): Text =>
 function formatStall(facts: Facts): Text {
   const { progressAt } = facts.seen ?? {};
   const sentence = formatStandstill(facts);
-  return progressAt === undefined ? sentence : joinSentences(sentence, text("Last progress: {0}.", time(progressAt)));
+  return progressAt === undefined
+    ? sentence
+    : joinSentences(sentence, text("Last progress: {0}.", clockTime(progressAt)));
 }
 
 /** Whether the next record lies in or behind an open transaction. Only markers may come between it and the commit. */

@@ -1,5 +1,5 @@
 // The period that the page shows, and how much of it is known.
-import { joinSentences, type Text, text, timestamp, verbatim } from "../../../core/text";
+import { clockTime, joinSentences, text } from "../../../core/text";
 import { DEFAULT_PAST_MS, type GroupStory, MAX_PAST_MS, type TrendPoint } from "../../../features/lag/past/story";
 import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
 import type { Choices } from "../../../webview/panel/protocol/messages";
@@ -49,12 +49,6 @@ export function readStory(group: GroupLag, period: Period): GroupStory {
   return { points: readPoints(group, period), members, events };
 }
 
-/** "14:13", with the date if that is not today. */
-function formatClock(at: number, write: TableWriter): Text {
-  const [today] = write.say(timestamp(write.reader.now)).split(" ");
-  return verbatim(write.say(timestamp(at)).replace(`${today} `, "").slice(0, -":00.000".length));
-}
-
 /** The line that says since when the past is known, and why. @param isOffered adds the button that reads more */
 export function describePast(
   { past, groups: [first] }: LagSnapshot,
@@ -65,7 +59,7 @@ export function describePast(
   const usual = isOffered ? text("In production, more is read only on request.") : KIND_VIEWS[first.sample.kind].noPast;
   const { state, since, why = usual } = past;
   if (state === "reading") return { text: write.say(text("Reading the history…")) };
-  const known = text("Known since {0}.", formatClock(since, write));
+  const known = text("Known since {0}.", clockTime(since));
   return {
     text: write.say(why ? joinSentences(known, why) : known),
     ...(isOffered && { link: { label: write.say(text("Read History")), action: READ_PAST, row: "" } }),

@@ -2,7 +2,7 @@
 import { clip } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import type { Connection } from "../../../core/contract/system";
-import { age, count, joinSentences, plural, type Text, text, time } from "../../../core/text";
+import { age, clockTime, count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { type EndedTrouble, RECENT_MS } from "../../../features/trouble/ended";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";
@@ -93,10 +93,10 @@ function writeEntry({ connection, latest, earlier }: Entry, namesConnection: boo
     text: write.say(sentences.reduce(joinSentences)),
     note: write.say(
       isSampled
-        ? text("First seen {0}, last seen {1}.", time(from), time(to))
+        ? text("First seen {0}, last seen {1}.", clockTime(from), clockTime(to))
         : from === to
-          ? time(to)
-          : text("From {0} to {1}.", time(from), time(to)),
+          ? clockTime(to)
+          : text("From {0} to {1}.", clockTime(from), clockTime(to)),
     ),
     buttons: [link],
   };
@@ -120,7 +120,8 @@ function describeKnown(connections: readonly ConnectionOverview[], watchedSince:
   const start = write.reader.now - RECENT_MS;
   const longer = pasts.filter(({ since }) => since < watchedSince - MIN_LONGER_MS);
   const lagSince = Math.max(start, ...longer.map(({ since }) => since));
-  const formatPeriod = (since: number) => (since > start ? text("since {0}", time(since)) : text("for the last hour"));
+  const formatPeriod = (since: number) =>
+    since > start ? text("since {0}", clockTime(since)) : text("for the last hour");
   const known = longer.length
     ? text(
         "Past lag in {0} is known {1}. Other findings are known {2}, while they were checked.",
