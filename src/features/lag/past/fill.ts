@@ -96,10 +96,13 @@ function noteResets(
   limits: Limits,
 ): void {
   const isUnjoined = (index: number) => timeline.membership.countAt(at(times, index)) === 0;
+  const wasEmpty = hasHadMembers && timeline.membership.changes.some(({ count }) => count === 0);
   for (let index = 1; index < times.length; index++) {
-    const [before = 0n, offset = 0n, time] = [offsets[index - 1], offsets[index], at(times, index)];
+    const before = offsets[index - 1] as bigint;
+    const offset = offsets[index] as bigint;
+    const time = at(times, index);
     if (offset > before) {
-      if (!hasHadMembers || !isUnjoined(index)) continue;
+      if (!wasEmpty || !isUnjoined(index)) continue;
       const isSeries = (other: number) => Math.abs(at(times, other) - time) < limits.stallTimeout && isUnjoined(other);
       if (isSeries(index - 1) || isSeries(index + 1)) continue;
     }

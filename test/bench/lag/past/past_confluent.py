@@ -4,6 +4,7 @@ import sys
 import time
 from bisect import bisect_right
 from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
 
 from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, OffsetSpec
@@ -41,6 +42,8 @@ def main():
     servers = {"bootstrap.servers": sys.argv[1], "socket.nagle.disable": True}
     tuning = {"fetch.wait.max.ms": 10, "fetch.queue.backoff.ms": 1, "enable.partition.eof": True, "check.crcs": True}
     consumer = Consumer({**servers, **tuning, "group.id": "peer", "enable.auto.commit": False})
+    second = Consumer({**servers, "group.id": "peer"})
+    second.list_topics()
     admin = AdminClient(servers)
     admin.list_topics()
     partitions = consumer.list_topics(LOG).topics[LOG].partitions
@@ -49,8 +52,13 @@ def main():
     latest = admin.list_offsets({place: OffsetSpec.latest() for _, place in commits})
     latest = {place: future.result().offset for place, future in latest.items()}
     lags = defaultdict(int)
-    for at in range(now, now - 3_600_000, -3_600_000 // 32):
-        ends = consumer.offsets_for_times([TopicPartition(place.topic, place.partition, at) for _, place in commits])
+    moments = range(now, now - 3_600_000, -3_600_000 // 32)
+
+    def look_up(index):
+        places = [TopicPartition(place.topic, place.partition, moments[index]) for _, place in commits]
+        return (consumer, second)[index % 2].offsets_for_times(places)
+
+    for at, ends in zip(moments, ThreadPoolExecutor(4).map(look_up, range(len(moments)))):
         for ((group, place), (times, offsets)), end in zip(commits.items(), ends):
             committed = int.from_bytes(offsets[bisect_right(times, at) - 1], "big")
             lags[group, at] += (end.offset if end.offset >= 0 else latest[place]) - committed
@@ -58,6 +66,7 @@ def main():
     ms, cpu_ms = (time.perf_counter() - begin) * 1000, (time.process_time() - cpu) * 1000
     print(json.dumps({"ms": ms, "cpuMs": cpu_ms, "stalled": len(stalled)}))
     consumer.close()
+    second.close()
 
 
 main()

@@ -7,10 +7,12 @@ import type { PartitionFacts } from "./partition-facts";
 
 /**
  * A request has one time for each partition, so several are sent at once to save round trips. A broker handles those of
- * a connection in turn, which keeps at most one of its threads busy.
+ * a connection in turn, so each connection keeps at most one of its threads busy.
  */
 const MAX_WAVE_REQUESTS = 32;
 const MAX_WAVE_LOOKUPS = 2_000;
+/** From this number of partitions on a broker, a second connection saves a wait that users notice. */
+const MIN_SPLIT_PARTITIONS = 50;
 
 interface LookupLimits {
   readonly lookups: number;
@@ -31,11 +33,15 @@ export async function lookUpEnds(
   const stopAt = performance.now() + ms * 0.8;
   const slice = new TimeSlice();
 
+  // Samples must not wait behind a lookup that is slow, as in tiered storage.
+  const [first, second] = [cluster.separate(), cluster.separate()];
+
   const readLeader = async (leader: number, inner: Cluster) => {
     const own = byLeader.get(leader) ?? [];
     let left = (lookups * own.length) / partitions.length;
-    const lookUp = (at: number, some: readonly PartitionFacts[]) =>
-      ask(inner, leader, some, BigInt(Math.max(0, Math.round(at + skew))), (facts, offset, stamp) =>
+    const other = own.length < MIN_SPLIT_PARTITIONS ? inner : second.with(inner.signal);
+    const lookUp = ([at, some]: [number, readonly PartitionFacts[]], index: number) =>
+      ask(index % 2 ? other : inner, leader, some, BigInt(Math.max(0, Math.round(at + skew))), (facts, offset, stamp) =>
         facts.addLookup(
           offset < 0n ? { at, offset: facts.end, stamp: Infinity } : { at, offset, stamp: Number(stamp) - skew },
         ),
@@ -56,12 +62,15 @@ export async function lookUpEnds(
         if (open.length) wave.push([at, open]);
         if (slice.isOver) await slice.next(inner.signal);
       }
-      await Promise.all(wave.map(([at, open]) => lookUp(at, open)));
+      await Promise.all(wave.map(lookUp));
     }
   };
-  // Samples must not wait behind a lookup that is slow, as in tiered storage.
-  const separate = cluster.separate();
-  await separate.each(byLeader.keys(), readLeader, () => ms).finally(() => separate.close());
+  await first
+    .each(byLeader.keys(), readLeader, () => ms)
+    .finally(() => {
+      first.close();
+      second.close();
+    });
   // A broker that has failed early leaves its own partitions unknown, and does not thin out the others.
   const counts = [...done.values()].filter((count) => count >= ESSENTIAL_TIMES);
   return Math.min(times.length, ...(counts.length || !partitions.length ? counts : [ESSENTIAL_TIMES]));
