@@ -112,6 +112,8 @@ export class GroupHistory {
   /** The first sample that was not replayed from the server's past, and the first after the last pause in sampling. */
   sampledSince = Number.POSITIVE_INFINITY;
   resumedAt = Number.NaN;
+  /** `GroupFacts.isOneShort` when the group was last judged. */
+  wasOneShort = false;
   phase?: GroupSample["phase"];
   phaseSince = Number.NaN;
   /** time of the first sample after the last rebalance that was noticed */

@@ -104,6 +104,7 @@ export function* judgeGroup(
   const { total, leftLag = 0n } = summary;
   const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
   const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
+  history.wasOneShort = group.isOneShort === true;
   const worst = partitions[summary.worst];
   const byOffsets =
     (worst?.decided === CRASH_LOOP ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;

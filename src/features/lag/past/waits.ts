@@ -16,6 +16,8 @@ export function listWaits(history: GroupHistory, kind: LagKind, limits: Limits):
     const since = at(history.waitingSince, row);
     const place = sample && takenAt - since >= limits.earliest ? LAG_KINDS[kind].place(sample) : undefined;
     if (!sample || place === undefined) return [];
+    // The record at a commit that is one too low has been handled, and did not wait.
+    if (history.wasOneShort && history.endThen[row] === (sample.committed ?? 0n) + 1n) return [];
     return {
       partition: partitionKey(sample),
       place,

@@ -6,7 +6,7 @@ import type { GroupLag, LagSnapshot } from "../../../../src/features/lag/snapsho
 import { eventually } from "../../../support/eventually";
 import { MINUTE } from "../scenario";
 import { DOWN } from "../simulated";
-import { steady, toTime, World } from "./world";
+import { type Script, steady, toTime, World } from "./world";
 
 const HUNG = { partitions: [steady(600)] };
 const summarize = ({ past, groups }: LagSnapshot) => `${past?.state} ${groups[0]?.verdict.state}`;
@@ -83,7 +83,7 @@ describe("reading the past", () => {
 });
 
 describe("a reload without the server's past", () => {
-  async function watchHang(members?: () => string[]): Promise<LagMemory> {
+  async function watchHang(more: Partial<Script> = {}): Promise<LagMemory> {
     let saved = "[]";
     const memory: LagMemory = {
       load: async () => JSON.parse(saved) as GroupMemory[],
@@ -91,7 +91,7 @@ describe("a reload without the server's past", () => {
         saved = JSON.stringify([...list()]);
       },
     };
-    await new World({ ...HUNG, members, isDenied: true, memory }, 580).follow(120);
+    await new World({ ...HUNG, ...more, isDenied: true, memory }, 580).follow(120);
     return memory;
   }
 
@@ -107,13 +107,19 @@ describe("a reload without the server's past", () => {
     assert.equal((await new World({ ...HUNG, isDenied: true, memory }, 800).look()).verdict.stalledFor, 200_000);
   });
 
+  it("has no stall for commits that are one too low", async () => {
+    const short: Script = { partitions: [(s) => [s, s + 1], () => [9, 10]], isDenied: true };
+    const world = new World({ ...short, memory: await watchHang(short) }, 2_000);
+    assert.equal((await world.look()).verdict.state, "UNKNOWN");
+  });
+
   it("starts anew at another offset", async () => {
     const world = new World({ partitions: [steady(750)], isDenied: true, memory: await watchHang() }, 800);
     assert.equal((await world.look()).verdict.state, "UNKNOWN");
   });
 
   it("gives time to consumers that were stopped before it", async () => {
-    const world = new World({ ...HUNG, isDenied: true, memory: await watchHang(() => []) }, 800);
+    const world = new World({ ...HUNG, isDenied: true, memory: await watchHang({ members: () => [] }) }, 800);
     assert.equal((await world.look()).verdict.state, "UNKNOWN");
   });
 });
