@@ -116,7 +116,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     const fill = async () => {
       if (waitsForPast) await past.running;
       signal.throwIfAborted();
-      await past.deliver((response) => judge.fill(response, signal));
+      await past.deliver((response) => judge.fill(response, signal), signal);
     };
     const visible = new Set([...this.requested, ...this.readers().map(({ visibleRows }) => visibleRows)].flat());
     const describe = new Set([...visible, ...this.silent]);

@@ -67,9 +67,13 @@ export class PastReader {
   }
 
   /** Passes on the response of the last read. If `use` is cancelled, the next call gets it again. */
-  async deliver(use: (response: PastResponse) => Promise<void>): Promise<void> {
+  async deliver(use: (response: PastResponse) => Promise<void>, signal: AbortSignal): Promise<void> {
     if (!this.response) return;
-    await use(this.response);
+    await use(this.response).catch((error: unknown) => {
+      if (signal.aborted) throw error;
+      // A past that cannot be replayed must not stop the samples.
+      this.why = describeError(error);
+    });
     this.response = undefined;
     this.isFilling = false;
   }
@@ -175,7 +179,7 @@ export class PastReader {
       this.isFilling = false;
       if (signal.aborted) return;
       this.retryAt = request.until + this.parts.limits.coarse;
-      if (!request.isMembersOnly) this.why = isFailure(error) ? error.what : verbatim(errorMessage(error));
+      if (!request.isMembersOnly) this.why = describeError(error);
     } finally {
       this.running = undefined;
     }
@@ -204,6 +208,8 @@ export class PastReader {
     if (past.why || until - since >= DEFAULT_PAST_MS || this.parts.needsRequest()) this.why = past.why;
   }
 }
+
+const describeError = (error: unknown): Text => (isFailure(error) ? error.what : verbatim(errorMessage(error)));
 
 interface Due {
   readonly group: GroupSample;

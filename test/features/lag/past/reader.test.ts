@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { GroupPast } from "../../../../src/core/contract/lag-past";
 import { inEnglish } from "../../../../src/core/text";
 import { LagCurve } from "../../../../src/features/lag/past/curve";
 import type { GroupMemory, LagMemory } from "../../../../src/features/lag/past/memory";
@@ -70,6 +71,13 @@ describe("reading the past", () => {
     assert.deepEqual([groups?.[0]?.verdict.state, missing, world.requests.length], ["SILENT", [], 1]);
     assert.deepEqual([past?.since, past?.why && inEnglish(past.why)], [toTime(1_000), "Denied."]);
     assert.equal(hasHole(await world.look(600)), true);
+  });
+
+  it("goes on with samples if a past cannot be replayed", async () => {
+    const world = new World(HUNG, 1_000);
+    world.readPast = async () => ({ groups: new Map([["billing", {} as GroupPast]]) });
+    assert.equal((await world.follow(40)).at(-1)?.verdict.state, "SILENT");
+    assert.ok(world.monitor.last?.past?.why);
   });
 
   it("tries again a minute after a failure", async () => {
