@@ -1,10 +1,11 @@
 import type { GroupSample, MemberSample, PartitionSample, Retention } from "../../core/contract/lag";
 import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
-import { buildPartitionHistory, type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
+import { type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
 import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { OwnerTrends } from "./owner-trends";
+import { buildPartitionHistory } from "./partition-history";
 import { buildStory } from "./past/events";
 import type { Incident } from "./past/memory";
 import type { GroupStory, TrendPoint } from "./past/story";

@@ -1,3 +1,4 @@
+import { countLeading } from "../../../core/collections/count-leading";
 import type { GroupSample } from "../../../core/contract/lag";
 import type { MemberChange, MembersPast } from "../../../core/contract/lag-past";
 import type { MemberSpan } from "./story";
@@ -112,13 +113,7 @@ export class Membership {
 
   /** The last change up to a time, or -1. */
   private indexAt(time: number): number {
-    let [low, high] = [0, this.changes.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.changes[middle]?.at ?? 0) <= time) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return countLeading(this.changes, ({ at }) => at <= time) - 1;
   }
 
   private trim(): void {

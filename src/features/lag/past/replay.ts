@@ -3,11 +3,12 @@ import type { GroupPhase, GroupSample, PartitionSample, Problem } from "../../..
 import type { GroupPast, PartitionPast, PastBacklog } from "../../../core/contract/lag-past";
 import { verbatim } from "../../../core/text";
 import { MemberProgress } from "../elsewhere";
-import { buildPartitionHistory, isMemberless, type Limits } from "../facts";
+import { isMemberless, type Limits } from "../facts";
 import { at, GroupHistory } from "../history";
 import { buildGroupFacts, toStall } from "../judge";
 import { LAG_KINDS } from "../kinds";
 import { observe } from "../observe";
+import { buildPartitionHistory } from "../partition-history";
 import { PartitionVerdict, ruleFor } from "../rules/rules";
 import { CommitCursor } from "./commit-cursor";
 import { LagCurve } from "./curve";

@@ -1,6 +1,6 @@
+import { countLeading } from "../../../../core/collections/count-leading";
 import type { CommitLog } from "../../../../core/contract/lag-past";
 import type { PartitionName } from "../../client/metadata";
-import { countLeading } from "./count-leading";
 
 /** A record, and its timestamp. */
 export interface Stamp {

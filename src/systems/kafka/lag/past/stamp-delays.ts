@@ -1,7 +1,7 @@
 // Producers set timestamps, so a record may have been written long after its stamp. That delay is at most the time from
 // the stamp to the first commit beyond the record, or to the sample. A producer is taken to keep its delay for as long as
 // its stamps stay in order.
-import { countLeading } from "./count-leading";
+import { countLeading } from "../../../../core/collections/count-leading";
 import type { PartitionFacts, Stamp } from "./partition-facts";
 
 /** A delay up to this counts as none. It covers three automatic commits. */

@@ -1,0 +1,139 @@
+import type { PartitionSample, Retention } from "../../core/contract/lag";
+import {
+  type GroupFacts,
+  isTail,
+  knownRecord,
+  nextReadableOffset,
+  type PartitionHistory,
+  type Standstill,
+} from "./facts";
+import { at, endTime, findArrival, type GroupHistory, type KnownRecord, knownAt, trendSince } from "./history";
+import { LAG_KINDS } from "./kinds";
+import { predictLoss } from "./predict-loss";
+import type { TimeLag } from "./snapshot";
+
+/** Collects the history of a partition with waiting records. @param notBefore nothing earlier counts */
+export function buildPartitionHistory(
+  history: GroupHistory,
+  row: number,
+  sample: PartitionSample,
+  group: GroupFacts,
+  retention: Retention | undefined,
+  notBefore = 0,
+): PartitionHistory {
+  const { takenAt, limits } = group;
+  const zeroAt = knownAt(history.zeroAt, row);
+  const rewind = history.rewinds.get(row);
+  const open = history.open.get(row);
+  const start = history.starts.get(row);
+  const record = knownRecord(history, row, sample);
+  const since = Math.max(findTrendStart(history, row, group), notBefore, zeroAt ?? 0, rewind?.at ?? 0);
+  const course = trendSince(
+    history,
+    row,
+    since === zeroAt && LAG_KINDS[group.sample.kind].comesInBatches ? since + 1 : since,
+  );
+  // Without lag, there is no next record.
+  const passedAt = sample.lag ? endTime(history, row) : undefined;
+  const next = record ?? (sample.queue?.oldestAt === undefined ? undefined : { timestamp: sample.queue.oldestAt });
+  const timeLag = computeTimeLag(next, passedAt, takenAt);
+  const writtenAt = record?.timestamp ?? passedAt;
+  const loss =
+    (retention || start) &&
+    predictLoss({ sample, takenAt, limits, retention, writtenAt, start, in: course?.in, out: course?.out });
+  const lagSince = knownAt(history.waitingSince, row) ?? takenAt;
+  const arrival = lagSince < takenAt ? findLateArrival(history, row, sample, record, group) : undefined;
+  const waitingSince = Math.max(lagSince, arrival?.since ?? 0, notBefore);
+  const waitingAfter = waitingSince > lagSince ? arrival?.after : knownAt(history.waitingAfter, row);
+  return {
+    watchedSince: Math.max(knownAt(history.watchedSince, row) ?? takenAt, notBefore),
+    waitingSince,
+    standingSince: Math.max(knownAt(history.standingSince, row) ?? takenAt, arrival?.since ?? 0),
+    progressAt: knownAt(history.progressAt, row),
+    keptUpAt: knownAt(history.keptUpAt, row),
+    standstill:
+      waitingSince < takenAt
+        ? { ...describeStandstill(history, row, group, record, passedAt), waitingAfter }
+        : undefined,
+    wasGrowing: at(history.growingAt, row) > since,
+    endThen: history.endThen[row] ?? 0n,
+    committedSince: knownAt(history.committedSince, row),
+    committedBefore: knownAt(history.committedBefore, row),
+    zeroAt,
+    gap: knownAt(history.gap, row),
+    drift: knownAt(history.drift, row),
+    rewind,
+    // A transaction that was open at the first sample has been open for as long as its first record has waited.
+    open: open && open.since <= history.sampledSince ? { ...open, since: Math.min(open.since, waitingSince) } : open,
+    hold: history.holds.get(row),
+    record,
+    course,
+    timeLag,
+    passedAt,
+    loss,
+  };
+}
+
+/**
+ * The start of the samples that make the trend. It takes only as much of the server's past as a verdict needs, so that
+ * an outage that is over does not look like growth.
+ */
+function findTrendStart(history: GroupHistory, row: number, { takenAt, limits }: GroupFacts): number {
+  const needed = Math.max(1.5 * limits.evidence, (limits.commits + 1) * (knownAt(history.gap, row) ?? 0));
+  return Math.max(takenAt - limits.judged, Math.min(history.sampledSince, takenAt - needed));
+}
+
+/**
+ * When the first record that is work arrived, if that was after the wait began. The offsets before it are transaction
+ * markers, or a record that a consumer has handled and committed too low.
+ */
+function findLateArrival(
+  history: GroupHistory,
+  row: number,
+  sample: PartitionSample,
+  record: KnownRecord | undefined,
+  { isOneShort }: GroupFacts,
+): { readonly since: number; readonly after?: number } | undefined {
+  const position = nextReadableOffset(sample);
+  if (position === undefined || isTail(record)) return undefined;
+  const first = isOneShort || !record ? position + 1n : (record.found ?? position);
+  if (first === position || (history.endThen[row] ?? 0n) > first) return undefined;
+  const found = findArrival(history, row, first);
+  // A timestamp between the two samples is plausible, and more exact.
+  const stamp = isOneShort ? Number.NaN : (record?.timestamp ?? Number.NaN);
+  const arrival = stamp > (found.after ?? found.since) && stamp < found.since ? { since: stamp, after: stamp } : found;
+  // An offset that was not read may be a marker. That doubt applies only to the past: samples have time to read it.
+  return record || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
+}
+
+/** @param passedAt when the next offset was the end of the log, if that was observed */
+function describeStandstill(
+  history: GroupHistory,
+  row: number,
+  group: GroupFacts,
+  record: KnownRecord | undefined,
+  passedAt: number | undefined,
+): Standstill {
+  return {
+    assignedAt: findAssignment(history, row, group),
+    arrivedAt: record?.timestamp === undefined ? undefined : Math.max(record.timestamp, passedAt ?? 0),
+    wasStuck: at(history.stuckAt, row) >= at(history.waitingSince, row),
+  };
+}
+
+/** A single member that joins again and again without a commit is in a crash loop, so only its first start counts. */
+function findAssignment(history: GroupHistory, row: number, { members }: GroupFacts): number | undefined {
+  if (members.size === 1) return knownAt(history.firstAssignedAt, row);
+  return Number.isNaN(history.assignedAt) ? undefined : history.assignedAt;
+}
+
+function computeTimeLag(
+  record: Pick<KnownRecord, "timestamp" | "found"> | undefined,
+  passedAt: number | undefined,
+  takenAt: number,
+): TimeLag | undefined {
+  // A record from the future was written by a producer whose clock is ahead.
+  if (record?.timestamp !== undefined) return { ms: Math.max(0, takenAt - record.timestamp), method: "record" };
+  if (record && record.found === undefined) return undefined;
+  return passedAt === undefined ? undefined : { ms: Math.max(0, takenAt - passedAt), method: "interpolated" };
+}
