@@ -39,6 +39,13 @@ describe("the first look at a group with a past", () => {
       "only its start 2 s ago has survived compaction",
       { partitions: [steady(300)], members: away(301, 1_000), isCompacted: true },
     ],
+    [
+      "STALLED",
+      "it hangs again after a restart ended a longer hang",
+      { partitions: [(s) => (s < 900 ? steady(300) : steady(920))(s)], members: away(899, 899) },
+      1_300,
+    ],
+    ["STALLED", "it fails on the last record of its only partition", { partitions: [(s) => [s < 40 ? 0 : 9, 10]] }],
     ["STOPPED", "its members have just left", { partitions: [steady(995)], members: away(999, 2_000) }],
     [
       "UNKNOWN",
@@ -48,7 +55,7 @@ describe("the first look at a group with a past", () => {
     ["OK", "it never joins, and commits every minute", { partitions: [everyMinute], ...NEVER_JOINS }, 1_015],
     ["UNKNOWN", "it never joins, and has committed only twice", { partitions: [everyMinute], ...NEVER_JOINS }, 110],
     ["STOPPED", "it never joins, and has stopped committing", { partitions: [steady(600)], ...NEVER_JOINS }],
-    ["STOPPED", "a tool has just set its offset twice", { partitions: [(s) => [s ? 9 : 5, 50]], ...NEVER_JOINS }, 3],
+    ["STOPPED", "a tool has just set its offset twice", { partitions: [(s) => [s ? 9 : 5, 50]], ...NEVER_JOINS }, 10],
     [
       "STOPPED",
       "it was stopped and then rewound",

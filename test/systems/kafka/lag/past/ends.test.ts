@@ -1,8 +1,8 @@
 // A model of one partition, since no real server can be given an hour of history in a moment. Times are seconds from now.
 import assert from "node:assert/strict";
+import { countLeading } from "../../../../../src/core/collections/count-leading";
 import type { CommitLog } from "../../../../../src/core/contract/lag-past";
 import { chooseTimes } from "../../../../../src/systems/kafka/lag/past/choose-times";
-import { countLeading } from "../../../../../src/systems/kafka/lag/past/count-leading";
 import { chooseProbes } from "../../../../../src/systems/kafka/lag/past/judge-ends";
 import { PartitionPasts } from "../../../../../src/systems/kafka/lag/past/partition-pasts";
 import { Random } from "../../../../support/random";
