@@ -116,6 +116,7 @@ export class MemoryCluster {
       const columns = new Map<string, readonly (number | bigint)[]>([
         ["errorCode", found.map(() => 0)],
         ["offset", found],
+        ["timestamp", found.map(() => -1n)],
         ["partitionIndex", partitions.map(({ partitionIndex }) => partitionIndex)],
       ]);
       pieces?.take(new Fields({ name, partitions: new Columns(found.length, columns) }));
