@@ -244,7 +244,7 @@ export async function searchTable(
     if (fields.keepsValue || (hasValueField(own) && !warning && !hidesMatch)) Object.assign(cells, own);
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
-      cells.offset = { text: offset, tone: "warning", title };
+      cells.offset = { text: offset, tone: "warning", title, icon: { name: "circle-slash", label: title } };
     }
     return {
       id: hitId(hit),
