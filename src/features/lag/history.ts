@@ -114,6 +114,8 @@ export class GroupHistory {
   resumedAt = Number.NaN;
   /** `GroupFacts.isOneShort` when the group was last judged. */
   wasOneShort = false;
+  /** The key of the partition that the last verdict named, if that was a stall. */
+  stalledKey?: string;
   phase?: GroupSample["phase"];
   phaseSince = Number.NaN;
   /** time of the first sample after the last rebalance that was noticed */
@@ -200,8 +202,8 @@ export class GroupHistory {
 
   /** For a history that was replayed: takes what only samples show from the one with the same rows that it replaces. */
   takeOver(sampled: GroupHistory): void {
-    const { resumedAt, editedUntil, tookTurnsAt } = sampled;
-    Object.assign(this, { sampledSince: resumedAt, resumedAt, editedUntil, tookTurnsAt });
+    const { resumedAt, editedUntil, tookTurnsAt, stalledKey } = sampled;
+    Object.assign(this, { sampledSince: resumedAt, resumedAt, editedUntil, tookTurnsAt, stalledKey });
     this.growingAt.set(sampled.growingAt);
     for (const [row, rewind] of this.rewinds) this.rewinds.set(row, { ...rewind, isPast: true });
     const theirs = sampled.rare();

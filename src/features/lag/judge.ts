@@ -2,7 +2,7 @@ import type { GroupSample, MemberSample, PartitionSample, Retention } from "../.
 import { withFailure } from "./consumer-failure";
 import { MemberProgress } from "./elsewhere";
 import { type Facts, type GroupFacts, isMemberless, type Limits, type Rule } from "./facts";
-import { at, computeRates, type GroupHistory, oldestSlotSince } from "./history";
+import { at, computeRates, type GroupHistory, oldestSlotSince, partitionKey } from "./history";
 import { LAG_KINDS } from "./kinds";
 import { OwnerTrends } from "./owner-trends";
 import { buildPartitionHistory } from "./partition-history";
@@ -106,7 +106,7 @@ export function* judgeGroup(
   const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
   const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
   history.wasOneShort = group.isOneShort === true;
-  const worst = partitions[summary.worst];
+  const worst = keepStalled(partitions, partitions[summary.worst], history);
   const byOffsets =
     (worst?.decided === CRASH_LOOP ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;
   const stall = worst && toStall(byOffsets, worst.sample, group);
@@ -114,6 +114,20 @@ export function* judgeGroup(
   const verdict = withFailure(byOffsets, group.sample);
   const lag = { ...(total === undefined ? {} : { total }), complete: summary.complete && partitions.length > 0 };
   return new JudgedGroup(group, history, verdict, partitions, lag, summary.rates(), summary.timeLag, summary.leftLag);
+}
+
+/** Keeps naming the same partition of a stall, since the lags of partitions that all stand still overtake each other. */
+function keepStalled(
+  partitions: readonly JudgedPartition[],
+  worst: JudgedPartition | undefined,
+  history: GroupHistory,
+): JudgedPartition | undefined {
+  const isSteady = worst?.decided?.state === "STALLED" && !worst.facts.seen?.loss?.near;
+  const isNamed = ({ decided, sample }: JudgedPartition) =>
+    decided === worst?.decided && partitionKey(sample) === history.stalledKey;
+  const named = isSteady ? (partitions.find(isNamed) ?? worst) : undefined;
+  history.stalledKey = named && partitionKey(named.sample);
+  return named ?? worst;
 }
 
 /** Undefined unless the verdict is STALLED. */

@@ -218,8 +218,13 @@ export class LagJudge {
 }
 
 function withMembers(group: GroupSample, { members, leftTopics, partitions }: GroupSample): GroupSample {
-  const owners = new Map(partitions.map((partition) => [partitionKey(partition), partition.member]));
-  const owned = group.partitions.map((partition) => ({ ...partition, member: owners.get(partitionKey(partition)) }));
+  const described = new Map(partitions.map((partition) => [partitionKey(partition), partition]));
+  const owned = group.partitions.map((partition) => {
+    const { member, queue } = described.get(partitionKey(partition)) ?? {};
+    // The oldest undelivered entry of a stream's group is read only with its members.
+    const oldestAt = partition.queue?.oldestAt ?? queue?.oldestAt;
+    return { ...partition, member, ...(partition.queue && { queue: { ...partition.queue, oldestAt } }) };
+  });
   return { ...group, members, leftTopics, partitions: owned };
 }
 

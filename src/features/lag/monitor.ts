@@ -90,6 +90,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       await edit();
     } finally {
       this.judge.noteEdit(group, (this.source.clock?.now() ?? Date.now()) + EDIT_SEEN_WITHIN);
+      this.past.outdate(group);
     }
   }
 
@@ -172,6 +173,8 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       status.state === "reading",
     );
     await this.markMalformed(judge, snapshot, signal);
+    const stalled = new Set(listStalled(snapshot));
+    for (const id of listStalled(this.last)) if (!stalled.has(id)) past.outdate(id);
     memory?.save(() => judge.remember(snapshot.groups));
     return {
       ...snapshot,
@@ -231,6 +234,9 @@ export class LagMonitor extends Monitor<LagSnapshot> {
     }
   }
 }
+
+const listStalled = (snapshot: LagSnapshot | undefined): readonly string[] =>
+  (snapshot?.groups ?? []).flatMap(({ sample, verdict }) => (verdict.state === "STALLED" ? sample.id : []));
 
 /** Throws the error if the read was cancelled. */
 function toMissing(what: Text, error: unknown, signal: AbortSignal): Missing {

@@ -1,6 +1,6 @@
 // Joins the findings that were seen to end with what a server tells of its past.
 import { getOrCreate, groupBy } from "../../core/collections/group-by";
-import { text } from "../../core/text";
+import { joinSentences, text } from "../../core/text";
 import type { LagEvent } from "../lag/past/story";
 import type { LagSnapshot } from "../lag/snapshot";
 import type { MetricsSnapshot } from "../overview/metrics-history";
@@ -42,10 +42,22 @@ export function listRecent({ seen, lag, metrics }: RecentSources, policy: Findin
 
 const listEvents = ({ groups, takenAt }: LagSnapshot): EndedTrouble[] =>
   groups.flatMap((group) =>
-    (group.story?.(takenAt - RECENT_MS).events ?? []).flatMap(({ isTrouble, kind, from, to, text: sentence }) =>
-      isTrouble && to !== undefined ? { ...toGroupTrouble(group, EVENT_RULES[kind], sentence), from, to } : [],
+    joinLoops(group.story?.(takenAt - RECENT_MS).events ?? []).flatMap(
+      ({ isTrouble, kind, from, to, text: sentence }) =>
+        isTrouble && to !== undefined ? { ...toGroupTrouble(group, EVENT_RULES[kind], sentence), from, to } : [],
     ),
   );
+
+/** A crash loop is one trouble, although its story has both a stall and restarts. */
+function joinLoops(events: readonly LagEvent[]): readonly LagEvent[] {
+  const isLoop = (stall: LagEvent, { kind, isTrouble, from, to = Infinity }: LagEvent) =>
+    stall.kind === "stall" && kind === "restarts" && isTrouble && stall.from < to && from < (stall.to ?? Infinity);
+  return events.flatMap((event) => {
+    if (events.some((other) => isLoop(other, event))) return [];
+    const restarts = events.find((other) => isLoop(event, other));
+    return restarts ? { ...event, text: joinSentences(event.text, restarts.text) } : event;
+  });
+}
 
 /** An uptime does not tell a restart from the first start. */
 function listStart(metrics: RecentSources["metrics"]): EndedTrouble[] {

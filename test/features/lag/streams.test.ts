@@ -73,3 +73,20 @@ describe("a stream's group with an old pending entry", () => {
     assert.equal(states.at(-1), "FALLING_BEHIND");
   });
 });
+
+describe("a stream's group whose consumers are read after its sample", () => {
+  it("is STALLED with the age of the entry that was read with them", async () => {
+    const scenario = new Scenario();
+    const partition = { topic: "0/s", partition: 0, lag: 7n, queue: {} };
+    const plain: GroupSample = { kind: "stream", id: "0/s/g", phase: "stable", partitions: [partition] };
+    await scenario.take(0, [plain]);
+    const { judge, now } = scenario;
+    const members = [{ id: "ada", clientId: "ada", host: "", idle: 8 * MINUTE }];
+    const partitions = [{ ...partition, queue: { oldestAt: now - 8 * MINUTE } }];
+    const sample = judge.learnMembers({ takenAt: now, groups: [plain], missing: [] }, [
+      { ...plain, members, partitions },
+    ]);
+    const { groups } = await judge.snapshot(sample, [], new AbortController().signal);
+    assert.equal(groups[0]?.verdict.state, "STALLED");
+  });
+});

@@ -62,6 +62,12 @@ describe("trouble that has recently ended", () => {
     assert.deepEqual(say({ lag, seen: follow(sightLag, judged("STALLED"), judged("OK")) }), ["Told."]);
   });
 
+  it("has a crash loop once, and not before its stall is over", () => {
+    const restarts = { kind: "restarts", from: TAKEN_AT - 5, text: verbatim("Rejoined.") } as const;
+    assert.deepEqual(say({ lag: withEvents(restarts, {}) }), ["Told. Rejoined."]);
+    assert.deepEqual(say({ lag: withEvents(restarts, { to: undefined }) }), []);
+  });
+
   it("leaves out what the user has accepted", () => {
     const rules = { outage: "lag-stopped", stall: "lag-stalled", restarts: "lag-stalled", reset: "lag-rewound" };
     for (const kind of ["outage", "stall", "restarts", "reset"] as const) {

@@ -160,10 +160,11 @@ const toPosition = ({ topic, partition, offset }: Incident): LagEvent["position"
 function describeStall(stall: Incident, timeline: Timeline, group: GroupFacts): LagEvent {
   const { from, topic, partition, offset } = stall;
   const to = stall.to < group.takenAt ? stall.to : undefined;
+  const length = duration((to ?? group.takenAt) - from);
   const sentence =
     offset === undefined
-      ? text("Work waited without progress.")
-      : text("No progress at {0}.", `${shown(topic)}/${partition}@${offset}`);
+      ? text("Work waited without progress for {0}.", length)
+      : text("No progress at {0} for {1}.", `${shown(topic)}/${partition}@${offset}`, length);
   const effect = describeLag(timeline, from, to, group);
   const whole = effect ? joinSentences(sentence, effect.text) : sentence;
   return { kind: "stall", from, to, text: whole, isTrouble: true, position: toPosition(stall) };

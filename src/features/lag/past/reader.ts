@@ -26,12 +26,14 @@ interface Asked {
   readonly until: number;
   /** The last of the samples that have followed without a pause. */
   sampledUntil: number;
+  /** True: something has happened since, of which the server knows more than the samples. */
+  isOutdated?: boolean;
   /** Absent if the server has not told the members. */
   membersUntil?: number;
 }
 
 /**
- * Decides when the past is read: at first sight of a group, after a pause in sampling, and on request. In between, it
+ * Decides when the past is read: at first sight of a group, after a pause in sampling or a stall, and on request. In between, it
  * follows the members of groups that may be restarting. One read runs at a time, beside the samples.
  */
 export class PastReader {
@@ -64,6 +66,12 @@ export class PastReader {
     this.requestedMs = Math.min(Math.max(spanMs, this.requestedMs ?? 0, this.parts.limits.judged), MAX_PAST_MS);
     this.spanMs = Math.max(this.spanMs, this.requestedMs);
     this.retryAt = 0;
+  }
+
+  /** Reads a group's recent past again, for the exact time and cause of a change. */
+  outdate(id: string): void {
+    const asked = this.asked.get(id);
+    if (asked) asked.isOutdated = true;
   }
 
   /** Passes on the response of the last read. If `use` is cancelled, the next call gets it again. */
@@ -133,7 +141,7 @@ export class PastReader {
       if (!asked || asked.since > oldest) return { group, rank, since: oldest };
       const knownUntil = isRequested && now - asked.until >= limits.earliest ? asked.until : asked.sampledUntil;
       // The replay replaces the history, so it must cover what the rules look at. The overlap closes the curve.
-      return knownUntil < now
+      return knownUntil < now || asked.isOutdated
         ? { group, rank, since: Math.max(oldest, Math.min(knownUntil - limits.coarse, now - limits.judged)) }
         : [];
     });

@@ -4,7 +4,7 @@ import type { GroupPast, PartitionPast, PastBacklog } from "../../../core/contra
 import { verbatim } from "../../../core/text";
 import { MemberProgress } from "../elsewhere";
 import { isMemberless, type Limits } from "../facts";
-import { at, GroupHistory } from "../history";
+import { at, GroupHistory, knownAt } from "../history";
 import { buildGroupFacts, toStall } from "../judge";
 import { LAG_KINDS } from "../kinds";
 import { observe } from "../observe";
@@ -105,7 +105,8 @@ function noteEndingStalls(
   const haveLeft = isMemberless(next.phase) && !isMemberless(last.phase);
   const ending = last.partitions.flatMap((sample, row) => {
     const later = next.partitions[row];
-    const hasWaited = history.takenAt - at(history.waitingSince, row) >= limits.minStallTimeout;
+    const since = knownAt(history.standingSince, row) ?? at(history.waitingSince, row);
+    const hasWaited = history.takenAt - since >= limits.minStallTimeout;
     if (!hasWaited || !sample.lag || later?.lag === undefined) return [];
     const hasMoved = wasRead ? wasRead(sample, later) : later.committed !== sample.committed;
     const isSubscribed = topics?.includes(sample.topic) ?? !Number.isNaN(at(history.committedSince, row));
@@ -120,7 +121,7 @@ function noteEndingStalls(
     const stall = toStall(new PartitionVerdict(ruleFor(facts), facts), sample, group);
     if (!stall) continue;
     const { from = 0, to = time } = periods[row] ?? {};
-    const beganWithCommit = from > (seen.standstill?.waitingAfter ?? time);
+    const beganWithCommit = from < stall.from && from > (seen.standstill?.waitingAfter ?? time);
     // A stall that reaches the last sample would count as ongoing.
     history.timeline.addStall({ ...stall, from: beganWithCommit ? from : stall.from, to: Math.min(to, time - 1) });
   }

@@ -1,5 +1,5 @@
 // A group's verdict for places that have no details beside it: the Overview, the tooltip of a tree's row, and a watch.
-import { duration, joinSentences, type Text, text, time } from "../../../core/text";
+import { clockTime, duration, joinSentences, type Text, text } from "../../../core/text";
 import { isStanding } from "../../../features/lag/malformed-records";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import { headline } from "./group-rows";
@@ -12,7 +12,7 @@ export function describeFinding(group: GroupLag): Text {
   return [
     ...describeOldest(group),
     headline(group),
-    ...(lastProgressAt === undefined ? [] : [text("Last progress: {0}.", time(lastProgressAt))]),
+    ...(lastProgressAt === undefined ? [] : [text("Last progress: {0}.", clockTime(lastProgressAt))]),
     ...(malformed ? [text("The next record, {0}, is malformed.", malformed.name)] : []),
     ...(malformed && isStanding(group) ? [malformed.fault] : []),
   ].reduce(joinSentences);

@@ -112,22 +112,21 @@ function noteFurther(entries: readonly Entry[], write: TableWriter): Sentence[] 
   }));
 }
 
-/** Where connections differ, it names the latest time, so that it claims too much for none. */
+/** @param watchedSince that of the connection that was watched last, so that it claims too much for none */
 function describeKnown(connections: readonly ConnectionOverview[], watchedSince: number, write: TableWriter): Sentence {
   const pasts = connections.flatMap(({ connection, lag }) =>
     lag?.snapshot?.past ? { ...lag.snapshot.past, name: connectionLabel(connection) } : [],
   );
   const start = write.reader.now - RECENT_MS;
   const longer = pasts.filter(({ since }) => since < watchedSince - MIN_LONGER_MS);
-  const lagSince = Math.max(start, ...longer.map(({ since }) => since));
   const formatPeriod = (since: number) =>
     since > start ? text("since {0}", clockTime(since)) : text("for the last hour");
+  const ofLag = [...groupBy(longer, ({ since }) => Math.max(since, start))].map(([since, own]) =>
+    text("Past lag in {0} is known {1}.", own.map(({ name }) => name).join(", "), formatPeriod(since)),
+  );
   const known = longer.length
-    ? text(
-        "Past lag in {0} is known {1}. Other findings are known {2}, while they were checked.",
-        longer.map(({ name }) => name).join(", "),
-        formatPeriod(lagSince),
-        formatPeriod(watchedSince),
+    ? [...ofLag, text("Other findings are known {0}, while they were checked.", formatPeriod(watchedSince))].reduce(
+        joinSentences,
       )
     : text("Past findings are known {0}, while they were checked.", formatPeriod(watchedSince));
   const reasons = pasts.flatMap(({ name, why }) => (why ? write.say(text("{0} · {1}", name, why)) : []));

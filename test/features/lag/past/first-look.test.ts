@@ -99,6 +99,11 @@ describe("the first look at a group with a past", () => {
     assert.deepEqual(listStates(seen.slice(1)), ["OK"]);
   });
 
+  it("keeps naming one partition of a stall while their lags overtake each other", async () => {
+    const seen = await new World({ partitions: [(s) => [0, 2 * s], (s) => [0, s + 1_010]] }, NOW).follow(30);
+    assert.deepEqual([...new Set(seen.map(({ verdict }) => `${verdict.state} ${verdict.partition}`))], ["STALLED 1"]);
+  });
+
   it("names the fix for commits that are one too low, and stays calm when a quiet partition gets a record", async () => {
     const fed: Offsets = (s) => (s < 1_005 ? oneShort(s) : [s < 1_010 ? 9 : 10, 11]);
     const seen = await new World({ partitions: [busyOneShort, oneShort, fed] }, NOW).follow(20);
@@ -204,6 +209,17 @@ describe("the story of a group", () => {
   it("has no stall for a marker that waited for the next record", async () => {
     const fed: Offsets = (s) => [s < 615 ? 5 : 7, s < 610 ? 6 : 8];
     assert.deepEqual(listEvents(await look({ partitions: [fed], markers: [5, 7] })), []);
+  });
+
+  it("has the skip that ends a crash loop between two samples", async () => {
+    const skipped: Offsets = (s) => (s === 1_013 ? [6_001, 10 * s + 3] : steady(600, 1_014)(s));
+    const members = (s: number) => (s < 1_014 ? crashing(6)(s) : ["b"]);
+    const last = (await new World({ partitions: [skipped], members }, NOW).follow(20)).at(-1);
+    assert.deepEqual(last && listEvents(last), [
+      ["reset", 1_013, 1_013],
+      ["restarts", 602, 1_014],
+      ["stall", 600, 1_013],
+    ]);
   });
 
   it("has a crash loop as two lines", async () => {
