@@ -72,8 +72,10 @@ function formatPeak(past: readonly ApiLagPoint[], isTerminal: boolean): string {
   return peak === undefined ? "unknown" : isTerminal ? formatCount(peak) : peak;
 }
 
-const formatPeriod = ({ from, to }: ApiLagEvent, now: number): string =>
-  formatTime(from, now) + (to === from ? "" : ` to ${to === null ? "now" : formatTime(to, now)}`);
+function formatPeriod({ from, to }: ApiLagEvent, now: number): string {
+  const [start, end] = [formatTime(from, now), to === null ? "now" : formatTime(to, now)];
+  return start === end ? start : `${start} to ${end}`;
+}
 
 /** In this machine's zone, and with the date unless that is today's. */
 const formatTime = (at: number, now: number): string => render(clockTime(at), { ...english(), now });

@@ -74,7 +74,9 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
     { title: "READS", cell: ({ partitions }) => [...new Set(partitions.map(({ topic }) => topic))].join(", ") },
   ];
   const explain = (row: Judged) =>
-    style(row) || hasRemark(row) ? formatParagraph(row.verdict.text, 2, out, "dim") : [];
+    style(row) || hasRemark(row) || row.verdict.inputs.commitsOneShort
+      ? formatParagraph(row.verdict.text, 2, out, "dim")
+      : [];
   out.writeLines(formatTable(columns, groups, out, explain));
   if (groups.length && jobQueues.length) out.writeLines([""]);
   if (jobQueues.length)
@@ -82,7 +84,11 @@ export function printLag(result: ApiLag, terminal: Terminal): void {
   printPast(result, terminal);
   const caveats = new Set([...groups, ...jobQueues].flatMap(({ verdict }) => verdict.caveat ?? []));
   for (const caveat of caveats) printNote(caveat, terminal);
-  if (groups.length) printVerdict(groups.map(style), "group", complete, terminal);
+  // Consumers that keep rejoining without a commit are no alarm, but rule out "no known problem".
+  const groupStyles = groups.map((group) =>
+    group.verdict.state === "NO_COMMIT" && group.verdict.inputs.rejoins ? "dim" : style(group),
+  );
+  if (groups.length) printVerdict(groupStyles, "group", complete, terminal);
   const failed = jobQueues.reduce((sum, queue) => sum + (queue.failed ?? 0) + (queue.retrying ?? 0), 0);
   const isKnown =
     complete && !unchecked.length && jobQueues.every((queue) => queue.failed !== null && !queue.lowerBound);

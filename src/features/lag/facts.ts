@@ -70,6 +70,8 @@ export interface PartitionHistory {
   readonly standingSince?: number;
   readonly progressAt?: number;
   readonly keptUpAt?: number;
+  /** True: `course` begins before the first sample. */
+  readonly usesPast?: boolean;
   /** absent if the wait began with this sample, as it does in every sample of a busy partition */
   readonly standstill?: Standstill;
   /** true: an earlier sample of the current trend was judged as falling behind */
@@ -250,7 +252,7 @@ export interface Rule {
   /** For STALLED, if it is not the time that records have waited. */
   stalledFor?(facts: Facts): number | undefined;
   rejoins?(facts: Facts): number | undefined;
-  caveat?(facts: Facts): Text;
+  caveat?(facts: Facts): Text | undefined;
 }
 
 /** The end of most verdicts: "41 records waiting". */

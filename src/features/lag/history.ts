@@ -112,6 +112,8 @@ export class GroupHistory {
   /** The first sample that was not replayed from the server's past, and the first after the last pause in sampling. */
   sampledSince = Number.POSITIVE_INFINITY;
   resumedAt = Number.NaN;
+  /** When its consumers last started after a stop, according to the server's past. */
+  startedAt = 0;
   /** `GroupFacts.isOneShort` when the group was last judged. */
   wasOneShort = false;
   /** The key of the partition that the last verdict named, if that was a stall. */
@@ -181,7 +183,7 @@ export class GroupHistory {
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
     Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds });
-    Object.assign(moved, { sampledSince, resumedAt });
+    Object.assign(moved, { sampledSince, resumedAt, startedAt: this.startedAt });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();

@@ -132,7 +132,7 @@ function keepStalled(
 
 /** Undefined unless the verdict is STALLED. */
 export function toStall(
-  { stalledFor }: Verdict,
+  { stalledFor }: Pick<Verdict, "stalledFor">,
   sample: PartitionSample,
   { takenAt }: GroupFacts,
 ): Incident | undefined {
@@ -406,7 +406,8 @@ class JudgedGroup implements GroupLag {
   }
 
   story(since: number): GroupStory {
-    return buildStory(this.history.timeline, this.facts, this.verdict.rejoins !== undefined, since);
+    const { rejoins } = this.verdict.state === "NO_COMMIT" ? this.verdict.inputs : this.verdict;
+    return buildStory(this.history.timeline, this.facts, rejoins !== undefined, since);
   }
 
   get sample(): GroupSample {

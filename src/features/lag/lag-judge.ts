@@ -70,7 +70,7 @@ export class LagJudge {
     if (!history) return false;
     const { takenAt, standingSince, timeline } = history;
     const { count, at: changedAt = 0 } = timeline.membership.changes.at(-1) ?? {};
-    if (timeline.membership.hasUnrecorded) return true;
+    if (timeline.membership.hasUnrecorded || takenAt - changedAt < this.limits.restart) return true;
     if (!count && takenAt - changedAt > this.limits.judged) return false;
     return standingSince.some(
       (since, row) =>

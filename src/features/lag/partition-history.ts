@@ -55,6 +55,7 @@ export function buildPartitionHistory(
       waitingSince < takenAt
         ? { ...describeStandstill(history, row, group, record, passedAt), waitingAfter }
         : undefined,
+    usesPast: takenAt - (course?.span ?? 0) < history.sampledSince,
     wasGrowing: at(history.growingAt, row) > since,
     endThen: history.endThen[row] ?? 0n,
     committedSince: knownAt(history.committedSince, row),
@@ -80,7 +81,10 @@ export function buildPartitionHistory(
  */
 function findTrendStart(history: GroupHistory, row: number, { takenAt, limits }: GroupFacts): number {
   const needed = Math.max(1.5 * limits.evidence, (limits.commits + 1) * (knownAt(history.gap, row) ?? 0));
-  return Math.max(takenAt - limits.judged, Math.min(history.sampledSince, takenAt - needed));
+  return Math.max(
+    takenAt - limits.judged,
+    Math.min(history.sampledSince, Math.max(takenAt - needed, history.startedAt)),
+  );
 }
 
 /**

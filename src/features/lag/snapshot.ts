@@ -58,7 +58,7 @@ export interface Verdict {
   readonly lossIn?: number;
   /** set if that loss is near */
   readonly warning?: Text;
-  /** What the system cannot show, and so may be wrong in spite of OK or CATCHING_UP. */
+  /** What the system cannot show, and so may be wrong in spite of OK or CATCHING_UP, or harmless in spite of STALLED. */
   readonly caveat?: Text;
 }
 

@@ -2,7 +2,7 @@
 import { shown } from "../../../core/bytes";
 import { count, duration, joinSentences, plural, type Text, text } from "../../../core/text";
 import type { GroupFacts } from "../facts";
-import { exceedsDeployment, type KnownChange } from "./membership";
+import type { KnownChange } from "./membership";
 import type { Incident } from "./memory";
 import type { GroupStory, LagEvent } from "./story";
 import type { Timeline } from "./timeline";
@@ -48,7 +48,7 @@ function listEvents(timeline: Timeline, group: GroupFacts, isLooping: boolean): 
   const series = groupAbsences(listAbsences(changes, group), group);
   const ofMembers = series.flatMap((absences) =>
     absences.length >= MIN_SERIES
-      ? describeRestarts(absences, isLooping && absences === series.at(-1))
+      ? describeRestarts(absences, timeline, isLooping && absences === series.at(-1))
       : absences.flatMap((absence) => describeAbsence(absence, timeline, group)),
   );
   const ofOffsets = timeline.incidents
@@ -91,7 +91,11 @@ function groupAbsences(absences: readonly Absence[], { takenAt, limits }: GroupF
   return series;
 }
 
-function describeRestarts(absences: readonly Absence[], isOngoing: boolean): readonly LagEvent[] {
+function describeRestarts(
+  absences: readonly Absence[],
+  { incidents }: Timeline,
+  isOngoing: boolean,
+): readonly LagEvent[] {
   const joins = absences.flatMap(({ join }) => join ?? []);
   const [first, last] = [absences[0], joins.at(-1)];
   if (!first || !last) return [];
@@ -101,7 +105,10 @@ function describeRestarts(absences: readonly Absence[], isOngoing: boolean): rea
     client !== undefined && other === undefined
       ? plural(times, "{1} left and rejoined.", "{1} left and rejoined {0} times.", shown(client))
       : plural(times, "A consumer left, and one joined.", "Consumers left and rejoined {0} times.");
-  const isTrouble = exceedsDeployment(times, Math.max(...joins.map((join) => join.count ?? 0)));
+  const isTrouble =
+    isOngoing ||
+    (absences.length >= MIN_SERIES &&
+      incidents.some(({ kind, from, to }) => kind === "stall" && from < last.at && first.from < to));
   return [{ kind: "restarts", from: first.from, ...(!isOngoing && { to: last.at }), text: sentence, isTrouble }];
 }
 
@@ -109,7 +116,7 @@ function describeAbsence(absence: Absence, timeline: Timeline, group: GroupFacts
   const { from, to, isEmpty, isLowerBound, join } = absence;
   const ms = (to ?? group.takenAt) - from;
   if (!isEmpty || (ms < group.limits.earliest && (join || isLowerBound))) {
-    return isLowerBound ? [] : describeRestarts([absence], false);
+    return isLowerBound ? [] : describeRestarts([absence], timeline, false);
   }
   const effect = describeLag(timeline, from, to, group);
   // A group that is new, or unused, has had no outage.

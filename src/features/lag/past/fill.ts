@@ -80,6 +80,7 @@ function learnWait(history: GroupHistory, row: number, log: CommitLog, writtenAt
 
 /** Consumers that start after a stop get the full time for their first commit. */
 function restartWaits(history: GroupHistory, startedAt: number): void {
+  history.startedAt = startedAt;
   for (let row = 0; row < history.rows; row++) {
     if (!(at(history.waitingSince, row) < startedAt)) continue;
     history.waitingSince[row] = Math.min(startedAt, history.takenAt);

@@ -19,9 +19,6 @@ export interface Rejoins {
   readonly interval: number;
 }
 
-/** A deployment replaces each member once, and one may need a second attempt. */
-export const exceedsDeployment = (joins: number, maxMembers: number): boolean => joins >= maxMembers + 2;
-
 /** When the members of a group came and went. Samples miss quick restarts, so the server's records replace them. */
 export class Membership {
   changes: KnownChange[] = [];
@@ -83,6 +80,16 @@ export class Membership {
       lastAt = change.at;
     }
     return count ? { count, maxMembers, lastAt, interval } : undefined;
+  }
+
+  /** The first of the latest joins that are at most `maxInterval` apart. */
+  findFirstJoin(maxInterval: number): number | undefined {
+    let first: number | undefined;
+    for (const { at, joined } of this.changes.toReversed()) {
+      if ((first ?? at) - at > maxInterval) break;
+      if (joined) first = at;
+    }
+    return first;
   }
 
   /** When consumers last started after a stop of at least `minStop`, or after a time that is unknown. */

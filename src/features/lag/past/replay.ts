@@ -3,7 +3,7 @@ import type { GroupPhase, GroupSample, PartitionSample, Problem } from "../../..
 import type { GroupPast, PartitionPast, PastBacklog } from "../../../core/contract/lag-past";
 import { verbatim } from "../../../core/text";
 import { MemberProgress } from "../elsewhere";
-import { isMemberless, type Limits } from "../facts";
+import { isMemberless, type Limits, waited } from "../facts";
 import { at, GroupHistory, knownAt } from "../history";
 import { buildGroupFacts, toStall } from "../judge";
 import { LAG_KINDS } from "../kinds";
@@ -103,12 +103,13 @@ function noteEndingStalls(
   const { wasRead } = LAG_KINDS[last.kind];
   const { topics } = history.timeline.membership;
   const haveLeft = isMemberless(next.phase) && !isMemberless(last.phase);
+  const haveCome = isMemberless(last.phase) && !isMemberless(next.phase);
   const ending = last.partitions.flatMap((sample, row) => {
     const later = next.partitions[row];
     const since = knownAt(history.standingSince, row) ?? at(history.waitingSince, row);
     const hasWaited = history.takenAt - since >= limits.minStallTimeout;
     if (!hasWaited || !sample.lag || later?.lag === undefined) return [];
-    const hasMoved = wasRead ? wasRead(sample, later) : later.committed !== sample.committed;
+    const hasMoved = wasRead ? haveCome || wasRead(sample, later) : later.committed !== sample.committed;
     const isSubscribed = topics?.includes(sample.topic) ?? !Number.isNaN(at(history.committedSince, row));
     return hasMoved || (haveLeft && isSubscribed) ? { sample, row } : [];
   });
@@ -118,7 +119,14 @@ function noteEndingStalls(
   for (const { sample, row } of ending) {
     const seen = buildPartitionHistory(history, row, sample, group, undefined);
     const facts = { group, sample, seen, elsewhere: progress.elsewhere(row, sample) };
-    const stall = toStall(new PartitionVerdict(ruleFor(facts), facts), sample, group);
+    // A queue that nobody took from has no record of an outage, unless samples have seen one.
+    const wasUnread =
+      sample.queue && group.owners === "none" && history.timeline.membership.countAt(group.takenAt) !== 0;
+    const stall = toStall(
+      wasUnread ? { stalledFor: waited(facts) } : new PartitionVerdict(ruleFor(facts), facts),
+      sample,
+      group,
+    );
     if (!stall) continue;
     const { from = 0, to = time } = periods[row] ?? {};
     const beganWithCommit = from < stall.from && from > (seen.standstill?.waitingAfter ?? time);

@@ -145,9 +145,19 @@ export const KEPT_UP: Rule = {
   text: (facts) => text("Keeping up; {0}.", formatBacklog(facts)),
 };
 
+/**
+ * Whether the last commit passed all but the newest records. Rebalances add commits, so a short piece of the past can
+ * make the usual wait for the next one look like growth.
+ */
+function wasLevel({ group, seen }: Facts): boolean {
+  const { usesPast = false, progressAt = Number.NaN, passedAt = Number.NaN } = seen ?? {};
+  return usesPast && progressAt - passedAt <= group.limits.earliest / 2;
+}
+
 export const GROWING: Rule = {
   state: "FALLING_BEHIND",
-  holds: (facts) => clearly(1, facts) || keepsGrowing(facts) || (facts.seen?.course?.change ?? 0) > step(facts),
+  holds: (facts) =>
+    !wasLevel(facts) && (clearly(1, facts) || keepsGrowing(facts) || (facts.seen?.course?.change ?? 0) > step(facts)),
   rule: (facts) =>
     clearly(1, facts) || keepsGrowing(facts)
       ? text("The group is committing, but records are produced much faster than it consumes them.")

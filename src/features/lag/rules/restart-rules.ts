@@ -1,13 +1,13 @@
 // The rule for consumers that start again and again without getting further.
 import { clockTime, count, joinSentences, type Text, text } from "../../../core/text";
 import { type Facts, formatBacklog, type GroupFacts, iso, isShare, isTail, offset, type Rule } from "../facts";
-import { exceedsDeployment } from "../past/membership";
-import { isBehindTransaction, isOneShort } from "./standing-rules";
+import { isBehindTransaction, isOneShort, suspectShortCommit } from "./standing-rules";
 
 /** The number of joins since a time, if they are more than a deployment explains, and still go on. */
 export function countLoop({ membership, takenAt, limits }: GroupFacts, since: number): number | undefined {
   const rejoins = membership?.countRejoins(since, takenAt);
-  if (!rejoins || !exceedsDeployment(rejoins.count, rejoins.maxMembers)) return undefined;
+  // A deployment replaces each member once, and one may need a second attempt.
+  if (!rejoins || rejoins.count <= rejoins.maxMembers + 1) return undefined;
   // Supervisors double their delay after each crash.
   const patience = Math.min(Math.max(limits.restart, 2.5 * rejoins.interval), limits.judged);
   return takenAt - rejoins.lastAt <= patience ? rejoins.count : undefined;
@@ -59,4 +59,5 @@ export const CRASH_LOOP: Rule = {
     ),
   stalledFor: (facts) => facts.group.takenAt - standingSince(facts),
   rejoins: countRejoins,
+  caveat: suspectShortCommit,
 };

@@ -335,13 +335,12 @@ export function groupVerdict(group: GroupFacts): Verdict | undefined {
     const rule = text("Data that could not be read is not evaluated.");
     return verdict("UNKNOWN", rule, text("Cannot be evaluated: {0}", problem.why), { problem: problem.kind });
   }
-  const since = takenAt - group.limits.judged;
-  const rejoins =
-    sample.kind === "group" &&
-    sample.partitions.every(({ lag, problem }) => lag === undefined && !problem) &&
-    countLoop(group, since);
+  const isUncommitted =
+    sample.kind === "group" && sample.partitions.every(({ lag, problem }) => lag === undefined && !problem);
+  const since = isUncommitted && group.membership?.findFirstJoin(group.limits.judged);
+  const rejoins = since && countLoop(group, since);
   // Without a commit, nothing shows whether these consumers make progress, so this is no alarm.
-  if (rejoins)
+  if (since && rejoins)
     return verdict(
       "NO_COMMIT",
       NO_COMMIT_RULE,

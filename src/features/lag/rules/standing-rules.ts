@@ -64,6 +64,14 @@ export const TXN_TAIL: Rule = {
 
 export const isOneShort = ({ group, sample }: Facts): boolean => group.isOneShort === true && sample.lag === 1n;
 
+/** A single commit just before the last record looks the same whether that record has failed or was handled. */
+export const suspectShortCommit = ({ sample, seen }: Facts): Text | undefined =>
+  sample.lag === 1n &&
+  seen?.zeroAt === undefined &&
+  (seen?.record?.timestamp ?? Number.NaN) <= (seen?.progressAt ?? Number.NaN)
+    ? text("If the consumer has handled the one waiting record, it commits one too low. Commit the offset + 1.")
+    : undefined;
+
 export const ONE_SHORT: Rule = {
   state: "OK",
   holds: isOneShort,
@@ -221,6 +229,7 @@ export const STUCK: Rule = {
     caughtUpPartitions: facts.elsewhere?.caughtUp ?? null,
   }),
   text: formatStall,
+  caveat: suspectShortCommit,
 };
 
 /** Whether the consumer works through a backlog on its other partitions, which it may take one by one. */
@@ -242,4 +251,5 @@ export const STALLED: Rule = {
   },
   inputs: (facts) => ({ ...waiting(facts), patienceMs: stallTimeout(facts), longestGapMs: facts.seen?.gap ?? null }),
   text: formatStall,
+  caveat: suspectShortCommit,
 };

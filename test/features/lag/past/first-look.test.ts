@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { inEnglish } from "../../../../src/core/text";
 import type { GroupLag } from "../../../../src/features/lag/snapshot";
+import { Scenario, group as toGroup } from "../scenario";
 import { type Offsets, type Script, steady, toSecond, toTime, World } from "./world";
 
 const NOW = 1_002;
@@ -46,6 +47,21 @@ describe("the first look at a group with a past", () => {
       1_300,
     ],
     ["STALLED", "it fails on the last record of its only partition", { partitions: [(s) => [s < 40 ? 0 : 9, 10]] }],
+    [
+      "OK",
+      "it commits every 30 s, and did so every 8 s during a scale-up",
+      { partitions: [(s) => [10 * Math.min(24, s - (s % 8)), 10 * s + 3]] },
+      50,
+    ],
+    [
+      "UNKNOWN",
+      "a scheduled job has just begun its run",
+      {
+        partitions: [(s) => [s < 988 ? 10 * (s - (s % 45)) : 9_460, 10 * s + 3]],
+        members: (s) => ((s + 3) % 45 < 5 ? ["job"] : []),
+      },
+      989,
+    ],
     ["STOPPED", "its members have just left", { partitions: [steady(995)], members: away(999, 2_000) }],
     [
       "UNKNOWN",
@@ -149,6 +165,18 @@ describe("a crash loop", () => {
     assert.deepEqual([verdict.rejoins, verdict.inputs.committed], [7, "19100"]);
   });
 
+  it("names a commit that is one too low as the other cause if only the last record waits", async () => {
+    const { verdict } = await look({ partitions: [(s) => [s < 600 ? 0 : 9, 10]], members: crashing(6) });
+    assert.match(inEnglish(verdict.caveat ?? verdict.text), /one too low/);
+  });
+
+  it("has its true start and count before the first commit, and goes on", async () => {
+    const members = (s: number) => (s < 600 ? [] : crashing(6)(s));
+    const group = await look({ partitions: [], members }, 2_400);
+    assert.deepEqual([group.verdict.state, group.verdict.inputs.rejoins], ["NO_COMMIT", 300]);
+    assert.deepEqual(listEvents(group), [["restarts", 602, undefined]]);
+  });
+
   it("is STOPPED after the supervisor has given up", async () => {
     const { verdict } = await look({ partitions: [steady(600)], members: (s) => (s < 800 ? crashing(6)(s) : []) });
     assert.equal(verdict.state, "STOPPED");
@@ -220,6 +248,28 @@ describe("the story of a group", () => {
       ["restarts", 602, 1_014],
       ["stall", 600, 1_013],
     ]);
+  });
+
+  it("has no trouble in restarts that held nothing up", async () => {
+    const group = await look({ partitions: [steady()], members: crashing(6) });
+    assert.deepEqual(
+      group.story?.(0).events.map(({ isTrouble }) => isTrouble),
+      [false],
+    );
+  });
+
+  it("has the time in which nobody took from a queue", async () => {
+    const scenario = new Scenario(toTime(300));
+    const sample = toGroup([{ topic: "mail", partition: 0, lag: 0n, queue: { out: 1 } }], { kind: "queue" });
+    await scenario.take(0, [sample]);
+    const seconds = Array.from({ length: 30 }, (_, n) => 10 * n);
+    const backlogs = seconds.map((s) =>
+      s >= 100 && s < 240 ? { lag: BigInt(s), queue: { out: 0 } } : { lag: 0n, queue: { out: 1 } },
+    );
+    const groups = new Map([[sample.id, { times: seconds.map(toTime), partitions: [{ backlogs }] }]]);
+    const request = { groups: [sample], since: toTime(0), until: scenario.now };
+    await scenario.judge.fill({ request, past: { groups } }, new AbortController().signal);
+    assert.deepEqual(listEvents(scenario.group()), [["stall", 100, 239]]);
   });
 
   it("has a crash loop as two lines", async () => {
