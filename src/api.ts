@@ -474,7 +474,7 @@ export interface ApiGroupLag {
     readonly rule: string;
     readonly inputs: Readonly<Record<string, string | number | boolean | null>>;
     readonly text: string;
-    /** What the system cannot show, and so may be wrong in spite of `OK` or `CATCHING_UP`. */
+    /** What the system cannot show, and so may be wrong in spite of `OK` or `CATCHING_UP`, or harmless in spite of `STALLED`. */
     readonly caveat?: string;
     /** True: only the past shows this problem, so it fails no `--check`. A stall never has it. */
     readonly fromPast?: true;
