@@ -55,7 +55,7 @@ export interface GroupFacts {
   readonly membership?: Membership;
   /** True: its past is being read. */
   readonly awaitsPast?: boolean;
-  /** True: it seems to commit one offset too low; see `commitsOneShort`. */
+  /** True: it seems to commit one offset too low. Absent: it may. See `commitsOneShort`. */
   readonly isOneShort?: boolean;
 }
 

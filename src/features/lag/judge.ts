@@ -106,6 +106,7 @@ export function* judgeGroup(
   const eta = takesTurns(group, history) ? estimateTurns(partitions, trends) : undefined;
   const inTurns = eta === undefined ? undefined : catchingUpInTurns(group, (total ?? 0n) - leftLag, eta);
   history.wasOneShort = group.isOneShort === true;
+  if (group.isOneShort) history.timeline.withdrawStalls(group.sample.partitions);
   const worst = keepStalled(partitions, partitions[summary.worst], history);
   const byOffsets =
     (worst?.decided === CRASH_LOOP ? undefined : (groupVerdict(group) ?? inTurns)) ?? worst?.verdict ?? NOTHING;

@@ -100,14 +100,15 @@ function findLateArrival(
 ): { readonly since: number; readonly after?: number } | undefined {
   const position = nextReadableOffset(sample);
   if (position === undefined || isTail(record)) return undefined;
-  const first = isOneShort || !record ? position + 1n : (record.found ?? position);
+  const mayBeNoWork = !record || isOneShort !== false;
+  const first = mayBeNoWork ? position + 1n : (record.found ?? position);
   if (first === position || (history.endThen[row] ?? 0n) > first) return undefined;
   const found = findArrival(history, row, first);
   // A timestamp between the two samples is plausible, and more exact.
-  const stamp = isOneShort ? Number.NaN : (record?.timestamp ?? Number.NaN);
+  const stamp = mayBeNoWork ? Number.NaN : (record.timestamp ?? Number.NaN);
   const arrival = stamp > (found.after ?? found.since) && stamp < found.since ? { since: stamp, after: stamp } : found;
-  // An offset that was not read may be a marker. That doubt applies only to the past: samples have time to read it.
-  return record || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
+  // A mere doubt about the first offset discounts only the past, since samples have time to settle it.
+  return !mayBeNoWork || isOneShort || arrival.since < history.sampledSince ? arrival : { since: history.sampledSince };
 }
 
 /** @param passedAt when the next offset was the end of the log, if that was observed */

@@ -7,9 +7,13 @@ const MIN_SHORT_COMMITS = 2;
 
 /**
  * Whether a group seems to commit the offset of the last record that it has handled, instead of the next one. It never
- * reaches the end of any partition, and its commits stop just before a record that was already there.
+ * reaches the end of any partition, and its commits stop just before a record that was already there. Undefined if
+ * it looks so, but the times of all those commits are unknown.
  */
-export function commitsOneShort({ kind, type, partitions, leftTopics }: GroupSample, history: GroupHistory): boolean {
+export function commitsOneShort(
+  { kind, type, partitions, leftTopics }: GroupSample,
+  history: GroupHistory,
+): boolean | undefined {
   if (kind !== "group" || type === "share") return false;
   // A commit whose time is unknown may be older than its record, so it only supports other evidence.
   let [commits, undated] = [0, 0];
@@ -24,5 +28,6 @@ export function commitsOneShort({ kind, type, partitions, leftTopics }: GroupSam
     commits += at(history.shortCommits, row) || Number(sample.lag === 1n && writtenAt <= progressAt);
     if (sample.lag === 1n && Number.isNaN(progressAt) && !at(history.shortCommits, row)) undated++;
   }
-  return commits > 0 && commits + undated >= MIN_SHORT_COMMITS;
+  if (commits + undated < MIN_SHORT_COMMITS) return false;
+  return commits > 0 ? true : undefined;
 }

@@ -1,3 +1,4 @@
+import type { PartitionSample } from "../../../core/contract/lag";
 import { LagCurve } from "./curve";
 import { Membership } from "./membership";
 import type { Incident, TimelineMemory } from "./memory";
@@ -25,6 +26,15 @@ export class Timeline {
     );
     const first = overlapping.reduce((one, other) => (other.from < one.from ? other : one), stall);
     this.replace(overlapping, { ...first, to: Math.max(stall.to, ...overlapping.map(({ to }) => to)) });
+  }
+
+  /** Withdraws the stalls at commits that have turned out to be one too low. */
+  withdrawStalls(partitions: readonly PartitionSample[]): void {
+    const isAtShortCommit = ({ topic, partition, offset }: Incident) =>
+      partitions.some(
+        (one) => one.lag === 1n && one.topic === topic && one.partition === partition && `${one.committed}` === offset,
+      );
+    this.incidents = this.incidents.filter((incident) => incident.kind !== "stall" || !isAtShortCommit(incident));
   }
 
   /** A sample dates a reset only roughly, so the same reset from the server's records replaces it. */

@@ -62,6 +62,11 @@ describe("the first look at a group with a past", () => {
       },
       989,
     ],
+    [
+      "UNKNOWN",
+      "it commits one too low, and the log was just compacted",
+      { partitions: [busyOneShort, oneShort, oneShort], isCompacted: true },
+    ],
     ["STOPPED", "its members have just left", { partitions: [steady(995)], members: away(999, 2_000) }],
     [
       "UNKNOWN",
@@ -270,6 +275,13 @@ describe("the story of a group", () => {
     const request = { groups: [sample], since: toTime(0), until: scenario.now };
     await scenario.judge.fill({ request, past: { groups } }, new AbortController().signal);
     assert.deepEqual(listEvents(scenario.group()), [["stall", 100, 239]]);
+  });
+
+  it("loses a stall that turns out to be a commit that is one too low", async () => {
+    const late: Offsets = (s) => (s < 1_005 ? [s, s + 2] : busyOneShort(s));
+    const seen = await new World({ partitions: [(s) => [s < 40 ? 0 : 9, 10], late] }, NOW).follow(60);
+    const last = seen.at(-1);
+    assert.deepEqual([seen[0]?.verdict.state, last?.verdict.state, last && listEvents(last)], ["STALLED", "OK", []]);
   });
 
   it("has a crash loop as two lines", async () => {

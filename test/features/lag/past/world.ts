@@ -20,7 +20,7 @@ export interface Script {
   readonly markers?: readonly number[];
   readonly openAt?: bigint;
   readonly hasOldTimestamps?: boolean;
-  /** True: of its members, the server has only the last rebalance. */
+  /** True: the server has only the last rebalance, and the last commit of each partition. */
   readonly isCompacted?: boolean;
   readonly isDenied?: boolean;
   readonly isProduction?: boolean;
@@ -122,11 +122,13 @@ export class World implements LagSource {
     const seconds = range(until + 1);
     const looked = seconds.filter((s) => s >= since && s < until && (until - s) % (until - s <= 60 ? 5 : 30) === 0);
     const partitions = this.script.partitions.map((offsets, n) => {
-      const moves = seconds.filter((s) => s === 0 || offsets(s)[0] !== offsets(s - 1)[0]);
+      const moves = seconds
+        .filter((s) => s === 0 || offsets(s)[0] !== offsets(s - 1)[0])
+        .slice(this.script.isCompacted ? -1 : 0);
       const commits = {
         times: Float64Array.from(moves, toTime),
         offsets: BigInt64Array.from(moves, (s) => BigInt(offsets(s)[0])),
-        isWhole: true,
+        isWhole: !this.script.isCompacted,
       };
       if (this.script.hasOldTimestamps) return { commits };
       return {
