@@ -68,6 +68,16 @@ describe("documents", () => {
     redis.disconnect();
   });
 
+  it("follows the visible document if the title bar still passes the previous one", async () => {
+    const [previous, visible] = [key("doc:a/b"), key("doc:100%")];
+    for (const uri of [previous, visible]) await window.showTextDocument(uri, { preview: false });
+    await commands.executeCommand("clusterObserver.follow", previous, { groupId: 0 });
+    assert.equal(`${window.activeTextEditor?.document.uri}`, `${visible}`);
+    await commands.executeCommand("clusterObserver.follow", previous);
+    assert.equal(`${window.activeTextEditor?.document.uri}`, `${previous}`);
+    await commands.executeCommand("workbench.action.closeAllEditors");
+  });
+
   it("open any name exactly, through the Uri's text too", async () => {
     for (const name of NAMES) {
       const uri = key(`doc:${name}`);

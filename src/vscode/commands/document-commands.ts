@@ -33,8 +33,11 @@ export function documentCommands(
       if (open && open.toString() === tableUri()?.toString()) services.documents.refresh(open);
       else if (open) await services.documents.reload(open, new AbortController().signal);
     },
-    follow: (given?: Uri) => {
-      const uri = loadingUri() ?? given ?? window.activeTextEditor?.document.uri;
+    follow: (given?: Uri, titleBar?: { readonly groupId: number }) => {
+      // The title bar passes the previous document if the next one has finished loading just after the click.
+      const isOutdated =
+        titleBar && !window.visibleTextEditors.some(({ document }) => `${document.uri}` === `${given}`);
+      const uri = loadingUri() ?? (isOutdated ? undefined : given) ?? window.activeTextEditor?.document.uri;
       return uri && services.following.start(uri);
     },
     stopFollowing: (uri: Uri | undefined = window.activeTextEditor?.document.uri) =>
