@@ -116,9 +116,11 @@ function describeGroup(
   if (state === "deadLetters")
     return { subject, sentence, button: text("Show Queue"), ...locate("queue", connection, id) };
   const fixes = listRecordFixes(group, connection);
+  // The finding of a malformed record already ends with the likely cause.
+  const needsAdvice = !group.malformed && fixes?.some(({ action }) => action === "skipRecord");
   return {
     subject,
-    sentence: fixes?.some(({ action }) => action === "skipRecord") ? joinSentences(sentence, LOOP_ADVICE) : sentence,
+    sentence: needsAdvice ? joinSentences(sentence, LOOP_ADVICE) : sentence,
     fixes,
     button: text("Show Lag"),
     ...locate("lag", connection, id),
