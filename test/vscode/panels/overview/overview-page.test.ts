@@ -84,7 +84,7 @@ describe("the Overview", () => {
     const looping = verdict("STALLED", { rejoins: 190, topic: "gps", partition: 0 });
     for (const malformed of [undefined, { name: "gps/0@900", topic: "gps", fault: verbatim("Cut off.") }]) {
       const [card] = show([reader("a", "gps", "STALLED", { verdict: looping, malformed })]).cards;
-      assert.match(card?.text ?? "", /^why it is STALLED.*skip/);
+      assert.match(card?.text ?? "", malformed ? /^why it is STALLED.*Cut off\.$/ : /^why it is STALLED.*skip/);
       assert.deepEqual(
         card?.buttons?.map(({ label }) => label),
         ["Open Next Record", "Skip Next Record…", "Show Lag"],
