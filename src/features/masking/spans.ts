@@ -1,3 +1,4 @@
+import { countLeading } from "../../core/collections/count-leading";
 import { MASKED, WITHHELD } from "./mask";
 
 export interface Range {
@@ -34,13 +35,7 @@ export function replaceSpans(text: string, spans: readonly Span[]): string {
 
 /** The last of some sorted ranges that begins at or before a position. */
 export function findPreceding<T extends Range>(ranges: readonly T[], at: number): T | undefined {
-  let [low, high] = [0, ranges.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((ranges[middle]?.start ?? 0) <= at) low = middle + 1;
-    else high = middle;
-  }
-  return ranges[low - 1];
+  return ranges[countLeading(ranges, ({ start }) => start <= at) - 1];
 }
 
 /** @param spans from `mergeSpans` */

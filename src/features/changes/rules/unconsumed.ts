@@ -1,3 +1,4 @@
+import { countLeading } from "../../../core/collections/count-leading";
 import { getOrCreate, groupBy } from "../../../core/collections/group-by";
 import type { GroupSample, LagSample, PartitionSample, Position } from "../../../core/contract/lag";
 import { commitsSeldom, isThrowawayGroup, toGroupPattern } from "../../../core/frameworks/consumer-groups";
@@ -119,13 +120,7 @@ function findPosition(
 
 /** The number of records before an offset. */
 export function countBefore(records: readonly RecordChange[], offset: bigint): number {
-  let [low, high] = [0, records.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((records[middle] as RecordChange).record.offset < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countLeading(records, ({ record }) => record.offset < offset);
 }
 
 /** The number of new records that a group has read. Later records do not count, so a busy partition hides no stall. */

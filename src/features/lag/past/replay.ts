@@ -1,6 +1,6 @@
 // Turns what a server remembers into samples, and observes them as if the monitor had been running.
 import type { GroupPhase, GroupSample, PartitionSample, Problem } from "../../../core/contract/lag";
-import type { GroupPast, PartitionPast, PastBacklog } from "../../../core/contract/lag-past";
+import type { GroupPast, PartitionPast } from "../../../core/contract/lag-past";
 import { verbatim } from "../../../core/text";
 import { MemberProgress } from "../elsewhere";
 import { isMemberless, type Limits, waited } from "../facts";
@@ -60,7 +60,7 @@ function buildPartition(
   previous: PartitionSample | undefined,
 ): PartitionSample {
   const { topic, partition, queue, end: presentEnd = 0n } = present;
-  if (queue) return { topic, partition, queue: {}, ...buildBacklog(present, backlogs?.[index]) };
+  if (queue) return { topic, partition, queue: {}, ...(backlogs?.[index] ?? { problem: NOT_KEPT }) };
   const isUncommitted = commits ? commits.isWhole : present.lag === undefined && !present.problem;
   if (committed === undefined && isUncommitted) return { topic, partition };
   let end = ends?.[index];
@@ -71,11 +71,6 @@ function buildPartition(
   if (end > presentEnd) end = presentEnd;
   return { topic, partition, committed, end, lag: end - committed, member: ANY_MEMBER };
 }
-
-const buildBacklog = ({ queue }: PartitionSample, backlog: PastBacklog | undefined): Partial<PartitionSample> =>
-  backlog
-    ? { lag: backlog.lag, queue: { ...backlog.queue, holdsForLater: queue?.holdsForLater } }
-    : { problem: NOT_KEPT };
 
 function findPhase(
   history: GroupHistory,

@@ -17,6 +17,13 @@ const WITH_ISOLATION = 2;
 /** Numbers of partitions by topic. */
 export type Named = ReadonlyMap<string, readonly number[]>;
 
+interface OffsetsQuery {
+  readonly timestamp: bigint;
+  readonly isolation: Isolation;
+  /** How long the broker may wait for tiered storage. */
+  readonly timeoutMs?: number;
+}
+
 /** Receives the answer for one partition: its offset, or Kafka's error code (0: none), and the record's time or -1. */
 type Take = (partition: number, offset: bigint, error: number, timestamp: bigint) => void;
 
@@ -29,13 +36,13 @@ export async function askOffsets(
   cluster: Cluster,
   leader: number,
   wanted: Named,
-  { timestamp, isolation }: { readonly timestamp: bigint; readonly isolation: Isolation },
+  { timestamp, isolation, timeoutMs = 5_000 }: OffsetsQuery,
   createTake: (topic: string) => Take,
 ): Promise<void> {
   const request = {
     replicaId: -1,
     isolationLevel: isolation,
-    timeoutMs: 5_000,
+    timeoutMs,
     topics: [...wanted].map(([name, partitions]) => ({
       name,
       partitions: partitions.map((partitionIndex) => ({ partitionIndex, currentLeaderEpoch: -1, timestamp })),

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../core/collections/group-by";
 import type { Failure } from "../../../core/failure";
 import type { Cluster } from "../client/cluster";
-import { partitionText } from "../client/offsets";
+import { askOffsets, partitionText } from "../client/offsets";
 import { responseFailure } from "../client/protocol/errors";
 import type { TimeIndex } from "./time-index";
 
@@ -65,23 +65,18 @@ export class Lookups {
     const open = indexes.filter((index) => (isLatest ? index.size && index.latest === undefined : !index.find(time)));
     if (!open.length) return;
     const byPartition = new Map(open.map((index) => [index.log.partition, index]));
-    const timestamp = BigInt(time);
-    const partitions = open.map(({ log }) => ({ partitionIndex: log.partition, currentLeaderEpoch: -1, timestamp }));
-    const timeoutMs = Math.ceil(cluster.nodeTimeout);
-    const request = { replicaId: -1, isolationLevel: 0, timeoutMs, topics: [{ name: topic, partitions }] };
-    // `askOffsets` skips the timestamps of the response, which tell for how long an answer holds.
-    const response = await cluster.askNode(leader, "ListOffsets", request, 1);
-    for (const answer of response.list("topics").flatMap((one) => one.list("partitions"))) {
-      const [partition, error] = [answer.number("partitionIndex"), answer.number("errorCode")];
-      const stamp = { offset: answer.bigint("offset"), time: Number(answer.bigint("timestamp")) };
+    const wanted = new Map([[topic, [...byPartition.keys()]]]);
+    const request = { timestamp: BigInt(time), isolation: 0, timeoutMs: Math.ceil(cluster.nodeTimeout) } as const;
+    await askOffsets(cluster, leader, wanted, request, () => (partition, offset, error, timestamp) => {
+      const stamp = { offset, time: Number(timestamp) };
       const index = byPartition.get(partition);
-      if (!index) continue;
+      if (!index) return;
       if (isLatest) index.latest = error || stamp.time < 0 ? undefined : stamp.time;
       else if (!error) index.add(time, stamp);
       else {
         refused.add(index);
         this.failure ??= responseFailure(error, partitionText({ topic, partition }));
       }
-    }
+    });
   }
 }

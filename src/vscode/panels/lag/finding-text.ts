@@ -4,6 +4,10 @@ import { isStanding } from "../../../features/lag/malformed-records";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import { headline } from "./group-rows";
 
+export const LOOP_ADVICE = text(
+  "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
+);
+
 /** How long work has waited, the verdict with its likely cause, and the time of the last progress. */
 export function describeFinding(group: GroupLag): Text {
   const { malformed, verdict } = group;

@@ -16,6 +16,7 @@ import { QUEUE_EDITS } from "../queues/queue-edits";
 import { linkRules } from "../rule-links";
 import { findMalformed, type GetRecord, readNext } from "./blocking-record";
 import { findLagCaveat, groupTone } from "./figures";
+import { LOOP_ADVICE } from "./finding-text";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { headline } from "./group-rows";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "./partition-table";
@@ -103,9 +104,6 @@ const quoteRecord = ({ topic, partition }: PartitionSample, { offset, value = "n
 /** A crash loop at a well-formed record. Nothing here depends on the members, which come and go. */
 function chooseLoopStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   const { sample, verdict } = group;
-  const advice = text(
-    "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
-  );
   const held =
     group.partitions.find(({ sample: own }) => own.topic === verdict.topic && own.partition === verdict.partition) ??
     listHeldUp(group)[0];
@@ -115,7 +113,7 @@ function chooseLoopStep(group: GroupLag, getRecord?: GetRecord): NextStep {
   return {
     button: { ...PARTITION_ACTIONS.open, row },
     ...(next?.is === "read" && next.record && { quote: quoteRecord(held.sample, next.record) }),
-    ...(hasEditableOffsets(sample) && { advice, alternative: { ...PARTITION_ACTIONS.skip, row } }),
+    ...(hasEditableOffsets(sample) && { advice: LOOP_ADVICE, alternative: { ...PARTITION_ACTIONS.skip, row } }),
   };
 }
 

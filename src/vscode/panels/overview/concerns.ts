@@ -11,7 +11,7 @@ import { isProblem, type Severity } from "../../../features/rules/level";
 import { findInGroups, findInJobs, findInLocks, type TroubleFinding } from "../../../features/trouble/findings";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";
 import { connectionLabel } from "../../../systems/index";
-import { describeFinding } from "../lag/finding-text";
+import { describeFinding, LOOP_ADVICE } from "../lag/finding-text";
 import { headline } from "../lag/group-rows";
 import { groupName } from "../lag/kinds";
 import { hasEditableOffsets, PARTITION_ACTIONS, partitionRowId } from "../lag/partition-table";
@@ -38,10 +38,6 @@ interface Description extends Destination {
 
 export const MAX_NAME_LENGTH = 100;
 const MAX_ERROR_LENGTH = 140;
-
-const LOOP_ADVICE = text(
-  "Look for an error in the consumer's log. If it fails on this record, fix the consumer or skip the record.",
-);
 
 /** The verdict on a connection, also if its login was rejected. Undefined until the first read has ended. */
 export function getHealth({ health }: ConnectionOverview): Health | undefined {
