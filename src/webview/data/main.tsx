@@ -16,13 +16,13 @@ import type { DataSort, FromData, Problem, ToData } from "./protocol";
 import { Schema } from "./schema";
 import { SearchNotes } from "./search-status";
 import { Side } from "./side";
-import "../../../media/panel.css";
-import "../../../media/frame.css";
-import "../../../media/table.css";
-import "../../../media/details.css";
-import "../../../media/popups.css";
-import "../../../media/count.css";
-import "../../../media/data.css";
+import "../shared/page.css";
+import "../shared/frame.css";
+import "../shared/table.css";
+import "../shared/details.css";
+import "../shared/popups.css";
+import "../shared/count.css";
+import "./data.css";
 
 /** The state that survives a reload of the window. */
 interface Kept extends SashPositions {

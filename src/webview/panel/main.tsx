@@ -24,17 +24,17 @@ import { MissingStrip, ProblemStrip } from "./strips";
 import { useSuggestedRow } from "./suggested-row";
 import { Toolbar } from "./toolbar";
 import "uplot/dist/uPlot.min.css";
-import "../../../media/panel.css";
-import "../../../media/frame.css";
-import "../../../media/table.css";
-import "../../../media/details.css";
-import "../../../media/popups.css";
-import "../../../media/count.css";
-import "../../../media/diagram.css";
-import "../../../media/overview.css";
-import "../../../media/flow.css";
-import "../../../media/tiles.css";
-import "../../../media/search.css";
+import "../shared/page.css";
+import "../shared/frame.css";
+import "../shared/table.css";
+import "../shared/details.css";
+import "../shared/popups.css";
+import "../shared/count.css";
+import "./diagram.css";
+import "./overview.css";
+import "./flow.css";
+import "./tiles.css";
+import "./search/search.css";
 
 const vscode = acquireVsCodeApi<FromPanel, SavedState>();
 
