@@ -41,8 +41,7 @@ export class PlanPanel implements PanelKind<ShownPlan> {
     return {
       heading: buildHeading(plan, write),
       tabs: plan && buildTabs(plan, choices?.tab, write),
-      selects: true,
-      isGrouped: true,
+      filtering: "group",
       readsOnce: true,
       columns: [
         column("name", text("Name"), { grow: 6, minWidth: 210, essential: true, isName: true }),

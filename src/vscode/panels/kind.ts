@@ -1,5 +1,6 @@
 import type { Address } from "../../core/address";
 import type { LocaleContext, Text } from "../../core/text";
+import type { Decoded } from "../../core/values/decoded";
 import type { PanelId } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
@@ -43,6 +44,8 @@ export interface PanelKind<S> {
   visibleRow?(snapshot: S, row: string, view: RowView): Row | undefined;
   /** undefined if the row does not exist */
   details(snapshot: S, row: string, view: RowView): Details | undefined;
+  /** The whole value of a cell whose text is cut or formatted. Undefined: the cell itself has it. */
+  readCell?(snapshot: S, row: string, column: string): Promise<CellValue | undefined>;
   /** the content of copy and export: these rows, in this order */
   exported(snapshot: S, rows: readonly string[], choices?: Choices): ExportedRows | Promise<ExportedRows>;
   /**
@@ -91,6 +94,12 @@ export interface RowView {
 /** The content of the message "rows", with all rows. */
 export interface Table extends Content {
   readonly rows: readonly Row[];
+}
+
+export interface CellValue {
+  readonly value: Decoded;
+  /** What a condition calls it, such as `value.total`. Absent: it can only be searched for as text. */
+  readonly field?: string;
 }
 
 export interface Details {

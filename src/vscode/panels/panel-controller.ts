@@ -90,7 +90,7 @@ export class PanelController<S> {
   show(requested: InitialChoices): void {
     const { search: current = EVERYTHING, paused } = this.choices;
     const { search = current } = requested;
-    const readsAgain = this.frame?.searches === true && (!search.live || paused || !same(search, current));
+    const readsAgain = this.frame?.filtering === "search" && (!search.live || paused || !same(search, current));
     const wanted = readsAgain ? { ...requested, search } : requested;
     const choices = narrowed(this.choices, wanted);
     if (this.ready) {
@@ -238,7 +238,9 @@ export class PanelController<S> {
     if (choices.open !== before.open) this.rowOpened();
     const isOther = (name: keyof Choices) => !same(choices[name], before[name]);
     if (isOther("fields")) this.host.attempt(async () => this.host.keptFields?.write(choices.fields));
-    const selects = this.frame?.selects ? (["filter", "facets", "sort", "view"] as const) : [];
+    const { filtering } = this.frame ?? {};
+    const selects =
+      filtering === "select" || filtering === "group" ? (["filter", "facets", "sort", "view"] as const) : [];
     if (
       (["utc", "tab", "fields", "periodMs", ...selects] as const).some(isOther) ||
       !same(choices.search?.fields, before.search?.fields)

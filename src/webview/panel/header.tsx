@@ -12,7 +12,8 @@ import { EVERYTHING } from "./search/choices";
 /** The heading of a panel, with the controls that all panels share: the state of the updates, and the “…” menu. */
 export function Header(props: LinesProps) {
   const { model, state, frame } = props;
-  const { words, searches, readsOnce } = frame;
+  const { words, readsOnce } = frame;
+  const searches = frame.filtering === "search";
   const { paused } = state.choices;
   // A running search has its Stop button.
   const canPause = paused || !readsOnce || state.status.state === (searches ? "live" : "searching");
@@ -91,7 +92,7 @@ function StatusLine({ state: { status, taken, choices }, frame }: PanelProps) {
   const { words } = panel;
   const { state, nextAt } = status;
   // The switch and the progress of a search show its other states.
-  const showsState = state !== "done" && (!frame.searches || choices.paused);
+  const showsState = state !== "done" && (frame.filtering !== "search" || choices.paused);
   const asOf = taken?.at === undefined ? undefined : fill(words.taken, moment(taken.at, panel, Date.now()));
   const isLate = nextAt !== undefined && (state === "backingOff" || state === "failed");
   return (

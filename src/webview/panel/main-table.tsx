@@ -33,7 +33,8 @@ export function MainTable({
   const shown = useRef({ columns, lines });
   if (!editing) shown.current = { columns, lines };
 
-  const isFiltered = store.rows.length > 0 || (frame.selects && !frame.finds && isNarrowed(choices));
+  const isSelected = frame.filtering === "select" || frame.filtering === "group";
+  const isFiltered = store.rows.length > 0 || (isSelected && isNarrowed(choices));
   const isLoading = !taken || taken.isLoading;
   return (
     <>
@@ -104,9 +105,9 @@ function findServerOrder(columns: readonly Column[], view: string): Sort | undef
 /** The caveat of a filter or sort that has not seen all rows. */
 function describePartial({ state: { taken, choices, store }, frame }: Omit<PanelProps, "model">): string | undefined {
   if (!taken?.isPartial) return undefined;
-  const { words, locale, finds } = frame;
+  const { words, locale, filtering } = frame;
   const caveats = [
-    !finds && isNarrowed(choices) && words.filtersLoaded,
+    filtering !== "find" && isNarrowed(choices) && words.filtersLoaded,
     choices.sort && !taken.isSorted && store.rows.length > 0 && words.sortsLoaded,
   ];
   return fill(caveats.filter(Boolean).join(" "), figure(store.rows.length, locale));

@@ -98,7 +98,7 @@ function Panel({ model, state, frame }: PanelProps) {
     };
     // The focus returns to the cell or row that had it before a dialog. A search gives it to its box instead.
     const onFocus = () => {
-      if (document.activeElement !== document.body || model.state.frame?.searches) return;
+      if (document.activeElement !== document.body || model.state.frame?.filtering === "search") return;
       const find = (selector: string) => list.current?.querySelector<HTMLElement>(selector);
       (find(".cell-editor") ?? find("table:has(.active)"))?.focus({ preventScroll: true });
     };
@@ -124,10 +124,12 @@ function Panel({ model, state, frame }: PanelProps) {
       <main class={`panel ${side} ${fitsRows ? "few-rows" : ""}`} ref={top} aria-label={frame.title}>
         <Header {...props} />
         {overview || sections ? null : (
-          <div class="toolbar">{frame.searches ? <SearchTools {...props} /> : <Toolbar {...props} />}</div>
+          <div class="toolbar">
+            {frame.filtering === "search" ? <SearchTools {...props} /> : <Toolbar {...props} />}
+          </div>
         )}
         <ProblemStrip status={state.status} takenAt={taken?.at} onAction={model.act} onRetry={() => model.retry()} />
-        {frame.searches ? null : warnings}
+        {frame.filtering === "search" ? null : warnings}
         <div class="panes">
           <div class="list" ref={list} key={frame.tabs?.selected}>
             {overview ? (
@@ -160,7 +162,7 @@ function Panel({ model, state, frame }: PanelProps) {
             />
           )}
         </div>
-        {frame.searches ? (
+        {frame.filtering === "search" ? (
           <div class="search-notes">
             {warnings}
             <SearchNotes model={model} search={taken?.search} />
@@ -199,10 +201,10 @@ function useLines(
 ): readonly Line[] {
   const sort = taken?.isSorted ? undefined : (chosen ?? frame?.sort);
   const locale = frame?.locale ?? "en";
-  const local = frame?.finds ? "" : filter;
+  const local = frame?.filtering === "find" ? "" : filter;
   const narrowed = useMemo(
-    () => (frame?.isGrouped ? store.rows : filterRows(store.rows, { filter: local, facets })),
-    [store, local, facets, frame?.isGrouped],
+    () => (frame?.filtering === "group" ? store.rows : filterRows(store.rows, { filter: local, facets })),
+    [store, local, facets, frame?.filtering],
   );
   return useMemo(
     () => buildLines(narrowed, { sort, locale, isOpen: (row) => !folded.get(row) }),

@@ -96,7 +96,7 @@ export class PanelModel {
         this.set({ frame: message.frame, choices: message.choices });
         // Without saved state, a panel that the user never touched could not be restored.
         this.host.keep(message.choices);
-        if (message.frame.searches) this.restoreSearch();
+        if (message.frame.filtering === "search") this.restoreSearch();
         break;
       case "frameChanged":
         this.changeFrame(message.frame);
@@ -179,7 +179,7 @@ export class PanelModel {
     const before = this.state.frame;
     const isOtherTab = frame.tabs?.selected !== before?.tabs?.selected;
     this.set({ frame, ...(isOtherTab && { checked: undefined, editing: undefined }) });
-    if (frame.searches && !before?.searches) this.restoreSearch();
+    if (frame.filtering === "search" && before?.filtering !== "search") this.restoreSearch();
   }
 
   private restoreSearch(): void {

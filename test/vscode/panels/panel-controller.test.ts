@@ -336,7 +336,7 @@ describe("a panel that searches", () => {
   const searching = (kept: Partial<Choices>) =>
     new Stage(
       { ...choices, ...kept },
-      { gone: undefined, frame: () => ({ heading, columns: [], actions: [], noRows: "nothing", searches: true }) },
+      { gone: undefined, frame: () => ({ heading, columns: [], actions: [], noRows: "nothing", filtering: "search" }) },
     );
 
   it("reads again when it is reopened, visible or hidden, but not when its tab is selected", async () => {

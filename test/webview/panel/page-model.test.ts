@@ -44,7 +44,11 @@ describe("a page that shows one place after another", () => {
     });
     const show = (panel: string) => {
       page.receive({ type: "clear", visit: 1 });
-      page.receive({ type: "frame", frame: { searches: true }, choices: { panel, filter: "", facets: {} } } as ToPage);
+      page.receive({
+        type: "frame",
+        frame: { filtering: "search" },
+        choices: { panel, filter: "", facets: {} },
+      } as ToPage);
       return model;
     };
     show("orders").typed = "O-7";

@@ -47,7 +47,7 @@ describe("the search of a panel", () => {
 
   async function open(options: PanelOptions = {}): Promise<void> {
     panel = await panels.open(options);
-    const searching: Frame = { ...frame, title: "Search", searches: true, readsOnce: true };
+    const searching: Frame = { ...frame, title: "Search", filtering: "search", readsOnce: true };
     await panel.receive({ type: "frame", frame: searching, choices });
     await panel.receive(
       rowsMessage([groupRow(0), groupRow(1)], {
@@ -228,7 +228,7 @@ describe("the search of a panel", () => {
     const columns = [{ id: "value", label: "Value", showsMatches: true }];
     await panel.receive({
       type: "frame",
-      frame: { ...frame, columns, searches: true },
+      frame: { ...frame, columns, filtering: "search" },
       choices: { ...choices, search: { ...EVERYTHING, text: "O-1042" } },
     });
     const [before, after] = ['{"customer":"Wilhelmina Montgomery-Wood","order":"', '","city":"חיפה","total":12.5}'];
@@ -261,7 +261,7 @@ describe("the search of a panel", () => {
     const search = { ...EVERYTHING, text: '"id": "<b>' };
     await panel.receive({
       type: "frame",
-      frame: { ...frame, columns, searches: true },
+      frame: { ...frame, columns, filtering: "search" },
       choices: { ...choices, search, open: "a" },
     });
     await panel.receive(rowsMessage([{ id: "a", cells: { time: value, value } }]));
@@ -276,7 +276,7 @@ describe("the search of a panel", () => {
   it("counts from a header and opens a group with the keyboard, and keeps the count over a reload", async () => {
     await open();
     const columns = [{ id: "key", label: "Key", field: "key", sortable: true }];
-    const searching = { ...frame, columns, searches: true };
+    const searching = { ...frame, columns, filtering: "search" };
     await panel.receive({ type: "frame", frame: searching, choices });
     await panel.page.locator("th .sort").focus();
     for (const key of ["Alt+ArrowDown", "ArrowDown", "Enter"]) await press(key);

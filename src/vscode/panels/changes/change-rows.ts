@@ -55,8 +55,7 @@ export function buildFrame(state: ShownState, write: TableWriter): Omit<FramePar
   const column: TableWriter["column"] = (id, label, parts) => write.column(id, label, { ...parts, sortable: false });
   const action = (id: string, label: Text, icon: string) => ({ id, label: write.say(label), icon });
   return {
-    selects: true,
-    isGrouped: true,
+    filtering: "group",
     readsOnce: true,
     columns: [
       column("name", text("Name"), { grow: 4, minWidth: 200, essential: true, isName: true }),

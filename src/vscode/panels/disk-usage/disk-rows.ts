@@ -35,7 +35,7 @@ export function diskFrame(reader: LocaleContext, directory: Address, snapshot?: 
       badge: write.say(text("Disk Usage")),
       facts: snapshot ? listFacts(snapshot.measurement).map((fact) => write.fact(fact)) : [],
     },
-    selects: true,
+    filtering: "select",
     readsOnce: true,
     columns: [
       write.column("name", text("Name"), { grow: 4, minWidth: 150, isName: true }),

@@ -82,7 +82,11 @@ export function buildQuery({ filter, view }: Choices, timeZone: string | undefin
 /** @param path the labels of the database and the key */
 export function entryFrame(reader: LocaleContext, path: readonly string[], snapshot?: FollowedSnapshot): FrameParts {
   const write = new TableWriter(reader);
-  const frame = { heading: buildHeading(write, path, snapshot), finds: true, noRows: write.say(noRowsText(snapshot)) };
+  const frame = {
+    heading: buildHeading(write, path, snapshot),
+    filtering: "find" as const,
+    noRows: write.say(noRowsText(snapshot)),
+  };
   if (!snapshot) return { ...frame, readsOnce: true, columns: [], actions: [] };
   const { type, edits, query, dropped, obstacle } = snapshot;
   const { find, views, goTo } = LAYOUTS[type];

@@ -27,7 +27,7 @@ export function commandFrame(reader: LocaleContext, snapshot: PlacesSnapshot | u
   const write = new TableWriter(reader);
   const isLive = snapshot?.places.some(({ live, failure }) => live && !failure);
   return {
-    searches: true,
+    filtering: "search",
     readsOnce: true,
     withoutRange: true,
     filterLabel: write.say(text("Search Commands, Keys and Arguments")),

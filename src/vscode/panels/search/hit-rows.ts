@@ -56,7 +56,7 @@ export function searchFrame(
   // The time of a file may have a mark.
   const markWidth = snapshot?.hits.some(({ file }) => file) ? 30 : 0;
   return {
-    searches: true,
+    filtering: "search",
     readsOnce: true,
     columns: [
       write.column("time", text("Time"), {

@@ -73,7 +73,7 @@ export function usageFrame(
   const selected = findTab(choices);
   const onMany = edits.filter(({ many }) => many).map(toAction);
   return {
-    selects: true,
+    filtering: "select",
     readsOnce: true,
     heading: {
       name: write.say(text("Key Analysis")),

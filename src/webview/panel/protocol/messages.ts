@@ -3,7 +3,7 @@ import type { Words } from "../words";
 import type { Overview } from "./overview";
 import type { Query, SearchChoices, SearchView } from "./search";
 import type { Section, Sentence } from "./sections";
-import type { CellEdit, Column, Facet, Fields, Row, SelectionAction, Sort } from "./table";
+import type { CellAction, CellEdit, Column, Facet, Fields, Row, SelectionAction, Sort } from "./table";
 
 /**
  * The messages between the extension host and the webview of a panel; both sides compile this folder.
@@ -48,6 +48,15 @@ export interface Content {
   readonly missing: readonly Sentence[];
 }
 
+/**
+ * How the host narrows the rows of a table.
+ * - `search`: it runs the search that the user describes.
+ * - `find`: it asks the server for the rows that match the text of the filter.
+ * - `select`: it has too many rows to send all, so it filters and sorts them.
+ * - `group`: it also groups them, so the webview shows all that it gets.
+ */
+export type Filtering = "search" | "find" | "select" | "group";
+
 /** What surrounds the rows of a panel. It is sent again when it has changed. */
 export interface Frame {
   readonly title: string;
@@ -68,8 +77,8 @@ export interface Frame {
   readonly words: Words;
   /** BCP 47 */
   readonly locale: string;
-  /** true: the rows are found by a search, which the reader describes */
-  readonly searches?: boolean;
+  /** Absent: the webview has all rows, and filters them. */
+  readonly filtering?: Filtering;
   /** Present if the search box also takes queries. `start` is the pattern by which they begin, in any case. */
   readonly language?: { readonly name: string; readonly start: string; readonly example: string };
   /** true: nothing that is searched has a time */
@@ -80,8 +89,6 @@ export interface Frame {
   readonly withoutCount?: boolean;
   /** Present for a profiler, which has one place and counts while it is live. `by`: the fields of its summary. */
   readonly profiler?: { readonly summary: string; readonly by: readonly string[] };
-  /** true: the host finds the rows for the text of the filter, and the webview shows all that it gets */
-  readonly finds?: boolean;
   /** Says in the box how its text was understood, and sends "action" with an empty row id to change that. */
   readonly filterMode?: Action;
   /** ways to see the same data, the first by default: single keys, or keys by their pattern */
@@ -94,10 +101,6 @@ export interface Frame {
   readonly hasLongDetails?: boolean;
   /** true: it reads everything once, and not at intervals */
   readonly readsOnce?: boolean;
-  /** true: there are too many rows to send all, so that the host filters and sorts them */
-  readonly selects?: boolean;
-  /** true: the host also groups the rows, so the webview shows all that it gets */
-  readonly isGrouped?: boolean;
 }
 
 /** The user's choices. The webview keeps them in its state, so that they survive a reload of the window. */
@@ -215,6 +218,7 @@ export type FromPanel =
   | { readonly type: "more"; readonly place: string; readonly isAlways?: boolean }
   | { readonly type: "action"; readonly action: string; readonly row: string }
   | ({ readonly type: "edit" } & CellEdit)
+  | { readonly type: "cell"; readonly action: CellAction; readonly row: string; readonly column: string }
   /** one of `Frame.allActions` or `Frame.selection` */
   | { readonly type: "actionOnAll"; readonly action: string; readonly rows: readonly string[] }
   /** `rows`: ids of the rows in the table, in their order */

@@ -59,6 +59,8 @@ export type Cell =
       readonly link?: string;
       /** Present if a double click or F2 edits the cell: its exact text, which must be one line. */
       readonly edit?: string;
+      /** For a cell without `edit`: the ID of the row's action that a double click or F2 runs, or why nothing edits it. */
+      readonly instead?: { readonly action: string } | { readonly whyNot: string };
       readonly title?: string;
       /** the sort key, if it is not the text; decimal strings are compared as numbers of any size */
       readonly sort?: string | number;
@@ -169,6 +171,9 @@ export interface SelectionAction extends Action {
   /** Its words while a filter is set and no row is checked. It then takes the matching rows, and replaces `Frame.toolbar`. */
   readonly matching?: Pick<Action, "label" | "title">;
 }
+
+/** Copy, Filter by This Value and Find Everywhere. The host runs them, since a cell may show only a part of its value. */
+export type CellAction = "copy" | "filter" | "find";
 
 /** A text that the user has typed into a cell. */
 export interface CellEdit {
