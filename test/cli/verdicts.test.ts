@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LAG_RULES, LOCK_RULES } from "../../src/features/rules/catalog";
-import { VERDICT } from "../../src/vscode/panels/lag/figures";
 import { LOCK_STATE } from "../../src/vscode/panels/locks/lock-rows";
+import { VERDICT } from "../../src/vscode/panels/monitors/lag-figures";
 import { isTrouble, type StateWord } from "../../src/vscode/panels/table-writer";
 
 describe("the states that fail --check", () => {

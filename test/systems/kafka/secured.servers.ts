@@ -11,7 +11,7 @@ import { freePort } from "../../../dev/servers/process";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Values } from "../../../src/core/contract/system";
-import { getTable } from "../../../src/vscode/panels/search/page/system-tab";
+import { getTable } from "../../../src/vscode/panels/tabs/system-tab";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";

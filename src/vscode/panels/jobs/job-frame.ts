@@ -6,10 +6,10 @@ import { type LocaleContext, plural, type Text, text, verbatim } from "../../../
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { Fact, Tabs } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
-import { timeLag } from "../lag/figures";
+import { formatJobCount, STATE_LABELS } from "../monitors/job-states";
+import { timeLag } from "../monitors/lag-figures";
 import { TableWriter } from "../table-writer";
 import { COPY_JOB, JOB_ACTION_WORDS, type JobsSnapshot, offerActions, toActionOnAll } from "./job-actions";
-import { formatJobCount, STATE_LABELS } from "./job-states";
 import { listJobColumns } from "./job-table";
 import {
   buildLagAction,

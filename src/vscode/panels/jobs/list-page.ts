@@ -9,8 +9,8 @@ import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Cell } from "../../../webview/panel/protocol/table";
 import type { Action, Fact } from "../../../webview/shared/heading";
 import type { Table } from "../kind";
-import { groupTone, stateWord } from "../lag/figures";
 import { headline } from "../lag/group-rows";
+import { groupTone, stateWord } from "../monitors/lag-figures";
 import { isTrouble, type TableWriter } from "../table-writer";
 
 type AnyList = ListSnapshot<unknown, string>;

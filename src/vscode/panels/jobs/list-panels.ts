@@ -15,8 +15,8 @@ import { settings } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import type { PanelKind } from "../kind";
-import { rowWords } from "../lag/figures";
 import { groupName } from "../lag/kinds";
+import { rowWords } from "../monitors/lag-figures";
 import { Panels } from "../panels";
 import { getSubjectId, LIST_ACTIONS, toPageAddress } from "./list-page";
 

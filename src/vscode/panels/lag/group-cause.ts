@@ -12,10 +12,10 @@ import { type GroupLag, streamFigures, type VerdictState } from "../../../featur
 import { listLagRules } from "../../../features/rules/catalog";
 import { OPEN_LINK } from "../failure-link";
 import type { Cause, NextStep } from "../monitors/cause";
+import { findLagCaveat, groupTone } from "../monitors/lag-figures";
 import { QUEUE_EDITS } from "../queues/queue-edits";
 import { linkRules } from "../rule-links";
 import { findMalformed, type GetRecord, readNext } from "./blocking-record";
-import { findLagCaveat, groupTone } from "./figures";
 import { LOOP_ADVICE } from "./finding-text";
 import { CONNECTOR_ACTIONS, GROUP_ACTIONS } from "./group-fixes";
 import { headline } from "./group-rows";

@@ -9,9 +9,9 @@ import type { Section, Sentence } from "../../../webview/panel/protocol/sections
 import { OPEN_LINK, writeFailureLink } from "../failure-link";
 import type { Details } from "../kind";
 import { type Cause, collapse, withoutButton, withoutLink, writeCause, writeSentence } from "../monitors/cause";
+import { findLagCaveat, groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "../monitors/lag-figures";
 import { linkRules } from "../rule-links";
 import { isTrouble, TableWriter } from "../table-writer";
-import { findLagCaveat, groupLag, groupTone, rate, timeLag, timeLagMethod, VERDICT } from "./figures";
 import { explainFailedJobs, explainVerdict } from "./group-cause";
 import { GROUP_ACTIONS, listFixes } from "./group-fixes";
 import { isStoppedGroup } from "./group-rows";

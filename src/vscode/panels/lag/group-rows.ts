@@ -16,8 +16,8 @@ import {
 import type { Period } from "../../../webview/panel/protocol/sections";
 import type { Cell, Row } from "../../../webview/panel/protocol/table";
 import type { Table } from "../kind";
+import { cellWords, findLagCaveat, groupLag, rowTone, timeLagCell, VERDICT } from "../monitors/lag-figures";
 import { isTrouble, NONE, TableWriter, writeRows } from "../table-writer";
-import { cellWords, findLagCaveat, groupLag, rowTone, timeLagCell, VERDICT } from "./figures";
 import type { KindView } from "./kind-view";
 import { KIND_VIEWS, listViews } from "./kinds";
 import { sparkCell } from "./lag-spark";

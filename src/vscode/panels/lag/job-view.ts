@@ -3,8 +3,8 @@ import { JOB_STATES, type JobFigures, type JobState } from "../../../core/contra
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { count, plural, type Text, text, timestamp } from "../../../core/text";
 import { formatQueueName, jobFigures } from "../../../features/lag/job-rows";
-import { formatJobCount, STATE_LABELS } from "../jobs/job-states";
-import { timeLag } from "./figures";
+import { formatJobCount, STATE_LABELS } from "../monitors/job-states";
+import { timeLag } from "../monitors/lag-figures";
 import type { KindView } from "./kind-view";
 
 /** The last columns are hidden first. */

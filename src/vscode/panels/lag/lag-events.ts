@@ -4,8 +4,8 @@ import type { LagEvent } from "../../../features/lag/past/story";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import type { Section, Sentence } from "../../../webview/panel/protocol/sections";
 import type { Tone } from "../../../webview/shared/heading";
+import { groupTone } from "../monitors/lag-figures";
 import { isTrouble, type TableWriter } from "../table-writer";
-import { groupTone } from "./figures";
 
 /** The action that opens the record of an event. Its row is the record's name, such as `orders/2@1042`. */
 export const OPEN_POSITION = "openPosition";

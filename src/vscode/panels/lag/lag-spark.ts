@@ -3,8 +3,8 @@ import type { TrendPoint } from "../../../features/lag/past/story";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import type { Period } from "../../../webview/panel/protocol/sections";
 import type { Cell } from "../../../webview/panel/protocol/table";
+import { groupTone } from "../monitors/lag-figures";
 import type { TableWriter } from "../table-writer";
-import { groupTone } from "./figures";
 import { readPoints } from "./period";
 
 /** Number of points in a row's line chart. */

@@ -29,14 +29,24 @@ import { activateJobs } from "../jobs/jobs";
 import { toPageAddress } from "../jobs/list-page";
 import type { ShowList } from "../jobs/list-panels";
 import type { PanelKind } from "../kind";
+import {
+  cellWords,
+  groupLag,
+  groupTone,
+  rate,
+  rowTone,
+  rowWords,
+  stateWord,
+  timeLag,
+  VERDICT,
+} from "../monitors/lag-figures";
 import { activatePending } from "../pending/pending";
 import { SET_POSITION } from "../pending/pending-frame";
+import { findEdit } from "../place-offer";
 import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
-import { findEdit } from "../search/place-offer";
 import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE, TableWriter } from "../table-writer";
 import type { Watches } from "../watches";
-import { cellWords, groupLag, groupTone, rate, rowTone, rowWords, stateWord, timeLag, VERDICT } from "./figures";
 import { describeFinding } from "./finding-text";
 import { lagFrame } from "./frame";
 import { actOnPartition, openPosition } from "./group-actions";

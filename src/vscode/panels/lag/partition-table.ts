@@ -6,8 +6,8 @@ import { inSense } from "../../../core/wording/in-sense";
 import { type GroupLag, type PartitionLag, VERDICTS } from "../../../features/lag/snapshot";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Cell, Mark, Row } from "../../../webview/panel/protocol/table";
+import { offset, partitionLag, problemWord, rate, stateWord, timeLagCell } from "../monitors/lag-figures";
 import { formatLowerBound, NONE, TableWriter } from "../table-writer";
-import { offset, partitionLag, problemWord, rate, stateWord, timeLagCell } from "./figures";
 
 /** The actions on a partition's row. The ids of `skip` and `reset` are those of their edits. */
 export const PARTITION_ACTIONS = {

@@ -1,7 +1,7 @@
 import { count, type Text, text } from "../../../core/text";
 import { describeDeadLetters } from "../../../core/wording/dead-letter-text";
 import type { GroupLag } from "../../../features/lag/snapshot";
-import { rowWords } from "./figures";
+import { rowWords } from "../monitors/lag-figures";
 import { needsLook } from "./group-rows";
 
 /** What the tree says of a broker's queue, the trouble first. Undefined for other rows, and if the node says it better. */

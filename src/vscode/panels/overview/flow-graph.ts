@@ -10,9 +10,9 @@ import type { GroupLag } from "../../../features/lag/snapshot";
 import type { Rates } from "../../../features/overview/metrics-history";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";
 import type { Tone } from "../../../webview/shared/heading";
-import { groupLag, rate, rowTone, rowWords } from "../lag/figures";
 import { needsLook } from "../lag/group-rows";
 import { groupName, streamName } from "../lag/kinds";
+import { groupLag, rate, rowTone, rowWords } from "../monitors/lag-figures";
 import { type Destination, locate } from "./links";
 
 export type BoxRole = "topic" | "stream" | "queue" | "exchange" | "group" | "workers";

@@ -6,8 +6,8 @@ import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/ove
 import { connectionLabel, findSystem } from "../../../systems/index";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { FrameParts, Table } from "../kind";
-import { getTable, tabFrame, tabTable } from "../search/page/system-tab";
 import { TableWriter } from "../table-writer";
+import { getTable, tabFrame, tabTable } from "../tabs/system-tab";
 import { getHealth } from "./concerns";
 import { locate, writeLink } from "./links";
 import { findOldestRead } from "./overview-page";

@@ -7,7 +7,7 @@ import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/ove
 import { connectionLabel, findSystem } from "../../../systems/index";
 import type { Block, Tile, TileFigure } from "../../../webview/panel/protocol/overview";
 import { STATES } from "../health/health-rows";
-import { rate } from "../lag/figures";
+import { rate } from "../monitors/lag-figures";
 import { NONE, type StateWord, type TableWriter } from "../table-writer";
 import { getHealth, isDisconnected } from "./concerns";
 import { locate, writeLink } from "./links";

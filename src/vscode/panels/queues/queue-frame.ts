@@ -5,8 +5,8 @@ import type { QueueSnapshot } from "../../../observer/pages/queue-reading";
 import type { Column } from "../../../webview/panel/protocol/table";
 import type { Action } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
-import { getTable, tabFrame } from "../search/page/system-tab";
 import type { TableWriter } from "../table-writer";
+import { getTable, tabFrame } from "../tabs/system-tab";
 import { messageFrame } from "./message-rows";
 import { QUEUE_EDITS } from "./queue-edits";
 

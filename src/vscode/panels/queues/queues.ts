@@ -14,9 +14,9 @@ import { openDocument, PREVIEW, SHOW_QUEUES, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
-import { exportTab, tabDetails, tabTable } from "../search/page/system-tab";
-import { findEdit } from "../search/place-offer";
+import { findEdit } from "../place-offer";
 import { TableWriter } from "../table-writer";
+import { exportTab, tabDetails, tabTable } from "../tabs/system-tab";
 import { COPY_PAYLOAD, exportMessages, findMessage, formatPayload, messageDetails, messageTable } from "./message-rows";
 import { MESSAGES_TAB, OPEN_JSON, OPEN_QUEUE, queueFrame, REVEAL, resolveTab, SHOW_LAG } from "./queue-frame";
 

@@ -37,8 +37,8 @@ import { staysPaused } from "../../../webview/panel/search/choices";
 import type { CountChoices } from "../../../webview/shared/count";
 import type { CountSnapshot } from "../../count/groups-view";
 import type { PanelSubscription } from "../kind";
+import { findSearchOffer, findUnit, isOnlyPlace } from "../place-offer";
 import { PanelCount } from "./panel-count";
-import { findSearchOffer, findUnit, isOnlyPlace } from "./place-offer";
 import { PROFILER_SHARE, ProfilerControl } from "./profiler-control";
 import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange, toFieldSort } from "./queries";
 

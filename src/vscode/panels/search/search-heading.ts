@@ -6,9 +6,9 @@ import type { Sessions } from "../../../observer/sessions";
 import { connectionLabel, labelPath } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import type { Fact, Heading } from "../../../webview/shared/heading";
+import { findPlaceOffer, findSearchOffer, findUnit, isOnlyPlace, listEditActions } from "../place-offer";
 import type { TableWriter } from "../table-writer";
 import type { PlacesSnapshot } from "./panel-search";
-import { findPlaceOffer, findSearchOffer, findUnit, isOnlyPlace, listEditActions } from "./place-offer";
 import { getUnitWords } from "./units";
 
 export const CHOOSE_PLACES = "choosePlaces";

@@ -9,8 +9,8 @@ import type { ExportedRows } from "../../../../observer/exports/exported-rows";
 import { lagRecords } from "../../../../observer/exports/lag-export";
 import type { Action } from "../../../../webview/shared/heading";
 import type { FrameParts, Table } from "../../kind";
-import { groupLag, membersCell, rowTone, rowWords, timeLagCell } from "../../lag/figures";
 import { headline } from "../../lag/group-rows";
+import { groupLag, membersCell, rowTone, rowWords, timeLagCell } from "../../monitors/lag-figures";
 import { type TableWriter, writeRows } from "../../table-writer";
 
 export const SHOW_LAG = "showLag";

@@ -5,7 +5,7 @@ import { count, plural, type Text, text, time, verbatim } from "../../../../core
 import { CONSUMERS_TAB, type PageState, SEARCH_TAB } from "../../../../observer/pages/page-reading";
 import { getParts } from "../../../../observer/search/hit-parts";
 import type { Fact, Tab, Tabs } from "../../../../webview/shared/heading";
-import { rowTone } from "../../lag/figures";
+import { rowTone } from "../../monitors/lag-figures";
 import { formatLowerBound, isTrouble, type TableWriter } from "../../table-writer";
 import type { PageSnapshot } from "./page-search";
 

@@ -5,9 +5,9 @@ import type { HistogramScope } from "../../../../core/contract/histogram";
 import { duration, type Text, text } from "../../../../core/text";
 import type { HistogramState } from "../../../../observer/pages/page-reading";
 import type { Position, SearchView } from "../../../../webview/panel/protocol/search";
+import { isOnlyPlace } from "../../place-offer";
 import type { TableWriter } from "../../table-writer";
 import type { PlacesSnapshot } from "../panel-search";
-import { isOnlyPlace } from "../place-offer";
 import { parsePartitions, parsePosition } from "../queries";
 import { hasUnreadPart } from "../search-view";
 

@@ -5,7 +5,7 @@ import type { LagService } from "../../../../observer/monitors/lag-service";
 import { SECTION, settings } from "../../../settings";
 import { toUri } from "../../../uris";
 import type { FeatureContext } from "../../context";
-import { findEdit } from "../place-offer";
+import { findEdit } from "../../place-offer";
 import type { PageHost } from "./with-pages";
 
 /** Connects pages to the editor's settings, edits and other panels. */

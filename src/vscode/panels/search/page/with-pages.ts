@@ -7,14 +7,14 @@ import { CONSUMERS_TAB, type PageReadingParts, SEARCH_TAB } from "../../../../ob
 import type { Choices } from "../../../../webview/panel/protocol/messages";
 import type { SearchChoices } from "../../../../webview/panel/protocol/search";
 import type { PanelKind, Table } from "../../kind";
+import { findPlaceOffer, isOnlyPlace, listEditActions } from "../../place-offer";
 import { TableWriter } from "../../table-writer";
+import { exportTab, getTable, SHOW_PARTITION, tabDetails, tabFrame, tabTable } from "../../tabs/system-tab";
 import type { PlacesSnapshot } from "../panel-search";
-import { findPlaceOffer, isOnlyPlace, listEditActions } from "../place-offer";
 import { consumersFrame, consumersTable, exportConsumers, SHOW_LAG, SHOW_UNREAD } from "./consumers-tab";
 import { listPageFacts, listTabs } from "./page-heading";
 import { withHistogram } from "./page-histogram";
 import { PageSearch, type PageSnapshot, resolveTab } from "./page-search";
-import { exportTab, getTable, SHOW_PARTITION, tabDetails, tabFrame, tabTable } from "./system-tab";
 
 /** What a page needs of the editor. */
 export interface PageHost

@@ -1,16 +1,16 @@
 // A tab whose content a system supplies: a table such as the partitions, or documents such as the schemas.
-import { formatAddress } from "../../../../core/address";
-import { chosenBy } from "../../../../core/collections/group-by";
-import type { TabColumn, TabContent, TabDocument, TabRow, TabTable } from "../../../../core/contract/place-page";
-import { coverageOf, missingGap } from "../../../../core/coverage";
-import { inEnglish, plural, text } from "../../../../core/text";
-import type { ExportedRows } from "../../../../observer/exports/exported-rows";
-import type { Section } from "../../../../webview/panel/protocol/sections";
-import type { Cell, Column, Row } from "../../../../webview/panel/protocol/table";
-import type { Action } from "../../../../webview/shared/heading";
-import { OPEN_LINK } from "../../failure-link";
-import type { Details, FrameParts, Table } from "../../kind";
-import { type TableWriter, writeRows } from "../../table-writer";
+import { formatAddress } from "../../../core/address";
+import { chosenBy } from "../../../core/collections/group-by";
+import type { TabColumn, TabContent, TabDocument, TabRow, TabTable } from "../../../core/contract/place-page";
+import { coverageOf, missingGap } from "../../../core/coverage";
+import { inEnglish, plural, text } from "../../../core/text";
+import type { ExportedRows } from "../../../observer/exports/exported-rows";
+import type { Section } from "../../../webview/panel/protocol/sections";
+import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
+import type { Action } from "../../../webview/shared/heading";
+import { OPEN_LINK } from "../failure-link";
+import type { Details, FrameParts, Table } from "../kind";
+import { type TableWriter, writeRows } from "../table-writer";
 
 export const SHOW_PARTITION = "showPartition";
 

@@ -1,12 +1,12 @@
 // What systems declare about the places that a panel searches.
-import { type Address, formatAddress } from "../../../core/address";
-import type { Edit } from "../../../core/contract/edit";
-import type { PageEdit, PlaceOffer, SearchUnit } from "../../../core/contract/place-page";
-import type { Sessions } from "../../../observer/sessions";
-import { findSystem } from "../../../systems/index";
-import type { SearchChoices } from "../../../webview/panel/protocol/search";
-import type { Action } from "../../../webview/shared/heading";
-import type { TableWriter } from "../table-writer";
+import { type Address, formatAddress } from "../../core/address";
+import type { Edit } from "../../core/contract/edit";
+import type { PageEdit, PlaceOffer, SearchUnit } from "../../core/contract/place-page";
+import type { Sessions } from "../../observer/sessions";
+import { findSystem } from "../../systems/index";
+import type { SearchChoices } from "../../webview/panel/protocol/search";
+import type { Action } from "../../webview/shared/heading";
+import type { TableWriter } from "./table-writer";
 
 const findSystemAt = (sessions: Sessions, place: Address) => findSystem(sessions.connection(place)?.system ?? "");
 
