@@ -11,7 +11,7 @@ import { type Field, parseField } from "./fields";
 import { EXPECTED_OPERATOR, syntaxError, type Token, tokenize } from "./tokens";
 import { VALUE_TYPES } from "./unwrap";
 
-const MAX_LENGTH = 10_000;
+export const MAX_EXPRESSION_LENGTH = 10_000;
 const MAX_DEPTH = 50;
 
 /**
@@ -21,8 +21,12 @@ const MAX_DEPTH = 50;
  * @param resolve finds the fields of items that are not records, such as the columns of a table
  */
 export function parseExpression(input: string, zone?: TimeZone, resolve = parseField): Condition {
-  if (input.length > MAX_LENGTH)
-    throw syntaxError(input, MAX_LENGTH, text("it is longer than {0} characters", count(MAX_LENGTH)));
+  if (input.length > MAX_EXPRESSION_LENGTH)
+    throw syntaxError(
+      input,
+      MAX_EXPRESSION_LENGTH,
+      text("it is longer than {0} characters", count(MAX_EXPRESSION_LENGTH)),
+    );
   return new Parser(tokenize(input), input, zone, resolve).whole();
 }
 
