@@ -27,14 +27,18 @@ export const CONSOLE_LANGUAGES: Entry[] = [
     aliases: ["%language.console%"],
     extensions: [".redis"],
     firstLine: "^# Target: cluster://",
-    configuration: "./media/console.language-configuration.json",
+    configuration: "./media/grammars/console.language-configuration.json",
   },
   { id: RESPONSES_LANGUAGE, aliases: ["%language.responses%"] },
 ];
 
 export const CONSOLE_GRAMMARS: Entry[] = [
-  { language: CONSOLE_LANGUAGE, scopeName: "source.cluster-redis", path: "./media/console.tmLanguage.json" },
-  { language: RESPONSES_LANGUAGE, scopeName: "source.cluster-responses", path: "./media/responses.tmLanguage.json" },
+  { language: CONSOLE_LANGUAGE, scopeName: "source.cluster-redis", path: "./media/grammars/console.tmLanguage.json" },
+  {
+    language: RESPONSES_LANGUAGE,
+    scopeName: "source.cluster-responses",
+    path: "./media/grammars/responses.tmLanguage.json",
+  },
 ];
 
 export const CONSOLE_SETTINGS: Entry = {

@@ -2,7 +2,7 @@
 import { systems } from "../src/systems/index";
 import { type Entry, ID, SINGLE_TREE, viewId } from "./manifest-entry";
 
-const icon = "media/activity-bar.svg";
+const icon = "media/icons/activity-bar.svg";
 
 /**
  * An extension cannot resize a view. VS Code applies `initialSize` only to a view that appears expanded, and that it
@@ -40,7 +40,7 @@ export function views(): Entry {
   };
 }
 
-/** The steps of the walkthrough, each with its picture in media/. */
+/** The steps of the walkthrough, each with its picture in media/pictures/. */
 const STEPS = {
   connect: "wizard",
   browse: "browse",
@@ -67,7 +67,7 @@ export const walkthrough = (): Entry => ({
     id,
     title: `%walkthrough.${id}.title%`,
     description: `%walkthrough.${id}%`,
-    media: { image: `media/${picture}.png`, altText: `%walkthrough.${id}.title%` },
+    media: { image: `media/pictures/${picture}.png`, altText: `%walkthrough.${id}.title%` },
     ...(id === "connect" && { completionEvents: CONNECTED }),
   })),
 });

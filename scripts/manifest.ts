@@ -454,12 +454,12 @@ function ownLanguages(): Entry {
   const { json, text } = OWN_LANGUAGES;
   return {
     languages: [
-      { id: json, aliases: ["%language.json%"], configuration: "./media/json.language-configuration.json" },
+      { id: json, aliases: ["%language.json%"], configuration: "./media/grammars/json.language-configuration.json" },
       { id: text, aliases: ["%language.text%"] },
       ...CONSOLE_LANGUAGES,
     ],
     grammars: [
-      { language: json, scopeName: "source.json.cluster-observer", path: "./media/json.tmLanguage.json" },
+      { language: json, scopeName: "source.json.cluster-observer", path: "./media/grammars/json.tmLanguage.json" },
       ...CONSOLE_GRAMMARS,
     ],
     configurationDefaults: {

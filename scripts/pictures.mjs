@@ -1,4 +1,4 @@
-// npm run pictures [-- NAME …]: takes the pictures in media/ from the example shop, in the installed vsix.
+// npm run pictures [-- NAME …]: takes the pictures in media/pictures/ from the example shop, in the installed vsix.
 import { install, run } from "./install.mjs";
 import { runNode } from "./setup/node.mjs";
 import { activateFetched } from "./setup/provide.mjs";

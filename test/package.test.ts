@@ -53,7 +53,7 @@ describe("the vsix", () => {
       "dist/store-worker.js",
       "l10n/bundle.l10n.zh-cn.json",
     ];
-    for (const name of [...wanted, "media/activity-bar.svg", ...systems.map(({ id }) => `dist/${id}.js`)]) {
+    for (const name of [...wanted, "media/icons/activity-bar.svg", ...systems.map(({ id }) => `dist/${id}.js`)]) {
       assert.ok(names.includes(name), name);
     }
   });
@@ -134,7 +134,12 @@ describe("the vsix", () => {
       for (const [, path = ""] of content.toString().matchAll(/\]\(([\w./-]+)[#)]/g))
         targets.push(posix.join(posix.dirname(name), path).toLowerCase());
     }
-    for (const path of ["docs/guide/start.md", "dist/manual.md", "dev/demo/checkout/readme.md", "media/edit.png"])
+    for (const path of [
+      "docs/guide/start.md",
+      "dist/manual.md",
+      "dev/demo/checkout/readme.md",
+      "media/pictures/edit.png",
+    ])
       assert.ok(targets.includes(`extension/${path}`), path);
     assert.deepEqual(
       targets.filter((target) => !files.has(target)),

@@ -129,7 +129,7 @@ describe("a feature", () => {
   it("has an icon for its panel in both themes", () => {
     const icons = features.flatMap(({ id }) => [`${id}-light.svg`, `${id}-dark.svg`]);
     assert.deepEqual(
-      icons.filter((icon) => !existsSync(join(SRC, "../media", icon))),
+      icons.filter((icon) => !existsSync(join(SRC, "../media/icons", icon))),
       [],
     );
   });

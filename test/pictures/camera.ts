@@ -60,7 +60,7 @@ export async function fitView({ page }: OpenedWorkbench, title: string, rows: nu
   await page.mouse.up();
 }
 
-/** Saves an area of the window as `media/<name>.png`, without notifications and with the pointer out of the way. */
+/** Saves an area of the window as `media/pictures/<name>.png`, without notifications and with the pointer out of the way. */
 export async function shoot({ page }: OpenedWorkbench, name: string, area: keyof typeof AREAS): Promise<void> {
   await page.mouse.move(2, 2);
   await page.waitForTimeout(LAYOUT_MS);
@@ -70,5 +70,5 @@ export async function shoot({ page }: OpenedWorkbench, name: string, area: keyof
     clip: { ...first, width: last.x + last.width - first.x },
     style: ".notifications-toasts { display: none !important }",
   });
-  writeFileSync(join(REPOSITORY, "media", `${name}.png`), reduceToPalette(png));
+  writeFileSync(join(REPOSITORY, "media/pictures", `${name}.png`), reduceToPalette(png));
 }

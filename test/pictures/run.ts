@@ -31,7 +31,7 @@ async function takePictures(names: readonly string[]): Promise<void> {
         if (names.length > 0 && !names.includes(name)) continue;
         await clear(workbench);
         await scene(workbench, shop);
-        console.log(`media/${name}.png`);
+        console.log(`media/pictures/${name}.png`);
       }
     } finally {
       await workbench.close();

@@ -51,8 +51,8 @@ describe("npm install of the git repository", () => {
       ...bundles,
       "package.nls.json",
       "l10n/bundle.l10n.zh-cn.json",
-      "media/icon.png",
-      "media/activity-bar.svg",
+      "media/icons/icon.png",
+      "media/icons/activity-bar.svg",
     ])
       assert.ok(existsSync(join(installed, file)), file);
     assert.deepEqual(readdirSync(join(installed, "src")), ["api.ts"]);

@@ -75,7 +75,7 @@ export class PanelTab implements Disposable {
       setTitle: (title) => visit === this.visit && this.setTitle(title),
     });
     this.content = content;
-    const icon = (theme: string) => Uri.joinPath(this.extension, "media", `${content.kind}-${theme}.svg`);
+    const icon = (theme: string) => Uri.joinPath(this.extension, "media/icons", `${content.kind}-${theme}.svg`);
     if (content.kind !== before) this.panel.iconPath = { light: icon("light"), dark: icon("dark") };
     this.setContexts();
     return content;

@@ -18,7 +18,7 @@ const SUITES: Readonly<Record<string, RegExp>> = {
   "test/options/": /^src\/(cli|observer\/operations)\//,
   "test/upgrades/": /^(package\.json|src\/(api\.ts|connections\/stored\.ts|(cli|agents|observer\/operations)\/))/,
   "test/host/": /^src\/(vscode\/|extension\.ts|api\.ts)/,
-  "test/webview/": /^media\/.*\.css$/,
+  "test/webview/": /^src\/webview\/.*\.css$/,
   "test/dev/": /^dev\//,
 };
 
