@@ -183,7 +183,8 @@ export class GroupHistory {
     moved.kept = Math.min(this.kept, slots);
     moved.head = moved.kept - 1;
     Object.assign(moved, { takenAt, phase, phaseSince, assignedAt, tookTurnsAt, editedUntil, memberIds });
-    Object.assign(moved, { sampledSince, resumedAt, startedAt: this.startedAt });
+    const { startedAt, stalledKey, wasOneShort } = this;
+    Object.assign(moved, { sampledSince, resumedAt, startedAt, stalledKey, wasOneShort });
     moved.ends.fill(Number.NaN);
     moved.lags.fill(Number.NaN);
     const old = this.rowsByKey();

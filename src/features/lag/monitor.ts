@@ -38,9 +38,6 @@ const CLOSER_LOOK = 5_000;
 /** Milliseconds after an edit within which the next read has seen its commit. */
 const EDIT_SEEN_WITHIN = 10_000;
 
-/** Timeout in milliseconds for reading the past. Sources stop well before it, with what they have. */
-const PAST_TIMEOUT = 15_000;
-
 const MAX_INCLUDED = 1_000;
 /** The silent, stalled or stopped groups whose next records are decoded. */
 const MAX_STANDING = 20;
@@ -194,9 +191,7 @@ export class LagMonitor extends Monitor<LagSnapshot> {
       limits: this.judge.limits,
       needsRequest: () => this.source.isProduction?.() ?? false,
       read: (request, signal) =>
-        withDeadline(text("Reading the past"), PAST_TIMEOUT, signal, (limited) =>
-          this.source.run(limited, async (source, inner) => source.readPast?.(request, inner) ?? { groups: new Map() }),
-        ),
+        this.source.run(signal, async (source, inner) => source.readPast?.(request, inner) ?? { groups: new Map() }),
     });
   }
 

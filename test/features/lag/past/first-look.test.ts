@@ -125,6 +125,14 @@ describe("the first look at a group with a past", () => {
     assert.deepEqual([...new Set(seen.map(({ verdict }) => `${verdict.state} ${verdict.partition}`))], ["STALLED 1"]);
   });
 
+  it("keeps naming that partition when the group loses another one", async () => {
+    const partitions: Offsets[] = [(s) => [0, 2 * s], (s) => [0, s + 1_010], () => [0, 0]];
+    const world = new World({ partitions }, NOW);
+    await world.follow(30);
+    partitions.pop();
+    assert.equal((await world.look(5)).verdict.partition, 1);
+  });
+
   it("names the fix for commits that are one too low, and stays calm when a quiet partition gets a record", async () => {
     const fed: Offsets = (s) => (s < 1_005 ? oneShort(s) : [s < 1_010 ? 9 : 10, 11]);
     const seen = await new World({ partitions: [busyOneShort, oneShort, fed] }, NOW).follow(20);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import type { GroupPast } from "../../../../src/core/contract/lag-past";
 import { inEnglish } from "../../../../src/core/text";
 import { LagCurve } from "../../../../src/features/lag/past/curve";
@@ -38,6 +39,17 @@ describe("reading the past", () => {
       assert.deepEqual(snapshots.map(summarize), ["reading UNKNOWN", "settled STALLED"]);
     });
   }
+
+  it("leaves the deadline to the connection, whose timeout the user can raise", async () => {
+    const world = new World(HUNG, 1_000);
+    world.gate = async () => mock.timers.tick(MINUTE);
+    mock.timers.enable({ apis: ["setTimeout"] });
+    try {
+      assert.equal((await world.look()).verdict.state, "STALLED");
+    } finally {
+      mock.timers.reset();
+    }
+  });
 
   it("asks once about a healthy group, and again after a pause, which leaves no hole", async () => {
     const world = new World({ partitions: [steady()] }, 1_000);
