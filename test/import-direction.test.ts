@@ -61,6 +61,22 @@ const ORDERS: Record<string, FolderOrder> = {
       ["commands", "extension-api.ts", "register-documents.ts", "runs"],
     ],
   },
+  "vscode/panels": {
+    levels: [
+      ["failure-link.ts", "field-columns.ts", "kind.ts", "place-offer.ts", "rule-links.ts", "table-writer.ts"],
+      ["monitors", "tabs"],
+      ["kept-fields.ts", "messages.ts", "open-rule.ts", "panel-controller.ts", "place-prompt.ts", "starts-work.ts"],
+      ["context.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
+      ["feature-overlay.ts", "feature.ts", "watches.ts"],
+    ],
+    buildsOn: {
+      lag: ["queues"],
+      jobs: ["lag"],
+      pending: ["jobs"],
+      search: ["lag"],
+      overview: ["health", "lag", "locks"],
+    },
+  },
   observer: {
     levels: [
       ["found-links.ts", "host.ts", "known-names.ts", "local-files", "readable-name.ts", "sessions.ts"],

@@ -1,8 +1,8 @@
-import type { ListTable, ReadListTable } from "../core/contract/list-table";
+import type { TabTable } from "../core/contract/place-page";
 import { PausableScan, type ScanTask } from "./pausable-scan";
 import type { SubscribeOptions } from "./subscription";
 
-export interface ListSnapshot extends ListTable {
+export interface ListSnapshot extends TabTable {
   readonly takenAt: number;
 }
 
@@ -12,7 +12,7 @@ export class ListReading extends PausableScan<ListSnapshot> {
   private isExpired = false;
 
   constructor(
-    read: ReadListTable,
+    read: (signal: AbortSignal) => Promise<TabTable>,
     listener: SubscribeOptions<ListSnapshot>["listener"],
     private readonly onDispose: () => void,
   ) {
@@ -37,7 +37,7 @@ export class ListReading extends PausableScan<ListSnapshot> {
   }
 }
 
-function createListTask(read: ReadListTable): ScanTask<ListSnapshot> {
+function createListTask(read: (signal: AbortSignal) => Promise<TabTable>): ScanTask<ListSnapshot> {
   let snapshot: ListSnapshot | undefined;
   return {
     get isDone() {

@@ -11,9 +11,8 @@ import type { EntryPage, EntryRequest } from "../core/contract/entries";
 import type { FileCopySource } from "../core/contract/file-copy";
 import type { Histogram, HistogramScope } from "../core/contract/histogram";
 import type { JobQueueSource } from "../core/contract/job-queues";
-import type { ListTable } from "../core/contract/list-table";
 import type { PageSummary, TabContent } from "../core/contract/place-page";
-import type { QueueList, QueuePage } from "../core/contract/queues";
+import type { QueuePage } from "../core/contract/queues";
 import type { SearchRequest, SearchStep } from "../core/contract/search";
 import type { SentLog } from "../core/contract/sent";
 import type {
@@ -187,7 +186,9 @@ export class Sessions {
   };
 
   readPageSummary(address: Address, signal: AbortSignal): Promise<PageSummary> {
-    return this.pool.run(address, signal, ({ pages }, inner) => required(pages, NO_PAGES).readSummary(address, inner));
+    return this.pool.run(address, signal, ({ pages }, inner) =>
+      required(pages?.readSummary?.(address, inner), NO_PAGES),
+    );
   }
 
   readPageTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined> {
@@ -200,14 +201,8 @@ export class Sessions {
     );
   }
 
-  readQueues(address: Address, signal: AbortSignal): Promise<QueueList | QueuePage> {
-    return this.pool.run(address, signal, ({ queues }, inner) => required(queues, NO_PAGES).read(address, inner));
-  }
-
-  listTable(connection: Address, signal: AbortSignal): Promise<ListTable> {
-    return this.pool.run(connection, signal, ({ listTable }, inner) =>
-      required(listTable, text("This connection has no list to show as a table."))(inner),
-    );
+  readQueue(address: Address, signal: AbortSignal): Promise<QueuePage> {
+    return this.pool.run(address, signal, ({ readQueue }, inner) => required(readQueue, NO_PAGES)(address, inner));
   }
 
   exportSource(address: Address, signal: AbortSignal): Promise<ExportSource> {

@@ -2,14 +2,11 @@
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Missing } from "./lag";
-import type { TabTable } from "./place-page";
 
-/** A visible page repeats these calls every few seconds, so they leave no trace and read no stored value. */
+/** A visible page repeats this call every few seconds, so it leaves no trace and reads no stored value. */
 export interface OverviewSource {
   /** A metric that the user may not read has no value, and `missing` says why. */
   sample(signal: AbortSignal): Promise<MetricsSample>;
-  /** Reads one of `ServerPage.tabs`. */
-  readTab?(id: string, signal: AbortSignal): Promise<ServerTable>;
 }
 
 export interface MetricsSample {
@@ -87,9 +84,4 @@ export interface ServerPage {
   readonly tabs?: readonly { readonly id: string; readonly label: Text; readonly hasDocument?: boolean }[];
   /** Commands that take the connection, without the prefix `clusterObserver.`. */
   readonly buttons?: readonly { readonly command: string; readonly label: Text }[];
-}
-
-export interface ServerTable extends TabTable {
-  /** True: reading it burdens the server, so it is read again only on request. */
-  readonly isCostly?: boolean;
 }

@@ -1,10 +1,10 @@
 // The page of a searched place, such as a topic. Its first tab is the search; the system adds facts, tabs and edits.
+// The tabs of a server, and lists such as that of all topics, are read in the same way.
 import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Answers } from "./edit";
 import type { Histogram, HistogramScope } from "./histogram";
 import type { Missing } from "./lag";
-import type { ListColumn, ListFigure } from "./list-table";
 
 /** What the users of a system call the things that its search finds. */
 export type SearchUnit = "records" | "keys" | "files" | "messages" | "commands" | "documents" | "rows" | "znodes";
@@ -74,10 +74,13 @@ export interface PageEdit {
   readonly answers?: Answers;
 }
 
+/** The tab that lists the topics or queues below an address. */
+export const LIST_TAB = "list";
+
 /** A visible page repeats these calls. So they leave no trace, and their cost does not grow with other places. */
 export interface PageSource {
-  readSummary(address: Address, signal: AbortSignal): Promise<PageSummary>;
-  /** Undefined if the place lacks an optional tab. */
+  readSummary?(address: Address, signal: AbortSignal): Promise<PageSummary>;
+  /** Reads a tab of a `PageOffer` or a `ServerPage`, or `LIST_TAB`. Undefined if the place lacks an optional tab. */
   readTab(address: Address, tab: string, signal: AbortSignal): Promise<TabContent | undefined>;
   readHistogram?(address: Address, scope: HistogramScope, signal: AbortSignal): Promise<Histogram>;
 }
@@ -109,6 +112,9 @@ export interface PageProblem {
 
 export type TabContent = TabTable | { readonly documents: readonly TabDocument[] };
 
+export const getTable = (content: TabContent | undefined): TabTable =>
+  content && "rows" in content ? content : { columns: [], rows: [], missing: [] };
+
 export interface TabTable {
   /** The first one names the row. */
   readonly columns: readonly TabColumn[];
@@ -116,9 +122,20 @@ export interface TabTable {
   /** Why there are no rows. */
   readonly empty?: Text;
   readonly missing: readonly Missing[];
+  /** The number on its tab, which includes rows that the user may not see. */
+  readonly count?: number;
+  /** The totals of a list, for its heading: "6 topics". */
+  readonly facts?: readonly PageFact[];
+  /** True: reading it burdens the server, so a server's page reads it again only on request. */
+  readonly isCostly?: boolean;
 }
 
-export interface TabColumn extends ListColumn {
+export interface TabColumn {
+  readonly id: string;
+  readonly label: Text;
+  readonly help?: Text;
+  /** The least width in pixels, if the texts are longer than a number. */
+  readonly minWidth?: number;
   /** "prose" is a long explanation, which takes the remaining width. Absent: figures. */
   readonly content?: "text" | "prose";
 }
@@ -128,13 +145,25 @@ export interface TabRow {
   /** The title of its details. */
   readonly title: Text;
   /** By the ID of a column. */
-  readonly cells: Readonly<Record<string, ListFigure & { readonly isMuted?: boolean }>>;
+  readonly cells: Readonly<Record<string, TabCell>>;
   readonly problem?: PageProblem;
   /** The target of its edits, and the inputs that the row answers. */
   readonly address: Address;
   readonly answers?: Answers;
   /** Present if the first tab can be narrowed to it; see `SearchRequest.partitions`. */
   readonly partition?: number;
+  /** True: a click on it in a list shows it in the tree, since it has no content to open. */
+  readonly hasNoPage?: boolean;
+}
+
+export interface TabCell {
+  /** It has "≤" or "≥" if the value is only a bound. */
+  readonly text: Text;
+  /** What a figure is sorted by and exported as. Absent if it is unknown. */
+  readonly value?: bigint | number | "unlimited";
+  /** The tooltip. */
+  readonly note?: Text;
+  readonly isMuted?: boolean;
 }
 
 /** A text of many lines, such as a schema. */

@@ -1,14 +1,7 @@
-// The table of a broker's queues, and the page of one queue.
-import type { Address } from "../address";
 import type { Text } from "../text";
 import type { Decoded } from "../values/decoded";
 import type { DeadLetters } from "./lag";
 import type { PageFact, TabTable } from "./place-page";
-
-export interface QueueSource {
-  /** Reads the queue at an address, or else the queues below it. A visible page repeats this, so it takes no message. */
-  read(address: Address, signal: AbortSignal): Promise<QueueList | QueuePage>;
-}
 
 /** What an address means, as far as that is known without a request. Both names are safe to show. */
 export interface QueuePlace {
@@ -17,27 +10,15 @@ export interface QueuePlace {
   readonly vhost?: string;
 }
 
-export interface QueueList {
-  readonly facts: readonly PageFact[];
-  readonly list: TabTable;
-}
-
-export type QueueTab = "consumers" | "bindings" | "configuration";
-
 export interface QueuePage {
   readonly facts: readonly PageFact[];
   /** What it is: "Quorum queue". */
   readonly kind: Text;
-  readonly tabs: Readonly<Record<QueueTab, QueueTable>>;
+  readonly tabs: Readonly<Record<"consumers" | "bindings" | "configuration", TabTable>>;
   /** Why its messages cannot be peeked or moved, if that is so. */
   readonly unreadable?: Text;
   readonly deadLetters?: DeadLetters;
   readonly peek?: Peek;
-}
-
-export interface QueueTable extends TabTable {
-  /** The number on its tab, which includes rows that the user may not see. */
-  readonly count?: number;
 }
 
 /** The messages that were at the head of a queue when the user last peeked. */

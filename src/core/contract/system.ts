@@ -14,14 +14,13 @@ import type { FileCopySource } from "./file-copy";
 import type { HealthSource } from "./health";
 import type { JobQueueSource } from "./job-queues";
 import type { LagKind, LagSource, LagTarget } from "./lag";
-import type { ReadListTable } from "./list-table";
 import type { LockSource, LockTarget, OpenedLock } from "./locks";
 import type { KeptMembers } from "./members";
 import type { SystemMenus, TransferOffer } from "./menus";
 import type { CodeNames } from "./names";
 import type { OverviewSource, ServerPage } from "./overview";
 import type { PageSource, PlaceOffer, SearchUnit } from "./place-page";
-import type { QueuePlace, QueueSource } from "./queues";
+import type { QueuePage, QueuePlace } from "./queues";
 import type { SearchSource } from "./search";
 import type { SentLog } from "./sent";
 import type { Dial, Server } from "./server";
@@ -269,7 +268,7 @@ export interface Session {
   readonly hasFiles?: boolean;
   /** finds data by text, field, key and time, if the system has a search */
   readonly search?: SearchSource;
-  /** reads the facts and tabs of the places that have a `PlaceOffer.page` */
+  /** Reads the facts and tabs of pages: those of places, of the server, and of lists. */
   readonly pages?: PageSource;
   /** lists what a mark compares */
   readonly changes?: ChangeSource;
@@ -279,10 +278,8 @@ export interface Session {
   readonly diskUsage?: DiskUsageSource;
   /** lists the entries of collections, where the system has them */
   readonly entries?: EntrySource;
-  /** reads its main list as a table, if the system offers one */
-  readonly listTable?: ReadListTable;
-  /** Reads the table of its queues and their pages, if it is a broker. */
-  readonly queues?: QueueSource;
+  /** Reads a queue with all its tabs, which share their requests. A page repeats this, so it takes no message. */
+  readQueue?(address: Address, signal: AbortSignal): Promise<QueuePage>;
   /** decodes its values, including those of `readValue` */
   readonly decoder?: ValueDecoder;
   /** reads items for exports, copies and checkpoints */
@@ -414,7 +411,7 @@ export interface Node {
   readonly collectionType?: CollectionType;
   /** true: a click opens the Search panel with its content, and only its twistie expands it */
   readonly opensSearch?: boolean;
-  /** true: a click opens `Session.listTable`, and only its twistie expands it */
+  /** true: a click opens the connection's `LIST_TAB`, and only its twistie expands it */
   readonly opensListTable?: boolean;
   /** True: a click opens what `Session.queues` reads at its address. */
   readonly opensQueues?: boolean;
@@ -461,6 +458,7 @@ export interface Range {
 /**
  * The features that a system offers, and on which of its rows. Commands, menus, the state and the badge in the tree,
  * and the exports are derived from it. An open session has the source of the same name: `session.lag`, `session.locks`.
+ * `listTable` and `queues` are read by `pages` and `readQueue`.
  */
 export interface Offers {
   readonly health?: FeatureRows<unknown>;

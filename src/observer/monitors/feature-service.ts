@@ -9,16 +9,17 @@ import type { Monitor, MonitorParts } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import { findSystem, offering } from "../../systems/index";
 
-type Source<K extends FeatureId> = NonNullable<Session[K]>;
-type Target<K extends FeatureId> = NonNullable<Offers[K]> extends Pick<FeatureRows<infer T>, "target"> ? T : never;
+export type SourceId = FeatureId & keyof Session;
+type Source<K extends SourceId> = NonNullable<Session[K]>;
+type Target<K extends SourceId> = NonNullable<Offers[K]> extends Pick<FeatureRows<infer T>, "target"> ? T : never;
 
 /** Runs one call on the feature's source. Opens the session if necessary. */
-type RunOnSource<K extends FeatureId> = <T>(
+type RunOnSource<K extends SourceId> = <T>(
   signal: AbortSignal,
   call: (source: Source<K>, signal: AbortSignal) => Promise<T>,
 ) => Promise<T>;
 
-interface ServiceParts<K extends FeatureId, M> {
+interface ServiceParts<K extends SourceId, M> {
   readonly feature: K;
   readonly pool: SessionPool;
   monitor(parts: { readonly run: RunOnSource<K> } & Omit<MonitorParts<never>, "read">, connection: Address): M;
@@ -27,7 +28,7 @@ interface ServiceParts<K extends FeatureId, M> {
   report(error: unknown): void;
 }
 
-interface Entry<K extends FeatureId, M> {
+interface Entry<K extends SourceId, M> {
   readonly address: Address;
   readonly monitor: M;
   connection: Connection | undefined;
@@ -40,7 +41,7 @@ interface Entry<K extends FeatureId, M> {
  * Keeps one monitor for each connection that offers a feature, shared by the panel, the tree, the watches and the
  * API. After "Disconnect", nothing reconnects by itself.
  */
-export class FeatureService<K extends FeatureId, S, M extends Monitor<S>> {
+export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
   /** Applies the user's settings to each new snapshot of all monitors. */
   adjust = (snapshot: S): S => snapshot;
   private readonly entries = new Map<string, Entry<K, M>>();

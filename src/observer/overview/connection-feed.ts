@@ -1,5 +1,6 @@
 import type { SessionPool } from "../../connections/session-pool";
 import { type Address, connectionAddress } from "../../core/address";
+import { getTable } from "../../core/contract/place-page";
 import type { Connection, MonitoredFeature } from "../../core/contract/system";
 import { nothingAt } from "../../core/failure";
 import type { HealthSnapshot } from "../../features/health/snapshot";
@@ -195,9 +196,9 @@ export class ConnectionFeed {
   private createTableMonitor(tab: string): Monitor<TakenTable> {
     const { address, parts } = this;
     const read = (signal: AbortSignal) =>
-      parts.metrics.run(address, signal, async (source, inner) => {
-        if (!source.readTab) throw nothingAt(address);
-        return { ...(await source.readTab(tab, inner)), takenAt: Date.now() };
+      parts.pool.run(address, signal, async ({ pages }, inner) => {
+        if (!pages) throw nothingAt(address);
+        return { ...getTable(await pages.readTab(address, tab, inner)), takenAt: Date.now() };
       });
     return new Monitor({ read });
   }

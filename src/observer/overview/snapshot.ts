@@ -1,4 +1,4 @@
-import type { ServerTable } from "../../core/contract/overview";
+import type { TabTable } from "../../core/contract/place-page";
 import type { Connection } from "../../core/contract/system";
 import type { Failure } from "../../core/failure";
 import type { Text } from "../../core/text";
@@ -51,6 +51,6 @@ export interface Reading<S> {
   readonly needsConsent?: boolean;
 }
 
-export interface TakenTable extends ServerTable {
+export interface TakenTable extends TabTable {
   readonly takenAt: number;
 }

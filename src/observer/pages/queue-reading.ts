@@ -1,21 +1,26 @@
 import type { Address } from "../../core/address";
-import type { QueueList, QueuePage } from "../../core/contract/queues";
+import { getTable, LIST_TAB, type TabTable } from "../../core/contract/place-page";
+import type { QueuePage } from "../../core/contract/queues";
 import { Monitor } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import { followConnection } from "../monitors/feature-service";
 import type { Sessions } from "../sessions";
 
-export type QueueSnapshot = (QueueList | QueuePage) & { readonly takenAt: number };
+export type QueueSnapshot = { readonly list?: TabTable; readonly page?: QueuePage; readonly takenAt: number };
 
 /** Polls the table of queues, or the page of one. After “Disconnect”, it does not reconnect by itself. */
 export function subscribeToQueues(
   sessions: Sessions,
   address: Address,
+  isList: boolean,
   options: SubscribeOptions<QueueSnapshot>,
   onDispose: () => void,
 ): Subscription<QueueSnapshot> {
   const monitor = new Monitor<QueueSnapshot>({
-    read: async (signal) => ({ ...(await sessions.readQueues(address, signal)), takenAt: Date.now() }),
+    read: async (signal) =>
+      isList
+        ? { list: getTable(await sessions.readPageTab(address, LIST_TAB, signal)), takenAt: Date.now() }
+        : { page: await sessions.readQueue(address, signal), takenAt: Date.now() },
   });
   const stopListening = sessions.onDidChangeState((connection, closedFrom) => {
     if (connection === sessions.connection(address))

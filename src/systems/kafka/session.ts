@@ -81,10 +81,6 @@ export async function openSession(connection: Connection, context: SessionContex
     health: kafkaHealth(run, toControllers),
     overview: kafkaOverview(run),
     lag: kafkaLag(connection, run),
-    async listTable(signal) {
-      const { readTopicTable } = await import("./tree/table/read-table");
-      return run(signal, readTopicTable);
-    },
     pages: {
       async readSummary(address, signal) {
         const { readSummary } = await import("./tree/page/read-page");

@@ -20,7 +20,7 @@ import { Items, type ItemValue, isPlain, itemSource, UNASKABLE } from "./client/
 import { createServerClock, readStats, serverFacts, versionIn } from "./client/stats";
 import { memcachedEdits } from "./edits/source";
 import { server } from "./fields";
-import { memcachedOverview } from "./health/metrics";
+import { memcachedOverview, memcachedPages } from "./health/metrics";
 import { MemcachedHealth } from "./health/source";
 import { createKeyspaces, keyFacts, keyNode, toItemStatus } from "./tree/keys";
 import { listSlabs, readSlabs, slabFacts, slabNode, slabsNode } from "./tree/slabs";
@@ -76,7 +76,8 @@ export async function openSession(connection: Connection, context: SessionContex
     changes,
     edits: memcachedEdits(connection.profile.access, editContext, () => keyspaces.forget(), decoder),
     health: new MemcachedHealth(client, top, context),
-    overview: memcachedOverview(client, top),
+    overview: memcachedOverview(client),
+    pages: memcachedPages(client),
     usage: new MemcachedUsage(client, delimiter, context.timeout, now),
     suggest: (way, typed, signal) => tree.suggest(way, typed, signal),
     async children(parent, request, signal) {

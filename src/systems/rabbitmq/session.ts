@@ -1,7 +1,7 @@
 import { root } from "../../core/address";
 import type { SearchSource } from "../../core/contract/search";
 import type { Connection, Session, SessionContext } from "../../core/contract/system";
-import { Failure } from "../../core/failure";
+import { Failure, nothingAt } from "../../core/failure";
 import { text } from "../../core/text";
 import { WalkSearch } from "../kit/search/walk-search";
 import { verified } from "../kit/verified-session";
@@ -42,10 +42,14 @@ export async function openSession(connection: Connection, context: SessionContex
     health: new RabbitHealth(api, top, context),
     overview: rabbitOverview(api, visibility, top),
     lag: rabbitLag(api, visibility, finder, top),
-    queues: {
-      async read(address, signal) {
+    async readQueue(address, signal) {
+      const target = requireTarget(address);
+      if (target.is === "queue") return readQueuePage(pages, target.vhost, target.name, signal);
+      throw nothingAt(address);
+    },
+    pages: {
+      async readTab(address, _tab, signal) {
         const target = requireTarget(address);
-        if (target.is === "queue") return readQueuePage(pages, target.vhost, target.name, signal);
         return readQueueList(pages, target.is === "root" ? undefined : target.vhost, signal);
       },
     },

@@ -57,10 +57,8 @@ export async function openSession(connection: Connection, context: SessionContex
   const session = {
     decoder,
     health,
-    overview: {
-      sample: (signal) => readMetrics(opened, signal),
-      readTab: (id, signal) => readReportTable(opened, top, id, signal),
-    },
+    overview: { sample: (signal) => readMetrics(opened, signal) },
+    pages: { readTab: (_address, id, signal) => readReportTable(opened, top, id, signal) },
     lag,
     jobQueues: new RedisJobQueues(opened, top, connection, context, decoder),
     locks,

@@ -2,12 +2,11 @@
 import { commands, l10n, Uri, window, workspace } from "vscode";
 import { watchesKey } from "../../connections/stored";
 import { type Address, root } from "../../core/address";
-import type { FeatureId } from "../../core/contract/system";
 import { type Text, verbatim } from "../../core/text";
 import { type Feature, type FeatureWith, findTreeRows, listShortcuts, listViewCommands } from "../../features/features";
 import type { Monitor } from "../../features/monitor";
 import type { TroubleTarget } from "../../features/trouble/summary";
-import type { FeatureService } from "../../observer/monitors/feature-service";
+import type { FeatureService, SourceId } from "../../observer/monitors/feature-service";
 import { offering, systems } from "../../systems/index";
 import {
   addressOfTarget,
@@ -27,15 +26,16 @@ import { addressOfRow, type Row } from "../tree/rows";
 import { addressOfUri, PRESERVE_FOCUS, PREVIEW } from "../uris";
 import type { FeatureContext } from "./context";
 import { FeatureOverlay, type OverlayParts, type TreeRows } from "./feature-overlay";
-import type { InitialChoices, PanelKind } from "./kind";
+import type { InitialChoices } from "./kind";
 import { Panels } from "./panels";
 import { promptPlace } from "./place-prompt";
+import type { AnyKind } from "./tabs/select-tab";
 import { type Watch, Watches, type WatchKind, type WatchMessage } from "./watches";
 
-type Service<S> = Pick<FeatureService<FeatureId, S, Monitor<S>>, "subscribe" | "refresh">;
+type Service<S> = Pick<FeatureService<SourceId, S, Monitor<S>>, "subscribe" | "refresh">;
 
 interface PanelOptions<S> {
-  readonly kind: PanelKind<S>;
+  readonly kind: AnyKind<S>;
   /** the title of the connection picker; absent: that of the panel */
   readonly pickTitle?: Text;
   readonly subjects?: ConnectionQuestion["subjects"];

@@ -4,10 +4,14 @@ import type { FeatureContext } from "./context";
 import { activateDiskUsage } from "./disk-usage/disk-usage";
 import { activateEntries } from "./entries/entries";
 import { activateHealth } from "./health/health";
+import { activateJobs } from "./jobs/jobs";
+import { toPageAddress } from "./jobs/list-page";
 import { activateLag } from "./lag/lag";
 import { activateListTable } from "./list-table/list-table";
 import { activateLocks } from "./locks/locks";
 import { activateOverview } from "./overview/overview";
+import { activatePending } from "./pending/pending";
+import { SET_POSITION } from "./pending/pending-frame";
 import { Preview } from "./preview";
 import { activateQueues } from "./queues/queues";
 import { activateSearch } from "./search/search";
@@ -20,9 +24,19 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
   context.extension.subscriptions.push(...preview.listen());
   context.addCommands({ keepPanelOpen: () => preview.tab?.keep() });
   const search = activateSearch(context, monitors.lag);
+  const { lag, showLag } = activateLag(context, monitors.lag, {
+    search: search.open,
+    showJobs: (...request): void => jobs.show(...request),
+    showPending: (...request): void => pending(...request),
+    setPosition: (connection, group) => context.editor.run(SET_POSITION, [toPageAddress(connection, group)]),
+  });
+  const jobs = activateJobs({ ...context, service: monitors.lag, showLag });
+  const pending = activatePending({ ...context, service: monitors.lag, showLag });
   const monitored = {
     health: activateHealth(context, monitors.health),
-    ...activateLag(context, monitors.lag, search.open),
+    lag,
+    jobs,
+    pending,
     locks: activateLocks(context, monitors.locks, monitors.lockEvents),
   };
   return {

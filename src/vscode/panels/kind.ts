@@ -14,7 +14,10 @@ import type { FieldColumns } from "./field-columns";
  * What distinguishes one panel from another: Consumer Lag, Lock Status. A kind only turns snapshots into text and
  * numbers. Everything else is shared: messages to the webview, hiding, reloading, copy and export.
  */
-export interface PanelKind<S> {
+export interface PanelKind<S> extends PageKind<S>, TabKind<S> {}
+
+/** What all tabs of a page have in common. */
+export interface PageKind<S> {
   /** such as `lag`: used in the id of the webview (`clusterObserver.lag`) and in the names of exported files */
   readonly id: PanelId | "changes" | "restore";
   /** the beginning of the tab's title and of an exported file's name */
@@ -35,9 +38,15 @@ export interface PanelKind<S> {
   startsPaused?(address: Address): boolean;
   /** the message in the details if the open row is no longer in the snapshot; absent: the details close */
   readonly gone?: Text;
+  subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
+  /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
+  onDidChange?(listener: () => void): () => void;
+}
+
+/** What each tab of a page has for itself. See `tabs/select-tab.ts`. */
+export interface TabKind<S> {
   /** The heading, tabs, columns, actions and the message for an empty table. @param snapshot absent until there is one */
   frame(reader: LocaleContext, connection: Address, snapshot?: S, choices?: Choices): FrameParts;
-  subscribe(connection: Address, options: SubscribeOptions<S>): PanelSubscription<S>;
   /** All rows. Long tables are written in slices, so that the event loop is not blocked. */
   table(snapshot: S, view: RowView): Promise<Table>;
   /** A row with its expensive parts, such as charts and tooltips, which only visible and open rows have. */
@@ -57,8 +66,6 @@ export interface PanelKind<S> {
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
   /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
-  /** Called when information that is not in the snapshot has changed. Returns a function that removes the listener. */
-  onDidChange?(listener: () => void): () => void;
 }
 
 /** A panel that searches gets its rows from a subscription that takes queries. */
@@ -92,9 +99,9 @@ export interface RowView {
 }
 
 /** The content of the message "rows", with all rows. */
-export interface Table extends Content {
-  readonly rows: readonly Row[];
-}
+export type Table = Content & { readonly rows: readonly Row[] };
+
+export const NO_ROWS = { rows: [], facets: [], summary: "", missing: [] } as const satisfies Table;
 
 export interface CellValue {
   readonly value: Decoded;

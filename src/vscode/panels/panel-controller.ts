@@ -15,6 +15,7 @@ import type { KeptFields } from "./kept-fields";
 import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Table } from "./kind";
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
+import { type AnyKind, selectTab } from "./tabs/select-tab";
 
 interface PanelHost {
   readonly title: string;
@@ -64,7 +65,7 @@ export class PanelController<S> {
   private update = 0;
 
   constructor(
-    private readonly kind: PanelKind<S>,
+    private readonly page: AnyKind<S>,
     private readonly connection: Address,
     private readonly host: PanelHost,
     kept: Choices | undefined,
@@ -72,7 +73,7 @@ export class PanelController<S> {
     const initial = { filter: "", facets: {}, intervalMs: host.intervalMs, paused: false, utc: false };
     const fields = host.keptFields?.read();
     this.choices = { ...initial, ...kept, ...(fields && { fields }), panel: formatAddress(connection) };
-    this.stopListening = kind.onDidChange?.(() => this.rewriteTable());
+    this.stopListening = page.onDidChange?.(() => this.rewriteTable());
   }
 
   get chosen(): Choices {
@@ -177,6 +178,10 @@ export class PanelController<S> {
     this.end();
     this.stopListening?.();
     this.subscription?.dispose();
+  }
+
+  private get kind(): PanelKind<S> {
+    return selectTab(this.page, this.connection, this.state.snapshot, this.choices.tab);
   }
 
   private get state(): MonitorState<S> {

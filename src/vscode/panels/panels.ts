@@ -12,12 +12,13 @@ import { openDocument, toUri } from "../uris";
 import { WEBVIEW_OPTIONS } from "../webview-html";
 import type { FeatureContext } from "./context";
 import { KeptFields } from "./kept-fields";
-import type { InitialChoices, PanelKind } from "./kind";
+import type { InitialChoices } from "./kind";
 import { keptChoices, wasPreview } from "./messages";
 import { openRule } from "./open-rule";
 import { PanelController } from "./panel-controller";
 import { getPreviewSuffix, PanelTab, type TabPort } from "./panel-tab";
 import { isSharedTab, type Preview } from "./preview";
+import type { AnyKind } from "./tabs/select-tab";
 
 type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
 
@@ -40,7 +41,7 @@ export class Panels<S> implements Disposable {
 
   /** @param preview absent: this kind always opens a tab of its own */
   constructor(
-    private readonly kind: PanelKind<S>,
+    private readonly kind: AnyKind<S>,
     private readonly context: PanelsContext,
     private readonly intervalMs: () => number,
     private readonly preview?: Preview,

@@ -22,8 +22,10 @@ export function offersSuite(system: System, getFixture: () => Fixture): void {
         exportAndImport: Boolean(transfer?.importers),
         copyFiles: Boolean(transfer && !transfer.importers),
       });
+      const sources = { ...session, listTable: session.pages, queues: session.pages && session.readQueue };
+      assert.ok(session.pages || !offers.overview?.tabs);
       assert.deepEqual(
-        (Object.keys(offers) as FeatureId[]).filter((feature) => !session[feature]),
+        (Object.keys(offers) as FeatureId[]).filter((feature) => !sources[feature]),
         [],
       );
     });

@@ -310,7 +310,10 @@ export function describeQueries(getPort: () => number, getSession: () => Session
             .join(" | "),
         );
       };
-      const { result, reads, scans } = await watch("ward.readings", () => pages.readSummary(READINGS, NEVER));
+      const { result, reads, scans } = await watch(
+        "ward.readings",
+        () => pages.readSummary?.(READINGS, NEVER) ?? assert.fail(),
+      );
       assert.deepEqual([reads, scans], [0, 0]);
       assert.deepEqual(
         result.facts.map(({ text }) => say(text)),

@@ -9,9 +9,9 @@ import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatter
 import { startKafka, stopKafka } from "../../../dev/servers/kafka";
 import { freePort } from "../../../dev/servers/process";
 import { kafkaToolOf } from "../../../dev/servers/toolbox/toolbox";
+import { getTable } from "../../../src/core/contract/place-page";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Values } from "../../../src/core/contract/system";
-import { getTable } from "../../../src/vscode/panels/tabs/system-tab";
 import { planned, told } from "../../support/editor";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
@@ -222,7 +222,7 @@ describe("a secured cluster", () => {
     await withSession(login("plain"), { secrets: { password: PASSWORD }, sent }, async ({ pages }) => {
       const topic = at("topics", "described");
       assert.deepEqual(
-        (await pages?.readSummary(topic, NEVER))?.facts.map(({ text }) => say(text)),
+        (await pages?.readSummary?.(topic, NEVER))?.facts.map(({ text }) => say(text)),
         ["≤ 1 record"],
       );
       const partitions = getTable(await pages?.readTab(topic, "partitions", NEVER));

@@ -1,4 +1,5 @@
 import type { Address } from "../../../src/core/address";
+import { LIST_TAB } from "../../../src/core/contract/place-page";
 import type { Session } from "../../../src/core/contract/system";
 import { NEVER } from "../../support/session";
 import { at } from "./opened";
@@ -12,7 +13,7 @@ export async function lookAtAll(session: Session, parent: Address = at()): Promi
       seen++;
       await session.find(node.address, NEVER);
       await session.describe(node.address, NEVER);
-      if (node.opensListTable) await session.listTable?.(NEVER);
+      if (node.opensListTable) await session.pages?.readTab(at(), LIST_TAB, NEVER);
       if (node.readable) await session.read(node.address, { offset: 0, length: 1_000 }, NEVER);
       if (node.expandable) seen += await lookAtAll(session, node.address);
     }

@@ -143,7 +143,7 @@ describeMongodb("a MongoDB with users and TLS", () => {
         const level = await expandLevel(session, child(root("p", "mongodb"), "followed"));
         assert.deepEqual([await level.probe(), await level.poll(), countStatistics()], ["list", ["a unknown"], 1]);
         const address = child(root("p", "mongodb"), "followed", "a");
-        await session.pages?.readSummary(address, NEVER);
+        await session.pages?.readSummary?.(address, NEVER);
         assert.equal(countStatistics(), 1);
         await admin
           .db("followed")

@@ -79,7 +79,7 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
     await broker.fill("invoice.new", 2, { expiration: 0 }, "office");
     await broker.fill("later", 3);
     const readProblems = async () => {
-      const { list } = await readList(editor.session, TOP);
+      const list = await readList(editor.session, TOP);
       return list.rows.flatMap(({ id, problem }) => (id in QUEUES && problem ? `${id}: ${say(problem.text)}` : []));
     };
     // Messages that a delay queue has passed on are no dead letters.
@@ -111,7 +111,7 @@ export function handlesDeadLetters(server: () => OwnNeighbour): void {
         await eventually(
           "the table",
           () => readList(session, child(TOP, "/", "queues")),
-          ({ list }) => listCells(list, "name", "ready", "unacked", "consumers").includes("letters | 3 | 2 | 1"),
+          (list) => listCells(list, "name", "ready", "unacked", "consumers").includes("letters | 3 | 2 | 1"),
         );
         const { tabs } = await eventually(
           "the consumer",

@@ -3,6 +3,7 @@ import { createServer, type RequestListener } from "node:http";
 import { createServer as createTcp, type Socket } from "node:net";
 import fc from "fast-check";
 import { child, formatAddress } from "../../../src/core/address";
+import { LIST_TAB } from "../../../src/core/contract/place-page";
 import { isFailure } from "../../../src/core/failure";
 import { Amqp } from "../../../src/systems/rabbitmq/client/amqp";
 import { nameIfUncounted } from "../../../src/systems/rabbitmq/client/protocols";
@@ -152,7 +153,8 @@ describe("a management API that", () => {
             };
             await askEverything(session, addresses, asks);
             await asks(session.lag?.sample({ describe: "all" }, NEVER));
-            for (const address of addresses) await asks(session.queues?.read(address, NEVER));
+            for (const address of addresses) await asks(session.readQueue?.(address, NEVER));
+            for (const address of addresses) await asks(session.pages?.readTab(address, LIST_TAB, NEVER));
             await asks(session.health?.sample(NEVER));
             await asks(session.suggest?.("goToQueue", "a\ud800", NEVER));
           }),

@@ -118,7 +118,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
       const named = (one: LagSample) => notes(one).map((note) => /host ([^\s:]+)/.exec(note)?.[1]);
       const visible = (await allRows(session, TOP)).map(({ label }) => label);
       assert.deepEqual([first.groups, named(first).sort()], [[], visible.filter((name) => name !== "empty").sort()]);
-      assert.equal((await readList(session, TOP)).list.missing.length, first.missing.length);
+      assert.equal((await readList(session, TOP)).missing.length, first.missing.length);
       await permit("watcher", "closed");
       const second = await read();
       assert.deepEqual([second.groups.length, named(second).includes("closed")], [2, false]);
@@ -188,7 +188,7 @@ export function saysWhatIsHidden(server: () => OwnNeighbour): void {
           const { Ready, Unacknowledged, Consumers } = facts(await session.describe(queueAt("held"), NEVER));
           assert.deepEqual([Ready, Unacknowledged, Consumers], ["2", "1", "unknown"]);
           assert.ok(
-            listCells((await readList(session, TOP)).list, "name", "ready", "consumers").includes("held | 2 | unknown"),
+            listCells(await readList(session, TOP), "name", "ready", "consumers").includes("held | 2 | unknown"),
           );
           const { consumers } = (await readPage(session, "held")).tabs;
           assert.deepEqual([consumers.count, consumers.empty], [undefined, undefined]);

@@ -3,12 +3,17 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { redisCli } from "../../../dev/servers/redis";
-import { child } from "../../../src/core/address";
+import { child, root } from "../../../src/core/address";
 import { SentLog } from "../../../src/core/contract/sent";
 import type { Session } from "../../../src/core/contract/system";
+import { english } from "../../../src/core/text";
 import { compileFilter } from "../../../src/features/search/filter";
+import { createPlainObserver } from "../../../src/observer/plain-host";
+import { listServerTabs } from "../../../src/vscode/panels/overview/server-page";
+import { findTab } from "../../../src/vscode/panels/tabs/select-tab";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
+import { choices } from "../../webview/panel/example";
 import { allRows, ROOT, withSession } from "./opened";
 import { type OwnServer, ownServer, writer } from "./own-server";
 
@@ -33,6 +38,26 @@ describe("the reports of a Redis server", () => {
   after(async () => {
     client?.disconnect();
     await server?.stop();
+  });
+
+  it("are the tabs of the server's page", async () => {
+    const profiles = [{ name: "p", connections: [{ system: "redis", url: server.url }] }];
+    const observer = createPlainObserver({ profiles });
+    const view = { reader: english(), connection: root("p", "redis"), choices: { ...choices, tab: "clients" } };
+    const feed = (await observer.monitors()).followOverview(view.connection, { intervalMs: 1_000, listener() {} });
+    const readRows = async () => {
+      const { snapshot } = feed.state;
+      const tab = findTab(listServerTabs(snapshot, assert.fail), "clients");
+      return JSON.stringify(snapshot ? (await tab.table(snapshot, view)).rows : []);
+    };
+    try {
+      feed.choose(view.choices);
+      feed.set({ paused: false });
+      await eventually("the writer's row", readRows, (rows) => rows.includes(`:${client.stream.localPort}"`));
+    } finally {
+      feed.dispose();
+      await observer.dispose();
+    }
   });
 
   it("follow the databases, on pages of any size", () =>

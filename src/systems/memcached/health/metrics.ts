@@ -1,14 +1,18 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { MetricsSample, OverviewSource, ServerTable } from "../../../core/contract/overview";
+import type { MetricsSample, OverviewSource } from "../../../core/contract/overview";
+import type { PageSource, TabTable } from "../../../core/contract/place-page";
 import { text, verbatim } from "../../../core/text";
 import { buildCounter, buildGauge, buildHitRate, parseTotal, sumAll } from "../../kit/metrics";
 import type { Client } from "../client/client";
 import { numberIn, readStats, type Stats } from "../client/stats";
 
-export const memcachedOverview = (client: Client, top: Address): OverviewSource => ({
+export const memcachedOverview = (client: Client): OverviewSource => ({
   sample: async (signal) => buildSample(await readStats(client, "", signal)),
-  readTab: async (id, signal) => buildTable(await readStats(client, id === "settings" ? id : "", signal), top),
+});
+
+export const memcachedPages = (client: Client): PageSource => ({
+  readTab: async (top, id, signal) => buildTable(await readStats(client, id === "settings" ? id : "", signal), top),
 });
 
 function buildSample(stats: Stats): MetricsSample {
@@ -37,7 +41,7 @@ function buildSample(stats: Stats): MetricsSample {
   };
 }
 
-const buildTable = (stats: Stats, address: Address): ServerTable => ({
+const buildTable = (stats: Stats, address: Address): TabTable => ({
   columns: [
     { id: "name", label: text("Name"), content: "text", minWidth: 220 },
     { id: "value", label: text("Value"), content: "text" },

@@ -1,7 +1,6 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { TabColumn, TabRow } from "../../../core/contract/place-page";
-import type { QueueTable } from "../../../core/contract/queues";
+import type { TabColumn, TabRow, TabTable } from "../../../core/contract/place-page";
 import { orUnknown } from "../../../core/failure";
 import { text, verbatim } from "../../../core/text";
 import { countIn, type Fields, fieldsIn, textIn } from "../client/api";
@@ -31,7 +30,7 @@ export async function readConsumers(
   queue: Fields,
   address: Address,
   signal: AbortSignal,
-): Promise<QueueTable> {
+): Promise<TabTable> {
   const consumers = Array.isArray(queue.consumer_details) ? queue.consumer_details.map(fieldsIn) : [];
   const channels = consumers.map((consumer) => fieldsIn(consumer.channel_details));
   // The server would log each refused request for the connection of another user.

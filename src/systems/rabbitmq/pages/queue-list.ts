@@ -1,6 +1,5 @@
 import { child } from "../../../core/address";
-import type { TabColumn, TabRow } from "../../../core/contract/place-page";
-import type { QueueList } from "../../../core/contract/queues";
+import type { TabColumn, TabRow, TabTable } from "../../../core/contract/place-page";
 import { orFailure } from "../../../core/failure";
 import { count, plural, text } from "../../../core/text";
 import { allQueues, queuesOfVhost } from "../client/queues";
@@ -29,7 +28,7 @@ export async function readQueueList(
   { api, visibility, finder, top }: PageContext,
   vhost: string | undefined,
   signal: AbortSignal,
-): Promise<QueueList> {
+): Promise<TabTable> {
   const queues = await (vhost === undefined ? allQueues(api, signal) : queuesOfVhost(api, vhost, signal));
   const [dead, hasStatistics, hidden] = await Promise.all([
     finder.findAmong(queues, signal),
@@ -61,11 +60,9 @@ export async function readQueueList(
   const unlisted = listHiddenQueues(hidden);
   return {
     facts: [{ text: plural(rows.length, "1 queue", "{0} queues") }, ...sumUp(queues, !unlisted.length)],
-    list: {
-      columns: COLUMNS,
-      rows,
-      empty: unlisted.length ? undefined : text("There are no queues."),
-      missing: [...unlisted, ...(hasStatistics ? [] : [NO_STATISTICS])],
-    },
+    columns: COLUMNS,
+    rows,
+    empty: unlisted.length ? undefined : text("There are no queues."),
+    missing: [...unlisted, ...(hasStatistics ? [] : [NO_STATISTICS])],
   };
 }

@@ -1,6 +1,6 @@
 import { type Address, child } from "../../../core/address";
-import type { TabColumn, TabRow } from "../../../core/contract/place-page";
-import type { QueuePage, QueueTable } from "../../../core/contract/queues";
+import type { TabColumn, TabRow, TabTable } from "../../../core/contract/place-page";
+import type { QueuePage } from "../../../core/contract/queues";
 import { formatReason, isFailure, orFailure } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { nameSources } from "../../../core/wording/dead-letter-text";
@@ -54,11 +54,7 @@ export async function readQueuePage(
   };
 }
 
-async function readBindings(
-  { api, top }: PageContext,
-  { vhost, name }: Queue,
-  signal: AbortSignal,
-): Promise<QueueTable> {
+async function readBindings({ api, top }: PageContext, { vhost, name }: Queue, signal: AbortSignal): Promise<TabTable> {
   const bindings = await api
     .list("GET /api/queues/{vhost}/{queue}/bindings", [vhost, name], signal)
     .catch(orFailure(signal));
@@ -99,7 +95,7 @@ const PROPERTIES = [
 ];
 
 /** An argument and a policy for the same setting are both listed, since which of them applies differs by setting. */
-function listSettings(queue: Fields, address: Address): QueueTable {
+function listSettings(queue: Fields, address: Address): TabTable {
   const toRows = (origin: string, source: Text, entries: readonly (readonly [string, unknown])[]) =>
     entries
       .filter(([, value]) => value !== undefined && value !== null)

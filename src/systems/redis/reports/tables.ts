@@ -1,9 +1,7 @@
 // Clients, Slow Log and Info as the tables of the server's page.
 import { type Address, child } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
-import type { ListFigure } from "../../../core/contract/list-table";
-import type { ServerTable } from "../../../core/contract/overview";
-import type { TabColumn, TabRow } from "../../../core/contract/place-page";
+import type { TabCell, TabColumn, TabRow, TabTable } from "../../../core/contract/place-page";
 import { isFailure, nothingAt } from "../../../core/failure";
 import { count, duration, size, type Text, text, time, verbatim } from "../../../core/text";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
@@ -77,7 +75,7 @@ export async function readReportTable(
   top: Address,
   id: string,
   signal: AbortSignal,
-): Promise<ServerTable> {
+): Promise<TabTable> {
   const address = child(top, id);
   const report = reportAt(address);
   if (!report) throw nothingAt(address);
@@ -111,9 +109,9 @@ const isOwn = (client: Fields): boolean => client.get("name") === CLIENT_NAME;
 const format = (value: Decoded | undefined): string =>
   value instanceof Decimal ? value.digits : shown(value instanceof Uint8Array ? value : String(value ?? ""));
 
-const toCell = (value: Decoded | undefined): ListFigure => ({ text: verbatim(format(value)) });
+const toCell = (value: Decoded | undefined): TabCell => ({ text: verbatim(format(value)) });
 
-function toFigure(field: Decoded | undefined, describe: (value: number) => Text): ListFigure {
+function toFigure(field: Decoded | undefined, describe: (value: number) => Text): TabCell {
   const value = parseTotal(format(field));
   return value === undefined ? { text: text("unknown") } : { text: describe(Number(value)), value };
 }

@@ -25,9 +25,6 @@ import { openRow } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel, addPolling, addTreeRows, addWatches, type TroublePanel } from "../feature";
 import type { TreeRows } from "../feature-overlay";
-import { activateJobs } from "../jobs/jobs";
-import { toPageAddress } from "../jobs/list-page";
-import type { ShowList } from "../jobs/list-panels";
 import type { PanelKind } from "../kind";
 import {
   cellWords,
@@ -40,11 +37,8 @@ import {
   timeLag,
   VERDICT,
 } from "../monitors/lag-figures";
-import { activatePending } from "../pending/pending";
-import { SET_POSITION } from "../pending/pending-frame";
 import { findEdit } from "../place-offer";
 import { DEAD_LETTER_EDITS } from "../queues/queue-edits";
-import type { OpenSearch } from "../search/search";
 import { isTrouble, NONE, TableWriter } from "../table-writer";
 import type { Watches } from "../watches";
 import { describeFinding } from "./finding-text";
@@ -64,8 +58,8 @@ const groupsById = indexBy(
   ({ sample }) => sample.id,
 );
 
-/** Adds Consumer Lag, and the pages that list the jobs and pending entries behind its rows. */
-export function activateLag(context: FeatureContext, service: LagService, search: OpenSearch) {
+/** Adds Consumer Lag. */
+export function activateLag(context: FeatureContext, service: LagService, linked: LinkedPages) {
   const tree = treeRows(service);
   const watches = addWatches<LagSnapshot, GroupLag, VerdictState>(context, feature, {
     service,
@@ -109,9 +103,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
       facets: { verdict: [], type: [], topic: [] },
       ...(id === undefined ? {} : { open: id }),
     });
-  const jobs = activateJobs({ ...context, service, showLag });
-  const pending = activatePending({ ...context, service, showLag });
-  const kind = lagPanel(service, watches, context, { search, showJobs: jobs.show, showPending: pending });
+  const kind = lagPanel(service, watches, context, linked);
   const panels = addPanel(context, feature, {
     kind,
     subjects: Object.fromEntries(systems.map(({ id, offers }) => [id, offers?.lag?.subject])),
@@ -131,7 +123,7 @@ export function activateLag(context: FeatureContext, service: LagService, search
   addPolling(context, feature, { service, panels });
   addTreeRows(context, feature, { service, watches, rowsOf: groupsById, tree });
   const lag: TroublePanel = { showTrouble: ({ connection, id }) => showLag(connection, id) };
-  return { lag, jobs, pending };
+  return { lag, showLag };
 }
 
 const treeRows = (service: LagService): TreeRows<GroupLag> => ({
@@ -157,16 +149,17 @@ const treeRows = (service: LagService): TreeRows<GroupLag> => ({
 
 /** The pages that a row leads to. */
 interface LinkedPages {
-  readonly search: OpenSearch;
-  readonly showJobs: ShowList;
-  readonly showPending: ShowList;
+  search(group: Address): void;
+  showJobs(connection: Address, queue: string, state?: string): void;
+  showPending(connection: Address, group: string): void;
+  setPosition(connection: Address, group: string): Promise<void>;
 }
 
 function lagPanel(
   service: LagService,
   watches: Watches<LagSnapshot, GroupLag, VerdictState>,
   context: FeatureContext,
-  { search, showJobs, showPending }: LinkedPages,
+  { search, showJobs, showPending, setPosition }: LinkedPages,
 ): PanelKind<LagSnapshot> {
   const { reveal, services } = context;
   const extraListeners = new Listeners();
@@ -257,10 +250,8 @@ function lagPanel(
       else if (action === "jobs") showJobs(connection, group);
       else if (JOB_STATES.some((state) => state === action)) showJobs(connection, group, action);
       else if (action === "pending") showPending(connection, group);
-      else if (action === SET_POSITION.id)
-        await context.editor
-          .run(SET_POSITION, [toPageAddress(connection, group)])
-          .finally(() => service.refresh(connection));
+      else if (action === "setPosition")
+        await setPosition(connection, group).finally(() => service.refresh(connection));
       else await actOnPartition({ service, context, connection, snapshot }, action, group);
     },
     onDidChange: (listener) => {

@@ -1,5 +1,6 @@
 import { commands } from "vscode";
 import { type Address, addressFromUriParts, formatAddress, root } from "../../../core/address";
+import { getTable, LIST_TAB } from "../../../core/contract/place-page";
 import { text } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
 import { listTable as feature } from "../../../features/features";
@@ -8,12 +9,14 @@ import { findSystem } from "../../../systems/index";
 import { PREVIEW, SHOW_SEARCH, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
-import type { PanelKind } from "../kind";
-import { exportedList, type ListSubject, listFrame, listRows } from "./list-rows";
+import { TableWriter } from "../table-writer";
+import { createListTab } from "../tabs/list-tab";
+import type { TabbedKind } from "../tabs/select-tab";
 
 /** The open panels, by the addresses of their connections. */
 type OpenTables = Map<string, { readonly connection: Address; readonly reading: ListReading }>;
 
+const openPage = (item: Address) => commands.executeCommand(SHOW_SEARCH, toUri(item), PREVIEW);
 const getKey = ({ profile, connection }: Address): string => formatAddress(root(profile, connection));
 
 /** The table of a connection's main list. It is read when it is opened or refreshed, since that asks every server. */
@@ -45,8 +48,8 @@ export function activateListTable(context: FeatureContext): void {
 function listPanel(
   { services: { observer }, reveal, editor }: FeatureContext,
   open: OpenTables,
-): PanelKind<ListSnapshot> {
-  const describe = (address: Address): ListSubject => {
+): TabbedKind<ListSnapshot> {
+  const describe = (address: Address) => {
     const { offers, edits } = findSystem(observer.connection(address)?.system ?? "") ?? {};
     const { title = inSense("view", text("Table")), menu = [] } = offers?.listTable ?? {};
     return {
@@ -58,24 +61,26 @@ function listPanel(
     id: feature.id,
     title: inSense("view", text("Table")),
     titleAt: (address) => describe(address).title,
-    frame: (reader, address, snapshot) => listFrame(reader, describe(address), snapshot),
+    addHeading(frame, reader, address, snapshot) {
+      const write = new TableWriter(reader);
+      const { title, create } = describe(address);
+      const facts = snapshot?.facts?.map((fact) => write.fact(fact.text)) ?? [];
+      const primary = create && { id: "create", label: write.say(create.title) };
+      return { ...frame, readsOnce: true, heading: { name: write.say(title), icon: "table", facts, primary } };
+    },
     subscribe(connection, { listener }) {
       const key = getKey(connection);
-      const read = (signal: AbortSignal) => observer.listTable(connection, signal);
+      const read = async (signal: AbortSignal) => getTable(await observer.readPageTab(connection, LIST_TAB, signal));
       const reading = new ListReading(read, listener, () => open.delete(key));
       open.set(key, { connection, reading });
       return reading;
     },
-    table: listRows,
-    details: () => undefined,
-    exported: exportedList,
-    async act(action, name, address, snapshot) {
+    listTabs: (address, content) => [
+      createListTab({ label: describe(address).title, content, takenAt: content?.takenAt, open: openPage, reveal }),
+    ],
+    async act(action, _row, address) {
       const { create } = describe(address);
-      if (action === "create" && create) return editor.run(create, [address]);
-      const row = snapshot?.rows.find((one) => one.name === name);
-      if (!row) return;
-      if (action === "open" && row.opensSearch) await commands.executeCommand(SHOW_SEARCH, toUri(row.address), PREVIEW);
-      else await reveal(row.address);
+      if (action === "create" && create) await editor.run(create, [address]);
     },
   };
 }

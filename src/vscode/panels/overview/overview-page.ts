@@ -8,7 +8,7 @@ import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/ove
 import { connectionLabel } from "../../../systems/index";
 import type { Fact } from "../../../webview/shared/heading";
 import { STATES } from "../health/health-rows";
-import type { FrameParts, Table } from "../kind";
+import { type FrameParts, NO_ROWS, type Table } from "../kind";
 import { type StateWord, TableWriter } from "../table-writer";
 import { buildAttention } from "./attention";
 import { getHealth, isDisconnected } from "./concerns";
@@ -84,9 +84,7 @@ export function overviewContent(
     buildServers(snapshot, write),
   ].flatMap((one) => one ?? []);
   return {
-    rows: [],
-    facets: [],
-    missing: [],
+    ...NO_ROWS,
     takenAt: findOldestRead(snapshot),
     summary: write.say(summary),
     overview: { blocks, isWholePage: true, isBusy: !block.cards?.length },

@@ -15,19 +15,17 @@ import type { PanelKind } from "../kind";
 import { actOnPartition } from "../lag/group-actions";
 import { PARTITION_ACTIONS } from "../lag/partition-table";
 import { Panels } from "../panels";
-import { TableWriter } from "../table-writer";
-import { exportTab, getTable, tabDetails } from "../tabs/system-tab";
+import type { TabbedKind } from "../tabs/select-tab";
+import { WITHOUT_ROWS } from "../tabs/system-tab";
 import { OPEN_SETTINGS } from "./attention";
 import type { OverviewAction } from "./links";
 import { overviewContent, overviewFrame, PROFILE_COMMANDS } from "./overview-page";
 import { READ_PAST } from "./recent";
-import { CHARTS_TAB, getOffer, OPEN_JSON, serverContent, serverFrame } from "./server-page";
+import { buildServerHeading, CHARTS_TAB, getOffer, listServerTabs } from "./server-page";
 
 type TroublePanels = Readonly<Record<TroubleTopic, TroublePanel>>;
 
 const run = (command: string, target: Target | Uri) => commands.executeCommand(`${SECTION}.${command}`, target);
-
-const getShownTable = ({ connections }: OverviewSnapshot) => getTable(connections[0]?.table?.snapshot);
 
 /** Adds the Overview of a profile, and the page of each of its servers. */
 export function activateOverview(context: FeatureContext, monitors: Monitors, troubles: TroublePanels) {
@@ -44,8 +42,6 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
         maySampleHidden: () => !profiles.byId(address.profile)?.production && settings.followsServer(false),
       }),
     startsPaused: ({ profile }) => Boolean(profiles.byId(profile)?.production) && !settings.followsServer(true),
-    details: (snapshot, row, { reader }) => tabDetails(new TableWriter(reader), getShownTable(snapshot), row, []),
-    exported: (snapshot, rows) => exportTab("", getShownTable(snapshot), rows),
     onDidChange: profiles.onDidChange,
   } satisfies Partial<PanelKind<OverviewSnapshot>>;
 
@@ -55,6 +51,7 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
       id: feature.id,
       title: text("Overview"),
       perProfile: true,
+      ...WITHOUT_ROWS,
       frame: (reader, { profile }, snapshot) => overviewFrame(reader, profiles.byId(profile), snapshot),
       table: async (snapshot, { reader, connection }) =>
         overviewContent(snapshot, reader, profiles.listProblems(connection.profile)),
@@ -75,17 +72,16 @@ export function activateOverview(context: FeatureContext, monitors: Monitors, tr
     },
   });
 
-  const serverKind: PanelKind<OverviewSnapshot> = {
+  const serverKind: TabbedKind<OverviewSnapshot> = {
     ...shared,
     id: "server",
     title: text("Server"),
-    frame: (reader, _address, snapshot, choices) => serverFrame(reader, snapshot, choices?.tab),
-    table: (snapshot, { reader, choices }) => serverContent(snapshot, reader, choices.tab),
+    addHeading: (frame, reader, _address, snapshot) => ({ ...frame, heading: buildServerHeading(reader, snapshot) }),
+    listTabs: (address, snapshot) => listServerTabs(snapshot, (tab) => openDocument(toUri(child(address, tab)))),
     async act(action, row, address, snapshot) {
       const connection = observer.connection(address);
       const isButton = getOffer(snapshot?.connections[0]).buttons?.some(({ command }) => command === action);
-      if (action === OPEN_JSON) await openDocument(toUri(child(address, server.chosenAt(address)?.tab ?? "")));
-      else if (isButton && connection) await run(action, { type: "connection", connection });
+      if (isButton && connection) await run(action, { type: "connection", connection });
       else await follow(action, row, address);
     },
   };

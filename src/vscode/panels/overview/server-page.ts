@@ -5,70 +5,63 @@ import type { MetricSeries } from "../../../features/overview/metrics-history";
 import type { ConnectionOverview, OverviewSnapshot } from "../../../observer/overview/snapshot";
 import { connectionLabel, findSystem } from "../../../systems/index";
 import type { Section } from "../../../webview/panel/protocol/sections";
-import type { FrameParts, Table } from "../kind";
+import type { Heading } from "../../../webview/shared/heading";
+import { NO_ROWS, type RowView, type Table } from "../kind";
 import { TableWriter } from "../table-writer";
-import { getTable, tabFrame, tabTable } from "../tabs/system-tab";
+import type { PageTab, PageTabs } from "../tabs/select-tab";
+import { createSystemTab, WITHOUT_ROWS, writeGone } from "../tabs/system-tab";
 import { getHealth } from "./concerns";
 import { locate, writeLink } from "./links";
 import { findOldestRead } from "./overview-page";
 import { describeState, formatMetric, listAbout, listMetricGaps, OWN_REQUESTS } from "./servers";
 
 export const CHARTS_TAB = "charts";
-export const OPEN_JSON = "openJson";
 
 const BYTE_UNITS = ["B", "KB", "MB", "GB", "TB", "PB"];
 
 export const getOffer = (server: ConnectionOverview | undefined): ServerPage =>
   findSystem(server?.connection.system ?? "")?.offers?.overview ?? {};
 
-const findTab = (server: ConnectionOverview | undefined, tab: string | undefined) =>
-  getOffer(server).tabs?.find(({ id }) => id === tab);
-
-export function serverFrame(
-  reader: LocaleContext,
+export function listServerTabs(
   snapshot: OverviewSnapshot | undefined,
-  chosen: string | undefined,
-): FrameParts {
+  openJson: (tab: string) => Promise<void>,
+): PageTabs<OverviewSnapshot> {
+  const server = snapshot?.connections[0];
+  const { snapshot: content, failure } = server?.table ?? {};
+  const takenAt = snapshot && content && findOldestRead(snapshot);
+  const tables = (getOffer(server).tabs ?? []).map(({ id, label, hasDocument }): PageTab<OverviewSnapshot> => {
+    const listToolbar = (write: TableWriter) =>
+      hasDocument ? [{ id: "openJson", label: write.say(text("Open as JSON")), icon: "json" }] : [];
+    const tab = createSystemTab({ id, label, content, takenAt, failure, prefix: "", listToolbar });
+    // While the connection is closed, each tab shows its state.
+    return server?.table ? { ...tab, act: () => openJson(id) } : { ...tab, table: writeCharts };
+  });
+  const frame = () => ({ columns: [], actions: [], noRows: "" });
+  return [{ ...WITHOUT_ROWS, id: CHARTS_TAB, label: text("Charts"), frame, table: writeCharts }, ...tables];
+}
+
+export function buildServerHeading(reader: LocaleContext, snapshot: OverviewSnapshot | undefined): Heading {
   const write = new TableWriter(reader);
   const { connections: [server] = [], isPaused = false } = snapshot ?? {};
-  const { tabs, buttons = [] } = getOffer(server);
-  const tab = findTab(server, chosen);
-  const all = [{ id: CHARTS_TAB, label: text("Charts") }, ...(tabs ?? [])];
+  const { buttons = [] } = getOffer(server);
   return {
-    ...tabFrame(write, getTable(server?.table?.snapshot), []),
-    readsOnce: false,
-    heading: {
-      name: server ? connectionLabel(server.connection) : write.say(text("Server")),
-      icon: "database",
-      badge: server && renderAll(listAbout(server), reader),
-      facts: (server?.metrics?.snapshot?.metrics ?? []).map((metric) => ({
-        text: `${write.say(metric.label)} ${metric.caveat ? write.say(text("{0} ({1})", "{0}", metric.caveat)) : "{0}"}`,
-        value: write.say(formatMetric(metric, isPaused)),
-        title: write.say(metric.note),
-      })),
-      buttons: buttons.map(({ command, label }) => ({ id: command, label: write.say(label), hasLabel: true })),
-    },
-    tabs: tabs && {
-      all: all.map(({ id, label }) => ({ id, label: write.say(label) })),
-      selected: tab?.id ?? CHARTS_TAB,
-    },
-    toolbar: tab?.hasDocument ? [{ id: OPEN_JSON, label: write.say(text("Open as JSON")), icon: "json" }] : [],
+    name: server ? connectionLabel(server.connection) : write.say(text("Server")),
+    icon: "database",
+    badge: server && renderAll(listAbout(server), reader),
+    facts: (server?.metrics?.snapshot?.metrics ?? []).map((metric) => ({
+      text: `${write.say(metric.label)} ${metric.caveat ? write.say(text("{0} ({1})", "{0}", metric.caveat)) : "{0}"}`,
+      value: write.say(formatMetric(metric, isPaused)),
+      title: write.say(metric.note),
+    })),
+    buttons: buttons.map(({ command, label }) => ({ id: command, label: write.say(label), hasLabel: true })),
   };
 }
 
-export async function serverContent(
-  snapshot: OverviewSnapshot,
-  reader: LocaleContext,
-  tab: string | undefined,
-): Promise<Table> {
+async function writeCharts(snapshot: OverviewSnapshot, { reader }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
   const [server] = snapshot.connections;
-  if (!server) return tabTable(write, undefined, []);
-  const base = { rows: [], facets: [], missing: [], summary: "", takenAt: findOldestRead(snapshot) };
-  const { table, metrics } = server;
-  if (table?.snapshot) return { ...base, ...(await tabTable(write, table.snapshot, [])) };
-  if (table && findTab(server, tab)) return { ...base, takenAt: undefined, isLoading: !table.failure };
-  const { times = [], metrics: series = [] } = metrics?.snapshot ?? {};
+  if (!server) return writeGone(write);
+  const { times = [], metrics: series = [] } = server.metrics?.snapshot ?? {};
   const { word, tone } = describeState(server);
   const link = getHealth(server)?.isUnread
     ? writeLink(text("Test Connection"), locate("test", server.connection), write)
@@ -78,7 +71,8 @@ export async function serverContent(
     ...(series.length ? [{ text: write.say(OWN_REQUESTS), tone: "muted" as const }] : []),
   ];
   return {
-    ...base,
+    ...NO_ROWS,
+    takenAt: findOldestRead(snapshot),
     missing: listMetricGaps(server).map((why) => ({ text: write.say(why), tone: "warning" })),
     sections: [{ kind: "sentences", id: "state", lines }, ...series.map((one) => buildChart(one, times, write))],
   };

@@ -7,14 +7,17 @@ import { count, type Text, text, time, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedJson, decodedLine } from "../../../core/values/decoded-json";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
-import type { Cell } from "../../../webview/panel/protocol/table";
+import type { QueueSnapshot } from "../../../observer/pages/queue-reading";
+import { type Cell, FIELD } from "../../../webview/panel/protocol/table";
 import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
-import type { Details, FrameParts, RowView, Table } from "../kind";
+import { type Details, NO_ROWS, type RowView, type Table } from "../kind";
 import { type Cause, writeCause } from "../monitors/cause";
 import { MAX_CODE_LENGTH, TableWriter, writeRows } from "../table-writer";
+import type { PageTab, TabFrame } from "../tabs/select-tab";
 import { QUEUE_EDITS } from "./queue-edits";
 
-export const COPY_PAYLOAD = "copyPayload";
+export const MESSAGES_TAB = "messages";
+const COPY_PAYLOAD = "copyPayload";
 
 /** Characters of a payload that the filter searches. */
 const MAX_FILTERED_LENGTH = 10_000;
@@ -24,12 +27,30 @@ const UNLIMITED = Number.POSITIVE_INFINITY;
 const listRows = (peek: Peek | undefined) =>
   peek?.messages.map((message, at) => ({ ...message, id: `${peek.takenAt} ${at}`, position: at + 1 })) ?? [];
 
-export const findMessage = (peek: Peek | undefined, id: string) => listRows(peek).find((row) => row.id === id);
+const findMessage = (peek: Peek | undefined, id: string) => listRows(peek).find((row) => row.id === id);
 
-export const formatPayload = ({ payload }: PeekedMessage, maxLength = UNLIMITED): string =>
+const formatPayload = ({ payload }: PeekedMessage, maxLength = UNLIMITED): string =>
   typeof payload === "string" ? payload : decodedJson(payload, { maxLength });
 
-export const messageFrame = (write: TableWriter): Omit<FrameParts, "heading"> => ({
+export const createMessagesTab = (copy: (payload: string) => Promise<void>): PageTab<QueueSnapshot> => ({
+  id: MESSAGES_TAB,
+  label: text("Messages"),
+  frame: (reader) => messageFrame(new TableWriter(reader)),
+  table: async ({ page, takenAt }, view) => (page ? { ...(await messageTable(page, view)), takenAt } : NO_ROWS),
+  details: ({ page }, id, { reader }) => messageDetails(new TableWriter(reader), page?.peek, id),
+  exported: ({ page }, ids) => exportMessages(page?.peek, ids),
+  async readCell({ page }, id, column) {
+    const message = findMessage(page?.peek, id);
+    if (!message || column === "payload") return message && { value: message.payload };
+    return column.startsWith(FIELD) ? listFields(message.payload).get(column.slice(FIELD.length)) : undefined;
+  },
+  async act(action, id, _address, snapshot) {
+    const message = findMessage(snapshot?.page?.peek, id);
+    if (action === COPY_PAYLOAD && message) await copy(formatPayload(message));
+  },
+});
+
+const messageFrame = (write: TableWriter): TabFrame => ({
   columns: [
     write.column("payload", text("Payload"), { grow: 8, minWidth: 200, essential: true, holdsFields: true }),
     write.column("reason", text("Reason"), { minWidth: 150, optional: true, essential: true }),
@@ -46,14 +67,13 @@ export const messageFrame = (write: TableWriter): Omit<FrameParts, "heading"> =>
 const describeExtent = ({ messages, total, takenAt }: Peek): Text =>
   text("{0} of {1} peeked on {2}", count(messages.length), count(total), time(takenAt));
 
-export async function messageTable(
+async function messageTable(
   page: QueuePage,
   { reader, choices, fieldColumns = new FieldColumns() }: RowView,
 ): Promise<Table> {
   const write = new TableWriter(reader);
   const { peek, deadLetters } = page;
-  const empty = { rows: [], facets: [], summary: "", missing: [] };
-  if (!peek) return { ...empty, sections: [writeCause(explainPeek(page), "", write)] };
+  if (!peek) return { ...NO_ROWS, sections: [writeCause(explainPeek(page), "", write)] };
   const messages = listRows(peek).map((message) => ({
     ...message,
     own: listFields(message.payload),
@@ -82,7 +102,7 @@ export async function messageTable(
     ? [{ text: write.say(cut) }]
     : [];
   return {
-    ...empty,
+    ...NO_ROWS,
     missing,
     rows,
     fields,
@@ -114,7 +134,7 @@ function explainPeek({ unreadable, deadLetters }: QueuePage): Cause {
   };
 }
 
-export function messageDetails(write: TableWriter, peek: Peek | undefined, id: string): Details | undefined {
+function messageDetails(write: TableWriter, peek: Peek | undefined, id: string): Details | undefined {
   const message = findMessage(peek, id);
   if (!message) return undefined;
   const { position, format, death, exchange, routingKey, isRedelivered, properties } = message;
@@ -141,7 +161,7 @@ export function messageDetails(write: TableWriter, peek: Peek | undefined, id: s
   };
 }
 
-export function exportMessages(peek: Peek | undefined, ids: readonly string[]): ExportedRows {
+function exportMessages(peek: Peek | undefined, ids: readonly string[]): ExportedRows {
   const chosen = chosenBy(ids, listRows(peek), ({ id }) => id);
   const toLine = (value: Decoded) => (typeof value === "string" ? value : decodedLine(value, UNLIMITED));
   return {

@@ -13,12 +13,19 @@ import { SECTION, settings } from "../../settings";
 import { openDocument, PREVIEW, SHOW_QUEUES, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
-import type { PanelKind } from "../kind";
 import { findEdit } from "../place-offer";
 import { TableWriter } from "../table-writer";
-import { exportTab, tabDetails, tabTable } from "../tabs/system-tab";
-import { COPY_PAYLOAD, exportMessages, findMessage, formatPayload, messageDetails, messageTable } from "./message-rows";
-import { MESSAGES_TAB, OPEN_JSON, OPEN_QUEUE, queueFrame, REVEAL, resolveTab, SHOW_LAG } from "./queue-frame";
+import { createListTab, SHOW_IN_TREE } from "../tabs/list-tab";
+import type { TabbedKind } from "../tabs/select-tab";
+import { createSystemTab } from "../tabs/system-tab";
+import { createMessagesTab, MESSAGES_TAB } from "./message-rows";
+import { buildQueueHeading, OPEN_JSON, SHOW_LAG } from "./queue-heading";
+
+const TABS = [
+  { id: "consumers", label: text("Consumers") },
+  { id: "bindings", label: text("Bindings") },
+  { id: "configuration", label: text("Configuration") },
+] as const;
 
 /** Adds the table of a broker's queues, and the page of each. */
 export function activateQueues(context: FeatureContext, lag: LagService) {
@@ -30,17 +37,19 @@ export function activateQueues(context: FeatureContext, lag: LagService) {
   return { showMessages: (queue: Address): void => panels.show(queue, { tab: MESSAGES_TAB, filter: "" }) };
 }
 
-function queuePanel({ services, editor, reveal }: FeatureContext, lag: LagService): PanelKind<QueueSnapshot> {
+function queuePanel({ services, editor, reveal }: FeatureContext, lag: LagService): TabbedKind<QueueSnapshot> {
   const { observer, profiles, documents } = services;
   const findPlace = (address: Address): QueuePlace =>
     findSystem(observer.connection(address)?.system ?? "")?.offers?.queues?.placeAt(address) ?? {};
+  const isList = (address: Address) => findPlace(address).queue === undefined;
+  const open = (queue: Address) => commands.executeCommand(SHOW_QUEUES, toUri(queue), PREVIEW);
   return {
     id: feature.id,
     title: text("Queues"),
-    titleAt: (address) => (findPlace(address).queue === undefined ? undefined : text("Queue")),
+    titleAt: (address) => (isList(address) ? undefined : text("Queue")),
     // The list's own segment would repeat the title.
     scopeOf: (snapshot, address) =>
-      "list" in snapshot ? { ...address, path: address.path.slice(0, findPlace(address).vhost ? 1 : 0) } : undefined,
+      snapshot.list ? { ...address, path: address.path.slice(0, findPlace(address).vhost ? 1 : 0) } : undefined,
     perAddress: true,
     startsPaused: ({ profile }) => Boolean(profiles.byId(profile)?.production) && !settings.followsServer(true),
     subscribe(address, options) {
@@ -48,47 +57,25 @@ function queuePanel({ services, editor, reveal }: FeatureContext, lag: LagServic
         const changed = events.flatMap(({ uri }) => addressFromUriParts(uri) ?? []);
         if (changed.some((one) => containsAddress(address, one) || containsAddress(one, address))) subscription.read();
       });
-      const subscription = subscribeToQueues(observer, address, options, () => edited.dispose());
+      const subscription = subscribeToQueues(observer, address, isList(address), options, () => edited.dispose());
       return subscription;
     },
-    frame: (reader, address, snapshot, choices) =>
-      queueFrame(new TableWriter(reader), findPlace(address), snapshot, choices?.tab),
-    async table(snapshot, view) {
-      const write = new TableWriter(view.reader);
-      const { takenAt } = snapshot;
-      if ("list" in snapshot) {
-        const table = await tabTable(write, snapshot.list, []);
-        return { ...table, takenAt, rows: table.rows.map((row) => ({ ...row, link: OPEN_QUEUE, actions: [REVEAL] })) };
-      }
-      const tab = resolveTab(view.choices.tab);
-      return {
-        ...(await (tab === MESSAGES_TAB ? messageTable(snapshot, view) : tabTable(write, snapshot.tabs[tab], []))),
-        takenAt,
-      };
+    addHeading: (frame, reader, address, snapshot) => ({
+      ...frame,
+      heading: buildQueueHeading(new TableWriter(reader), findPlace(address), snapshot),
+    }),
+    listTabs(address, snapshot) {
+      const { list, page, takenAt } = snapshot ?? {};
+      if (isList(address)) return [createListTab({ label: text("Queues"), content: list, takenAt, open, reveal })];
+      const tables = TABS.map((tab) => createSystemTab({ ...tab, content: page?.tabs[tab.id], takenAt }));
+      return [createMessagesTab((payload) => copy(payload, localize(text("Payload copied")))), ...tables];
     },
-    details(snapshot, id, { reader, choices }) {
-      if ("list" in snapshot) return undefined;
-      const [write, tab] = [new TableWriter(reader), resolveTab(choices.tab)];
-      return tab === MESSAGES_TAB
-        ? messageDetails(write, snapshot.peek, id)
-        : tabDetails(write, snapshot.tabs[tab], id, []);
-    },
-    exported(snapshot, ids, choices) {
-      if ("list" in snapshot) return { ...exportTab(feature.id, snapshot.list, ids), prefix: undefined };
-      const tab = resolveTab(choices?.tab);
-      return tab === MESSAGES_TAB ? exportMessages(snapshot.peek, ids) : exportTab(tab, snapshot.tabs[tab], ids);
-    },
-    async act(action, id, own, snapshot) {
-      const address = snapshot && "list" in snapshot ? snapshot.list.rows.find((row) => row.id === id)?.address : own;
-      if (!address) return;
+    async act(action, _row, address) {
       const edit = findEdit(observer, address, action);
-      const message = snapshot && "tabs" in snapshot ? findMessage(snapshot.peek, id) : undefined;
       if (edit) await editor.run(edit, [address]).finally(() => lag.refresh(address));
-      else if (action === OPEN_QUEUE) await commands.executeCommand(SHOW_QUEUES, toUri(address), PREVIEW);
       else if (action === OPEN_JSON) await openDocument(toUri(address));
-      else if (action === REVEAL) await reveal(address);
+      else if (action === SHOW_IN_TREE.id) await reveal(address);
       else if (action === SHOW_LAG) await commands.executeCommand(`${SECTION}.${lagFeature.show}`, toUri(address));
-      else if (action === COPY_PAYLOAD && message) await copy(formatPayload(message), localize(text("Payload copied")));
     },
   };
 }

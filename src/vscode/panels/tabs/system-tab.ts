@@ -1,30 +1,57 @@
 // A tab whose content a system supplies: a table such as the partitions, or documents such as the schemas.
 import { formatAddress } from "../../../core/address";
 import { chosenBy } from "../../../core/collections/group-by";
-import type { TabColumn, TabContent, TabDocument, TabRow, TabTable } from "../../../core/contract/place-page";
+import {
+  getTable,
+  type TabColumn,
+  type TabContent,
+  type TabDocument,
+  type TabRow,
+  type TabTable,
+} from "../../../core/contract/place-page";
 import { coverageOf, missingGap } from "../../../core/coverage";
-import { inEnglish, plural, text } from "../../../core/text";
+import type { Failure } from "../../../core/failure";
+import { inEnglish, plural, type Text, text } from "../../../core/text";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Section } from "../../../webview/panel/protocol/sections";
 import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
 import type { Action } from "../../../webview/shared/heading";
 import { OPEN_LINK } from "../failure-link";
-import type { Details, FrameParts, Table } from "../kind";
-import { type TableWriter, writeRows } from "../table-writer";
+import { type Details, NO_ROWS, type Table } from "../kind";
+import { TableWriter, writeRows } from "../table-writer";
+import type { PageTab, TabFrame } from "./select-tab";
 
 export const SHOW_PARTITION = "showPartition";
 
-const NO_TABLE: TabTable = { columns: [], rows: [], missing: [] };
 const MIN_WIDTH = 95;
+/** The sort key of "unlimited", which is above every 64-bit number. */
+const UNLIMITED = `${2n ** 64n}`;
 
-export const getTable = (content: TabContent | undefined): TabTable =>
-  content && "rows" in content ? content : NO_TABLE;
+export interface SystemTabParts {
+  readonly id: string;
+  readonly label: Text;
+  readonly content?: TabContent;
+  /** Absent until the tab has been read. */
+  readonly takenAt?: number;
+  readonly failure?: Failure;
+  /** Replaces the ID in the names of exported files. */
+  readonly prefix?: string;
+  listRowEdits?(write: TableWriter): readonly Action[];
+  listToolbar?(write: TableWriter): readonly Action[];
+}
 
-export function tabFrame(
-  write: TableWriter,
-  { columns, empty }: TabTable,
-  rowEdits: readonly Action[],
-): Omit<FrameParts, "heading"> {
+export const createSystemTab = <S>(parts: SystemTabParts): PageTab<S> => ({
+  id: parts.id,
+  label: parts.label,
+  count: getTable(parts.content).count,
+  frame: (reader) => tabFrame(new TableWriter(reader), parts),
+  table: (_snapshot, { reader }) => tabTable(new TableWriter(reader), parts),
+  details: (_snapshot, row, { reader }) => tabDetails(new TableWriter(reader), parts, row),
+  exported: (_snapshot, rows) => exportTab(parts.prefix ?? parts.id, getTable(parts.content), rows),
+});
+
+function tabFrame(write: TableWriter, parts: SystemTabParts): TabFrame {
+  const { columns, empty } = getTable(parts.content);
   const own = columns.map(
     ({ id, label, help, minWidth = MIN_WIDTH, content }, at): Column =>
       write.column(id, label, {
@@ -38,32 +65,34 @@ export function tabFrame(
   );
   const problem = write.column("problem", text("Problem"), { minWidth: 160, optional: true, essential: true });
   return {
-    readsOnce: true,
     columns: own.length ? own.toSpliced(1, 0, problem) : [],
     actions: [
       { id: SHOW_PARTITION, label: write.say(text("Show Records")), icon: "search", isDefault: true },
-      ...rowEdits,
+      ...(parts.listRowEdits?.(write) ?? []),
     ].map((action) => ({ ...action, hasLabel: true })),
+    toolbar: parts.listToolbar?.(write),
     noRows: empty ? write.say(empty) : "",
   };
 }
 
-export async function tabTable(
-  write: TableWriter,
-  content: TabContent | undefined,
-  rowEdits: readonly Action[],
-): Promise<Table> {
-  const { columns, rows, missing } = getTable(content);
-  const none: Section = { kind: "sentences", id: "none", lines: [{ text: write.say(text("This no longer exists.")) }] };
-  return {
-    rows: await writeRows(rows, (row) => buildRow(write, row, columns, rowEdits)),
-    facets: [],
-    summary: rows.length ? write.say(plural(rows.length, "1 row", "{0} rows")) : "",
-    missing: write.missing(missing),
-    ...(!content && { sections: [none] }),
-    ...(content &&
-      "documents" in content && { sections: content.documents.flatMap((one) => showDocument(write, one)) }),
-  };
+/** Completes a body that has no rows, such as charts. */
+export const WITHOUT_ROWS = { details: () => undefined, exported: () => exportTab("", getTable(undefined), []) };
+
+export const writeGone = (write: TableWriter): Table => ({
+  ...NO_ROWS,
+  sections: [{ kind: "sentences", id: "none", lines: [{ text: write.say(text("This no longer exists.")) }] }],
+});
+
+async function tabTable(write: TableWriter, parts: SystemTabParts): Promise<Table> {
+  const { content, takenAt, failure } = parts;
+  if (takenAt === undefined) return { ...NO_ROWS, isLoading: !failure };
+  if (!content) return { ...writeGone(write), takenAt };
+  if ("documents" in content)
+    return { ...NO_ROWS, takenAt, sections: content.documents.flatMap((one) => showDocument(write, one)) };
+  const edits = parts.listRowEdits?.(write) ?? [];
+  const rows = await writeRows(content.rows, (row) => buildRow(write, row, content.columns, edits));
+  const summary = rows.length ? write.say(plural(rows.length, "1 row", "{0} rows")) : "";
+  return { rows, facets: [], takenAt, summary, missing: write.missing(content.missing) };
 }
 
 function showDocument(write: TableWriter, { address, title, note, content }: TabDocument): readonly Section[] {
@@ -85,20 +114,19 @@ function buildRow(write: TableWriter, row: TabRow, columns: readonly TabColumn[]
   for (const { id, content } of columns) {
     const cell = row.cells[id];
     if (!cell) continue;
+    const value = cell.value === "unlimited" ? UNLIMITED : cell.value;
     cells[id] = content
       ? write.cell(cell.text, { tone: cell.isMuted ? "muted" : undefined, title: cell.note })
-      : write.figure(cell.text, typeof cell.value === "bigint" ? cell.value.toString() : cell.value, cell.note);
+      : write.figure(cell.text, typeof value === "bigint" ? value.toString() : value, cell.note);
   }
   if (row.problem) cells.problem = write.state({ word: row.problem.text, tone: row.problem.severity });
   return { id: row.id, cells, actions: listActions(row, edits) };
 }
 
-export function tabDetails(
-  write: TableWriter,
-  { columns, rows }: TabTable,
-  id: string,
-  edits: readonly Action[],
-): Details | undefined {
+function tabDetails(write: TableWriter, parts: SystemTabParts, id: string): Details | undefined {
+  // After a reload, the open row stays open until its tab has been read.
+  if (parts.takenAt === undefined) return { title: id, sections: [], actions: [] };
+  const { columns, rows } = getTable(parts.content);
   const row = rows.find((one) => one.id === id);
   if (!row) return undefined;
   const { title, cells, problem } = row;
@@ -106,7 +134,7 @@ export function tabDetails(
   const prose = columns.flatMap((column) => (column.content === "prose" && cells[column.id]?.text) || []);
   return {
     title: write.say(title),
-    actions: listActions(row, edits),
+    actions: listActions(row, parts.listRowEdits?.(write) ?? []),
     sections: [
       {
         kind: "sentences",
@@ -123,7 +151,7 @@ export function tabDetails(
 }
 
 /** A figure has its exact value and its text, which says whether the value is only a bound. */
-export function exportTab(tab: string, { columns, rows, missing }: TabTable, ids: readonly string[]): ExportedRows {
+function exportTab(tab: string, { columns, rows, missing }: TabTable, ids: readonly string[]): ExportedRows {
   const header = [...columns.flatMap(({ id, content }) => (content ? [id] : [id, `${id}Text`])), "problem"];
   const lines = chosenBy(ids, rows, ({ id }) => id).map(({ cells, problem }) => [
     ...columns.flatMap(({ id, content }) => {

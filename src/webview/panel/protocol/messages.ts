@@ -22,7 +22,14 @@ export interface Scan {
 }
 
 /** What a panel has read, apart from its rows. */
-export interface Content {
+export type Content = ContentFacts & Body;
+
+/** Sections, such as a schema, or an overview replace the toolbar and the table. A page never has both. */
+type Body =
+  | { readonly sections?: readonly Section[]; readonly overview?: undefined }
+  | { readonly sections?: undefined; readonly overview?: Overview };
+
+interface ContentFacts {
   readonly facets: readonly Facet[];
   /** Absent: nothing has been read. */
   readonly takenAt?: number;
@@ -41,10 +48,6 @@ export interface Content {
   readonly suggested?: string;
   readonly scan?: Scan;
   readonly search?: SearchView;
-  /** Shown instead of the toolbar and the table. */
-  readonly overview?: Overview;
-  /** Shown instead of the toolbar and the table, such as a schema. */
-  readonly sections?: readonly Section[];
   readonly missing: readonly Sentence[];
 }
 

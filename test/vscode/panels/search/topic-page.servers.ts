@@ -13,6 +13,7 @@ import { withPages } from "../../../../src/vscode/panels/search/page/with-pages"
 import { PanelSearch, type PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
 import { buildSearchHeading } from "../../../../src/vscode/panels/search/search-heading";
 import { TableWriter } from "../../../../src/vscode/panels/table-writer";
+import { selectTab } from "../../../../src/vscode/panels/tabs/select-tab";
 import { cellText } from "../../../../src/webview/panel/lines";
 import { type SearchChoices, WHOLE_HISTOGRAM } from "../../../../src/webview/panel/protocol/search";
 import { buildQuery, EVERYTHING } from "../../../../src/webview/panel/search/choices";
@@ -94,12 +95,13 @@ describe("the page of a topic", () => {
     page.choose?.(view.choices);
     page.set({ paused: false });
     if (!tab) page.search?.(buildQuery(EVERYTHING, true), true);
-    const frame = () => kind.frame(view.reader, address, page.state.snapshot, view.choices);
+    const shown = () => selectTab(kind, address, page.state.snapshot, tab);
+    const frame = () => shown().frame(view.reader, address, page.state.snapshot, view.choices);
     const facts = async () =>
       frame()
         .heading?.facts.map((fact) => fact.text.replace("{0}", `${fact.value}`))
         .join(" | ") ?? "";
-    const table = async () => page.state.snapshot && kind.table(page.state.snapshot, view);
+    const table = async () => page.state.snapshot && shown().table(page.state.snapshot, view);
     return {
       page,
       frame,
@@ -117,7 +119,7 @@ describe("the page of a topic", () => {
         );
         return found?.times ?? assert.fail();
       },
-      act: (action: string, row = "") => kind.act(action, row, address, page.state.snapshot, view.reader),
+      act: (action: string, row = "") => shown().act(action, row, address, page.state.snapshot, view.reader),
       says: (pattern: RegExp) => eventually(`${pattern}`, facts, (line) => pattern.test(line)),
       async rows(...columns: string[]) {
         const loaded = await eventually("the rows", table, (one) => Boolean(one?.rows.length));

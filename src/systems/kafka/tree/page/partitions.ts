@@ -1,6 +1,5 @@
 import { type Address, child } from "../../../../core/address";
-import type { ListFigure } from "../../../../core/contract/list-table";
-import type { TabColumn, TabRow, TabTable } from "../../../../core/contract/place-page";
+import type { TabCell, TabColumn, TabRow, TabTable } from "../../../../core/contract/place-page";
 import { text, verbatim } from "../../../../core/text";
 import { hidesReplicas, isLed, type Partition } from "../../client/metadata";
 import { maxRecordCount, partitionText } from "../../client/offsets";
@@ -33,7 +32,7 @@ export function buildPartitionTable(address: Address, logs: TopicLogs): TabTable
 }
 
 /** Offsets and brokers are identifiers, so they have no thousands separators. */
-const buildIdFigure = (id: bigint | number | undefined): ListFigure =>
+const buildIdFigure = (id: bigint | number | undefined): TabCell =>
   id === undefined ? UNKNOWN : { text: verbatim(String(id)), value: BigInt(id) };
 
 function buildRow(address: Address, { topic, extent, isGapless, sizes }: TopicLogs, partition: Partition): TabRow {

@@ -1,6 +1,6 @@
-// The facts and tabs of a topic's page. Every request names the one topic.
+// The facts and tabs of a topic's page, for which every request names the one topic, and the list of all topics.
 import type { Address } from "../../../../core/address";
-import type { PageSummary, TabContent } from "../../../../core/contract/place-page";
+import { LIST_TAB, type PageSummary, type TabContent } from "../../../../core/contract/place-page";
 import { nothingAt } from "../../../../core/failure";
 import type { CallContext } from "../../call-context";
 import { parseTarget } from "../../target";
@@ -15,6 +15,7 @@ export async function readSummary(call: CallContext, address: Address): Promise<
 }
 
 export async function readTab(call: CallContext, address: Address, tab: string): Promise<TabContent | undefined> {
+  if (tab === LIST_TAB) return (await import("../table/read-table")).readTopicTable(call);
   const name = requireTopicName(address);
   if (tab === "partitions") return buildPartitionTable(address, await readLogs(call, name));
   if (tab === "configuration") return readSettings(call, name);

@@ -1,6 +1,6 @@
 // The columns of the table of topics, and how each of their figures is written.
 
-import type { ListColumn, ListFigure } from "../../../../core/contract/list-table";
+import type { TabCell, TabColumn } from "../../../../core/contract/place-page";
 import { count, duration, size, type Text, text, verbatim } from "../../../../core/text";
 import { abbreviateNames } from "../../../../core/wording/abbreviate-names";
 import { inSense } from "../../../../core/wording/in-sense";
@@ -11,10 +11,11 @@ import { WHY_BOUND } from "../topic-nodes";
 
 export const SIZE_HELP = text("On the leaders' disks, without other replicas and tiered storage.");
 
-export const COLUMNS: readonly ListColumn[] = [
+export const COLUMNS: readonly TabColumn[] = [
+  { id: "name", label: text("Topic"), content: "text", minWidth: 150 },
   { id: "records", label: text("Records"), minWidth: 110 },
-  { id: "size", label: text("Size"), help: SIZE_HELP },
-  { id: "partitions", label: inSense("count", text("Partitions")) },
+  { id: "size", label: text("Size"), help: SIZE_HELP, minWidth: 85 },
+  { id: "partitions", label: inSense("count", text("Partitions")), minWidth: 85 },
   {
     id: "retention",
     label: text("Retention"),
@@ -29,29 +30,29 @@ export const COLUMNS: readonly ListColumn[] = [
   },
 ];
 
-export const UNKNOWN: ListFigure = { text: text("unknown") };
+export const UNKNOWN: TabCell = { text: text("unknown") };
 
-export const countFigure = (value: number | bigint): ListFigure => ({ text: count(value), value: BigInt(value) });
+export const countFigure = (value: number | bigint): TabCell => ({ text: count(value), value: BigInt(value) });
 
-export function recordsFigure(maxRecords: bigint | undefined, isGapless: boolean): ListFigure {
+export function recordsFigure(maxRecords: bigint | undefined, isGapless: boolean): TabCell {
   if (maxRecords === undefined) return UNKNOWN;
   if (isGapless || maxRecords === 0n) return countFigure(maxRecords);
   return { text: text("≤ {0}", count(maxRecords)), value: maxRecords, note: WHY_BOUND };
 }
 
 /** A sum that may lack parts. "≥ 0" would only look like a figure. */
-function sumFigure(value: bigint, isWhole: boolean, format: (value: bigint) => Text): ListFigure {
+function sumFigure(value: bigint, isWhole: boolean, format: (value: bigint) => Text): TabCell {
   if (isWhole) return { text: format(value), value };
   return value ? { text: text("≥ {0}", format(value)), value } : UNKNOWN;
 }
 
 /** @param parts bytes of partitions or topics; undefined if unknown */
-export function sizeFigure(parts: readonly (bigint | undefined)[]): ListFigure {
+export function sizeFigure(parts: readonly (bigint | undefined)[]): TabCell {
   const sum = parts.reduce<bigint>((all, part) => all + (part ?? 0n), 0n);
   return sumFigure(sum, parts.length > 0 && !parts.includes(undefined), size);
 }
 
-export const groupsFigure = (names: readonly string[], areAll: boolean): ListFigure => ({
+export const groupsFigure = (names: readonly string[], areAll: boolean): TabCell => ({
   ...sumFigure(BigInt(names.length), areAll, count),
   ...(names.length ? { note: verbatim(abbreviateNames(names)) } : {}),
 });
@@ -71,7 +72,7 @@ export function parseRetention(config: readonly ConfigEntry[]) {
   return { ms: inEffect(ms), bytes: inEffect(bytes), compacts };
 }
 
-export function retentionFigure(config: readonly ConfigEntry[]): ListFigure {
+export function retentionFigure(config: readonly ConfigEntry[]): TabCell {
   const retention = parseRetention(config);
   if (!retention) return UNKNOWN;
   const { ms, bytes, compacts } = retention;

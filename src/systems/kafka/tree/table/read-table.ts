@@ -1,8 +1,8 @@
 import type { Missing } from "../../../../core/contract/lag";
-import type { ListRow, ListTable } from "../../../../core/contract/list-table";
+import type { TabRow, TabTable } from "../../../../core/contract/place-page";
 import { TimeSlice, withDeadline } from "../../../../core/deadline";
 import { isFailure, orFailure } from "../../../../core/failure";
-import { plural, type Text, text } from "../../../../core/text";
+import { plural, type Text, text, verbatim } from "../../../../core/text";
 import { addressIn, type CallContext } from "../../call-context";
 import { describePermittedConfigs, type TopicConfigResult } from "../../client/configs";
 import { fetchMetadata, isRestricted, type Topic } from "../../client/metadata";
@@ -31,7 +31,7 @@ const HIDDEN: Missing = {
  * All topics with their figures. The number of requests depends only on the brokers. Permissions are asked for first,
  * because a broker logs each denied request.
  */
-export async function readTopicTable(call: CallContext): Promise<ListTable> {
+export async function readTopicTable(call: CallContext): Promise<TabTable> {
   const { cluster } = call;
   const [metadata, isLimited] = await Promise.all([fetchMetadata(cluster, "all"), isRestricted(cluster)]);
   const listed = sliceTopics(call, metadata.topics, { limit: metadata.topics.length, isTree: true }).items;
@@ -45,12 +45,14 @@ export async function readTopicTable(call: CallContext): Promise<ListTable> {
   const gapless = await call.caches.gaps.findGapless(cluster, topics, extent);
   const hasAllGroups = !isLimited && !readers.reasons.length;
   const listSizes = ({ name, partitions }: Topic) => partitions.map(({ index }) => sizes.bytes.get(name)?.get(index));
-  const rows: ListRow[] = [];
+  const rows: TabRow[] = [];
   const slice = new TimeSlice();
   for (const topic of topics) {
     const { name, partitions } = topic;
     const extents = partitions.map(({ index }) => extent(name, index));
-    const figures = {
+    const [trouble, ...more] = topicTrouble(topic);
+    const cells = {
+      name: { text: verbatim(name) },
       records: recordsFigure(extents.length ? maxRecordCount(extents) : undefined, gapless.has(name)),
       size: sizeFigure(listSizes(topic)),
       partitions: countFigure(partitions.length),
@@ -59,18 +61,22 @@ export async function readTopicTable(call: CallContext): Promise<ListTable> {
     };
     rows.push({
       address: addressIn(call, "topics", name),
-      name,
-      opensSearch: partitions.length > 0,
-      figures,
-      problems: topicTrouble(topic),
+      id: name,
+      title: cells.name.text,
+      hasNoPage: partitions.length === 0,
+      cells,
+      problem: trouble && {
+        text: more.reduce((all, one) => text("{0} · {1}", all, one), trouble),
+        severity: "warning",
+      },
     });
     if (slice.isOver) await slice.next(cluster.signal);
   }
   return {
-    nameLabel: text("Topic"),
+    empty: text("The list is empty."),
     columns: COLUMNS,
     rows,
-    facts: summarize(topics.length, topics.flatMap(listSizes)),
+    facts: summarize(topics.length, topics.flatMap(listSizes)).map((fact) => ({ text: fact })),
     missing: [
       ...(isLimited ? [HIDDEN] : []),
       ...[...failures.values()].map(({ what }) => ({ what: text("Records"), why: what })),

@@ -1,12 +1,8 @@
-// The facts and tabs at the top of a page.
-import type { PageOffer } from "../../../../core/contract/place-page";
 import type { SearchHit } from "../../../../core/contract/search";
-import { count, plural, type Text, text, time, verbatim } from "../../../../core/text";
-import { CONSUMERS_TAB, type PageState, SEARCH_TAB } from "../../../../observer/pages/page-reading";
+import { count, type Text, text, time, verbatim } from "../../../../core/text";
 import { getParts } from "../../../../observer/search/hit-parts";
-import type { Fact, Tab, Tabs } from "../../../../webview/shared/heading";
-import { rowTone } from "../../monitors/lag-figures";
-import { formatLowerBound, isTrouble, type TableWriter } from "../../table-writer";
+import type { Fact } from "../../../../webview/shared/heading";
+import type { TableWriter } from "../../table-writer";
 import type { PageSnapshot } from "./page-search";
 
 export function listPageFacts(write: TableWriter, snapshot: PageSnapshot | undefined): readonly Fact[] {
@@ -65,37 +61,4 @@ function describeFormat(hits: readonly SearchHit[]): Text | undefined {
   return formats.has(undefined) || titles.length > MAX_FORMATS
     ? text("Mixed formats")
     : verbatim(titles.sort().join(", "));
-}
-
-export function listTabs(write: TableWriter, offer: PageOffer, page: PageState | undefined, selected: string): Tabs {
-  const own = offer.tabs.flatMap(({ id, label, isOptional }): Tab[] => {
-    const { snapshot, failure } = page?.tabs.get(id) ?? {};
-    // After a failure, it is unknown whether the place has the tab, which then says why.
-    if (isOptional && id !== selected && !snapshot?.content && !failure) return [];
-    const figures = page?.summary.failure ? undefined : page?.summary.snapshot?.tabs[id];
-    const { problem } = figures ?? {};
-    return [
-      {
-        id,
-        label: write.say(label),
-        ...(figures && { count: write.say(count(figures.count)) }),
-        ...(problem && { trouble: { tone: problem.severity, label: write.say(problem.text) } }),
-      },
-    ];
-  });
-  const consumers = offer.consumers ? [buildConsumersTab(write, page?.consumers ?? {})] : [];
-  return { all: [{ id: SEARCH_TAB, label: write.say(offer.label) }, ...consumers, ...own], selected };
-}
-
-function buildConsumersTab(write: TableWriter, { snapshot, failure }: PageState["consumers"]): Tab {
-  const tab = { id: CONSUMERS_TAB, label: write.say(text("Consumers")) };
-  if (!snapshot || failure) return tab;
-  const { groups, areAll } = snapshot;
-  const tones = groups.map(rowTone).filter(isTrouble);
-  const label = write.say(plural(tones.length, "1 group needs attention", "{0} groups need attention"));
-  return {
-    ...tab,
-    ...((areAll || groups.length > 0) && { count: write.say(formatLowerBound(groups.length, areAll)) }),
-    ...(tones.length > 0 && { trouble: { tone: tones.includes("error") ? "error" : "warning", label } }),
-  };
 }

@@ -6,7 +6,7 @@ import { SECTION, settings } from "../../../settings";
 import { toUri } from "../../../uris";
 import type { FeatureContext } from "../../context";
 import { findEdit } from "../../place-offer";
-import type { PageHost } from "./with-pages";
+import type { PageHost } from "./page-search";
 
 /** Connects pages to the editor's settings, edits and other panels. */
 export const createPageHost = (

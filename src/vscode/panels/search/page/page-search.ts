@@ -1,4 +1,5 @@
-import type { PageOffer } from "../../../../core/contract/place-page";
+import type { Address } from "../../../../core/address";
+import type { Answers } from "../../../../core/contract/edit";
 import { systemClock } from "../../../../core/deadline";
 import type { MonitorState } from "../../../../features/subscription";
 import {
@@ -9,14 +10,26 @@ import {
   SEARCH_TAB,
 } from "../../../../observer/pages/page-reading";
 import type { Choices } from "../../../../webview/panel/protocol/messages";
-import { type Query, WHOLE_HISTOGRAM } from "../../../../webview/panel/protocol/search";
+import { type Query, type SearchChoices, WHOLE_HISTOGRAM } from "../../../../webview/panel/protocol/search";
 import type { InitialChoices, PanelSubscription } from "../../kind";
 import type { PlacesSnapshot } from "../panel-search";
 import { findScope } from "./page-histogram";
 
+/** What a page needs of the editor. */
+export interface PageHost
+  extends Pick<PageReadingParts, "sessions" | "lag" | "lagIntervalMs" | "isProduction" | "clock"> {
+  mayPoll(address: Address): boolean;
+  runEdit(id: string, target: Address, answers: Answers): Promise<void>;
+  showLag(group: Address): Promise<void>;
+  /** Selects the first tab of the page at an address, with another range. */
+  showRange(address: Address, range: Partial<SearchChoices>): void;
+  /** Calls the listener after an edit at or below an address. Returns a function that removes it. */
+  onDidEdit(address: Address, listener: () => void): () => void;
+}
+
 /** A search with the page around it. Before its first step has ended, it has no places. */
 export interface PageSnapshot extends PlacesSnapshot {
-  readonly page?: PageState & { readonly tab: string };
+  readonly page?: PageState;
 }
 
 /** Selects the search of a page. The filter of another tab would narrow its rows without a box that shows it. */
@@ -27,13 +40,8 @@ const NOTHING_FOUND: PlacesSnapshot = { takenAt: 0, hits: [], places: [], hidden
 /** Milliseconds from the first step of the search to the requests for facts, in which its rows are drawn. */
 export const FACTS_DELAY_MS = 100;
 
-/** The chosen tab, or the first one if the page has no such tab. */
-export function resolveTab(offer: PageOffer | undefined, chosen: string | undefined): string {
-  if (chosen === CONSUMERS_TAB && offer?.consumers) return chosen;
-  return offer?.tabs.find(({ id }) => id === chosen)?.id ?? SEARCH_TAB;
-}
-
 interface PageSearchParts extends Omit<PageReadingParts, "changed"> {
+  resolveTab(chosen: string | undefined): string;
   createSearch(listener: () => void): PanelSubscription<PlacesSnapshot>;
   listener(state: MonitorState<PageSnapshot>): void;
   onDispose?(): void;
@@ -86,7 +94,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
 
   choose(choices: Choices): void {
     this.inner.choose?.(choices);
-    const tab = resolveTab(this.parts.offer, choices.tab);
+    const tab = this.parts.resolveTab(choices.tab);
     if (tab === this.tab) return;
     this.tab = tab;
     this.mayRead = true;
@@ -149,7 +157,7 @@ export class PageSearch implements PanelSubscription<PageSnapshot> {
 
   private publish(): void {
     const { tab } = this;
-    const page = { ...this.reading.state, tab };
+    const page = this.reading.state;
     const snapshot = { ...(this.inner.state.snapshot ?? NOTHING_FOUND), page };
     const { snapshot: content, failure } = (tab === CONSUMERS_TAB ? page.consumers : page.tabs.get(tab)) ?? {};
     this.state =

@@ -12,7 +12,7 @@ import { getParts } from "../../../../observer/search/hit-parts";
 import type { PanelKind } from "../../kind";
 import { findPlaceOffer, isOnlyPlace, listEditActions } from "../../place-offer";
 import { TableWriter } from "../../table-writer";
-import type { PageHost } from "../page/with-pages";
+import type { PageHost } from "../page/page-search";
 import type { PlacesSnapshot } from "../panel-search";
 import { exportCoverage } from "../search-view";
 import { getUnitWords } from "../units";
