@@ -1,6 +1,6 @@
 // Documents and rows as people read them: without the wrappers of Extended JSON, and with a column for each field.
 import { Decimal, type Decoded, hasOnlyNames, Tagged } from "../../core/values/decoded";
-import { decodedLine } from "../../core/values/decoded-json";
+import { decodedJson, decodedLine } from "../../core/values/decoded-json";
 import { formatRegex } from "./forms/printed-value";
 import { unwrap } from "./unwrap";
 
@@ -16,17 +16,45 @@ const CONSTANTS: ReadonlyMap<string, string> = new Map([
 const formatWhole = (value: Decoded = null): string => decodedLine(value, Number.POSITIVE_INFINITY);
 
 /** A value in which a date is its ISO 8601 text, a decimal a number, and an ID its digits. */
-export function toReadableValue(whole: Decoded): Decoded {
+export function toReadableValue(whole: Decoded, read = readWrapper): Decoded {
   // In a document of MongoDB, `base64` is a field like any other.
   const hasBlobs = !(whole instanceof Map && whole.has("_id"));
   const simplify = (value: Decoded, depth: number): Decoded => {
     if (typeof value !== "object" || depth >= MAX_DEPTH) return value;
     if (Array.isArray(value)) return value.map((item) => simplify(item, depth + 1));
-    const plain = readWrapper(value) ?? (hasBlobs && depth > 0 ? readBlob(value) : undefined);
+    const plain = read(value) ?? (hasBlobs && depth > 0 ? readBlob(value) : undefined);
     if (plain !== undefined || !(value instanceof Map)) return plain ?? value;
     return new Map([...value].map(([name, member]) => [name, simplify(member, depth + 1)]));
   };
   return simplify(whole, 0);
+}
+
+const CONSTRUCTORS: ReadonlyMap<string, string> = new Map([
+  ["$oid", "ObjectId"],
+  ["$date", "ISODate"],
+  ["$uuid", "UUID"],
+  ["$numberDecimal", "Decimal128"],
+  ["$numberLong", "Long"],
+]);
+
+/** A document of MongoDB with its types as the shell writes them, so that only a string looks like one. */
+export const formatTypedDocument = (document: Decoded): string =>
+  decodedJson(
+    toReadableValue(document, (value) => {
+      const plain = readWrapper(value);
+      const written = plain instanceof Decimal ? plain.digits : plain;
+      if (typeof written !== "string") return plain;
+      const type = CONSTRUCTORS.get(getWrapperName(value));
+      // The text of a `Decimal` is written without quotes.
+      return new Decimal(type ? `${type}(${JSON.stringify(written)})` : written);
+    }),
+  );
+
+/** The only name in a value, such as `$oid`; empty if it has none or several. */
+function getWrapperName(value: Decoded): string {
+  const [name] =
+    value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
+  return typeof name === "string" ? name : "";
 }
 
 /** The blob of a row as cqlsh writes it; undefined for any other value. */
@@ -40,9 +68,8 @@ function readBlob(value: Decoded): string | undefined {
 function readWrapper(value: Decoded): Decoded | undefined {
   if (value instanceof Map && value.size === 2 && value.has("$code") && value.has("$scope"))
     return `Code(${formatWhole(value.get("$code"))}, ${formatWhole(value.get("$scope"))})`;
-  const [name] =
-    value instanceof Tagged ? [`$${value.tag}`] : value instanceof Map && value.size === 1 ? value.keys() : [];
-  if (typeof name !== "string" || !name.startsWith("$")) return undefined;
+  const name = getWrapperName(value);
+  if (!name.startsWith("$")) return undefined;
   if (CONSTANTS.has(name)) return CONSTANTS.get(name);
   const inner = unwrap(value);
   if (typeof inner === "string") {

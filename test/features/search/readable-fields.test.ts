@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { BSON } from "mongodb";
 import { Decimal } from "../../../src/core/values/decoded";
-import { flattenFields } from "../../../src/features/search/readable-fields";
+import { flattenFields, formatTypedDocument } from "../../../src/features/search/readable-fields";
 import { parseGeneratedJson } from "../../../src/systems/kit/search/read-value";
 
 const flatten = (json: string) => Object.fromEntries(flattenFields(parseGeneratedJson(json) ?? null));
@@ -48,5 +48,23 @@ describe("the columns of a document or row", () => {
       a: "0x00ff10",
       b: '{"$text":"x"}',
     });
+  });
+});
+
+describe("the details of a document", () => {
+  it("quote only strings, and write other types as the shell does", () => {
+    const [id, uuid] = ["65f1a2b3c4d5e6f708192a3b", "7b1f3c52-0000-4000-8000-000000000001"];
+    for (const [value, shown] of [
+      [new BSON.ObjectId(id), `ObjectId("${id}")`],
+      [id, `"${id}"`],
+      [[new Date(0)], '[ISODate("1970-01-01T00:00:00.000Z")]'],
+      [new BSON.Decimal128("12.50"), 'Decimal128("12.50")'],
+      [BSON.Long.fromInt(7), 'Long("7")'],
+      [{ $uuid: uuid }, `UUID("${uuid}")`],
+      [new BSON.Binary(Buffer.of(0, 255, 16)), "Binary.createFromBase64('AP8Q', 0)"],
+    ]) {
+      const document = parseGeneratedJson(BSON.EJSON.stringify({ _id: value }, { relaxed: false })) ?? null;
+      assert.equal(formatTypedDocument(document), `{\n  "_id": ${shown}\n}`);
+    }
   });
 });
