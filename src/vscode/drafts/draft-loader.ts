@@ -56,6 +56,7 @@ export class DraftLoader {
     return {
       produceDraft: async (uri?: Uri) => (await this.load()).produce(uri),
       sendDraft: async (uri?: Uri) => (await this.load()).produce(uri),
+      changeDraftTopic: async (uri?: Uri) => (await this.load()).changeTopic(uri),
       resetDraft: async (uri?: Uri) => (await this.load()).reset(uri),
     };
   }

@@ -26,7 +26,9 @@ import { localize } from "../localize";
 import { explain, inform } from "../notifications";
 import type { Services } from "../services";
 import { SECTION } from "../settings";
+import { askFormats, askTopic, CHANGE_TOPIC } from "./ask-topic";
 import { DraftFiles } from "./draft-files";
+import { listOtherFormats, resolveTopic, toTopicAddress, withTopic } from "./draft-topic";
 import { DraftValidation } from "./draft-validation";
 
 export interface DraftHost {
@@ -49,21 +51,18 @@ export class Drafts implements Disposable {
     const { services, storage } = host;
     this.files = new DraftFiles(join(storage, DRAFTS_FOLDER), async (uri) => {
       try {
-        return this.opening.get(uri.toString()) ?? formatTemplate(await this.template(uri));
+        return this.opening.get(uri.toString()) ?? formatTemplate(await this.template(draftTarget(uri)));
       } catch (error) {
         throw FileSystemError.Unavailable(escapeMarkup(explain(error)));
       }
     });
     this.validation = new DraftValidation((document, signal) => {
       const content = document.getText();
-      return this.ask(document.uri, signal, (edits, target, inner) => edits.validate?.(target, content, inner));
+      return this.ask(findTarget(document), signal, (edits, target, inner) => edits.validate?.(target, content, inner));
     }, explain);
     this.registrations = Disposable.from(
       this.validation,
-      languages.registerCodeLensProvider(
-        { scheme: DRAFT_SCHEME },
-        { provideCodeLenses: ({ uri }) => buildLenses(uri) },
-      ),
+      languages.registerCodeLensProvider({ scheme: DRAFT_SCHEME }, { provideCodeLenses: buildLenses }),
       { dispose: services.profiles.onDidChange(() => this.validation.updateAll()) },
       services.schemas.onDidChange(() => this.validation.updateAll()),
     );
@@ -73,7 +72,7 @@ export class Drafts implements Disposable {
     const uri = draftUri(edit.id, target);
     const isSaved = await this.files.isSaved(uri);
     // A saved draft opens even if its record is gone.
-    const template = await this.template(uri).catch((error: unknown) => {
+    const template = await this.template(draftTarget(uri)).catch((error: unknown) => {
       if (!isSaved) throw error;
     });
     const fresh = template ? formatTemplate(template) : undefined;
@@ -81,7 +80,8 @@ export class Drafts implements Disposable {
     try {
       const { document } = await window.showTextDocument(uri, { preview: false });
       await ensureUtf8(document);
-      if (!template?.isCopy || document.getText().replaceAll("\r\n", "\n") === fresh) return;
+      const isRedirected = findTarget(document).path[1] !== target.path[1];
+      if (!(template?.isCopy || isRedirected) || document.getText().replaceAll("\r\n", "\n") === fresh) return;
     } finally {
       this.opening.delete(uri.toString());
     }
@@ -96,42 +96,51 @@ export class Drafts implements Disposable {
     if (!document || this.producing.has(key)) return;
     this.producing.add(key);
     try {
-      const target = draftTarget(document.uri);
+      // Both are read at once, since the text names the topic.
+      const [target, content] = [findTarget(document), document.getText()];
       const system = this.host.services.observer.connection(target)?.system ?? "";
       const edit = findSystem(system)?.edits?.find(({ id, inEditor }) => inEditor && id === document.uri.query);
       if (!edit) throw nothingAt(target);
       if (document.isDirty) await document.save();
       void this.validation.update(document);
-      await this.host.editor.run(edit, [target], { document: Buffer.from(document.getText()) });
+      await this.host.editor.run(edit, [target], { document: Buffer.from(content) });
     } finally {
       this.producing.delete(key);
     }
+  }
+
+  async changeTopic(uri?: Uri): Promise<void> {
+    const document = await draftAt(uri);
+    if (!document || !isRecordDraft(document.uri)) return;
+    const current = findTarget(document);
+    const topic = await askTopic(this.host.services.observer, current, document.getText());
+    if (topic === undefined || topic === current.path[1]) return;
+    const { content } = await this.template(toTopicAddress(current, topic));
+    const formats = await askFormats(topic, listOtherFormats(document.getText(), content));
+    if (formats) await replaceText(document, withTopic(document.getText(), topic, formats));
   }
 
   /** Replaces the text with a new template, which Undo reverts, and deletes the saved draft. */
   async reset(uri?: Uri): Promise<void> {
     const document = await draftAt(uri);
     if (!document) return;
-    const content = formatTemplate(await this.template(document.uri));
-    const change = new WorkspaceEdit();
-    change.replace(document.uri, new Range(0, 0, document.lineCount, 0), content);
-    if ((await workspace.applyEdit(change)) && (await document.save())) await this.files.remove(document.uri);
+    const content = formatTemplate(await this.template(draftTarget(document.uri)));
+    if ((await replaceText(document, content)) && (await document.save())) await this.files.remove(document.uri);
   }
 
   dispose(): void {
     this.registrations.dispose();
   }
 
-  private template(uri: Uri): Promise<Template> {
-    return this.ask(uri, new AbortController().signal, (edits, target, signal) => edits.template?.(target, signal));
+  private template(address: Address): Promise<Template> {
+    return this.ask(address, new AbortController().signal, (edits, target, signal) => edits.template?.(target, signal));
   }
 
   private ask<T>(
-    uri: Uri,
+    target: Address,
     signal: AbortSignal,
     call: (edits: EditSource, target: Address, signal: AbortSignal) => Promise<T> | undefined,
   ): Promise<T> {
-    const target = draftTarget(uri);
     return this.host.services.observer.withEdits(target, signal, (edits, inner) => call(edits, target, inner));
   }
 }
@@ -143,13 +152,31 @@ async function draftAt(uri = window.activeTextEditor?.document.uri): Promise<Tex
   return uri?.scheme === DRAFT_SCHEME ? workspace.openTextDocument(uri) : undefined;
 }
 
-function buildLenses(uri: Uri): CodeLens[] {
-  const target = draftTarget(uri);
+async function replaceText(document: TextDocument, content: string): Promise<boolean> {
+  const change = new WorkspaceEdit();
+  change.replace(document.uri, new Range(0, 0, document.lineCount, 0), content);
+  return workspace.applyEdit(change);
+}
+
+const isRecordDraft = (uri: Uri): boolean => findDraftEdit(uri)?.labelDraft === undefined;
+
+function findTarget(document: TextDocument): Address {
+  const opened = draftTarget(document.uri);
+  return isRecordDraft(document.uri) ? resolveTopic(opened, document.getText()) : opened;
+}
+
+function buildLenses(document: TextDocument): CodeLens[] {
+  const { uri } = document;
+  const target = findTarget(document);
   const connection = `${target.profile} › ${target.connection}`;
   const label =
     findDraftEdit(uri)?.labelDraft?.(connection, target) ??
     text("Produce to {0}…", `${connection} › ${target.path[1]}`);
   const lens = (id: string, title: string) =>
     new CodeLens(new Range(0, 0, 0, 0), { title, command: `${SECTION}.${id}`, arguments: [uri] });
-  return [lens("produceDraft", `$(play) ${escapeMarkup(localize(label))}`), lens("resetDraft", l10n.t("Reset Draft"))];
+  return [
+    lens("produceDraft", `$(play) ${escapeMarkup(localize(label))}`),
+    ...(isRecordDraft(uri) ? [lens("changeDraftTopic", localize(CHANGE_TOPIC))] : []),
+    lens("resetDraft", l10n.t("Reset Draft")),
+  ];
 }

@@ -1,9 +1,11 @@
 // Who reads what in one connection, as boxes and arrows. It has only what the server reports, so no producers.
+
 import { child, connectionAddress, shownPath } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
 import type { LagKind } from "../../../core/contract/lag";
 import type { RouteEnd } from "../../../core/contract/overview";
+import { classifyName } from "../../../core/frameworks/dead-letters";
 import { count, plural, type Text, text, verbatim } from "../../../core/text";
 import { jobFigures } from "../../../features/lag/job-rows";
 import type { GroupLag } from "../../../features/lag/snapshot";
@@ -24,6 +26,8 @@ export interface Box {
   readonly tone?: Tone;
   /** What arrives per second; absent if that is unknown. */
   readonly rate?: number;
+  /** True: a topic that is named as one of dead letters has been written to. It is shown even while nothing arrives. */
+  readonly hasDeadLetters?: boolean;
   /** Called only for the few boxes that are shown. */
   describe(): BoxLook;
 }
@@ -81,15 +85,18 @@ function addTopic(graph: FlowGraph, name: string, { connection, metrics }: Conne
   const trend = (topics?.written.has(name) && getTopicRates?.(name)) || [];
   const recent = trend.slice(trend.lastIndexOf(null) + 1).slice(-AVERAGED_RATES);
   const mean = recent.length ? recent.reduce<number>((sum, one) => sum + (one ?? 0), 0) / recent.length : undefined;
+  const written = topics?.written.get(name) ?? 0n;
+  const hasDeadLetters = written > 0n && classifyName({ path: name }) === "certain";
   const describe = (): BoxLook => ({
     name: verbatim(shown(name)),
-    kind: text("topic"),
+    kind: hasDeadLetters ? text("dead letters") : text("topic"),
     icon: "list-ordered",
-    value: rate(mean),
+    // The offsets also count what has been deleted since.
+    value: hasDeadLetters && !mean ? plural(written, "up to 1 record", "up to {0} records") : rate(mean),
     trend: trend.some(Boolean) ? trend : undefined,
     ...(topics ? { action: "topic", address: child(topics.parent, name) } : locate("topics", connection)),
   });
-  return addBox(graph, name, { role: "topic", rate: mean, describe });
+  return addBox(graph, name, { role: "topic", rate: mean, hasDeadLetters, describe });
 }
 
 const QUEUE = { kind: text("queue"), icon: "layers" };

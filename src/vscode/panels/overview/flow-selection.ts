@@ -8,7 +8,8 @@ const MAX_OF_ROLE = 8;
 const MAX_TROUBLED = 5;
 
 /** Whether nothing is known to arrive in a topic or queue, and nothing to read it. Such a box would say nothing. */
-const isIdle = ({ tone, rate }: Box, isLinked: boolean): boolean => !tone && !rate && !isLinked;
+const isIdle = ({ tone, rate, hasDeadLetters }: Box, isLinked: boolean): boolean =>
+  !tone && !rate && !hasDeadLetters && !isLinked;
 
 export function selectBoxes({ boxes, arrows }: FlowGraph): FlowGraph {
   const neighbors = new Map<string, { readonly box: Box; readonly isTroubled: boolean }[]>();

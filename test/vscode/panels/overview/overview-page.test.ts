@@ -18,10 +18,11 @@ const reader = (id: string, topic: string, state: VerdictState, more: Partial<Gr
 interface Scene extends Partial<ConnectionOverview> {
   readonly rates?: Record<string, number>;
   readonly routes?: Route[];
+  readonly written?: bigint;
 }
 
-function show(groups: GroupLag[], { rates = {}, routes, ...more }: Scene = {}) {
-  const topics = { parent: child(TOP, "topics"), written: new Map(Object.keys(rates).map((name) => [name, 0n])) };
+function show(groups: GroupLag[], { rates = {}, routes, written = 0n, ...more }: Scene = {}) {
+  const topics = { parent: child(TOP, "topics"), written: new Map(Object.keys(rates).map((name) => [name, written])) };
   const getTopicRates = (name: string) => [rates[name] ?? null];
   const connection: ConnectionOverview = {
     connection: { profile: { id: "dev", name: "dev", access: "observe" }, name: "kafka", system: "kafka", values: {} },
@@ -166,6 +167,16 @@ describe("the Overview", () => {
     const expected = [0, 9993, 9994, 9995, 9996, 9997, 9998, 9999].flatMap((n) => [`g${n}`, `t${n}`]);
     assert.deepEqual(nodes.map(({ name }) => name).sort(), expected.sort());
     assert.equal(omitted, "Left out for Kafka: 9,992 topics, 9,992 groups.");
+  });
+
+  it("shows a quiet topic of dead letters that has been written to, without calling it a problem", () => {
+    const rates = { "payments.dlq": 0, "logins.failed": 0, audit: 0 };
+    const { nodes, cards } = show([], { rates, written: 3n });
+    assert.deepEqual(
+      nodes.map(({ link }) => link.label),
+      ["payments.dlq, dead letters, up to 3 records."],
+    );
+    assert.deepEqual([cards, show([], { rates }).nodes], [[], []]);
   });
 
   it("leaves out no troubled group for a busy one, if all of them fit", () => {

@@ -49,6 +49,10 @@ export async function readDocument(source: DocumentSource, content: string): Pro
   const fields = problems.catch(() => topFields(content, problems));
   if (!fields) return { problems: problems.all };
   const [format, headers, partition] = ["format", "headers", "partition"].map((name) => given(fields, name));
+  const topic = given(fields, "topic");
+  // The editor makes this field the target of the edit. A program names its target itself, which the text must not override.
+  if (topic && (topic.type !== "string" || topic.value !== source.topic.name))
+    problems.add(topic, text("The record would be sent to {0}. Correct this name, or remove it.", source.topic.name));
   const formats = format && problems.catch(() => knownFields(format, ["key", "value"], problems));
   const parsedHeaders = (headers && problems.catch(() => parseHeaders(headers, problems))) ?? [];
   const encode = (role: PartSource["role"]) =>
@@ -75,7 +79,7 @@ function topFields(content: string, problems: Problems): InputFields {
       text("The document is larger than {0}. Use “Produce from File…”.", size(MAX_LENGTH)),
     );
   const root = parseInput(content);
-  const fields = knownFields(root, ["key", "headers", "value", "partition", "format"], problems);
+  const fields = knownFields(root, ["key", "headers", "value", "partition", "format", "topic"], problems);
   // A tombstone must be asked for.
   if (!fields.has("value")) problems.add(root, missingField("value"));
   return fields;

@@ -11,6 +11,12 @@ import { freePort } from "../../../../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../../../../dev/servers/registry";
 import { servers } from "../../../../../dev/servers/shared";
 import type { Address } from "../../../../../src/core/address";
+import {
+  findOriginalTopic,
+  listOtherFormats,
+  resolveTopic,
+  withTopic,
+} from "../../../../../src/vscode/drafts/draft-topic";
 import { planned } from "../../../../support/editor";
 import { NEVER, say } from "../../../../support/session";
 import { Librdkafka } from "../../librdkafka";
@@ -38,6 +44,7 @@ const RULES = {
   "compose.numbers#key": "int64",
   "compose.numbers#value": "gzip > json",
   "compose.file": "point.avsc",
+  "compose.home": "point.avsc",
   "compose.msgpack": "msgpack",
 };
 const POINT = JSON.stringify({ type: "record", name: "Point", fields: [{ name: "x", type: "long" }] });
@@ -113,6 +120,23 @@ describe("producing from a document", () => {
     });
     return runScript<string[]>(join(__dirname, "deserialize.py"), url, JSON.stringify(list));
   };
+
+  it("sends a corrected dead letter to its original topic, which has fewer partitions and another format", async () => {
+    const [home, dead] = [`${PREFIX}home`, `${PREFIX}home.dlq`];
+    await tools.createTopics({ topic: home, numPartitions: 1 }, { topic: dead, numPartitions: 4 });
+    const headers = { "kafka_dlt-original-topic": home, error: "too low" };
+    await tools.produce(dead, [{ value: '{"x":-1}', headers }], 3);
+    const record = at("topics", dead, "3", "0");
+    const edited = (await template(record)).replace("-1", "21").replace('"key": null', '"key": "k"');
+    assert.equal(findOriginalTopic(edited), home);
+    const moved = withTopic(edited, home, listOtherFormats(edited, await template(topicAt("home"))));
+    await assert.rejects(plan(record, moved), /invalid/);
+    const sent = await produce(resolveTopic(record, moved), moved);
+    const [original, ...others] = (await editor.records(dead)).map(contentOf);
+    assert.deepEqual([contentOf(sent).key, contentOf(sent).headers, others], ["6b", original?.headers, []]);
+    // Avro writes 21 as the byte 42.
+    assert.deepEqual(await client.values(home), ["*"]);
+  });
 
   it("resends what Confluent's serializers wrote as the same bytes, from its decoded form", async () => {
     assert.equal(written.length, 8);
