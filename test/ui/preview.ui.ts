@@ -38,6 +38,8 @@ describe("the preview tab of topics and tables", () => {
     server = await ownServer([], "preview");
     client = writer(server);
     await client.xadd(STREAM, "1-0", "place", `in ${STREAM}`);
+    for (const at of [1, 2]) await client.hset(`bike:${at}`, { battery: at * 7, city: "Oslo" });
+    await client.expire("bike:2", 90_000);
     await client.set("note", "a document");
     const connections = [
       { system: "kafka", brokers: kafka.brokers },
@@ -77,6 +79,23 @@ describe("the preview tab of topics and tables", () => {
     await hasTabs();
   };
   const favoriteButton = () => workbench.page.getByRole("button", { name: /^Add Search to Favorites/ });
+
+  it("shows the keys of a prefix at a click, but not for unfolding it, and opens a key from there", async () => {
+    await keys.expand("shop", "db0", "bike:");
+    await keys.collapse("shop", "db0", "bike:");
+    await hasTabs();
+    await (await keys.row("shop", "db0", "bike:")).locator(".monaco-icon-label").click();
+    await panel.has("the keys", ([first]) => `${first}`.includes("bike:1,hash,never"));
+    await workbench.picture("prefix-names");
+    // Redis 7.2 and later are read without asking.
+    if (`${await panel.rows()}`.includes("not read")) await panel.button("Show Values").click();
+    await panel.has("their fields", ([first]) => `${first}`.includes("7,Oslo"));
+    await panel.frame.getByRole("textbox", { name: /battery < 7/ }).waitFor();
+    await workbench.picture("prefix-fields");
+    await panel.frame.getByText("bike:1", { exact: true }).dblclick();
+    await workbench.page.locator(".tab.active", { hasText: "Key: bike:1" }).waitFor();
+    await closeAll();
+  });
 
   it("shows one place after another in the same page, also after a document, and nothing of the previous one", async () => {
     await open(ONE);

@@ -22,7 +22,7 @@ export class SearchPanel {
   }
 
   async search(text: string): Promise<void> {
-    const box = this.frame.getByRole("textbox", { name: /^Text, .*total > 100/ });
+    const box = this.frame.getByRole("textbox", { name: /^Text, / });
     await box.fill(text);
     await box.press("Enter");
   }

@@ -70,7 +70,16 @@ describe("searching in the workbench", () => {
     await panel.has("the newest record", ([first]) => first?.[4] === "899");
     await panel.says("Newest 200 Load More");
     await facts().getByText("900").waitFor();
-    assert.deepEqual(await headers(), ["Time", "Partition", "Offset", "Key", "order", "customer", "amount"]);
+    assert.deepEqual(await headers(), [
+      "Time",
+      "Partition",
+      "Offset",
+      "Key",
+      "order",
+      "customer",
+      "amount",
+      "headers.source",
+    ]);
     assert.equal((await view.find(["shop", "Topics", TOPIC])).expanded, false);
     await workbench.page.keyboard.press("Control+c");
     await workbench.clipboard(TOPIC);

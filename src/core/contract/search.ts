@@ -86,6 +86,11 @@ export interface SearchRequest {
   readonly statement?: string;
   /** Set by the page of a collection or table. The items then come in the page's order, and not in that of the API. */
   readonly table?: { readonly sort?: FieldSort };
+  /**
+   * Set by the page of a database or key prefix. Each hit then has the `KEY_FACTS` that are known, and its value unless it
+   * is `unread`. With `sharesScan`, the names may be those that the tree has scanned.
+   */
+  readonly keyTable?: { readonly sharesScan: boolean };
 }
 
 export interface FieldSort {
@@ -265,6 +270,8 @@ export interface SearchHit {
   /** only in a profiler */
   readonly command?: ProfiledCommand;
   readonly item: SearchedItem;
+  /** Why a row of a `keyTable` lacks its value. "trace": reading it needs `allowTrace`. */
+  readonly unread?: "trace" | "large" | "unavailable";
   /** part of an aborted transaction, or of one that is still open: consumers may never get it */
   readonly outcome?: "aborted" | "unstable";
 }
@@ -303,6 +310,8 @@ export interface SearchedItem {
   readonly isMasked?: boolean;
   /** null: a tombstone */
   readonly value: Uint8Array | null;
+  /** True: `value` is null only because it was not read. */
+  readonly isUnread?: boolean;
   /** Set if `value` takes time to make or to show. It is then not null. */
   readonly lazyValue?: LazyValue;
   /** true: it is one of the entries or rows of `key`, so a text in that name is no match */
@@ -357,8 +366,11 @@ export interface LazyValue {
 /** The facts that identify an entry: of a stream, a list, a hash and a sorted set. */
 export const ENTRY_FACTS: readonly string[] = ["id", "index", "field", "score"];
 
-/** What a server knows of a key without reading its value. The time to live is in seconds, and null if there is none. */
-export const KEY_FACTS: readonly string[] = ["key.type", "key.ttl", "key.expires"];
+/**
+ * What a server knows of a key without reading its value. The time to live is in seconds, and null if there is none. The
+ * size is its memory in bytes.
+ */
+export const KEY_FACTS: readonly string[] = ["key.type", "key.ttl", "key.expires", "key.size"];
 
 export interface ProjectedValue {
   /** as in `SearchSink.paths` */
@@ -400,6 +412,10 @@ export interface SearchFilter {
   readonly constraint?: Constraint;
   /** true: the items need their `KEY_FACTS`, and `literal` may stand for one of those */
   readonly readsKeyFacts?: boolean;
+  /** True: `key.size` is among them, which costs the server more than the others. */
+  readonly readsKeySize?: boolean;
+  /** True: there is no text or exact key to look for, and no condition needs more than a name and its `KEY_FACTS`. */
+  readonly readsOnlyKeys?: boolean;
   /** True: the items need `findOrder`, if their fields have declared types. */
   readonly readsOrders?: boolean;
   /** Set for agents. The source must then pass whole values and rows, since a part of a text cannot be masked. */

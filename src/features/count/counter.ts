@@ -14,6 +14,7 @@ import type { Decoded } from "../../core/values/decoded";
 import { type DecimalMark, findDecimalMark } from "../../core/values/number-format";
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
+import { addKeyNeeds } from "../search/key-needs";
 import { joinHints } from "../search/remarks";
 import { listFieldUses } from "./field-uses";
 import { GroupKey, identifyGroup } from "./group-key";
@@ -128,6 +129,7 @@ export function narrowToGroup(filter: SearchFilter, by: readonly string[], id: s
   const key = new GroupKey();
   return {
     ...filter,
+    ...addKeyNeeds(filter, fields),
     matchesName: undefined,
     async matches(item) {
       const values = await readValues(fields, item);

@@ -69,6 +69,7 @@ export class MaskedSearch implements SearchMask {
       key,
       matchesName,
       readsKeyFacts,
+      readsKeySize: filter.readsKeySize,
       readsOrders,
       explainAbsentFields,
       constraint: constraint && (await maskConstraint(constraint, this.maskAt(this.place))),

@@ -1,13 +1,12 @@
 import { showBeginning, shown } from "../../core/bytes";
-import {
-  type FieldCondition,
-  KEY_FACTS,
-  type MatchResult,
-  type SearchedItem,
-  type SearchFilter,
-  type SearchLiteral,
-  type SearchQuery,
-  type Undecided,
+import type {
+  FieldCondition,
+  MatchResult,
+  SearchedItem,
+  SearchFilter,
+  SearchLiteral,
+  SearchQuery,
+  Undecided,
 } from "../../core/contract/search";
 import { usesShortcuts } from "../../core/shortcuts";
 import { trackAbsentFields } from "./absent-fields";
@@ -24,6 +23,7 @@ import { compilePrintedFinder, DECODED_BYTES } from "./forms/printed-value";
 import { readShellCall } from "./forms/shell-calls";
 import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
+import { addKeyNeeds } from "./key-needs";
 import { isInLayout, withoutLayout } from "./members";
 import { trackRemarks } from "./remarks";
 import { trackShadowedFields } from "./shadowed-fields";
@@ -90,10 +90,10 @@ export function compileQuery(
     },
   };
   const fields = [...(expression?.fields ?? []), ...parts.flatMap(({ field }) => field ?? []), ...(counted ?? [])];
-  const readsKeyFacts = fields.some(({ name = "" }) => KEY_FACTS.includes(name));
+  const needs = addKeyNeeds({ readsOnlyKeys: !text && !exactKey }, fields);
   const readsOrders = fields.some(({ readsOrder }) => readsOrder);
   const tracked = trackShadowedFields(
-    trackAbsentFields({ ...filter, readsKeyFacts, readsOrders }, fields),
+    trackAbsentFields({ ...filter, ...needs, readsOrders }, fields),
     necessary.fields,
     counted,
   );

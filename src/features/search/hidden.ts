@@ -20,6 +20,7 @@ export function hiding(
         const found = await filter.matches(item);
         if (found === undefined) return undefined;
         for (const condition of conditions) {
+          if (item.isUnread && condition.fields.some(({ part }) => part !== "key")) continue;
           if ((await condition.holds(item)) !== true) continue;
           if (typeof found === "string") hidden++;
           return undefined;

@@ -47,9 +47,19 @@ export const redis: System = {
       onMarkedRows: "menu",
       hasEntries: (address) => parseTarget(address)?.kind === "key",
       follows: (address) => parseChannel(address) !== undefined || isProfiler(address),
-      titleAt: (address) => (isProfiler(address) ? text("Profiler") : parseChannel(address) && text("Channel")),
+      titleAt(address) {
+        if (parseTarget(address)?.kind === "namespace") return text("Prefix");
+        return isProfiler(address) ? text("Profiler") : parseChannel(address) && text("Channel");
+      },
       placeAt(address) {
         if (isProfiler(address)) return { name: text("Profiler"), icon: "pulse", unit: "commands" };
+        const target = parseTarget(address);
+        if (target?.kind === "database")
+          return { name: verbatim(`db${target.db}`), kind: text("Database"), icon: "database", hasKeyTable: true };
+        if (target?.kind === "namespace") {
+          const kind = text("Prefix in {0}", `db${target.db}`);
+          return { name: verbatim(shown(target.prefix)), kind, icon: "folder", hasKeyTable: true };
+        }
         const channel = parseChannel(address);
         const kind = channel?.kind === "pattern" ? text("Channels") : text("Channel");
         return channel && { name: verbatim(shown(channel.name)), kind, icon: "broadcast", unit: "messages" };

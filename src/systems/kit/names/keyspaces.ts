@@ -79,6 +79,11 @@ export class Keyspaces {
     );
   }
 
+  /** The cached scan of a database, finished or not. */
+  peek(db: number): Pick<Keyspace, "size" | "listedAt"> | undefined {
+    return this.known.get(db);
+  }
+
   /** The number of keys in a database; undefined unless its scan has found all of them. */
   countKeys(db: number): number | undefined {
     const keyspace = this.known.get(db);

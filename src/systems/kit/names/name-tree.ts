@@ -65,6 +65,8 @@ export interface KeyPage extends Pick<Page, "next" | "coverage"> {
 export interface NameTreeOptions {
   /** the id of the system; namespaces have the kind `<system>.namespace` */
   readonly system: string;
+  /** True: a click on a namespace opens the table of its keys. */
+  readonly hasKeyTables?: boolean;
   /** the parent row of all names */
   readonly top: Address;
   /** separates the parts of a name; if it is empty, there are no namespaces */
@@ -259,6 +261,7 @@ export class NameTree {
       expandable: true,
       readable: false,
       role: text("namespace"),
+      ...(this.options.hasKeyTables && { opensSearch: true }),
     };
   }
 }

@@ -27,6 +27,7 @@ export interface Content {
   readonly plainJson?: Uint8Array;
   /** see `SearchedItem.isPart` */
   readonly isPart?: boolean;
+  readonly isUnread?: boolean;
   readonly shape?: SearchedItem["shape"];
   readonly binaryMembers?: readonly Content[];
   readonly remarks?: SearchedItem["remarks"];
@@ -44,6 +45,8 @@ export interface Content {
 }
 
 export const NO_CONTENT: Content = { bytes: null, decode: async () => ({ value: null }) };
+
+export const UNREAD_CONTENT: Content = { ...NO_CONTENT, isUnread: true };
 
 export const textContent = (text: string): Content => ({
   bytes: Buffer.from(text),
@@ -94,6 +97,14 @@ export class NamedItem implements SearchedItem {
 
   get value(): Uint8Array | null {
     return this.content.bytes;
+  }
+
+  get isUnread(): boolean | undefined {
+    return this.content.isUnread;
+  }
+
+  withFacts(facts: SearchedItem["facts"]): NamedItem {
+    return new NamedItem({ name: this.key, address: this.address, facts }, this.content, this.signal);
   }
 
   get lazyValue(): LazyValue | undefined {

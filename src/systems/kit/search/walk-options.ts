@@ -106,6 +106,7 @@ export interface WalkOptions {
     keys: readonly Uint8Array[],
     first: Address,
     signal: AbortSignal,
+    withSize?: boolean,
   ) => Promise<readonly (KeyFacts | Failure)[]>;
 }
 
@@ -117,11 +118,16 @@ export interface KeyFacts {
   readonly type: string;
   /** null: it never expires */
   readonly ttlMs: number | null;
+  /** Its memory in bytes. */
+  readonly size?: number;
 }
 
-export const toItemFacts = ({ type, ttlMs }: KeyFacts): SearchedItem["facts"] =>
-  new Map<string, Decoded>([
-    ["key.type", type],
-    ["key.ttl", ttlMs === null ? null : Math.round(ttlMs / 1_000)],
-    ["key.expires", ttlMs !== null],
-  ]);
+/** An unknown fact is left out. */
+export function toItemFacts({ type, ttlMs, size }: Partial<KeyFacts>): SearchedItem["facts"] {
+  const facts = new Map<string, Decoded>();
+  if (type !== undefined) facts.set("key.type", type);
+  if (ttlMs !== undefined)
+    facts.set("key.ttl", ttlMs === null ? null : Math.round(ttlMs / 1_000)).set("key.expires", ttlMs !== null);
+  if (size !== undefined) facts.set("key.size", size);
+  return facts;
+}

@@ -57,7 +57,7 @@ const LARGE = 256 * 1024 * 1024;
 export const SHORT_VALUE_BYTES = 16 * 1024;
 const LONG_VALUE_BYTES = 128 * 1024;
 
-const LONG_NAMES = gap(
+export const LONG_NAMES = gap(
   text("Names of {0} or more are truncated, and their keys cannot be opened here.", size(LONG_NAME)),
 );
 /** Stands for a content that a count does not need. */
@@ -512,6 +512,7 @@ export class Walk {
         keys.map(({ name }) => name),
         keys[0].node.address,
         signal,
+        this.selection.filter?.readsKeySize,
       ));
     for (const [at, key] of keys.entries()) {
       const facts = all?.[at];

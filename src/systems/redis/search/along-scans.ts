@@ -9,6 +9,7 @@
 // 4. A large collection is read in pages: by read-entries.ts if its entries are the items, and otherwise as a document,
 //    of which skip-pieces.ts leaves out the beginning that lacks the text.
 // 5. Whatever is still open is decoded and tested by the filter itself, as `test/shortcuts/` does with every value.
+
 import type { Address } from "../../../core/address";
 import type { ValueDecoder } from "../../../core/contract/decoding";
 import type { SearchSource } from "../../../core/contract/search";
@@ -18,6 +19,7 @@ import type { WalkOptions } from "../../kit/search/walk-options";
 import { WalkSearch } from "../../kit/search/walk-search";
 import type { Opened } from "../client/connect";
 import type { KeyDocuments } from "../documents/key-documents";
+import type { IdleTimeKeeper } from "../keys/idle-times";
 import { parseTarget } from "../keys/target";
 import { withOrigin } from "../replicas/origin";
 import { ReplicaRoute } from "../replicas/replica-route";
@@ -25,6 +27,7 @@ import type { RedisTree } from "../tree/redis-tree";
 import { BulkReader } from "../values/bulk-reader";
 import { parseEntry } from "../values/entry-target";
 import { isCollection } from "../values/types";
+import { withKeyTable } from "./key-table";
 import { readEntries, type SearchedCollection } from "./read-entries";
 import { skipPieces } from "./skip-pieces";
 
@@ -38,7 +41,7 @@ export function searchAlongScans(
   session: SearchedSession,
   documents: KeyDocuments,
   beforeOpening: (address: Address, signal: AbortSignal) => Promise<void> | undefined,
-  options: WalkOptions,
+  options: WalkOptions & { readonly locks?: IdleTimeKeeper },
 ): SearchSource {
   const accepted = new Set<string>();
   async function openCollection(
@@ -62,7 +65,7 @@ export function searchAlongScans(
       ).open(key.key);
     return { key, getPin: () => route.pin, openReader, decoder, namesOnly: opened.namesOnly };
   }
-  const search = new WalkSearch(session, options, ({ decoder = UNDECODED }) => ({
+  const createView = ({ decoder = UNDECODED }: SearchedSession): SearchedSession => ({
     ...session,
     decoder,
     async read(address, range, signal) {
@@ -80,7 +83,9 @@ export function searchAlongScans(
       const collection = await openCollection(address, decoder, signal);
       return collection && skipPieces(collection, type, getFilter, readFrom, signal);
     },
-  }));
+  });
+  const walk = new WalkSearch(session, options, createView);
+  const search = withKeyTable(walk, { ...options, tree, session: createView(session) });
   return {
     search: async (address, request, signal) =>
       withOrigin(await search.search(address, request, signal), tree.scanOrigin(parseDatabase(address))),

@@ -1,10 +1,12 @@
 import { Failure } from "../../../core/failure";
+import { text } from "../../../core/text";
 import { keyNotFound } from "../../kit/keys/not-found";
 import { ByteList } from "../../kit/names/byte-list";
 import { keyValue } from "../../kit/names/name-address";
 import { SHORT_VALUE_BYTES } from "../../kit/search/walk";
 import { NO_KEY_FACTS, type WalkOptions } from "../../kit/search/walk-options";
 import type { IdleTimeKeeper } from "../keys/idle-times";
+import { MEASURE_MEMORY } from "../keys/summaries";
 import { parseTarget } from "../keys/target";
 import type { RedisTree } from "../tree/redis-tree";
 import { BulkReader } from "../values/bulk-reader";
@@ -13,11 +15,13 @@ import { readShortStrings, readTypes, readValues } from "../values/small-values"
 import { isCollection } from "../values/types";
 import { SmallCollection } from "./small-collection";
 
+const NO_SIZE = text("The server did not report the size. Check that the user may run MEMORY USAGE.");
+
 /** The keys of a database or a prefix, and their facts, for a search. @param locks absent if it reads from replicas */
 export function keySource(
   tree: RedisTree,
   locks?: IdleTimeKeeper,
-): Pick<WalkOptions, "keys" | "keyFacts" | "prefetch"> {
+): Pick<WalkOptions, "keys" | "keyFacts" | "prefetch"> & { readonly locks?: IdleTimeKeeper } {
   const accepted = new Set<string>();
   const openReader = async (db: number, signal: AbortSignal) => {
     const route = tree.scanRoute(db);
@@ -27,6 +31,7 @@ export function keySource(
     return new BulkReader(route, node, db, accepted, signal);
   };
   return {
+    locks,
     keys(folder) {
       const target = parseTarget(folder);
       if (target?.kind !== "database" && target?.kind !== "namespace") return undefined;
@@ -55,17 +60,20 @@ export function keySource(
           : { bytes: Buffer.from(`${value}\n`), source, language: "json" };
       });
     },
-    async keyFacts(keys, first, signal) {
+    async keyFacts(keys, first, signal, withSize) {
       const target = parseTarget(first);
       if (target?.kind !== "key") return [];
       const [bulk, names] = [await openReader(target.db, signal), ByteList.of(keys)];
-      // Neither command counts as a use of the key.
+      // None of these commands counts as a use of the key.
+      const sizes = withSize ? (await bulk.send(MEASURE_MEMORY, names)).list : undefined;
       const { list: types } = await bulk.send(["TYPE"], names);
       const { list: ttls } = await bulk.send(["PTTL"], names);
       return keys.map((key, at) => {
         const [type, ttl] = [types.at(at).toString(), ttls.at(at).toString()];
         if (type === "none" || ttl === "-2") return keyNotFound(key);
-        if (type && ttl) return { type, ttlMs: ttl === "-1" ? null : Number(ttl) };
+        if (sizes?.size(at) === 0) return new Failure({ code: "unsupported", what: NO_SIZE });
+        if (type && ttl)
+          return { type, ttlMs: ttl === "-1" ? null : Number(ttl), size: sizes && Number(sizes.at(at).toString()) };
         return new Failure({ code: "unsupported", what: NO_KEY_FACTS });
       });
     },

@@ -51,7 +51,7 @@ type KnownGroups = (stream: StreamKey) => readonly Buffer[] | undefined;
 /** The tree of a connection: databases, and the names of keys below each of them. */
 export class RedisTree {
   private readonly root: Address;
-  private readonly summaries = new KeySummaries();
+  readonly summaries = new KeySummaries();
   readonly keyspaces: Keyspaces;
   counters: WriteCounters;
   /** the route of the latest scan of each database */
@@ -216,6 +216,7 @@ export class RedisTree {
     const top = child(this.root, `${db}`);
     return new NameTree({
       system: "redis",
+      hasKeyTables: true,
       top,
       delimiter: () => this.delimiter(),
       names: (request, signal) => this.knownNames(db, request, signal),

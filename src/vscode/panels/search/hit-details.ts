@@ -9,6 +9,7 @@ import { compileHighlight } from "../../../webview/panel/search/highlight";
 import type { Details } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
+import { describeKey, UNREAD_VALUES } from "./hit-keys";
 import { ENTRY_TITLES, formatHitPlace, listActions, matchedLine } from "./hit-rows";
 import { shortenScores } from "./hit-scores";
 import { describeHitTime, findHitTime } from "./hit-time";
@@ -44,6 +45,7 @@ export function hitDetails(
   const isRecord = item.facts.has("offset");
   const form = describeForm(hit);
   const name = Buffer.from(item.key ?? []).toString();
+  const ofKey = describeKey(hit);
   const facts = write.facts("facts", [
     [text("Topic"), isRecord ? verbatim(String(item.facts.get("topic"))) : undefined],
     // The title of a message has its channel.
@@ -52,8 +54,11 @@ export function hitDetails(
       ([fact, title]) =>
         [title, item.facts.has(fact) ? verbatim(formatValue(item.facts.get(fact) ?? null)) : undefined] as const,
     ),
+    [text("Type"), ofKey.type],
+    [text("Time to Live"), ofKey.ttl],
     [text("Time"), time && describeHitTime(time)],
-    [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : undefined],
+    [text("Size"), isRecord && item.value ? size((item.key?.length ?? 0) + item.value.length) : ofKey.size],
+    [text("Value"), hit.unread && UNREAD_VALUES[hit.unread]],
     [
       text("Found"),
       (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, compileHighlight(wanted))),

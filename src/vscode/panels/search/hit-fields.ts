@@ -1,19 +1,20 @@
 // The field columns of a search. Their names are the paths that conditions use, such as `value.total`.
 
-import { clip } from "../../../core/bytes";
+import { clip, isReadable, utf8 } from "../../../core/bytes";
 import { getOrCreate } from "../../../core/collections/group-by";
-import type { SearchedItem } from "../../../core/contract/search";
+import type { SearchedItem, SearchHit } from "../../../core/contract/search";
 import type { Decoded } from "../../../core/values/decoded";
 import { parseField } from "../../../features/search/fields";
 import { toReadableValue } from "../../../features/search/readable-fields";
 import { isDatabaseItem } from "../../../features/search/shadowed-fields";
 import { readParts } from "../../../observer/search/hit-parts";
 import type { Choices } from "../../../webview/panel/protocol/messages";
-import { type Cell, FIELD, type Fields } from "../../../webview/panel/protocol/table";
+import { type Cell, type Column, FIELD, type Fields } from "../../../webview/panel/protocol/table";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import {
   buildFieldCell,
   FieldColumns,
+  type FieldValue,
   formatCell,
   listFields,
   MAX_CELL_LENGTH,
@@ -28,10 +29,16 @@ const SAMPLES = 200;
 /** The number of field columns that are usually in sight in a split editor. */
 const IN_SIGHT = 3;
 
+/** Frameworks add a dozen headers to a dead letter. The Columns menu has the rest. */
+const MAX_HEADERS = 4;
+
 type Wanted = NonNullable<PlacesSnapshot["wanted"]>;
 
 /** The fields that each search is about. Its first rows decide, so that later ones do not move the columns. */
 const searchedFields = new WeakMap<Wanted, readonly string[]>();
+
+/** The header columns of each panel, which are chosen apart from the fields of its values. */
+const headerColumns = new WeakMap<FieldColumns, FieldColumns>();
 
 /** Undefined unless the user has chosen columns. Those of a favorite, or of an earlier release, are in the search. */
 export const getChosenFields = ({ search, fields }: Partial<Choices>): readonly string[] | undefined =>
@@ -48,6 +55,7 @@ export async function selectFields(
   isAutomatic: boolean,
 ): Promise<Fields> {
   const chosen = getChosenFields(choices) ?? (isAutomatic ? undefined : []);
+  const headers = chosen ? [] : selectHeaders(hits.slice(0, SAMPLES), fieldColumns);
   const samples: RowFields[] = [];
   for (const { item } of hits.slice(0, SAMPLES)) {
     // A tombstone says nothing about the fields of the other values.
@@ -59,16 +67,36 @@ export async function selectFields(
     wanted && !chosen && samples.length > 0 && order.length > 0
       ? getOrCreate(searchedFields, wanted, () => listSearchedFields(samples, wanted))
       : [];
-  const { columns, offered } = searched.every((name) => order.slice(0, IN_SIGHT).includes(name))
+  const ofValue = searched.every((name) => order.slice(0, IN_SIGHT).includes(name))
     ? usual
     : fieldColumns.select(samples, [...new Set([...searched, ...order])], PREFIX);
+  const columns = [...ofValue.columns, ...headers];
+  const { offered } = ofValue;
   const names = new Set(["key", ...offered.map(({ name }) => name)]);
-  const others = seen.filter((name) => !names.has(name)).map((name) => ({ name, label: removePrefix(name) }));
+  const others = [...new Set([...seen, ...headers.map(({ id }) => id.slice(FIELD.length))])]
+    .filter((name) => !names.has(name))
+    .map((name) => ({ name, label: removePrefix(name) }));
   return {
     columns: columns.map((column) => ({ ...column, field: column.id.slice(FIELD.length) })),
     offered: [...offered, ...others],
     keepsValue: !isAutomatic || !columns.some(({ id }) => id.startsWith(FIELD + PREFIX)),
   };
+}
+
+/** The headers that at least half of the records have as one line of text, which a stack trace or schema ID is not. */
+function selectHeaders(hits: readonly SearchHit[], panel: FieldColumns): readonly Column[] {
+  const samples = hits.map(({ item }): RowFields => {
+    const fields = new Map<string, FieldValue>();
+    for (const { key, value: bytes } of item.headers) {
+      const name = utf8(key);
+      const value = bytes && bytes.length <= MAX_CELL_LENGTH && isReadable(bytes) ? utf8(bytes) : undefined;
+      if (name && value && !value.includes("\n")) fields.set(`headers.${name}`, { path: [], value });
+    }
+    return fields;
+  });
+  const { columns } = getOrCreate(headerColumns, panel, () => new FieldColumns()).select(samples, undefined);
+  const isCause = ({ id }: Column) => Number(/(error|exception.message|reason)$/i.test(id));
+  return columns.toSorted((one, other) => isCause(other) - isCause(one)).slice(0, MAX_HEADERS);
 }
 
 /** The fields that the conditions name, and the first one of each value that has the searched text. */

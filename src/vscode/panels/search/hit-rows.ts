@@ -6,13 +6,14 @@ import { type LocaleContext, type Text, text } from "../../../core/text";
 import { hitId, inOrder } from "../../../features/search/kept-hits";
 import { type HitParts, readParts } from "../../../observer/search/hit-parts";
 import { cellText } from "../../../webview/panel/lines";
-import type { Cell, Row } from "../../../webview/panel/protocol/table";
+import { type Cell, FIELD, type Row } from "../../../webview/panel/protocol/table";
 import { compileHighlight } from "../../../webview/panel/search/highlight";
 import { formatCell, MAX_CELL_LENGTH } from "../field-columns";
 import type { FrameParts, RowView, Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import { describeForm } from "./form-titles";
 import { buildHitFieldCells, hasValueField, selectFields } from "./hit-fields";
+import { buildKeyCells, listKeyColumns, suggestCondition, UNREAD_VALUES } from "./hit-keys";
 import { shortenScores } from "./hit-scores";
 import { describeHitTime, findHitTime, type HitTime } from "./hit-time";
 import type { PlacesSnapshot } from "./panel-search";
@@ -89,6 +90,7 @@ export function searchFrame(
         essential: true,
         showsMatches: true,
       }),
+      ...(snapshot?.isKeyTable ? listKeyColumns(write) : []),
       write.column("value", text("Value"), {
         field: "value",
         holdsFields: true,
@@ -110,7 +112,12 @@ export function searchFrame(
         : []),
     ],
     actions: [
-      { id: "open", label: write.say(text("Open Document")), icon: "go-to-file", isDefault: true },
+      {
+        id: "open",
+        label: write.say(snapshot?.isKeyTable ? text("Open Key") : text("Open Document")),
+        icon: "go-to-file",
+        isDefault: true,
+      },
       { id: "copyValue", label: write.say(text("Copy Value")), icon: "copy" },
       { id: "compare", label: write.say(text("Compare with…")), icon: "arrow-swap" },
       ...(mayEdit ? [send, { id: "resend", label: write.say(text("Edit and Resend…")), icon: "edit" }] : []),
@@ -174,7 +181,7 @@ export async function searchTable(
 ): Promise<Table> {
   const { reader, connection } = view;
   const write = new TableWriter(reader);
-  const { hits, takenAt, places, wanted } = snapshot;
+  const { hits, takenAt, places, wanted, isKeyTable } = snapshot;
   // The values of different places have little in common, and their excerpts show why they were found.
   const fields = await selectFields(snapshot, view, await listSeenFields(hits), places.length === 1);
   const formatPlace = (hit: SearchHit) => formatHitPlace(hit, formatPath);
@@ -194,8 +201,11 @@ export async function searchTable(
     write,
     formatPath,
   );
+  const rows = inOrder(timed, snapshot.order).map(({ row }) => row);
+  // A search that has paused before the values asks the same question itself.
+  const offersValues = hits.some(({ unread }) => unread === "trace") && !places[0]?.asksAboutTrace;
   return {
-    rows: inOrder(timed, snapshot.order).map(({ row }) => row),
+    rows,
     facets:
       places.length > 1 && !snapshot.count
         ? [write.facet("place", text("Place"), { rows: hits, getValues: (hit) => [formatPlace(hit)] })]
@@ -204,7 +214,11 @@ export async function searchTable(
     isPartial: hasMoreHits(snapshot),
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),
-    search,
+    search: {
+      ...search,
+      ...(isKeyTable && { example: suggestCondition(fields, rows) }),
+      ...(offersValues && { unreadValues: write.say(text("Reading values resets their idle time on this server.")) }),
+    },
     missing: listProblems(snapshot, write),
   };
 
@@ -214,7 +228,11 @@ export async function searchTable(
     time: HitTime | undefined,
   ): Promise<Row> {
     const { item, outcome } = hit;
-    const where = !isOwnPlace ? formatPlace(hit) : isNamedInTitle(connection, hit) ? "" : placeName(hit, formatPath);
+    const where = !isOwnPlace
+      ? formatPlace(hit)
+      : isKeyTable || isNamedInTitle(connection, hit)
+        ? ""
+        : placeName(hit, formatPath);
     const content = item.text("value");
     const shownValue = item.value
       ? formatCell(content === undefined ? value : shortenScores(content, item))
@@ -227,12 +245,13 @@ export async function searchTable(
       place: where,
       partition: String(item.facts.get("partition") ?? ""),
       offset,
+      ...(isKeyTable && buildKeyCells(hit, write)),
       key: item.key
         ? buildKeyCell(formatCell(item.facts.get(findEntryFact(hit) ?? "") ?? item.text("key") ?? key), highlight)
         : write.muted(),
       value:
         shownValue === undefined
-          ? write.muted(item.facts.size ? text("null") : undefined)
+          ? write.muted(hit.unread ? UNREAD_VALUES[hit.unread] : item.facts.size ? text("null") : undefined)
           : buildValueCell(withMatch(shownValue, matchedLine(hit, highlight)), highlight, warning),
     };
     const form = describeForm(hit);
@@ -242,6 +261,7 @@ export async function searchTable(
     const hidesMatch = showsMatch(cells.value) && ![cells.key, ...Object.values(own)].some(showsMatch);
     // A row without field cells shows its value across their columns, with its match or its warning.
     if (fields.keepsValue || (hasValueField(own) && !warning && !hidesMatch)) Object.assign(cells, own);
+    else for (const [id, cell] of Object.entries(own)) if (id.startsWith(`${FIELD}headers.`)) cells[id] = cell;
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
       cells.offset = { text: offset, tone: "warning", title, icon: { name: "circle-slash", label: title } };

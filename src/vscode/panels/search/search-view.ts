@@ -81,6 +81,9 @@ export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverag
       : undefined;
     return [place.state === "searching" ? IN_PROGRESS : undefined, warning && gap(warning), dropped];
   });
+  const unread = hits.filter((hit) => hit.unread).length;
+  if (unread)
+    gaps.push(gap(plural(unread, "The value of 1 key was not read.", "The values of {0} keys were not read.")));
   return coverageOf(hits.length, ...gaps);
 }
 

@@ -2,7 +2,7 @@
 import { Icon } from "../../shared/icons";
 import { usePanel } from "../hooks";
 import type { PanelModel } from "../model";
-import type { SearchedPlace, SearchView } from "../protocol/search";
+import { type SearchedPlace, type SearchView, SHOW_VALUES } from "../protocol/search";
 import { TrailingLink } from "../trailing-link";
 import type { Words } from "../words";
 import { Histogram } from "./histogram";
@@ -15,7 +15,8 @@ interface ProgressProps {
 
 /** Below the toolbar. The caveats of several places arrive one by one and would move the rows, so `SearchNotes` has them. */
 export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { readonly listsPlaces: boolean }) {
-  const { places = [], hidden, hint, plan } = search ?? {};
+  const { words } = usePanel();
+  const { places = [], hidden, hint, plan, unreadValues } = search ?? {};
   const only = places.length === 1 ? places[0] : undefined;
   return (
     <>
@@ -28,6 +29,22 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
         <p class="search-state">
           <Icon name={chooseIcon(only)} />
           <PlaceProgress model={model} place={only} />
+        </p>
+      ) : null}
+      {unreadValues ? (
+        <p class="search-state">
+          <Icon name="info" />
+          <span>{unreadValues}</span>
+          {[false, true].map((isAlways) => (
+            <button
+              key={isAlways}
+              type="button"
+              class="button secondary"
+              onClick={() => model.post({ type: "more", place: SHOW_VALUES, ...(isAlways && { isAlways }) })}
+            >
+              {isAlways ? words.alwaysAllowTrace : words.showValues}
+            </button>
+          ))}
         </p>
       ) : null}
       {places.length > 1 && listsPlaces ? <PlaceList model={model} places={places} /> : null}

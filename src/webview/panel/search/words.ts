@@ -2,7 +2,7 @@ import { translate } from "../../shared/text";
 
 /** The words of panels that search. */
 export const SEARCH_WORDS = {
-  searchText: translate("Text, or a condition such as total > 100"),
+  searchText: translate("Text, or a condition such as {0}"),
   clearSearch: translate("Clear Search"),
   searchingNow: translate("searching…"),
   searchedShare: translate("{0}% searched"),
@@ -10,6 +10,7 @@ export const SEARCH_WORDS = {
   shownRows: translate("{0} shown"),
   stop: translate("Stop"),
   searchOn: translate("Continue"),
+  showValues: translate("Show Values"),
   searchValues: translate("Search Values"),
   namesOnly: translate("Searched key names only. Searching values counts as an access on this server."),
   alwaysAllowTrace: translate("Always for This Connection"),

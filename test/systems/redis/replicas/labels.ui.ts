@@ -85,7 +85,7 @@ describe("the label of a replica's answer", () => {
     await workbench.runCommand("View: Close All Editors");
     await view.menu(DATABASE, "Search…");
     await hasFact(fromReplica(replica));
-    await hasFact("Searched 4 ");
+    await hasFact("4 keys");
     await workbench.picture("replica-search");
     await afterCopy("\\d+ lines");
   });

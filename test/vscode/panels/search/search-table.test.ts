@@ -14,7 +14,7 @@ import { FieldColumns } from "../../../../src/vscode/panels/field-columns";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
-import { columnsThatFit, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
+import { columnsThatFit, listRowColumns, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
 import type { Choices } from "../../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../../src/webview/panel/search/choices";
@@ -62,6 +62,24 @@ describe("the table of a search", () => {
     assert.deepEqual(await position(TOPIC), ["", "2", "1042"]);
     assert.deepEqual(await position(at("groups", "orders")), ["orders", "2", "1042"]);
     assert.deepEqual(await position(TOPIC, at("topics", "payments")), ["kafka › orders", "2", "1042"]);
+  });
+
+  it("has columns for the headers that records share, also beside a malformed value", async () => {
+    const hits = ['{"id":1}', '{"id":2}', '{"id":'].map((value, offset) => {
+      const hit = record(offset, value);
+      const pairs = Object.entries({ source: "web", stack: "a\nb", error: "declined", [`only${offset}`]: "x" });
+      const headers = pairs.map(([key, content]) => ({ key: Buffer.from(key), value: Buffer.from(content) }));
+      Object.assign(hit.item, { headers, decodedHeader: async (index: number) => pairs[index]?.[1] });
+      return hit;
+    });
+    const { fields, rows } = await table(snapshot(hits));
+    const drawn = rows.map((row) =>
+      listRowColumns(fields?.columns ?? [], row, { id: "value", label: "" }).map(({ id }) => cellText(row.cells[id])),
+    );
+    assert.deepEqual(
+      drawn,
+      ["1", "2", '{"id":'].map((first) => [first, "declined", "web"]),
+    );
   });
 
   it("names the form of an encoded match in a column that other results lack", async () => {
