@@ -13,6 +13,7 @@ import type { TreeView } from "../workbench/tree-view";
 
 const [ORDERS, NEW, GROUP] = ["edits.ui-orders", "edits.ui-new", "edits.ui-group"];
 const [AVRO, WAITING_GROUP] = ["edits.ui-avro", "edits.ui-waiting"];
+const [HOME, DEAD] = ["edits.ui-pay", "edits.ui-pay.dlq"];
 const SUBJECT = `${ORDERS}-value`;
 const PAYMENT = avroRecord("Payment", { id: "long", payer: "string" });
 const FRAMED = Buffer.concat([Buffer.of(0, 0, 0, 0, 2), Buffer.from('{"id":1}')]);
@@ -30,6 +31,8 @@ describe("edits of Kafka in the workbench", () => {
   before(async () => {
     await tools.createTopics({ topic: ORDERS, numPartitions: 2 }, { topic: AVRO, numPartitions: 1 });
     await tools.produce(ORDERS, [{ value: FRAMED }, { value: FRAMED }], 1);
+    await tools.createTopics({ topic: HOME, numPartitions: 1 }, { topic: DEAD, numPartitions: 1 });
+    await tools.produce(DEAD, [{ value: "wrong", headers: { "kafka_dlt-original-topic": HOME } }]);
     await admin.connect();
     await admin.setOffsets({ groupId: GROUP, topic: ORDERS, partitions: [{ partition: 1, offset: "2" }] });
     registry = await fixedRegistry({
@@ -65,7 +68,7 @@ describe("edits of Kafka in the workbench", () => {
     registry?.close();
     await admin.deleteGroups([GROUP, WAITING_GROUP]).catch(() => {});
     const left = await admin.listTopics();
-    await admin.deleteTopics({ topics: [ORDERS, NEW, AVRO].filter((topic) => left.includes(topic)) });
+    await admin.deleteTopics({ topics: [ORDERS, NEW, AVRO, HOME, DEAD].filter((topic) => left.includes(topic)) });
     await admin.disconnect();
   });
 
@@ -367,6 +370,22 @@ describe("edits of Kafka in the workbench", () => {
       await errors().waitFor();
       await workbench.runCommand("Cluster Observer: Produce This Record…");
       await workbench.dismiss("Line 6: 21 is less than 100");
+    });
+
+    it("is sent to the topic that a dead letter comes from", async () => {
+      await workbench.runCommand("View: Close All Editors");
+      await view.expand("shop", "Topics", DEAD, "0");
+      await view.menu(["shop", "Topics", DEAD, "0", "@0"], "Edit and Resend…");
+      await workbench.editorText("wrong");
+      await replace("wrong", "right");
+      await workbench.page.locator(".codelens-decoration:visible a", { hasText: "Change Topic…" }).click();
+      await workbench.page.locator(".quick-input-list .monaco-list-row", { hasText: "the original topic" }).click();
+      await produceLens()
+        .filter({ hasText: `${HOME}…` })
+        .waitFor();
+      await workbench.picture("kafka-draft-topic");
+      await produce();
+      assert.deepEqual(await new Librdkafka(tools.bootstrap).values(HOME), ["right"]);
     });
   });
 

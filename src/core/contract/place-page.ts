@@ -30,6 +30,8 @@ export interface PlaceOffer {
   readonly unit?: SearchUnit;
   /** Present for a collection or table. Its search takes `SearchRequest.statement` and `SearchRequest.table`. */
   readonly language?: QueryLanguage;
+  /** True: its search takes `SearchRequest.keyTable`. */
+  readonly hasKeyTable?: boolean;
   /** The edits of each stored item that its search finds. */
   readonly rowEdits?: readonly PageEdit[];
   /** The edit of the page's primary button. */

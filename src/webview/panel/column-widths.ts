@@ -39,10 +39,13 @@ export function listRowColumns(
   row: Row,
   value: Column | undefined,
 ): readonly FittedColumn[] {
-  const fields = columns.filter(isField);
-  if (!value || fields.some(({ id }) => id in row.cells)) return columns;
+  const ofValue = columns.filter((column) => isField(column) && !column.id.startsWith(`${FIELD}headers.`));
+  const last = ofValue.at(-1);
+  if (!value || !last || ofValue.some(({ id }) => id in row.cells)) return columns;
+  // The headers after them stay, since they may say what is wrong with the record.
+  const fields = columns.slice(0, columns.indexOf(last) + 1).filter(isField);
   return columns.flatMap((column) =>
-    column === fields[0] ? { ...value, span: fields.length } : isField(column) ? [] : column,
+    column === fields[0] ? { ...value, span: fields.length } : fields.includes(column) ? [] : column,
   );
 }
 

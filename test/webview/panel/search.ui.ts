@@ -207,6 +207,15 @@ describe("the search of a panel", () => {
     await panel.said("more");
   });
 
+  it("offers the values of listed keys apart from more rows, and suggests a condition on them", async () => {
+    await open();
+    const ofKeys = { places: search.places.slice(0, 1), unreadValues: "It leaves a trace.", example: "battery < 10" };
+    await panel.receive(rowsMessage([groupRow(0)], { search: { ...search, ...ofKeys } }));
+    await panel.page.getByRole("textbox", { name: /such as battery < 10$/ }).waitFor();
+    await button("Show Values").click();
+    assert.deepEqual(await panel.said("more"), { type: "more", place: "values" });
+  });
+
   it("selects an input or a value with Ctrl+A, and nothing from a row", async () => {
     await open();
     const selectAllIn = async (selector: string) => {

@@ -20,7 +20,7 @@ export function listKeyColumns(write: TableWriter): readonly Column[] {
     write.column("ttl", text("Time to Live"), {
       ...figure,
       field: "key.ttl",
-      minWidth: 116,
+      minWidth: 140,
       priority: 3,
       help: text("When the row was read. In a condition, it is in seconds: {0}", "key.ttl < 60"),
     }),

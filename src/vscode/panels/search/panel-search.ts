@@ -32,12 +32,12 @@ import { buildRangeHint, checkCountedRange } from "../../../observer/search/rang
 import type { Sessions } from "../../../observer/sessions";
 import type { Selection } from "../../../observer/transfer/export-items";
 import type { Choices } from "../../../webview/panel/protocol/messages";
-import type { Query } from "../../../webview/panel/protocol/search";
+import { type Query, SHOW_VALUES } from "../../../webview/panel/protocol/search";
 import { staysPaused } from "../../../webview/panel/search/choices";
 import type { CountChoices } from "../../../webview/shared/count";
 import type { CountSnapshot } from "../../count/groups-view";
 import type { PanelSubscription } from "../kind";
-import { findSearchOffer, findUnit, isOnlyPlace } from "../place-offer";
+import { findPlaceOffer, findSearchOffer, findUnit, isOnlyPlace } from "../place-offer";
 import { PanelCount } from "./panel-count";
 import { PROFILER_SHARE, ProfilerControl } from "./profiler-control";
 import { buildPlan, conditionsText, isSameCount, pickConditions, pickRange, toFieldSort } from "./queries";
@@ -51,6 +51,8 @@ export interface PlacesSnapshot {
   readonly unit?: SearchUnit;
   /** True: the hits are the rows of one collection or table. */
   readonly isTable?: boolean;
+  /** True: the hits are the keys of one database or prefix, with their facts. */
+  readonly isKeyTable?: boolean;
   /** The sort of a header, which the server has applied if its `table` says so. */
   readonly sort?: FieldSort;
   /** When Live found a hit, in milliseconds since 1970. */
@@ -93,6 +95,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   private readAt = 0;
   private paused = false;
   private query: Query | undefined;
+  /** True until the user searches or refreshes, which asks for the current data. */
+  private isFirstQuery = true;
   /** the connections at which the user has continued a paused search, and is not asked about accesses again */
   private readonly continued = new Set<string>();
   /** those of them whose trace the user has allowed, also for the places that are still listing names */
@@ -144,6 +148,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       const togglesLive =
         previous !== undefined && conditionsText({ ...query, live: !query.live }) === conditionsText(previous);
       this.query = query;
+      this.isFirstQuery = previous === undefined;
       checkQueryLength(query.statement, query.text, query.key);
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
@@ -160,6 +165,10 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       const cleared = this.isTable && { snapshot: { takenAt: 0, hits: [], places: [], hidden: 0, isTable: true } };
       this.tell({ ...cleared, status: "failed", failure: asFailure(error) });
     }
+  }
+
+  private get isKeyTable(): boolean {
+    return isOnlyPlace(this.address, this.query) && findPlaceOffer(this.sessions, this.address)?.hasKeyTable === true;
   }
 
   private get isTable(): boolean {
@@ -181,7 +190,12 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.filter = filter;
     this.hidden = hidden;
     this.readAt = Date.now();
-    const plan = { filter, ...buildPlan(query), ...(this.isTable && { table: { sort: this.sort } }) };
+    const plan = {
+      filter,
+      ...buildPlan(query),
+      ...(this.isTable && { table: { sort: this.sort } }),
+      ...(this.isKeyTable && { keyTable: { sharesScan: this.isFirstQuery } }),
+    };
     this.range = plan;
     const { from, to, partitions, statement } = plan;
     const isNarrowed =
@@ -234,12 +248,19 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   more(place: string, isAlways = false): void {
+    if (place === SHOW_VALUES) {
+      this.traceAllowed.add(connectionKey(this.address));
+      if (isAlways) this.options.saveAllowTrace?.(this.address);
+      this.refresh();
+      return;
+    }
     const found = this.places.find(({ address }) => formatAddress(address) === place);
     if (this.profiler && found?.search.snapshot.failure && !this.paused) {
       this.pausedByUser = false;
       this.updateSubscription(this.query);
     }
-    if (found?.search.snapshot.state === "paused") this.continued.add(connectionKey(found.address));
+    // A table of keys also pauses at the scan limit, and continuing there allows no trace.
+    if (found?.search.snapshot.state === "paused" && !this.isKeyTable) this.continued.add(connectionKey(found.address));
     if (found?.search.snapshot.asksAboutTrace) {
       this.traceAllowed.add(connectionKey(found.address));
       if (isAlways) this.options.saveAllowTrace?.(found.address);
@@ -419,6 +440,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       takenAt: this.readAt,
       hits,
       ...(isTable && { isTable, sort: this.sort }),
+      ...(this.isKeyTable && { isKeyTable: true }),
       unit: findUnit(
         this.sessions,
         places.map(({ address }) => address),

@@ -24,7 +24,7 @@ import { copy, inform } from "../../notifications";
 import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { saveTable } from "../../save-table";
 import { SECTION, settings } from "../../settings";
-import { toUri } from "../../uris";
+import { openRow, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
@@ -245,11 +245,12 @@ function searchPanel(
     };
   }
 
-  async function open(hit: SearchHit, { wanted }: PlacesSnapshot): Promise<void> {
+  async function open(hit: SearchHit, { wanted, isKeyTable }: PlacesSnapshot): Promise<void> {
     const { address } = hit;
     const { signal } = new AbortController();
     const node = await services.observer.find(address, signal);
     if (node && !node.readable) await reveal(address);
+    else if (node && isKeyTable && !wanted?.text) await openRow(node, { preview: false });
     else if (hit.file?.row !== undefined) await services.wantedRows.show(toUri(address), hit.file.row);
     else await openMatch(services.documents, hit, wanted);
   }

@@ -68,6 +68,10 @@ export interface SearchView {
   readonly hidden?: string;
   /** names a field of the conditions that no item has, or a range that is ignored */
   readonly hint?: string;
+  /** Why rows lack their values, which `SHOW_VALUES` reads. */
+  readonly unreadValues?: string;
+  /** A condition that fits the rows, for the empty search box. */
+  readonly example?: string;
   /** What a database says about the query: "2,052 documents match · No index used". */
   readonly plan?: string;
   /** the fields that were seen, for columns and conditions */
@@ -94,6 +98,9 @@ export interface SearchView {
 
 /** The `place` of a "more" message that asks the server to count all records by time. */
 export const WHOLE_HISTOGRAM = "histogram";
+
+/** The `place` of a "more" message that allows the trace of reading the values of listed keys. */
+export const SHOW_VALUES = "values";
 
 /** How far one of the places was searched. */
 export interface SearchedPlace {

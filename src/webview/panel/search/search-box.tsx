@@ -57,7 +57,13 @@ export function SearchBox({ model, state, frame: { words, profiler, language } }
     <div class={`search-box ${language ? "takes-queries" : ""}`} ref={box} onPaste={paste}>
       <TextBox
         icon="search"
-        label={profiler ? words.filter : language ? fill(words.searchOrQuery, language.example) : words.searchText}
+        label={
+          profiler
+            ? words.filter
+            : language
+              ? fill(words.searchOrQuery, language.example)
+              : fill(words.searchText, state.taken?.search?.example ?? "total > 100")
+        }
         value={typed}
         onInput={type}
         onKeyDown={onEnter(() => begin())}

@@ -125,6 +125,15 @@ describe("the table of a key prefix", () => {
     }
   });
 
+  it("lists the keys of a counted type", async () => {
+    await client.set("bike:note", "x");
+    const page = await open();
+    const count = { by: ["key.type"], onlyDuplicates: false };
+    const id = (await page.search({ count })).search?.groups?.groups[0]?.id ?? assert.fail();
+    const table = await page.search({ count: { ...count, group: { id, label: "hash" } } });
+    assert.deepEqual(column(table, "key"), ["bike:1", "bike:2", "bike:3"]);
+  });
+
   it("pauses at the scan limit, and continues to all keys without touching one", async () => {
     await Promise.all([fill("bike:x", 450), fill("car:", 30_000)]);
     const [page, uses] = [await open({}, { settings: { scanLimit: 1_000 } }), await countUses()];

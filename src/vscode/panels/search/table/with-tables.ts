@@ -6,7 +6,7 @@ import type { QueryLanguage } from "../../../../core/contract/place-page";
 import { joinSentences, type Text, text } from "../../../../core/text";
 import { decodedJson } from "../../../../core/values/decoded-json";
 import { hitId } from "../../../../features/search/kept-hits";
-import { toReadableValue } from "../../../../features/search/readable-fields";
+import { formatTypedDocument, toReadableValue } from "../../../../features/search/readable-fields";
 import { exportedFields } from "../../../../observer/exports/hit-export";
 import { getParts } from "../../../../observer/search/hit-parts";
 import type { PanelKind } from "../../kind";
@@ -72,7 +72,7 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
       const write = new TableWriter(view.reader);
       const actions = listActions(snapshot);
       const problem = hit.item.problem("value");
-      const content = decodedJson(toReadableValue(getParts(hit)?.value ?? null));
+      const value = getParts(hit)?.value ?? null;
       return {
         title:
           (actions.length && shown(hit.item.key ?? "")) ||
@@ -84,7 +84,9 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
             text("Not Decoded"),
             problem ? [{ text: write.say(problem), tone: "warning" }] : [],
           ),
-          write.code("value", snapshot.unit === "rows" ? text("Row") : text("Document"), content),
+          snapshot.unit === "rows"
+            ? write.code("value", text("Row"), decodedJson(toReadableValue(value)))
+            : { ...write.code("value", text("Document"), formatTypedDocument(value)), isJson: true },
         ],
       };
     },
