@@ -33,7 +33,7 @@ export function lockChart(lock: LockStatus, points: readonly LockPoint[], write:
 
 /**
  * The time to live shows whether the holder renews the lock. Without one, the waiters show whom it blocks, and the hold
- * time shows whether it ever changes hands.
+ * time shows how often it changes hands.
  */
 function chooseLine(lock: LockStatus, points: readonly LockPoint[]): Line | undefined {
   const ttls = points.map(({ ttlMs }) => ttlMs);
@@ -43,7 +43,8 @@ function chooseLine(lock: LockStatus, points: readonly LockPoint[]): Line | unde
   if (waiters.some(Boolean))
     return { title: text("Waiters over Time"), label: text("Known waiters"), unit: text("clients"), values: waiters };
   const holds = points.map(({ heldForMs }) => heldForMs);
-  if (lock.heldForMs === undefined && !holds.some(Boolean)) return undefined;
+  // One uninterrupted hold would only draw time against time.
+  if (!holds.some((held, at) => (held ?? 0) < (holds[at - 1] ?? 0))) return undefined;
   return { title: text("Hold Time"), label: text("Held for at least"), ...scaleDurations(holds) };
 }
 

@@ -43,7 +43,7 @@ describe("the chart of a lock", () => {
       lockDetails(snapshot(one), one, english(), { actions: [], trend: trends.record(one, time, 1) }),
     );
     const chart = all.at(-1)?.sections[1];
-    assert.equal(chart?.kind, "chart");
+    if (chart?.kind !== "chart") return undefined;
     return [chart.title, chart.unit, chart.series[0]?.values];
   }
 
@@ -67,6 +67,10 @@ describe("the chart of a lock", () => {
       "minutes",
       [10, 0],
     ]);
+  });
+
+  it("is left out for one hold that nobody waits for", () => {
+    assert.equal(draw(...[600_000, 605_000].map((heldForMs) => held("a", "x", null, { heldForMs }))), undefined);
   });
 
   it("keeps each sample once, starts again after a pause, and is bounded", () => {
