@@ -70,7 +70,7 @@ describe("consumer lag in the workbench", () => {
     await workbench.picture("lag-stalled");
     await assertAccessible(panel.frame);
     await panel.details.getByText("Skip Next Record…").click();
-    assert.match(await workbench.dialog("Wait and Skip"), /offset 109 of lag-ui-checkout\/0.*NaN.*from 109 to 110/s);
+    assert.match(await workbench.dialog("Wait and Skip"), /offset 109 of lag-ui-checkout\/0.*You must stop.*NaN/s);
     await workbench.notification("Waiting for you to stop lag-ui-checkout-1");
     await workbench.picture("lag-waiting");
     await groups.stopCheckout();

@@ -6,6 +6,7 @@ import { Failure } from "../../core/failure";
 import { text } from "../../core/text";
 import { checkRoute, parseProxy } from "../../systems/kit/connection/route-fields";
 import { fieldText, formatHostPort } from "../../systems/kit/fields";
+import { markOutage } from "../../systems/kit/network-failure";
 import { TlsClient } from "../tls/tls-client";
 import { type ProxyOptions, ProxyRoute } from "./proxy/proxy-route";
 import type { Route, RouteHost } from "./route";
@@ -17,6 +18,8 @@ export class Dialer {
   readonly tls: TlsClient;
   private route?: Route;
   private readonly editorRoutes = new Map<string, Route>();
+  /** The addresses that have accepted a connection. */
+  private readonly reached = new Set<string>();
 
   /** @param closed releases the route */
   constructor(
@@ -40,7 +43,15 @@ export class Dialer {
         fix: text("Use a host and a port, or remove the route."),
         field: route.field,
       });
-    return (await (route ? route.open(destination, signal) : openSocket(destination, signal))).setNoDelay(true);
+    const address = destination.socket ?? formatHostPort(destination);
+    try {
+      const socket = await (route ? route.open(destination, signal) : openSocket(destination, signal));
+      this.reached.add(address);
+      return socket.setNoDelay(true);
+    } catch (error) {
+      if (this.reached.has(address)) markOutage(error);
+      throw error;
+    }
   }
 
   /** Undefined for a direct connection. */

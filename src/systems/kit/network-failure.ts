@@ -102,6 +102,16 @@ export interface DialledServer extends Pick<Server, "fields"> {
   readonly proposed?: AddressMapping["entries"];
 }
 
+/** The errors of addresses that had accepted a connection before. */
+const outages = new WeakSet<Error>();
+
+/** Notes that the address of this error has worked, so that its failure does not advise correcting it. */
+export function markOutage(error: unknown): void {
+  if (error instanceof Error) outages.add(error);
+}
+
+const WORKED_BEFORE = text("It has responded at this address before. Check that it is running, and the network.");
+
 /**
  * Turns any error of a request into a failure. The original error is not kept, since some libraries add the command
  * with its password.
@@ -114,8 +124,14 @@ export function requestFailure(
 ): Failure {
   if (isFailure(error)) return error;
   const fault = classifyFault(error);
+  // An announced address may lead to another cluster, so only its client knows whether the right node has responded.
+  const hasResponded = dialled.hasResponded || (!!dialled.fields.host && error instanceof Error && outages.has(error));
+  if (fault === "refused" && hasResponded) {
+    const what = text("{0} seems to have stopped: it refused the connection.", dialled.server);
+    return new Failure({ code: "refused", what, fix: WORKED_BEFORE });
+  }
   const general = fault
-    ? explainFault(fault, dialled)
+    ? explainFault(fault, { ...dialled, hasResponded })
     : ({ code: "unknown", what: text("The request to {0} failed.", dialled.server) } as const);
   return new Failure({ ...general, why: systemWords(error), ...own[fault ?? "unknown"] });
 }
@@ -319,8 +335,8 @@ export const checkScheme = ({ host = "url" }: DialledServer["fields"]): Text =>
  */
 function elsewhere(dialled: DialledServer): Text {
   const { fields, announced, hostPort, hasResponded } = dialled;
+  if (hasResponded) return WORKED_BEFORE;
   if (fields.host) return text("Correct the host in {0}, or check the network and its DNS.", nameField(fields.host));
-  if (hasResponded) return text("It has responded at this address before. Check that it is running, and the network.");
   if (announced === undefined) return text("Check that it is running.");
   const mapping = proposeMapping({ ...dialled, announced });
   const advice =

@@ -349,6 +349,10 @@ describe("the Changes panel", () => {
       (one) => listCards(one.overview).length === 1,
     );
     assert.match(listCards(overview)[0]?.text ?? "", /^total: null, but a number in 300 others/);
+    assert.deepEqual(
+      overview?.blocks.slice(0, 2).map(({ title }) => title),
+      ["1 hint", "No findings"],
+    );
     await shows(["order: | +1 | redis › db0", "77 | added | id: 77, total: null"], {
       facets: { finding: [listCards(overview)[0]?.show?.value ?? ""] },
     });
@@ -393,6 +397,14 @@ describe("the Changes panel", () => {
       const file: FileChange = { ...createChange("out:a", '{"length":1}', '{"length":2}'), text: content };
       await openPanel([file]).shows(["out: | ~1 | redis › db0", `a | changed | ${difference}`]);
     }
+  });
+
+  it("offers a restore after a comparison without a run", () => {
+    const listButtons = (canRestore: boolean) =>
+      openPanel(run, {}, {}, { canRestore })
+        .frame()
+        .heading?.buttons?.map(({ id }) => id);
+    assert.deepEqual([listButtons(true), listButtons(false)], [["restoreCheckpoint"], []]);
   });
 
   it("offers to save and restore a checkpoint only if the marked places can have one", async () => {

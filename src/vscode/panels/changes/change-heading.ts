@@ -50,15 +50,19 @@ export function formatAnnouncement(state: ShownState, { kept }: RunContext): Tex
 
 /** @param differences their number, which stays in sight when many findings push their table down */
 export function buildHeading(state: ShownState, context: RunContext, differences: number, write: TableWriter): Heading {
-  const { run, kept } = context;
+  const { run, kept, canRestore } = context;
   const badge = kept ? text("Saved result") : state.isPaused ? text("Paused") : run?.isTask ? text("Task") : undefined;
   const [primary, ...menu] = listSteps(state, context, write);
+  // After a run, the primary button restores.
+  const offersRestore = canRestore && !run && (kept || (state.phase === "marked" && state.report));
+  const restore = { id: "restoreCheckpoint", label: write.say(text("Restore Checkpoint…")), hasLabel: true };
   return {
     name: run?.name || write.say(text("Changes")),
     icon: "diff",
     badge: badge && write.say(badge),
     facts: listFacts(state, context, differences, write),
     primary,
+    buttons: offersRestore ? [restore] : [],
     menu,
   };
 }

@@ -13,7 +13,7 @@ import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import { formatGroupName, formatName, formatScope, toGroupId, toPlaceId } from "./change-texts";
 import { buildDifferences, noteLimit } from "./difference-lines";
-import { buildEarlierFindings, buildFindings, buildHints } from "./finding-lines";
+import { buildEarlierFindings, buildFindings, buildHints, putNewsFirst } from "./finding-lines";
 import { ROWS_TAB, type RunContext, type ShownState } from "./run-context";
 import type { Selected } from "./selection";
 
@@ -71,11 +71,13 @@ export function buildOverview(
   const evidence = report.failedCommands?.length ? [buildEvidence(report.failedCommands, write)] : [];
   return {
     blocks: [
-      { ...findings, remarks: [...(findings.remarks ?? []), ...evidence] },
-      ...(report.shapes ? [{ ...buildDifferences(differences, comparison, write), link }] : []),
+      ...putNewsFirst([
+        { ...findings, remarks: [...(findings.remarks ?? []), ...evidence] },
+        ...(report.shapes ? [{ ...buildDifferences(differences, comparison, write), link }] : []),
+        ...buildHints(selected, write),
+      ]),
       ...(remarks.length ? [{ id: "others", remarks }] : []),
       ...buildEarlierFindings(report, selected, write),
-      ...buildHints(selected, write),
       ...(grouped.groups.length ? [buildTotals(grouped, write)] : []),
     ],
     isBusy: state.phase !== "marked",

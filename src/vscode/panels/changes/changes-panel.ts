@@ -46,7 +46,7 @@ export interface ChangesHost<M extends ShownMark> {
   /** Compares, or repeats a mark that has failed. */
   refresh(): Promise<void>;
   getContext(): RunContext;
-  runCommand(name: "saveCheckpoint" | "restoreAndRunAgain"): Promise<void>;
+  runCommand(name: "saveCheckpoint" | "restoreCheckpoint" | "restoreAndRunAgain"): Promise<void>;
   saveBaseline(run: RunShapes): Promise<void>;
   narrow(choices: InitialChoices): void;
   findInWorkspace(name: string): Promise<void>;
@@ -199,7 +199,8 @@ export class ChangesPanel<M extends ShownMark> implements PanelKind<MarkState<M>
     const { host, view } = this;
     if (action === "mark") return host.mark();
     if (action === "compare") return host.refresh();
-    if (action === "saveCheckpoint" || action === "restoreAndRunAgain") return host.runCommand(action);
+    if (action === "saveCheckpoint" || action === "restoreCheckpoint" || action === "restoreAndRunAgain")
+      return host.runCommand(action);
     if (action === "saveBaseline") return state?.report?.shapes && host.saveBaseline(state.report.shapes);
     if (action === "stop") return host.current.stop();
     if (action === "places") return host.changePlaces();

@@ -1,4 +1,4 @@
-// The block below the findings: how this run differs from the previous one.
+// The block that says how this run differs from the previous one.
 import { count, plural, type Text, text } from "../../../core/text";
 import type { RunComparison } from "../../../features/changes/baseline/compare-run";
 import type { ListedDifferences, PatternLines } from "../../../observer/runs/last-result";

@@ -157,3 +157,9 @@ export function buildHints({ hints, unexamined }: Selected, write: TableWriter):
   ];
   return [{ id: "hints", title: write.say(plural(hints.size, "1 hint", "{0} hints")), cards, remarks }];
 }
+
+/** Moves the blocks that list something before those that do not, so that “No findings” never stands above a difference. */
+export function putNewsFirst(blocks: readonly Block[]): Block[] {
+  const hasNews = ({ cards, table }: Block) => Boolean(cards?.length || table?.lines.length);
+  return blocks.toSorted((one, other) => Number(hasNews(other)) - Number(hasNews(one)));
+}

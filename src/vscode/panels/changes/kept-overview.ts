@@ -6,7 +6,7 @@ import type { Block, Overview } from "../../../webview/panel/protocol/overview";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { TableWriter } from "../table-writer";
 import { buildDifferences, noteLimit, toPatternLine } from "./difference-lines";
-import { noteIgnored, titleFindings } from "./finding-lines";
+import { noteIgnored, putNewsFirst, titleFindings } from "./finding-lines";
 import { ROWS_TAB } from "./run-context";
 
 export const NOT_KEPT = text(
@@ -21,7 +21,7 @@ export function buildKeptOverview(kept: LastResult, tab: string | undefined, wri
     blocks:
       tab === ROWS_TAB
         ? [notice, buildCounts(kept, write)]
-        : [buildFindings(kept, write), buildDifferences(kept.differences, undefined, write), notice],
+        : [...putNewsFirst([buildFindings(kept, write), buildDifferences(kept.differences, undefined, write)]), notice],
   };
 }
 

@@ -67,7 +67,7 @@ describe("the five masters of a Redlock", () => {
     await at(4).end();
     assert.deepEqual(await seen("m:fragile"), ["unreachable", held, "unreachable", held, "unreachable"]);
     const sample = await sampled(session, ["m:fragile"]);
-    assert.match(say(sample.masters[0]?.problem?.why), new RegExp(`127.0.0.1:${at(0).port} refused the connection`));
+    assert.match(say(sample.masters[0]?.problem?.why), new RegExp(`127.0.0.1:${at(0).port} .*refused the connection`));
     assert.deepEqual(sample.masters[0]?.locks, []);
     await at(0).start();
     // It does not keep its data: the lock is gone there.

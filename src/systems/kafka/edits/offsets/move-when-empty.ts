@@ -2,10 +2,9 @@
 // waits until the group is empty.
 import { setTimeout as sleep } from "node:timers/promises";
 import { clip, shown } from "../../../../core/bytes";
-import type { EditOutcome, EditStep } from "../../../../core/contract/edit";
+import type { EditOutcome, EditPlan, EditStep } from "../../../../core/contract/edit";
 import { Failure, isFailure } from "../../../../core/failure";
-import { count, type Text, text, verbatim } from "../../../../core/text";
-import type { MessageLayout } from "../../../../core/wording/message-layout";
+import { count, joinSentences, type Text, text, verbatim } from "../../../../core/text";
 import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
@@ -27,17 +26,21 @@ function formatMembers(members: readonly Member[]): Text {
 }
 
 /** What the plan says about the wait; nothing for a group without members. */
-export function describeWait({ members }: GroupState): Required<MessageLayout> {
-  if (!members.length) return { lines: [], details: [] };
-  const wait = text(
-    "This waits until you have stopped all consumers of the group: {0}. You can cancel the wait.",
+export function describeWait({ members }: GroupState): Pick<EditPlan, "summary" | "detail"> {
+  if (!members.length) return { detail: [] };
+  const stop = text(
+    "You must stop all consumers of the group, and the skip waits for that: {0}.",
     formatMembers(members),
   );
   const sinkStop = adviseSinkStop(members);
-  if (sinkStop) return { lines: [wait, sinkStop], details: [] };
+  const cancel = text("You can cancel the wait.");
+  if (sinkStop) return { summary: joinSentences(stop, sinkStop), detail: [cancel] };
   return {
-    lines: [wait],
-    details: [text("A consumer that is killed, hangs or is a static member stays in the group until its timeout.")],
+    summary: stop,
+    detail: [
+      cancel,
+      text("A consumer that is killed, hangs or is a static member stays in the group until its timeout."),
+    ],
   };
 }
 

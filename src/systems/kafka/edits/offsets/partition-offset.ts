@@ -222,25 +222,23 @@ export const recordSkip: KafkaEditKind = {
         formatName(target),
         shown(group),
       ),
+      summary: wait.summary ?? warnOfHiddenConsumers([planned.listing])[0],
       destroys: knownLoss(
         text("The group will not process this record. It stays in the topic."),
         ...(await warnOfGoodRecord(context, group)),
         ...(firstAborted && skipped !== firstAborted
           ? [plural(aborted, "Also skips 1 aborted record before it.", "Also skips {0} aborted records before it.")]
           : []),
-        OVERWRITES,
       ),
-      sideEffects: warnOfHiddenConsumers([planned.listing]),
+      sideEffects: [],
       writes: [],
       warnings: [
         ...(await previewRecord(context, topic, skipped)),
         ...(skipped.outcome === "unstable"
           ? [text("The record is in or behind a transaction that is still open.")]
           : []),
-        describeMove(move),
-        ...wait.lines,
       ],
-      detail: wait.details,
+      detail: [describeMove(move), OVERWRITES, ...wait.detail],
       button: planned.members.length ? text("Wait and Skip") : text("Skip Record"),
       run: (current, progress) => moveWhenEmpty(current, { planned, move, success, refused }, progress),
     };

@@ -60,7 +60,10 @@ describe("skipping a record of a group with members", () => {
     await consume(group, name, config);
     await commitAs(name, 1);
     const plan = await own.plan("skipRecord", [at("groups", group), at("topics", TOPIC, "0")]);
-    assert.match(planned(plan), new RegExp(`Value: poison .* stopped all consumers of the group: ${name} \\(`));
+    assert.match(
+      planned(plan),
+      new RegExp(`\\? You must stop all consumers of the group.*: ${name} \\(.*Value: poison `),
+    );
     assert.match(planned(plan), /This may be a good record\. A consumer that commits in batches/);
     assert.doesNotMatch(planned(plan), HIDDEN);
     const stop = new AbortController();
