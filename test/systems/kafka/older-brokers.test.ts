@@ -76,10 +76,7 @@ describe("a broker of an older Kafka", () => {
       replicas: "2",
       config: "",
     });
-    assert.equal(
-      planned(plan),
-      "Create the topic new? Nothing is deleted or overwritten. It gets 3 partitions with a replication factor of 2.",
-    );
+    assert.equal(planned(plan), "Create the topic new? It gets 3 partitions with a replication factor of 2.");
   });
 
   it("says why it needs the numbers where there are no defaults yet", async () => {

@@ -293,7 +293,9 @@ export function losesNoMessages(server: () => OwnNeighbour): void {
     for (const headers of ["a: 1; a: 2", "BCC: work"])
       await assert.rejects(plan("target", { headers }), { code: "invalid" });
     for (const queue of ["bytes", "ttl-0"]) await assert.rejects(plan(queue), /could drop messages/);
-    assert.match(planned(await plan("target")), /Nothing is deleted.*: payload/);
+    const harmless = await plan("target");
+    assert.equal(harmless.destroys.kind, "nothing");
+    assert.match(planned(harmless), /: payload/);
   });
 
   it("counts messages that the statistics do not have yet before a purge", async () => {

@@ -1,5 +1,5 @@
 import { child, root } from "../../../core/address";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { NO_LOSS, ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { count, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
@@ -173,7 +173,7 @@ export const directoryMaking: HdfsEditKind = {
     const shown = showPath(path);
     return {
       question: text("Create the directory {0}?", shown),
-      destroys: NO_LOSS,
+      destroys: ONLY_ADDS,
       sideEffects: [],
       writes: [],
       detail: [],

@@ -1,5 +1,5 @@
 import type { EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid } from "../../kit/edits";
@@ -47,7 +47,7 @@ export const partitionAddition: KafkaEditKind = {
     );
     return {
       question: text("Increase the partitions of {0} from {1} to {2}?", name, count(current), count(total)),
-      destroys: NO_LOSS,
+      destroys: ONLY_ADDS,
       sideEffects: [
         ...(await describeOwners(context, [name])),
         ...(applications

@@ -1,5 +1,5 @@
 import type { EditInput, EditOutcome } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode } from "../../../core/failure";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, plural, type Text, text } from "../../../core/text";
@@ -46,7 +46,7 @@ export const topicCreation: KafkaEditKind = {
     const owner = would.partitions === 1 && isCompact ? undefined : findSinglePartitionOwner(name);
     return {
       question: text("Create the topic {0}?", name),
-      destroys: NO_LOSS,
+      destroys: ONLY_ADDS,
       sideEffects: [
         ...(owner
           ? [text("{0} uses a topic of this name, and requires one partition and cleanup.policy=compact.", owner)]

@@ -2,6 +2,7 @@ import { type Address, child } from "../../../core/address";
 import { withoutCutCharacter } from "../../../core/binary/utf8-character";
 import { isReadable } from "../../../core/bytes";
 import type { Answers, EditInput } from "../../../core/contract/edit";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { assertUsable, type EditDraft, invalid, required, requiredContent, typed } from "../../kit/edits";
@@ -74,7 +75,7 @@ async function writePlan(
   const written = { label: text("Value"), bytes: data, source: itemSource(key, flags) };
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
-    destroys: withEviction(overwriteLoss(before?.total ?? 0), await mayEvict(context, data.length)),
+    destroys: withEviction(before ? overwriteLoss(before.total) : ONLY_ADDS, await mayEvict(context, data.length)),
     sideEffects: [
       ...(before ? numberEffects(before.bytes, data, before.flags === flags ? flags : 0) : []),
       ...(before && before.flags !== flags

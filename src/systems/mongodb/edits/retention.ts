@@ -1,5 +1,5 @@
 import type { Loss } from "../../../core/contract/edit";
-import { knownLoss, NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
+import { knownLoss, ONLY_ADDS, unknownLoss } from "../../../core/edits/edit-plan";
 import { hasCode, isFailure, orNothing } from "../../../core/failure";
 import { plural, size, type Text, text } from "../../../core/text";
 import { documentIn, isTrue, numberIn, readElements, TYPE, textIn, valueAt } from "../bson/elements";
@@ -31,7 +31,7 @@ export async function evictionLoss(
   const rule = text("A capped collection deletes its oldest documents when it is full.");
   if (info === "denied")
     return unknownLoss(rule, text("Your user is not authorized to check whether this collection is capped."));
-  if (!isTrue(valueAt(info, "options", "capped"))) return NO_LOSS;
+  if (!isTrue(valueAt(info, "options", "capped"))) return ONLY_ADDS;
   const [stats] = await queries.statistics(target.db, [target.collection], signal);
   if (!stats || isFailure(stats)) return unknownLoss(rule, text("The size of this collection could not be read."));
   const limit = (name: string) => numberIn(valueAt(info, "options", name)) || Number.POSITIVE_INFINITY;

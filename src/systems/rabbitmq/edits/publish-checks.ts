@@ -1,5 +1,5 @@
 import type { Loss } from "../../../core/contract/edit";
-import { NO_LOSS, unknownLoss } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS, unknownLoss } from "../../../core/edits/edit-plan";
 import { size, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
 import { findDestinations, type Route } from "../client/routing";
@@ -36,7 +36,7 @@ export async function checkPublish(
         text("Not all receiving queues could be checked."),
       ),
     };
-  if (!limited.length) return { queues, destroys: NO_LOSS };
+  if (!limited.length) return { queues, destroys: ONLY_ADDS };
   const names = limited.map(({ shownName }) => shownName).join(", ");
   return {
     queues,

@@ -1,6 +1,6 @@
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { plural, type Text, text } from "../../../core/text";
 import { allDone, required, requiredContent, unsure } from "../../kit/edits";
 import { shownKey } from "../../kit/keys/edited-key";
@@ -29,7 +29,7 @@ export const publishing: RedisEditKind = {
     const isSharded = kind === "sharded";
     return {
       question: text("Publish a message to {0}?", shownKey(name)),
-      destroys: NO_LOSS,
+      destroys: ONLY_ADDS,
       sideEffects: [],
       writes: [{ label: text("Message"), source: keyValue(name), bytes }],
       warnings: [text("Only clients that are subscribed at that moment get it. It cannot be taken back.")],

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { child } from "../../../core/address";
 import type { Answers, EditInput, Loss } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { duration, size, type Text, text, verbatim } from "../../../core/text";
 import { type EditDraft, invalid, missing, required } from "../../kit/edits";
@@ -108,7 +108,7 @@ async function writePlan(
   const neighbors = before ? undefined : await compareNewKey(context, target, type, typeof ttl === "number");
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
-    destroys: withEviction(before?.loss ?? NO_LOSS, await mayEvict(context, db, key, content.length)),
+    destroys: withEviction(before?.loss ?? ONLY_ADDS, await mayEvict(context, db, key, content.length)),
     sideEffects: [
       ...(before && before.type !== type ? [text("Its type changes from {0} to {1}.", before.type, type)] : []),
       ...(mayHaveFieldTtls ? [text("Fields that have their own time to live lose it.")] : []),

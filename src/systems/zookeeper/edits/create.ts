@@ -1,6 +1,6 @@
 import { root } from "../../../core/address";
 import type { Answers, EditInput } from "../../../core/contract/edit";
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../core/edits/edit-plan";
 import { Failure, hasCode, orNothing } from "../../../core/failure";
 import { duration, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid, readContentAnswer, unsure } from "../../kit/edits";
@@ -92,7 +92,7 @@ export const creation: ZnodeEditKind = {
     const neighbors = missing.length ? [] : siblings.data;
     return {
       question: text("Create {0}?", shownZnode(path)),
-      destroys: NO_LOSS,
+      destroys: ONLY_ADDS,
       sideEffects: siblings.sideEffects,
       writes: [{ label: text("Data"), bytes: data, source: { name: path, role: "value" }, neighbors }],
       warnings: [

@@ -124,7 +124,7 @@ describe("changing a real Kafka", () => {
     const creation = await plan("createTopic", at("topics"), answers);
     assert.match(
       planned(creation),
-      /Create the topic edits\.servers-new\?\nNothing is deleted.*\nIt gets 2 partitions with a replication factor of 1\./,
+      /Create the topic edits\.servers-new\?\nIt gets 2 partitions with a replication factor of 1\./,
     );
     assert.doesNotMatch(await tools.tool("TopicCommand", ["--list"]), /edits\.servers-new/);
     await creation.apply(() => {}, NEVER);

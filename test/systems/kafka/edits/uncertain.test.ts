@@ -108,7 +108,7 @@ describe("an edit of Kafka", () => {
     );
     assert.equal(
       planned(plan),
-      "Write a record to orders, partition 0? Nothing is deleted or overwritten. Value: x It has no key. The encoding of the newest records there could not be determined.",
+      "Write a record to orders, partition 0? Value: x It has no key. The encoding of the newest records there could not be determined.",
     );
     assert.deepEqual(sent(), []);
     const outcome = await plan.apply(() => {}, NEVER);

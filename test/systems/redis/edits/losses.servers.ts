@@ -173,7 +173,7 @@ describe("what Redis edits destroy", () => {
     );
     await client.config("SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "8mb");
     try {
-      assert.match(planned(await replace("new", "string", "x")), /Nothing is deleted/);
+      assert.equal((await replace("new", "string", "x")).destroys.kind, "nothing");
       assert.match(planned(await replace("new", "string", "x".repeat(8_000_000))), /may evict other keys/);
     } finally {
       await client.config("SET", "maxmemory", "0");

@@ -1,5 +1,5 @@
 import type { Loss } from "../../../../core/contract/edit";
-import { NO_LOSS, unknownLoss } from "../../../../core/edits/edit-plan";
+import { NO_LOSS, ONLY_ADDS, unknownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { count, text } from "../../../../core/text";
 import { fetchTopicConfig } from "../../client/configs";
@@ -51,7 +51,8 @@ export interface TopicWrite {
 /** In a compacted topic, a record supersedes all earlier ones with its key. */
 export function compactionLoss(writes: readonly TopicWrite[]): Loss {
   const affected = writes.filter(({ compacted, keys }) => compacted !== false && keys.replaced + keys.deleted > 0);
-  if (!affected.length) return NO_LOSS;
+  // A tombstone looks as if it deleted something.
+  if (!affected.length) return writes.some(({ keys }) => keys.deleted > 0) ? NO_LOSS : ONLY_ADDS;
   const replaced = count(affected.reduce((sum, { keys }) => sum + keys.replaced, 0));
   const deleted = count(affected.reduce((sum, { keys }) => sum + keys.deleted, 0));
   const topics = affected.map(({ topic }) => topic).join(", ");
