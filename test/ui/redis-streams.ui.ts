@@ -17,7 +17,8 @@ import type { TreeView } from "../workbench/tree-view";
 import { LagPanel } from "./lag-panel";
 import { SearchPanel } from "./search-panel";
 
-const CHARGE = "(function charge({ order }) {\n  throw new Error('card declined for order ' + order);\n})\n";
+const CHARGE =
+  "(function charge({ order }) {\n  throw new Error(order === 5 ? 'no such customer' : 'card declined for order ' + order);\n})\n";
 
 describe("Redis streams, job queues, reports and channels in the workbench", () => {
   let server: OwnServer;
@@ -131,6 +132,11 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
 
   it("retries the checked jobs after editing was allowed, and removes the matching ones and then all", async () => {
     const ask = async (...command: string[]) => (await redisCli(server, ["-n", "1", ...command])).trim();
+    const cause = panel.frame.getByRole("button", { name: "11 card declined for order …" });
+    await cause.click();
+    await panel.frame.getByRole("button", { name: "Retry 11 Matching…" }).waitFor();
+    await workbench.picture("jobs-cause");
+    await cause.click();
     await check("card declined for order 2");
     await check("card declined for order 7");
     await workbench.picture("jobs-checked");
@@ -154,7 +160,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     assert.equal(await ask("EXISTS", "bull:invoices:2", "bull:invoices:11", "bull:invoices:12"), "0");
     await workbench.runCommand("Notifications: Clear All Notifications");
     await filter.fill("");
-    await panel.press("Remove All…");
+    await panel.press("Remove All (7)…");
     assert.match(await workbench.dialog("Remove"), /Remove 7 jobs from the queue “invoices”\?/);
     await panel.frame.getByText("The queue holds no failed jobs.").waitFor();
     assert.equal(await ask("ZCARD", "bull:invoices:failed"), "0");
@@ -183,7 +189,7 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await tab(/^worker-2\s*2/).click();
     await panel.shows("the claimed entries", (rows) => /^\d+-3,\d+-12$/.test(rows.map(({ verdict: id }) => id).join()));
     await assertAccessible(panel.frame);
-    await panel.press("Acknowledge All…");
+    await panel.press("Acknowledge All (2)…");
     await workbench.dialog("Acknowledge");
     await panel.frame.getByText("No entry is pending here.").waitFor();
     assert.match(await redisCli(server, ["XPENDING", "jobs", "mailers"]), /^38\n/);
@@ -224,6 +230,17 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await panel.shows("one stream", (rows) => rows.map(({ group }) => group).join() === "mailers (capped)");
     await panel.open("mailers (capped)");
     await workbench.picture("streams");
+  });
+
+  it("hides the extension's own commands in the slow log until the user asks for all", async () => {
+    await (await view.row("mine", "Slow Log")).locator(".monaco-icon-label").click();
+    const views = panel.frame.getByRole("combobox").filter({ hasText: /Without Cluster Observer \(\d+ hidden\)/ });
+    await views.waitFor();
+    const own = panel.frame.getByRole("gridcell", { name: "cluster-observer", exact: true });
+    assert.equal(await own.count(), 0);
+    await workbench.picture("slow-log-hidden");
+    await views.selectOption({ label: "All Clients" });
+    await own.first().waitFor();
   });
 
   it("opens Info with a summary, the slow log, and a HyperLogLog as its estimate", async () => {

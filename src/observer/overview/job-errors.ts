@@ -1,14 +1,24 @@
 import type { ReadJobs } from "../../features/lag/active-jobs";
+import { countCauses, type JobCause } from "../../features/lag/job-causes";
 import { countFailedJobs } from "../../features/lag/job-rows";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 
 const MAX_QUEUES = 8;
+/** The jobs that are read of each queue. The Jobs page starts with as many, and so shows the same counts. */
+const MAX_JOBS = 100;
 /** A queue that keeps only its newest failures gets new ones without another count. */
 const MAX_AGE_MS = 60_000;
 
-/** The newest error of each job queue that has failed jobs. */
+export interface CommonCause {
+  /** Absent if no job has recorded an error. */
+  readonly cause?: JobCause;
+  /** The number of jobs that were read. */
+  readonly sampled: number;
+}
+
+/** The most common cause in each job queue that has failed jobs. */
 export class JobErrors {
-  readonly byQueue = new Map<string, string>();
+  readonly byQueue = new Map<string, CommonCause>();
   private readonly reads = new Map<string, { readonly failed: number; readonly at: number }>();
 
   constructor(
@@ -21,10 +31,14 @@ export class JobErrors {
     for (const { sample } of groups.filter((group) => countFailedJobs(group.sample)).slice(0, MAX_QUEUES)) {
       const [queue, failed] = [sample.id, countFailedJobs(sample)];
       const last = this.reads.get(queue);
-      if (last?.failed === failed && takenAt - last.at < MAX_AGE_MS) continue;
+      // A long list that keeps growing would otherwise be read with each snapshot.
+      const isAlike = last && (failed === last.failed || (failed > last.failed && last.failed >= MAX_JOBS));
+      if (isAlike && takenAt - last.at < MAX_AGE_MS) continue;
       this.reads.set(queue, { failed, at: takenAt });
-      void this.readJobs({ queue, state: "failed", limit: 1, skipArguments: true }, signal)
-        .then(({ jobs }) => this.byQueue.set(queue, jobs[0]?.error ?? ""))
+      void this.readJobs({ queue, state: "failed", limit: MAX_JOBS, skipArguments: true }, signal)
+        .then(({ jobs }) =>
+          this.byQueue.set(queue, { cause: countCauses(jobs).find(({ label }) => label), sampled: jobs.length }),
+        )
         .catch(() => this.byQueue.delete(queue))
         .then(this.changed);
     }

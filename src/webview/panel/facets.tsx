@@ -8,6 +8,7 @@ import { figure, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelProps } from "./model";
 import type { Facet } from "./protocol/table";
+import "./facets.css";
 
 interface FacetProps {
   readonly facet: Facet;
@@ -22,8 +23,47 @@ export function FacetMenus({ model, state: { taken, choices } }: Pick<PanelProps
     const chosen = choices.facets[facet.id] ?? [];
     const onChoose = (values: readonly string[]) => model.choose({ facets: { ...choices.facets, [facet.id]: values } });
     const isUseful = facet.options.length > 1 || chosen.length > 0;
-    return isUseful ? <FacetMenu key={facet.id} facet={facet} chosen={chosen} onChoose={onChoose} /> : null;
+    const Control = facet.hasButtons ? FacetButtons : FacetMenu;
+    return isUseful ? <Control key={facet.id} facet={facet} chosen={chosen} onChoose={onChoose} /> : null;
   });
+}
+
+const MAX_BUTTONS = 5;
+
+/** The first options with their counts, and a menu if there are more. A click selects one alone, or all again. */
+function FacetButtons({ facet, chosen, onChoose }: FacetProps) {
+  const { words, locale } = usePanel();
+  const { label, options } = facet;
+  const present = chosen.filter((value) => options.some((option) => option.value === value));
+  return (
+    <fieldset class="facet-buttons" aria-label={label}>
+      {options.length > MAX_BUTTONS ? (
+        <FacetMenu facet={facet} chosen={present} onChoose={onChoose} />
+      ) : (
+        <span class="muted">{label}</span>
+      )}
+      {options.slice(0, MAX_BUTTONS).map(({ value, label: name, count = 0 }) => {
+        const isChosen = chosen.includes(value);
+        return (
+          <button
+            key={value}
+            type="button"
+            title={visibleText(name)}
+            aria-pressed={isChosen}
+            onClick={() => onChoose(isChosen ? [] : [value])}
+          >
+            {isChosen ? <Icon name="check" /> : null}
+            <b>{figure(count, locale)}</b> <span class="text">{visibleText(name)}</span>
+          </button>
+        );
+      })}
+      {chosen.length ? (
+        <button type="button" onClick={() => onChoose([])}>
+          {words.all}
+        </button>
+      ) : null}
+    </fieldset>
+  );
 }
 
 /** A button that shows the selected values and opens the list of all. */

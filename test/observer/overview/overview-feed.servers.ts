@@ -55,6 +55,27 @@ describe("the Overview of a real Redis", () => {
     await says(/^lock:payout .*no time to live.*\ninvoices \(BullMQ\) 2 jobs have failed.*card declined$/);
   });
 
+  for (const [length, sentence] of [
+    [18, /18 jobs have failed, 15 of them with: SMTP timeout after … ms/],
+    [110, /110 jobs have failed\. In a sample of 100, 97 failed with: SMTP timeout after … ms/],
+  ] as const)
+    it(`quotes the most common cause of ${length} failed jobs, and not the last`, async () => {
+      let left: number = length;
+      const charge = () => assert.fail(left-- > 3 ? `SMTP timeout after ${left} ms` : "Invalid address");
+      await fillBullQueue(server.port, { failed: Array.from({ length }, () => ({})), charge });
+      await open({ allowTrace: true });
+      await says(sentence);
+    });
+
+  it("does not blame the port of a server that has just worked", async () => {
+    await open({ allowTrace: true });
+    await says(/lock:payout/);
+    redis.disconnect();
+    await server.stop();
+    await says(/seems to have stopped/);
+    assert.doesNotMatch(JSON.stringify(page.getBlock("attention")), /correct the port|ECONNREFUSED/);
+  });
+
   it("reports each connection that its settings leave out, instead of “No problem found”", async () => {
     await redis.flushall();
     const valid = { system: "redis", url: server.url, allowTrace: true };

@@ -14,7 +14,9 @@ export type JobsSnapshot = ListSnapshot<Job, JobState>;
 export const COPY_JOB = "copyJob";
 
 /** The labels for the open job, for one and several checked jobs, for those that match the filter, and for all of a state. */
-type ActionWords = Readonly<Record<"open" | "one" | "several" | "matching" | "all", Text> & { icon: string }>;
+type ActionWords = Readonly<
+  Record<"open" | "one" | "several" | "matching", Text> & { icon: string; all(amount: Text): Text }
+>;
 
 export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
   retry: {
@@ -23,7 +25,7 @@ export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
     one: text("Retry 1 Job…"),
     several: text("Retry {0} Jobs…"),
     matching: text("Retry {0} Matching…"),
-    all: text("Retry All…"),
+    all: (amount) => text("Retry All ({0})…", amount),
   },
   runNow: {
     icon: "play",
@@ -31,15 +33,15 @@ export const JOB_ACTION_WORDS: Readonly<Record<JobAction, ActionWords>> = {
     one: text("Run 1 Job Now…"),
     several: text("Run {0} Jobs Now…"),
     matching: text("Run {0} Matching Now…"),
-    all: text("Run All Now…"),
+    all: (amount) => text("Run All Now ({0})…", amount),
   },
   remove: {
     icon: "trash",
     open: text("Remove…"),
-    one: text("Remove…"),
-    several: text("Remove…"),
+    one: text("Remove 1 Job…"),
+    several: text("Remove {0} Jobs…"),
     matching: text("Remove {0} Matching…"),
-    all: text("Remove All…"),
+    all: (amount) => text("Remove All ({0})…", amount),
   },
 };
 

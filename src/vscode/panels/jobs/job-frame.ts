@@ -17,9 +17,9 @@ import {
   describeAge,
   describeMatching,
   describeVerdict,
+  describeWholeTab,
   getSubjectId,
   LIST_ACTIONS,
-  ON_WHOLE_TAB,
 } from "./list-page";
 
 /** Max workers in a tooltip. */
@@ -38,7 +38,7 @@ const NO_JOBS: Readonly<Record<JobState, Text>> = {
 export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: JobsSnapshot): FrameParts {
   const write = new TableWriter(reader);
   const queue = parseQueueId(snapshot?.id ?? getSubjectId(page) ?? "");
-  const figures = (snapshot?.group && jobFigures(snapshot.group.sample)) ?? {};
+  const figures: JobFigures = (snapshot?.group && jobFigures(snapshot.group.sample)) ?? {};
   const changes = (snapshot ? offerActions(snapshot).actions : []).map((id) => ({ id, ...JOB_ACTION_WORDS[id] }));
   // The main action is the last button.
   const buttons = snapshot?.list?.items.size || snapshot?.list?.hasMore ? changes.toReversed() : [];
@@ -58,20 +58,25 @@ export function buildJobFrame(reader: LocaleContext, page: Address, snapshot?: J
       { id: COPY_JOB, label: write.say(text("Copy Job as JSON")), icon: "copy" },
       buildOpenAction(write),
     ],
-    ...(buttons.length > 0 && {
-      selection: buttons.map(({ id, one, several, matching }) => ({
-        id,
-        label: write.say(several),
-        labelForOne: write.say(one),
-        matching: describeMatching(matching, snapshot, write),
-        isPrimary: id !== "remove",
-      })),
-      toolbar: buttons.map(({ id, all }) => ({
-        id: toActionOnAll(id),
-        label: write.say(all),
-        title: write.say(ON_WHOLE_TAB),
-      })),
-    }),
+    ...(snapshot &&
+      buttons.length > 0 && {
+        selection: buttons.map(({ id, one, several, matching }) => ({
+          id,
+          label: write.say(several),
+          labelForOne: write.say(one),
+          matching: describeMatching(matching, snapshot, write),
+          isPrimary: id !== "remove",
+        })),
+        toolbar: buttons.map(({ id, all }) => ({
+          id: toActionOnAll(id),
+          ...describeWholeTab(
+            all,
+            figures[snapshot.tab] ? formatJobCount(figures, snapshot.tab) : undefined,
+            snapshot,
+            write,
+          ),
+        })),
+      }),
     filterLabel: write.say(text("Filter jobs")),
     noRows: write.say(queue && snapshot ? explainNoJobs(snapshot, queue, figures) : text("No job queue was found.")),
   };

@@ -5,13 +5,15 @@ import { count, duration, plural, type Text, text, timestamp } from "../../../co
 import type { Decoded } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
 import { inSense } from "../../../core/wording/in-sense";
+import { countCauses, getCauseId } from "../../../features/lag/job-causes";
 import { jobFigures } from "../../../features/lag/job-rows";
-import type { Cell, Column, Row } from "../../../webview/panel/protocol/table";
+import type { RowList } from "../../../features/lag/list-feed";
+import type { Cell, Column, Facet, Row } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, formatCell, listFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
 import { type JobsSnapshot, offerActions } from "./job-actions";
-import { buildAgeCell, describeList, LIST_ACTIONS, MAX_SEARCH_LENGTH } from "./list-page";
+import { buildAgeCell, describeList, LIST_ACTIONS, MAX_SEARCH_LENGTH, readFieldCell } from "./list-page";
 
 type JobTime = "enqueuedAt" | "dueAt" | "startedAt" | "endedAt";
 
@@ -103,6 +105,7 @@ export async function buildJobTable(snapshot: JobsSnapshot, view: RowView): Prom
   const actions = [...offerActions(snapshot).actions, LIST_ACTIONS.open];
   const { missing, ...parts } = describeList(snapshot, queue?.[tab], write);
   const uncounted = queue?.problem ? [{ what: text("The counts of the queue"), why: queue.problem.why }] : [];
+  const hasCauses = tab === "failed" || tab === "retrying";
   return {
     ...parts,
     fields,
@@ -111,12 +114,37 @@ export async function buildJobTable(snapshot: JobsSnapshot, view: RowView): Prom
       cells: { ...buildCells(job, write), ...buildFieldCells(own, fields) },
       search: clip(`${job.error ?? ""}\n${decodedLine(job.arguments ?? "", MAX_SEARCH_LENGTH)}`, MAX_SEARCH_LENGTH),
       actions,
+      ...(hasCauses && { facets: { cause: [getCauseId(job)] } }),
       ...(list?.added.has(id) && { changedAt: list.takenAt }),
     })),
+    facets: hasCauses && list ? [buildCauseFacet(list, write)] : [],
     summary: list ? write.say(plural(jobs.length, "1 job", "{0} jobs")) : "",
     // The switcher lacks the queues that were not checked.
     missing: [...missing, ...write.missing([...uncounted, ...(lag.unchecked ?? [])])],
   };
+}
+
+function buildCauseFacet({ items, hasMore, hasShifted }: RowList<Job>, write: TableWriter): Facet {
+  return {
+    id: "cause",
+    label: write.say(
+      hasMore || hasShifted ? text("Causes among the {0} loaded jobs", count(items.size)) : text("Causes"),
+    ),
+    hasButtons: true,
+    options: countCauses([...items.values()]).map((cause) => ({
+      value: cause.id,
+      label: formatCell(cause.label) || write.say(text("not recorded")),
+      count: cause.count,
+    })),
+  };
+}
+
+/** The columns that show a property of the job, which may be longer than a cell. */
+const VALUE_COLUMNS = ["id", "task", "error", "arguments", "progress", "result"] as const;
+
+export function readJobCell(job: Job, column: string): Decoded | undefined {
+  const property = VALUE_COLUMNS.find((id) => id === column);
+  return property ? job[property] : readFieldCell(nameArguments(job.arguments), column);
 }
 
 const columnsByPanel = new WeakMap<FieldColumns, Map<JobState, FieldColumns>>();

@@ -12,7 +12,7 @@ import type { TroublePanel } from "../feature";
 import { COPY_JOB, JOB_ACTION_WORDS, toChange } from "./job-actions";
 import { buildJobDetails, formatTrace, OPEN_CODE } from "./job-details";
 import { buildJobFrame } from "./job-frame";
-import { buildJobTable } from "./job-table";
+import { buildJobTable, readJobCell } from "./job-table";
 import { exportJobs, formatJobJson } from "./list-export";
 import { addListPanels, type ListContext, type ShowList } from "./list-panels";
 import { WorkspaceLinks } from "./workspace-code";
@@ -40,6 +40,7 @@ export function activateJobs(context: ListContext): TroublePanel & { readonly sh
     frame: buildJobFrame,
     table: buildJobTable,
     details: (snapshot, row, { reader }) => buildJobDetails(snapshot, row, reader, (trace) => links.get(trace)),
+    readValue: readJobCell,
     exported: exportJobs,
     onDidChange: links.onDidChange,
     async act(action, jobs, connection, snapshot) {

@@ -3,15 +3,17 @@ import type { Address } from "../../../core/address";
 import type { Coverage } from "../../../core/contract/coverage";
 import { coverageOf, gap } from "../../../core/coverage";
 import { count, type Text, text, timestamp } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import type { ListSnapshot } from "../../../features/lag/list-feed";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import type { Section } from "../../../webview/panel/protocol/sections";
-import type { Cell } from "../../../webview/panel/protocol/table";
+import { type Cell, FIELD } from "../../../webview/panel/protocol/table";
 import type { Action, Fact } from "../../../webview/shared/heading";
+import { listFields } from "../field-columns";
 import type { Table } from "../kind";
 import { headline } from "../lag/group-rows";
 import { groupTone, stateWord } from "../monitors/lag-figures";
-import { isTrouble, type TableWriter } from "../table-writer";
+import { formatLowerBound, isTrouble, type TableWriter } from "../table-writer";
 
 type AnyList = ListSnapshot<unknown, string>;
 
@@ -50,8 +52,21 @@ export const buildOpenAction = (write: TableWriter): Action => ({
   isDefault: true,
 });
 
-/** The tooltip of a button that is shown while no filter is set. */
-export const ON_WHOLE_TAB = text("Applies to the whole tab, including rows that are not loaded.");
+/**
+ * The words of a button that is shown while no filter is set.
+ * @param total the number of rows at the server, if it is known
+ */
+export function describeWholeTab(
+  label: (amount: Text) => Text,
+  total: Text | undefined,
+  { list }: AnyList,
+  write: TableWriter,
+) {
+  return {
+    label: write.say(label(total ?? formatLowerBound(list?.items.size ?? 0, !list?.hasMore))),
+    title: write.say(text("Applies to the whole tab, including rows that are not loaded.")),
+  };
+}
 
 /** The words of a button for the rows that match the filter, which sees only the loaded ones. */
 export function describeMatching(label: Text, snapshot: AnyList | undefined, write: TableWriter) {
@@ -107,6 +122,10 @@ export const coverList = ({ list }: AnyList, rows: number, unread?: Text): Cover
     list?.hasShifted ? gap(SHIFTED) : undefined,
     unread && gap(unread),
   );
+
+/** The value in the column of a field; undefined for other columns. */
+export const readFieldCell = (value: Decoded | undefined, column: string): Decoded | undefined =>
+  listFields(value, FIELD).get(column)?.value;
 
 /** “4 min ago”, with the exact time as its tooltip. */
 export function buildAgeCell(at: number | undefined, write: TableWriter): Cell {

@@ -2,6 +2,7 @@
 import { l10n } from "vscode";
 import { type Address, root } from "../../../core/address";
 import type { Text } from "../../../core/text";
+import type { Decoded } from "../../../core/values/decoded";
 import { lag, type PanelId } from "../../../features/features";
 import { findItem, ListFeed, type ListSnapshot, type ListSource } from "../../../features/lag/list-feed";
 import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
@@ -38,6 +39,8 @@ interface ListKind<T, Tab> extends Drawing<ListSnapshot<T, Tab>>, Pick<ListSourc
   /** Makes the lag monitor read a subject that its scan may not have reached, as after a reload. */
   include(connection: Address, id: string): void;
   read(connection: Address, ...request: Parameters<ListSource<T, Tab>["read"]>): ReturnType<ListSource<T, Tab>["read"]>;
+  /** The whole value behind a cell; undefined if the cell itself has it. */
+  readValue(item: T, column: string): Decoded | undefined;
   /** @param items the checked ones, or that of a row; empty for an action of the whole page */
   act(action: string, items: readonly T[], connection: Address, snapshot: ListSnapshot<T, Tab>): Promise<void>;
 }
@@ -89,6 +92,11 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
         };
         return new ListFeed(source, options);
       },
+      async readCell(snapshot, row, column) {
+        const item = findItem(snapshot, row);
+        const value = item && kind.readValue(item, column);
+        return value === undefined ? undefined : { value };
+      },
       async act(action, row, page, snapshot) {
         if (action === LIST_ACTIONS.lag) return context.showLag(page, snapshot?.id ?? getSubjectId(page));
         if (!snapshot) return;
@@ -109,5 +117,6 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
   );
   context.addRestorer(kind.id, (panel, state) => panels.restore(panel, state));
   context.extension.subscriptions.push(panels);
-  return (connection, id, tab) => panels.show(toPageAddress(connection, id), tab ? { tab, filter: "" } : {});
+  return (connection, id, tab) =>
+    panels.show(toPageAddress(connection, id), tab ? { tab, filter: "", facets: { cause: [] } } : {});
 }

@@ -1,14 +1,16 @@
 // What the monitors have found in one connection, each as a sentence with a button. No rule is added here.
+
 import { clip, shown } from "../../../core/bytes";
 import type { Connection } from "../../../core/contract/system";
 import { formatReason } from "../../../core/failure";
-import { joinSentences, plural, type Text, text } from "../../../core/text";
+import { count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { healthAfter } from "../../../features/health/failed";
 import type { Health } from "../../../features/health/snapshot";
 import type { GroupLag } from "../../../features/lag/snapshot";
 import type { LockSnapshot } from "../../../features/locks/snapshot";
 import { isProblem, type Severity } from "../../../features/rules/level";
 import { findInGroups, findInJobs, findInLocks, type TroubleFinding } from "../../../features/trouble/findings";
+import type { CommonCause } from "../../../observer/overview/job-errors";
 import type { ConnectionOverview } from "../../../observer/overview/snapshot";
 import { connectionLabel } from "../../../systems/index";
 import { describeFinding, LOOP_ADVICE } from "../lag/finding-text";
@@ -92,6 +94,18 @@ function listLagConcerns(overview: ConnectionOverview): Concern[] {
   });
 }
 
+function describeFailedJobs(amount: number, common: CommonCause | undefined): Text {
+  const failed = plural(amount, "1 job has failed.", "{0} jobs have failed.");
+  if (!common?.cause) return failed;
+  const { cause, sampled } = common;
+  const [error, share] = [clip(cause.label, MAX_ERROR_LENGTH), count(cause.count)];
+  if (sampled !== amount)
+    return joinSentences(failed, text("In a sample of {0}, {1} failed with: {2}", count(sampled), share, error));
+  return cause.count === amount
+    ? plural(amount, "1 job has failed: {1}", "{0} jobs have failed: {1}", error)
+    : text("{0} jobs have failed, {1} of them with: {2}", count(amount), share, error);
+}
+
 function describeGroup(
   group: GroupLag,
   { id, state, amount = 1 }: TroubleFinding,
@@ -100,10 +114,7 @@ function describeGroup(
   const { sample } = group;
   const subject = clip(groupName(sample), MAX_NAME_LENGTH);
   if (state === "failed") {
-    const error = clip(jobErrors.get(id)?.trim().split("\n", 1)[0] ?? "", MAX_ERROR_LENGTH);
-    const sentence = error
-      ? plural(amount, "1 job has failed: {1}", "{0} jobs have failed. The last error: {1}", error)
-      : plural(amount, "1 job has failed.", "{0} jobs have failed.");
+    const sentence = describeFailedJobs(amount, jobErrors.get(id));
     return { subject, sentence, button: text("Show Jobs"), ...locate("failedJobs", connection, id) };
   }
   if (sample.kind === "jobs")

@@ -14,8 +14,8 @@ import {
   describeAge,
   describeMatching,
   describeVerdict,
+  describeWholeTab,
   LIST_ACTIONS,
-  ON_WHOLE_TAB,
 } from "../jobs/list-page";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
@@ -30,6 +30,11 @@ export const CLAIM = declare("claim", text("Claim…"));
 export const ACKNOWLEDGE = declare("acknowledge", text("Acknowledge…"));
 export const SET_POSITION = declare("setPosition", text("Set Position…"));
 
+const ON_ALL = [
+  { id: ACKNOWLEDGE.id, label: (amount: Text) => text("Acknowledge All ({0})…", amount) },
+  { id: CLAIM.id, label: (amount: Text) => text("Claim All ({0})…", amount) },
+];
+
 /** The consumers that get a tab, those with the most entries. The filter finds the others. */
 const MAX_CONSUMERS = 8;
 
@@ -37,11 +42,7 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
   const write = new TableWriter(reader);
   const [db, stream = "", name = ""] = page.path;
   const toAction = ({ id, title }: Edit) => ({ id, label: write.say(title) });
-  const onAll = ({ id }: Edit, label: Text) => ({
-    id: toActionOnAll(id),
-    label: write.say(label),
-    title: write.say(ON_WHOLE_TAB),
-  });
+  const total = snapshot && countPending(snapshot, snapshot.tab);
   const badge = write.say(text("Group of the stream {0}", shownPath([stream])));
   return {
     heading: {
@@ -75,7 +76,12 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
     ],
     ...(snapshot?.list?.items.size && {
       selection: [
-        { ...toAction(ACKNOWLEDGE), matching: describeMatching(text("Acknowledge {0} Matching…"), snapshot, write) },
+        {
+          id: ACKNOWLEDGE.id,
+          label: write.say(text("Acknowledge {0} Entries…")),
+          labelForOne: write.say(text("Acknowledge 1 Entry…")),
+          matching: describeMatching(text("Acknowledge {0} Matching…"), snapshot, write),
+        },
         {
           id: CLAIM.id,
           label: write.say(text("Claim {0} Entries…")),
@@ -84,7 +90,10 @@ export function buildPendingFrame(reader: LocaleContext, page: Address, snapshot
           isPrimary: true,
         },
       ],
-      toolbar: [onAll(ACKNOWLEDGE, text("Acknowledge All…")), onAll(CLAIM, text("Claim All…"))],
+      toolbar: ON_ALL.map(({ id, label }) => ({
+        id: toActionOnAll(id),
+        ...describeWholeTab(label, total ? count(total) : undefined, snapshot, write),
+      })),
     }),
     filterLabel: write.say(text("Filter pending entries")),
     noRows: write.say(snapshot?.list ? text("No entry is pending here.") : text("The pending entries were not read.")),

@@ -2,7 +2,7 @@ import { ALL_PENDING, OF_CONSUMER, type PendingRow } from "../../../core/contrac
 import { text } from "../../../core/text";
 import { toActionOnAll } from "../jobs/job-actions";
 import { exportPending } from "../jobs/list-export";
-import { toPageAddress } from "../jobs/list-page";
+import { readFieldCell, toPageAddress } from "../jobs/list-page";
 import { addListPanels, type ListContext, type ShowList } from "../jobs/list-panels";
 import { ACKNOWLEDGE, buildPendingFrame, CLAIM, SET_POSITION } from "./pending-frame";
 import { buildPendingDetails, buildPendingTable } from "./pending-rows";
@@ -21,6 +21,7 @@ export function activatePending(context: ListContext): ShowList {
     frame: buildPendingFrame,
     table: buildPendingTable,
     details: buildPendingDetails,
+    readValue: ({ fields }, column) => (column === "fields" ? fields : readFieldCell(fields, column)),
     exported: exportPending,
     async act(action, entries, connection, { id, tab, refresh }) {
       const edit = [CLAIM, ACKNOWLEDGE, SET_POSITION].find((one) => [one.id, toActionOnAll(one.id)].includes(action));

@@ -15,10 +15,10 @@ import { createPlainObserver } from "../../../../src/observer/plain-host";
 import { toChange } from "../../../../src/vscode/panels/jobs/job-actions";
 import { buildJobDetails } from "../../../../src/vscode/panels/jobs/job-details";
 import { buildJobFrame } from "../../../../src/vscode/panels/jobs/job-frame";
-import { buildJobTable } from "../../../../src/vscode/panels/jobs/job-table";
+import { buildJobTable, readJobCell } from "../../../../src/vscode/panels/jobs/job-table";
 import { exportJobs } from "../../../../src/vscode/panels/jobs/list-export";
 import { buildPendingTable } from "../../../../src/vscode/panels/pending/pending-rows";
-import { cellText } from "../../../../src/webview/panel/lines";
+import { cellText, filterRows } from "../../../../src/webview/panel/lines";
 import { replayScenario } from "../../../core/frameworks/job-queues/replay";
 import { fillBullQueue } from "../../../support/bull-queue";
 import { eventually } from "../../../support/eventually";
@@ -98,9 +98,11 @@ describe("the pages of jobs and pending entries", () => {
         .finally(() => replay.close());
       const { tabs, columns, selection } = buildJobFrame(english(), REDIS, snapshot);
       assert.deepEqual([tabs?.selected, columns[0]?.label, !selection], ["failed", "Failed", library === "dramatiq"]);
-      const { rows, fields } = await buildJobTable(snapshot, VIEW);
+      const { rows, fields, facets } = await buildJobTable(snapshot, VIEW);
       assert.equal(`${rows.length}`, tabs?.all.find(({ id }) => id === "failed")?.count);
       assert.ok(fields?.columns.length);
+      // Dramatiq does not store the error of the last attempt.
+      assert.match(facets[0]?.options[0]?.label ?? "", library === "dramatiq" ? /^not recorded$/ : /declined/);
       const { sections = [] } = buildJobDetails(snapshot, rows[0]?.id ?? "", english(), () => []) ?? {};
       const facts = sections.flatMap((section) => (section.kind === "facts" ? section.facts : []));
       assert.deepEqual(
@@ -118,6 +120,33 @@ describe("the pages of jobs and pending entries", () => {
       assert.equal(tabs?.all.find(({ id }) => id === "failed")?.count, undefined);
       assert.match(noRows, /keeps no list/);
     });
+
+  it("count the loaded jobs by cause, and retry exactly those of one", async () => {
+    const failed = Array.from({ length: 120 }, (_, n) => ({ n, body: "x".repeat(1_000) }));
+    let n = 0;
+    const charge = () => assert.fail(++n % 10 ? `SMTP timeout after ${n * 37} ms` : `Invalid address user${n}@`);
+    await fillBullQueue(server.port, { failed, charge });
+    const { hasRows } = followJobs();
+    const first = await hasRows(100);
+    assert.equal((await buildJobTable(first, VIEW)).facets[0]?.label, "Causes among the 100 loaded jobs");
+    assert.equal(buildJobFrame(english(), REDIS, first).toolbar?.at(-1)?.label, "Retry All (120)…");
+    first.loadMore?.();
+    const all = await hasRows(120);
+    const { rows, facets } = await buildJobTable(all, VIEW);
+    const { label, options } = facets[0] ?? assert.fail();
+    assert.deepEqual(
+      [label, ...options.map((one) => `${one.count} ${one.label}`)],
+      ["Causes", "108 SMTP timeout after … ms", "12 Invalid address …"],
+    );
+    const jobs = filterRows(rows, { filter: "", facets: { cause: [options[1]?.value ?? ""] } }).flatMap(
+      ({ id }) => all.list?.items.get(id) ?? [],
+    );
+    assert.deepEqual(
+      new Set(toChange(all, "retry", jobs)?.jobs?.map(({ id }) => id)),
+      new Set(Array.from({ length: 12 }, (_, at) => `${at + 1}0`)),
+    );
+    assert.equal(readJobCell(jobs[0] ?? assert.fail(), "field:body"), failed[0]?.body);
+  });
 
   it("keep the tab and the open job after it has left, and never take an empty selection for all", async () => {
     await failJobs(1);
