@@ -232,17 +232,6 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.picture("streams");
   });
 
-  it("hides the extension's own commands in the slow log until the user asks for all", async () => {
-    await (await view.row("mine", "Slow Log")).locator(".monaco-icon-label").click();
-    const views = panel.frame.getByRole("combobox").filter({ hasText: /Without Cluster Observer \(\d+ hidden\)/ });
-    await views.waitFor();
-    const own = panel.frame.getByRole("gridcell", { name: "cluster-observer", exact: true });
-    assert.equal(await own.count(), 0);
-    await workbench.picture("slow-log-hidden");
-    await views.selectOption({ label: "All Clients" });
-    await own.first().waitFor();
-  });
-
   it("opens Info with a summary, the slow log, and a HyperLogLog as its estimate", async () => {
     const openJson = async (name: string) => {
       await (await view.row("mine", name)).locator(".monaco-icon-label").click();

@@ -127,7 +127,8 @@ export type Answers = Readonly<Record<string, string | readonly string[] | Uint8
 
 /** What an edit deletes or overwrites, with numbers read from the server: "Deletes 49,999 of 50,000 fields." */
 export type Loss =
-  | { readonly kind: "nothing" }
+  /** `isObvious`: the edit plainly creates something, so its confirmation does not say that nothing is lost. */
+  | { readonly kind: "nothing"; readonly isObvious?: boolean }
   | { readonly kind: "known"; readonly what: readonly [Text, ...Text[]] }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
 

@@ -149,6 +149,8 @@ export interface TabRow {
   /** By the ID of a column. */
   readonly cells: Readonly<Record<string, TabCell>>;
   readonly problem?: PageProblem;
+  /** True: it is a command that this extension has sent, which a page hides at first. */
+  readonly isOwn?: boolean;
   /** The target of its edits, and the inputs that the row answers. */
   readonly address: Address;
   readonly answers?: Answers;

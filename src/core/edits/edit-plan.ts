@@ -5,6 +5,8 @@ import { count, inEnglish, plural, type Text, text } from "../text";
 import type { MessageLayout } from "../wording/message-layout";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
+/** For an edit whose question says that it creates or adds something. */
+export const ONLY_ADDS: Loss = { kind: "nothing", isObvious: true };
 
 /** @param what full sentences; without any, nothing is lost */
 export function knownLoss(...what: readonly Text[]): Loss {
@@ -98,7 +100,7 @@ export function reviewChanges(writes: EditPlan["writes"]): EditPlan["review"] {
 function lossLines(loss: Loss): readonly Text[] {
   switch (loss.kind) {
     case "nothing":
-      return [text("Nothing is deleted or overwritten.")];
+      return loss.isObvious ? [] : [text("Nothing is deleted or overwritten.")];
     case "known":
       return loss.what;
     case "unknown":

@@ -7,6 +7,7 @@ import type { LagSnapshot } from "../../features/lag/snapshot";
 import type { LockSnapshot } from "../../features/locks/snapshot";
 import type { MetricsSnapshot } from "../../features/overview/metrics-history";
 import type { EndedTrouble } from "../../features/trouble/ended";
+import type { CommonCause } from "./job-errors";
 
 export interface OverviewSnapshot {
   /** In the order of the profile. */
@@ -28,8 +29,8 @@ export interface ConnectionOverview {
   readonly table?: Reading<TakenTable>;
   /** Whether `lag` includes job queues. */
   readonly hasJobs: boolean;
-  /** The error of the job that failed last, by the ID of its queue. */
-  readonly jobErrors: ReadonlyMap<string, string>;
+  /** Why most jobs have failed, by the ID of their queue. */
+  readonly jobErrors: ReadonlyMap<string, CommonCause>;
   /** Why no lock is looked for, if the profile would have to say where. */
   readonly unscanned?: Text;
   readonly recent?: RecentTrouble;

@@ -244,10 +244,9 @@ export class PanelController<S> {
     const isOther = (name: keyof Choices) => !same(choices[name], before[name]);
     if (isOther("fields")) this.host.attempt(async () => this.host.keptFields?.write(choices.fields));
     const { filtering } = this.frame ?? {};
-    const selects =
-      filtering === "select" || filtering === "group" ? (["filter", "facets", "sort", "view"] as const) : [];
+    const selects = filtering === "select" || filtering === "group" ? (["filter", "facets", "sort"] as const) : [];
     if (
-      (["utc", "tab", "fields", "periodMs", ...selects] as const).some(isOther) ||
+      (["utc", "tab", "view", "fields", "periodMs", ...selects] as const).some(isOther) ||
       !same(choices.search?.fields, before.search?.fields)
     )
       this.rewriteTable();

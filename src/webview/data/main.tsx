@@ -5,6 +5,7 @@ import { type CountChoices, openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
 import { useDetailsSide, useModelState } from "../shared/hooks";
 import { Icon } from "../shared/icons";
+import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash, type SashPositions } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
@@ -189,6 +190,7 @@ window.addEventListener("message", ({ data }: MessageEvent<ToData>) => {
 const kept = vscode.getState();
 if (kept?.row) model.goTo(kept.row, kept.column);
 limitSelectAll();
+ignoreLateFocus();
 const container = document.getElementById("panel");
 if (container) render(<App model={model} />, container);
 vscode.postMessage({ type: "ready", ...(kept?.chosen && { chosen: kept.chosen }) });

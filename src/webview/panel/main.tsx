@@ -4,6 +4,7 @@ import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
 import { useDetailsSide, useModelState } from "../shared/hooks";
+import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
@@ -224,5 +225,6 @@ window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => pageModel
 document.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && pageModel.noteTyping());
 
 limitSelectAll();
+ignoreLateFocus();
 
 pageModel.start(Intl.DateTimeFormat().resolvedOptions().timeZone);

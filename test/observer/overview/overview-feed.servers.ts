@@ -5,6 +5,10 @@ import { randomUUID } from "node:crypto";
 import type { Redis } from "ioredis";
 import { freezeRedis } from "../../../dev/servers/redis";
 import { root } from "../../../src/core/address";
+import { english } from "../../../src/core/text";
+import { listServerTabs } from "../../../src/vscode/panels/overview/server-page";
+import { findTab } from "../../../src/vscode/panels/tabs/select-tab";
+import { cellText } from "../../../src/webview/panel/lines";
 import { fillBullQueue } from "../../support/bull-queue";
 import { eventually } from "../../support/eventually";
 import { NEVER, say } from "../../support/session";
@@ -185,6 +189,31 @@ describe("the Overview of a real Redis", () => {
     assert.deepEqual([page.listCards(), countPolled()], ["", 0]);
     page.feed.refresh();
     await says(/lock:payout/);
+  });
+
+  it("hides and counts its own commands in the slow log, until all clients are chosen", async () => {
+    await redis.client("SETNAME", "player-api");
+    await redis.config("SET", "slowlog-log-slower-than", 0);
+    await open({}, { server: "redis" });
+    await eventually(async () => assert.ok(page.getMetric("keys")));
+    await redis.config("SET", "slowlog-log-slower-than", -1);
+    const logged = ((await redis.slowlog("GET", 1_000)) as string[][]).map((entry) => entry[5]);
+    const others = logged.filter((name) => name !== "cluster-observer");
+    page.feed.choose({ tab: "slowlog" });
+    await eventually(async () => assert.ok(page.getServer()?.table?.snapshot));
+    const snapshot = page.feed.state.snapshot ?? assert.fail();
+    const tab = findTab(
+      listServerTabs(snapshot, async () => {}),
+      "slowlog",
+    );
+    async function listClients(view?: string) {
+      const choices = { filter: "", facets: {}, intervalMs: 1_000, paused: false, utc: false, view };
+      const { rows } = await tab.table(snapshot, { reader: english(), connection: REDIS, choices });
+      return rows.map(({ cells }) => cellText(cells.clientName));
+    }
+    const [first, all] = tab.frame(english(), REDIS, snapshot).views ?? [];
+    assert.equal(first?.label, `Without Cluster Observer (${logged.length - others.length} hidden)`);
+    assert.deepEqual([await listClients(), await listClients(all?.id)], [others, logged]);
   });
 
   it("has the clients, the slow log and INFO as tables", async () => {

@@ -141,6 +141,7 @@ function buildSlowRow(entry: Fields): ReportRow {
   return {
     id: format(entry.get("id")),
     title: verbatim(clip(command, MAX_TITLE_LENGTH)),
+    isOwn: entry.get("clientName") === CLIENT_NAME,
     cells: {
       command: { text: verbatim(command) },
       microseconds: toFigure(entry.get("microseconds"), (micros) => text("{0} ms", count(micros / 1_000))),

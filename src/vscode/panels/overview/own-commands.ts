@@ -1,13 +1,29 @@
 // A server's table leaves out the extension's own commands, unless the user chooses the view with all.
-import type { TabTable } from "../../../core/contract/place-page";
+import { getTable, type TabTable } from "../../../core/contract/place-page";
 import { count, text } from "../../../core/text";
 import type { FrameParts } from "../kind";
-import type { TableWriter } from "../table-writer";
+import { TableWriter } from "../table-writer";
+import type { PageTab } from "../tabs/select-tab";
+import { createSystemTab, type SystemTabParts } from "../tabs/system-tab";
 
 const ALL = "allCommands";
 
+export function createServerTab<S>(parts: SystemTabParts): PageTab<S> {
+  const table = getTable(parts.content);
+  const inView = (view?: string) =>
+    createSystemTab<S>({ ...parts, content: parts.content && hideOwnCommands(table, view) });
+  return {
+    ...createSystemTab(parts),
+    frame: (reader, address, snapshot, choices) => ({
+      ...inView(choices?.view).frame(reader, address, snapshot, choices),
+      views: listCommandViews(table, new TableWriter(reader)),
+    }),
+    table: (snapshot, view) => inView(view.choices.view).table(snapshot, view),
+  };
+}
+
 /** Undefined if the table has nothing to hide. */
-export function listCommandViews({ rows }: TabTable, write: TableWriter): FrameParts["views"] {
+function listCommandViews({ rows }: TabTable, write: TableWriter): FrameParts["views"] {
   const own = rows.filter(({ isOwn }) => isOwn).length;
   if (!own) return undefined;
   return [
@@ -16,7 +32,7 @@ export function listCommandViews({ rows }: TabTable, write: TableWriter): FrameP
   ];
 }
 
-export function hideOwnCommands(table: TabTable, view: string | undefined): TabTable {
+function hideOwnCommands(table: TabTable, view: string | undefined): TabTable {
   const rows = table.rows.filter(({ isOwn }) => view === ALL || !isOwn);
   if (rows.length === table.rows.length) return table;
   return { ...table, rows, empty: text("All of these commands came from Cluster Observer, and are hidden.") };

@@ -9,10 +9,11 @@ import type { Heading } from "../../../webview/shared/heading";
 import { NO_ROWS, type RowView, type Table } from "../kind";
 import { TableWriter } from "../table-writer";
 import type { PageTab, PageTabs } from "../tabs/select-tab";
-import { createSystemTab, WITHOUT_ROWS, writeGone } from "../tabs/system-tab";
+import { WITHOUT_ROWS, writeGone } from "../tabs/system-tab";
 import { getHealth } from "./concerns";
 import { locate, writeLink } from "./links";
 import { findOldestRead } from "./overview-page";
+import { createServerTab } from "./own-commands";
 import { describeState, formatMetric, listAbout, listMetricGaps, OWN_REQUESTS } from "./servers";
 
 export const CHARTS_TAB = "charts";
@@ -32,7 +33,7 @@ export function listServerTabs(
   const tables = (getOffer(server).tabs ?? []).map(({ id, label, hasDocument }): PageTab<OverviewSnapshot> => {
     const listToolbar = (write: TableWriter) =>
       hasDocument ? [{ id: "openJson", label: write.say(text("Open as JSON")), icon: "json" }] : [];
-    const tab = createSystemTab({ id, label, content, takenAt, failure, prefix: "", listToolbar });
+    const tab = createServerTab({ id, label, content, takenAt, failure, prefix: "", listToolbar });
     // While the connection is closed, each tab shows its state.
     return server?.table ? { ...tab, act: () => openJson(id) } : { ...tab, table: writeCharts };
   });

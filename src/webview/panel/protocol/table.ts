@@ -142,6 +142,8 @@ export interface Row {
 export interface Facet {
   readonly id: string;
   readonly label: string;
+  /** True: the first options are buttons above the table, since their counts are an answer in themselves. */
+  readonly hasButtons?: boolean;
   readonly options: readonly {
     readonly value: string;
     readonly label: string;

@@ -286,7 +286,7 @@ describe("a cluster whose slots move during an edit", () => {
       const outcome = await plan.apply(() => {}, NEVER);
       assert.equal(outcome.failed.length, 1, told(outcome));
       const [, deleted, of, names, others, port, left] =
-        /^([\d,]+) of ([\d,]+) keys were deleted\.\nNot deleted: (n:\d+) and (\d+) more\. Redis at 127.0.0.1:(\d+) refused the connection.*\n([\d,]+) of 3,000 keys were not deleted\.$/s.exec(
+        /^([\d,]+) of ([\d,]+) keys were deleted\.\nNot deleted: (n:\d+) and (\d+) more\. Redis at 127.0.0.1:(\d+) seems to have stopped.*\n([\d,]+) of 3,000 keys were not deleted\.$/s.exec(
           told(outcome),
         ) ?? [];
       assert.ok(names && others, told(outcome));

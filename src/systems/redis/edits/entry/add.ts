@@ -1,6 +1,6 @@
 import type { Answers, EditInput } from "../../../../core/contract/edit";
 import type { CollectionType } from "../../../../core/contract/entries";
-import { NO_LOSS } from "../../../../core/edits/edit-plan";
+import { ONLY_ADDS } from "../../../../core/edits/edit-plan";
 import { count, type Text, text, verbatim } from "../../../../core/text";
 import { type EditDraft, required, requiredContent, unsure } from "../../../kit/edits";
 import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";
@@ -74,7 +74,7 @@ export const entryAddition: RedisEditKind = {
           : await addNamed(context, target, type, value, answers);
     return {
       ...addition,
-      destroys: withEviction(NO_LOSS, await mayEvict(context, target.db, target.key, value.length)),
+      destroys: withEviction(ONLY_ADDS, await mayEvict(context, target.db, target.key, value.length)),
       detail: [],
       button: text("Add"),
     };
