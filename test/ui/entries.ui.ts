@@ -72,6 +72,7 @@ describe("the page of a collection, in the single tree", () => {
     await click("cart");
     await hasFact(/11 elements.*Expires in 1 h.*db0/);
     await starts("0", "teapot", "1", "4.50");
+    assert.equal(await panel.frame.locator(":focus").count(), 0, "the tree keeps the focus");
     await panel.frame.getByText("moka-pot").first().click();
     await client.rpush("cart", item(11));
     await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[1] === "<b>cups</b>");
@@ -258,6 +259,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.quickInput.answer("tokens");
     await panel.has("a date", ([, row]) => /,\d{4}-\d\d-\d\d /.test(`${row}`));
     await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,,10 d"));
+    await panel.frame.locator(".list table:focus").waitFor();
     await firstRow().locator("td").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();
     await workbench.picture("field-ttl");

@@ -15,10 +15,7 @@ const MAX_OFFERED = 300;
 const MAX_AUTOMATIC = 12;
 /** The number of values from which columns are chosen. */
 const SAMPLES = 200;
-/** Pixels of an average character, of a digit, of a cell's padding, and of the widest column. */
-const LETTER = 7.6;
-const DIGIT = 8.6;
-const PADDING = 24;
+/** Pixels up to which a column widens to its texts. */
 const MAX_WIDTH = 300;
 
 export interface FieldValue {
@@ -45,7 +42,7 @@ export function listFields(value: Decoded | undefined, prefix = ""): RowFields {
   return fields;
 }
 
-/** The field columns of one panel. Once chosen, they keep their order and width, so that new rows do not move them. */
+/** The field columns of one panel. Once chosen, they keep their order and alignment, so that new rows do not move them. */
 export class FieldColumns {
   private automatic: readonly string[] = [];
   private readonly columns = new Map<string, Column>();
@@ -78,18 +75,12 @@ export class FieldColumns {
 function buildColumn(name: string, label: string, samples: readonly RowFields[]): Column {
   const values = samples.map((fields) => fields.get(name)?.value ?? null).filter((value) => value !== null);
   const isNumeric = values.length > 0 && values.every((value) => toDigits(value) !== undefined);
-  // The header also has the arrow of a sort.
-  const length = Math.max(label.length + 3, ...values.map((value) => formatField(value).length));
-  // Numbers and ObjectIds may differ only at their ends, so they must not be cut off.
-  const areIds = values.some((value) => typeof value === "string" && /^[\da-f]{24}$/.test(value));
-  const wanted = Math.ceil(length * (areIds || isNumeric ? DIGIT : LETTER) + PADDING);
   return {
     id: FIELD + name,
     label,
     sortable: true,
     showsMatches: true,
-    minWidth: Math.min(wanted, MAX_WIDTH),
-    grow: wanted > MAX_WIDTH ? 4 : 1,
+    fitsUpTo: MAX_WIDTH,
     ...(isNumeric && { align: "end" }),
   };
 }

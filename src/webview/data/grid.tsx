@@ -1,19 +1,25 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ColumnHead } from "../shared/column-head";
+import { useColumnSizes } from "../shared/column-sizes";
 import { buildCountItems } from "../shared/count-controls";
-import { type MenuItem, useMenu } from "../shared/menu";
+import { type CellActions, useGridActions } from "../shared/grid-actions";
+import type { MenuItem } from "../shared/menu";
 import { ROW_HEIGHT, tableHeight } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
-import { fill } from "../shared/text";
-import { Head, Value } from "./cells";
+import { visibleText } from "../shared/text";
+import { measureText } from "../shared/text-width";
 import { useColumns } from "./column-widths";
 import { listColumnNames, toCountProps } from "./count-status";
 import { type Cell, cellTarget, visibleColumns } from "./layout";
 import type { DataState, TableProps } from "./model";
+import type { DataColumn } from "./protocol";
+import { Value } from "./value";
 
 /** least width in pixels of the column with the row numbers */
 const NUMBERS = 44;
 
-const isOnEdge = ({ target }: MouseEvent): boolean => target instanceof Element && target.matches(".data-edge");
+const describeColumn = ({ name, type, facts }: DataColumn): string =>
+  [`${name}: ${type}`, ...facts.map(({ label, value }) => `${label}: ${value}`)].map(visibleText).join("\n");
 
 interface GridProps extends TableProps {
   readonly onMove: (row: number, column: number) => void;
@@ -27,14 +33,15 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const grid = useRef<HTMLTableElement>(null);
   const [active, setActive] = useState<Cell>({ row: 0, column: 0 });
-  const menu = useMenu();
   const { words, columns } = frame;
   const { search } = state;
   const sort = search?.sort;
   const count = search ? search.rows.length : state.count;
   const { view, drawn: rows, page, reveal, scrollToRow } = useScroller({ scroller, count, header: ROW_HEIGHT });
-  const { starts, resize, fitContent } = useColumns(model, columns, sort?.column);
-  const numbers = Math.max(NUMBERS, 20 + String(Math.max(state.known, count)).length * 8);
+  const sizes = useColumnSizes(`rows ${frame.chosen ?? ""}`);
+  const { starts, measure } = useColumns(model, columns, sort?.column, sizes.widths);
+  const actions = useGridActions({ grid, words, sizes, measure, getColumnItems: (id) => listColumnItems(Number(id)) });
+  const numbers = Math.max(NUMBERS, 20 + Math.ceil(measureText(String(Math.max(state.known, count)))));
   const { from, to } = visibleColumns(starts, view.left, view.width - numbers);
   const whole = numbers + (starts.at(-1) ?? 0);
 
@@ -109,83 +116,59 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
     const target = cellTarget(event, active, { rows: count, columns: columns.length, page });
     const isCommand = event.ctrlKey || event.metaKey;
     const index = model.indexAt(active.row);
-    if (event.altKey && event.key === "ArrowDown") return openColumnMenu(event, active.column);
-    if (event.altKey) return;
+    if (actions.handleKey(event, `${active.column}`, getCellActions(active)) || event.altKey) return;
     // Also without rows, as while they are being sorted.
     if (!isCommand && event.key.toLowerCase() === "s") model.cycleSort(active.column);
     else if (index === undefined) return;
     else if (target) select(target);
-    else if (isCommand && event.key === "c") model.send({ type: "copy", index, column: active.column });
     else if (!isCommand && (event.key === "Enter" || event.key === " ")) open(active);
     else return;
     event.preventDefault();
   };
 
   const cellAt = ({ target }: MouseEvent): Cell | undefined => {
-    const cell = target instanceof Element ? target.closest("[data-column]") : null;
+    const cell = target instanceof Element ? target.closest("[data-row]") : null;
     if (!cell) return undefined;
-    const row = Number(cell.getAttribute("data-row") ?? -1);
+    const row = Number(cell.getAttribute("data-row"));
     return { row, column: Number(cell.getAttribute("data-column")) };
   };
 
-  const buildColumnItems = (column: number): MenuItem[] => {
+  const listColumnItems = (column: number): MenuItem[] => {
     const name = columns[column]?.name ?? "";
     const sortBy = (descending: boolean) => {
       setActive({ row: active.row, column });
       model.sort({ column, descending });
     };
     return [
+      ...buildCountItems(listColumnNames(columns)[column] ?? "", toCountProps({ model, state, frame })),
       { id: "name", label: words.copyName, onPick: () => model.send({ type: "copyText", text: name }) },
-      { id: "fit", label: words.fitColumn, onPick: () => fitContent(column) },
       { id: "up", label: words.sortAscending, icon: "arrow-up", onPick: () => sortBy(false) },
       { id: "down", label: words.sortDescending, icon: "arrow-down", onPick: () => sortBy(true) },
       ...(sort ? [{ id: "unsort", label: words.clearSort, onPick: () => model.sort(undefined) }] : []),
     ];
   };
 
-  const countItems = (column: number): MenuItem[] =>
-    buildCountItems(listColumnNames(columns)[column] ?? "", toCountProps({ model, state, frame }));
-
-  const openColumnMenu = (event: Event, column: number) => {
-    event.preventDefault();
-    event.stopPropagation();
-    const { left = 0, bottom = 0 } =
-      grid.current?.querySelector(`thead [data-column="${column}"]`)?.getBoundingClientRect() ?? {};
-    const label = fill(words.columnMenu, columns[column]?.name ?? "");
-    menu({
-      label,
-      items: [...countItems(column), ...buildColumnItems(column)],
-      x: left,
-      y: bottom,
-      from: grid.current,
-    });
+  const getCellActions = ({ row, column }: Cell): CellActions | undefined => {
+    const index = model.indexAt(row);
+    if (index === undefined) return undefined;
+    return {
+      copy: () => model.send({ type: "copy", index, column }),
+      filter: () => model.send({ type: "cell", action: "filter", row: index, column }),
+      find: () => model.send({ type: "cell", action: "find", row: index, column }),
+      items: [
+        ...(search ? [{ id: "goTo", label: words.showInTable, onPick: () => model.goTo(index) }] : []),
+        { id: "open", label: words.openRow, onPick: () => model.openRow(index) },
+        { id: "row", label: words.copyRow, icon: "json", onPick: () => model.send({ type: "copy", index }) },
+      ],
+    };
   };
 
   const onMenu = (event: MouseEvent) => {
     event.preventDefault();
-    const pressed = cellAt(event);
-    const { row, column } = pressed ?? active;
-    const index = model.indexAt(row);
-    if (row < 0) return openColumnMenu(event, column);
-    const items = [...buildColumnItems(column), ...countItems(column)];
-    if (index !== undefined) {
-      setActive({ row, column });
-      items.unshift(
-        { id: "open", label: words.openRow, onPick: () => model.openRow(index) },
-        {
-          id: "value",
-          label: words.copyValue,
-          icon: "copy",
-          onPick: () => model.send({ type: "copy", index, column }),
-        },
-        { id: "row", label: words.copyRow, icon: "json", onPick: () => model.send({ type: "copy", index }) },
-      );
-      if (search) items.unshift({ id: "goTo", label: words.showInTable, onPick: () => model.goTo(index) });
-    }
-    // For the menu key, which has no position, the menu opens below the active cell.
-    const below = pressed ? undefined : grid.current?.querySelector("td.active")?.getBoundingClientRect();
-    const x = below ? below.left + 12 : event.clientX;
-    menu({ label: words.more, items, x, y: below ? below.bottom : event.clientY, from: grid.current });
+    const cell = cellAt(event) ?? active;
+    const offered = getCellActions(cell);
+    setActive(cell);
+    if (offered) actions.openCellMenu(offered, event);
   };
 
   const drawnRows = Array.from({ length: rows.to - rows.from }, (_, index) => rows.from + index);
@@ -214,16 +197,11 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
           onKeyDown={onKeyDown}
           onClick={(event) => {
             const cell = cellAt(event);
-            if (cell && cell.row >= 0) select(cell);
-            else if (cell && !isOnEdge(event)) {
-              setActive({ row: active.row, column: cell.column });
-              model.cycleSort(cell.column);
-            }
+            if (cell) select(cell);
           }}
           onDblClick={(event) => {
             const cell = cellAt(event);
-            if (cell && isOnEdge(event)) fitContent(cell.column);
-            else if (cell) open(cell);
+            if (cell) open(cell);
           }}
           onContextMenu={onMenu}
         >
@@ -233,17 +211,20 @@ export function Grid({ model, state, frame, onMove }: GridProps) {
                 <span class="hidden">{words.rowNumber}</span>
               </th>
               {drawn.map(({ column, index }) => (
-                <Head
+                <ColumnHead
                   key={index}
-                  column={column}
-                  index={index}
-                  box={box(index)}
-                  label={fill(words.resizeColumn, column.name)}
+                  actions={actions}
+                  id={`${index}`}
+                  label={column.name}
+                  title={`${describeColumn(column)}\n${words.sortHint}`}
+                  class={`data-cell ${column.numeric ? "align-end" : ""}`}
+                  place={{ "aria-colindex": index + 2, style: box(index) }}
                   sort={sort?.column === index ? sort : undefined}
-                  sortHint={words.sortHint}
-                  menuLabel={fill(words.columnMenu, column.name)}
-                  onMenu={(event) => openColumnMenu(event, index)}
-                  onResize={(width) => resize(index, width)}
+                  onSort={() => {
+                    setActive({ row: active.row, column: index });
+                    model.cycleSort(index);
+                  }}
+                  hasMenuButton
                 />
               ))}
             </tr>

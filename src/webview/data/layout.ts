@@ -24,7 +24,8 @@ export function columnWidth(
   const maxLength = widest === WIDEST ? MAX_TEXT_LENGTH : undefined;
   const texts = cells?.slice(0, SAMPLE).map((cell) => (cell === null ? "null" : cellText(cell).slice(0, maxLength)));
   const body = texts ? Math.max(0, ...texts.map(measure)) : numeric ? 60 : 100;
-  return Math.min(widest, Math.max(NARROWEST, Math.ceil(Math.max(head, body) + PADDING)));
+  const width = Math.max(NARROWEST, Math.ceil(Math.max(head, body) + PADDING));
+  return numeric ? width : Math.min(widest, width);
 }
 
 /** A cell by its position among the shown rows, and its column. */

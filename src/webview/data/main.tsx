@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { KeptContext, type KeptWidths } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { type CountChoices, openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
@@ -9,6 +10,7 @@ import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash, type SashPositions } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
+import { focusTable, useTableFocus } from "../shared/table-focus";
 import { CountNotes } from "./count-status";
 import { Grid } from "./grid";
 import { Header } from "./header";
@@ -26,7 +28,7 @@ import "../shared/count.css";
 import "./data.css";
 
 /** The state that survives a reload of the window. */
-interface Kept extends SashPositions {
+interface Kept extends SashPositions, KeptWidths {
   readonly row?: number;
   readonly column?: number;
   readonly chosen?: string;
@@ -54,14 +56,10 @@ function Table({ model, state, frame }: TableProps) {
   const hasGroups = showsGroups(state) && !hasSchema;
   const openedGroup = useRef<string>(undefined);
 
-  const focusGrid = () => top.current?.querySelector<HTMLElement>(".list table")?.focus({ preventScroll: true });
-  // Ending a count removes the button that had the focus.
-  useEffect(() => {
-    if (document.hasFocus() && document.activeElement === document.body) focusGrid();
-  }, [counting]);
+  useTableFocus();
   const closeSide = () => {
     model.show(undefined);
-    focusGrid();
+    focusTable();
   };
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
@@ -71,17 +69,8 @@ function Table({ model, state, frame }: TableProps) {
       else return;
       event.preventDefault();
     };
-    // The arrow keys work as soon as the tab has the focus.
-    const onFocus = () => {
-      if (document.activeElement === document.body) focusGrid();
-    };
     window.addEventListener("keydown", onKeyDown);
-    window.addEventListener("focus", onFocus);
-    if (document.hasFocus()) onFocus();
-    return () => {
-      window.removeEventListener("keydown", onKeyDown);
-      window.removeEventListener("focus", onFocus);
-    };
+    return () => window.removeEventListener("keydown", onKeyDown);
   }, [model]);
 
   return (
@@ -135,8 +124,8 @@ function Table({ model, state, frame }: TableProps) {
             />
           ) : null}
         </div>
+        {menu ? <Menu menu={menu} onClose={closeMenu} /> : null}
       </main>
-      {menu ? <Menu menu={menu} onClose={closeMenu} /> : null}
     </MenuContext.Provider>
   );
 }
@@ -192,5 +181,11 @@ if (kept?.row) model.goTo(kept.row, kept.column);
 limitSelectAll();
 ignoreLateFocus();
 const container = document.getElementById("panel");
-if (container) render(<App model={model} />, container);
+if (container)
+  render(
+    <KeptContext.Provider value={vscode}>
+      <App model={model} />
+    </KeptContext.Provider>,
+    container,
+  );
 vscode.postMessage({ type: "ready", ...(kept?.chosen && { chosen: kept.chosen }) });

@@ -4,8 +4,9 @@ import type { Tone } from "../shared/heading";
 import { Icon } from "../shared/icons";
 import { findMatches, markMatches } from "../shared/marks";
 import { fill, visibleText } from "../shared/text";
+import { measureText } from "../shared/text-width";
 import { sparkArea, sparkPath, spell } from "./format";
-import { usePanel } from "./hooks";
+import { type PanelInfo, usePanel } from "./hooks";
 import type { Cell, Column, Mark, Row } from "./protocol/table";
 
 interface CellProps {
@@ -96,6 +97,28 @@ export function cellTitle(cell: Cell | undefined): string | undefined {
   if (cell === undefined || typeof cell === "string") return cell || undefined;
   if ("text" in cell) return cell.title ?? cell.text;
   return undefined;
+}
+
+/** The text that a cell shows now. That of a drawing is its title. */
+export function readCell(cell: Cell | undefined, { words, skew }: PanelInfo): string {
+  if (typeof cell !== "object") return cell ?? "";
+  if (cell.kind === "countdown") return spell(cell.to - Date.now() - skew, words);
+  if (cell.kind === "countup")
+    return fill(cell.template ?? "{0}", spell(Date.now() + skew - cell.from, words, cell.isRough));
+  return "text" in cell ? cell.text : cell.title;
+}
+
+/** Pixels of an icon with its margin. */
+const ICON = 22;
+
+/** The pixels of a cell's content. */
+export function measureCell(cell: Cell | undefined, panel: PanelInfo): number {
+  if (typeof cell !== "object") return measureText(visibleText(cell ?? ""));
+  if (cell.kind === "spark" || cell.kind === "bar") return WIDTH;
+  // A time that ticks gains a digit without being measured again.
+  if (!("text" in cell)) return measureText(readCell(cell, panel).replace(/\b\d\b/g, "00"));
+  const { text, suffix, icon, badge } = cell;
+  return measureText(visibleText(suffix ? `${text}  ${suffix}` : text)) + (icon ? ICON : 0) + (badge ? ICON : 0);
 }
 
 const WIDTH = 100;

@@ -4,6 +4,7 @@ import uPlot from "uplot";
 import { Folding, IconButton } from "../shared/controls";
 import { useWidth } from "../shared/hooks";
 import { figure } from "../shared/text";
+import { measureText } from "../shared/text-width";
 import {
   type ChartData,
   chartOptions,
@@ -20,7 +21,6 @@ import { findState, LANE_HEIGHT, LaneKeys } from "./lanes";
 import { buildLines } from "./lines";
 import type { Row, Sort } from "./protocol/table";
 import { Table } from "./table";
-import { measureText } from "./text-width";
 
 interface ChartSectionProps {
   readonly section: ChartData;

@@ -1,15 +1,13 @@
+import { toHeldKey } from "../shared/held-width";
 import { cellText, type Line } from "./lines";
 import { type Cell, type Column, FIELD, type Row } from "./protocol/table";
 
 const MIN_WIDTH = 64;
-/** Allows for the difference between the measured and the drawn width of a number. */
-const SLACK = 1.04;
-/** pixels of a cell's icon, and of the padding on both sides */
-const ICON = 22;
-const PADDING = 16;
-/** pixels of an average character of a name, and of a tree's twistie and each of its levels */
-const LETTER = 7;
-const TWISTIE = 16;
+/** Pixels of a cell's padding, with room for kerning, and of the sort arrow and the menu button in a header. */
+const PADDING = 18;
+const HEAD_ICON = 20;
+/** Pixels of a tree's twistie and of each of its levels. */
+const TWISTIE = 18;
 export const INDENT = 8;
 const minWidth = (column: Column): number => column.minWidth ?? MIN_WIDTH;
 
@@ -82,32 +80,49 @@ export const withoutEmptyColumns = (columns: readonly Column[], rows: readonly R
     return !optional || !rows.every(({ cells }) => isEmpty(cells[id]));
   });
 
-/** Pixels that the longest name needs, with its indentation in a tree. */
-export function measureNames(columns: readonly Column[], lines: readonly Line[]): number {
-  const name = columns.find(({ isName }) => isName);
-  if (!name) return 0;
-  let widest = 0;
+/** Returns the pixels of a cell's content. */
+type MeasureCell = (cell: Cell | undefined) => number;
+
+/** After so many rows, a text is measured only if it is longer than all before it. */
+const SAMPLES = 200;
+
+/** Pixels that the widest cell of a column needs. Measuring ends at `limit`. */
+export function measureColumn(
+  { id, align }: Column,
+  lines: readonly Line[],
+  measure: MeasureCell,
+  { limit = Number.POSITIVE_INFINITY, isIndented = false } = {},
+): number {
+  let [widest, longest, seen] = [0, 0, 0];
   for (const { row, level, open } of lines) {
-    const indent = level > 1 || open !== undefined ? level * INDENT + TWISTIE : 0;
-    widest = Math.max(widest, cellText(row.cells[name.id]).length * LETTER + indent);
+    const { length } = cellText(row.cells[id]);
+    if (seen++ >= SAMPLES && length <= longest && align !== "end") continue;
+    const indent = isIndented && (level > 1 || open !== undefined) ? (level - 1) * INDENT + TWISTIE : 0;
+    longest = Math.max(longest, length);
+    widest = Math.max(widest, measure(row.cells[id]) + indent + PADDING);
+    if (widest >= limit) return limit;
   }
-  return Math.ceil(widest + PADDING);
+  return Math.ceil(widest);
 }
+
+export const measureHead = ({ label, field }: Column, measure: MeasureCell): number =>
+  Math.ceil(measure(label) + PADDING + HEAD_ICON * (field === undefined ? 1 : 2));
+
+const widen = (column: Column, pixels: number): Column => ({
+  ...column,
+  minWidth: Math.max(minWidth(column), pixels),
+  ...(column.narrow && { narrow: { ...column.narrow, minWidth: Math.max(column.narrow.minWidth, pixels) } }),
+});
 
 /**
  * Like `columnsThatFit`, but the name comes first. It displaces other columns until it has half of the table, except
  * those that are essential or have the highest priority. Beyond that, it gets the space that they do not need.
- * @param wanted see `measureNames`
+ * @param wanted the pixels of the longest name
  */
 export function fitAroundName(all: readonly Column[], width: number, wanted: number): readonly FittedColumn[] {
   const highest = Math.max(1, ...all.map(({ priority = 0 }) => priority));
   const kept = all.filter(({ isName, essential, priority }) => !isName && (essential || priority === highest));
   const claimed = Math.floor(Math.min(wanted, width / 2, width - sumWidths(kept)));
-  const widen = (column: Column, pixels: number): Column => ({
-    ...column,
-    minWidth: Math.max(minWidth(column), pixels),
-    ...(column.narrow && { narrow: { ...column.narrow, minWidth: Math.max(column.narrow.minWidth, pixels) } }),
-  });
   const shown = columnsThatFit(
     all.map((column) => (column.isName ? widen(column, claimed) : column)),
     width,
@@ -121,27 +136,41 @@ export const gridTemplate = (columns: readonly Column[]): string =>
   columns.map((column) => `minmax(${minWidth(column)}px, ${column.grow ?? 1}fr)`).join(" ");
 
 /**
- * Makes numeric columns wide enough for the longest number: a truncated number would be wrong.
- * @param known the widths so far, by column id: they only grow, so that columns do not jitter
- * @param measure returns the pixels of a text
+ * Widens columns to their content. A numeric one has no limit, since a number that is cut would be wrong.
+ * @param known the pixels of the content so far, by column id: they only grow, so that columns do not jitter
  */
-export function widenNumberColumns(
+export function widenColumns(
   columns: readonly Column[],
   lines: readonly Line[],
   known: Map<string, number>,
-  measure: (text: string) => number,
+  measure: MeasureCell,
 ): Column[] {
-  return columns.map((column) => {
-    if (column.align !== "end") return column;
-    let longest = 0;
-    for (const { row } of lines) {
-      const cell = row.cells[column.id];
-      const icon = typeof cell === "object" && "icon" in cell ? ICON : 0;
-      longest = Math.max(longest, measure(cellText(cell)) * SLACK + icon);
-    }
-    const width = Math.max(known.get(column.id) ?? 0, Math.ceil(longest + PADDING));
-    known.set(column.id, width);
-    const narrow = column.narrow && { ...column.narrow, minWidth: Math.max(column.narrow.minWidth, width) };
-    return { ...column, minWidth: Math.max(minWidth(column), width), ...(narrow && { narrow }) };
+  return columns.map((column, at) => {
+    const { id, align, isName, fitsUpTo } = column;
+    if (align !== "end" && !isName && !fitsUpTo) return column;
+    const limit = align === "end" || isName ? undefined : fitsUpTo;
+    const width = Math.max(known.get(id) ?? 0, measureColumn(column, lines, measure, { limit, isIndented: at === 0 }));
+    known.set(id, width);
+    const fitted = fitsUpTo
+      ? {
+          grow: width < fitsUpTo ? 1 : 4,
+          ...column,
+          minWidth: Math.min(fitsUpTo, Math.max(minWidth(column), width, measureHead(column, measure))),
+        }
+      : column;
+    return align === "end" ? widen(fitted, width) : fitted;
   });
 }
+
+/** Gives columns the widths that the user has set, as far as that cuts no number. @param known see `widenColumns` */
+export const applySizes = (
+  columns: readonly FittedColumn[],
+  sizes: ReadonlyMap<string, number>,
+  known: ReadonlyMap<string, number>,
+): readonly FittedColumn[] =>
+  columns.map((column) => {
+    const held = sizes.get(toHeldKey(column.id));
+    const size = sizes.get(column.id) ?? (held && Math.max(held, minWidth(column)));
+    const least = column.align === "end" ? (known.get(column.id) ?? 0) : 0;
+    return size === undefined ? column : { ...column, grow: 0, minWidth: Math.max(size, least) };
+  });

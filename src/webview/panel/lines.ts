@@ -163,7 +163,7 @@ export function foldEffect(
 ): { readonly to: number } | { readonly open: boolean } | undefined {
   const line = lines[active];
   if (!line) return undefined;
-  if (key === "ArrowRight" && line.open !== undefined) return line.open ? { to: active + 1 } : { open: true };
+  if (key === "ArrowRight" && line.open === false) return { open: true };
   if (key === "ArrowLeft" && line.open) return { open: false };
   if (key !== "ArrowLeft" || line.level === 1) return undefined;
   return { to: lines.findLastIndex((other, index) => index < active && other.level < line.level) };

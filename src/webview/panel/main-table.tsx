@@ -1,6 +1,7 @@
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Note, Skeleton } from "../shared/controls";
 import { buildCountItems } from "../shared/count-controls";
+import { Icon } from "../shared/icons";
 import { figure, fill } from "../shared/text";
 import { withoutEmptyColumns } from "./column-widths";
 import { usePanel } from "./hooks";
@@ -21,6 +22,7 @@ export function MainTable({
 }: LinesProps & { onFold(row: string, isOpen: boolean): void }) {
   const { words } = frame;
   const scroller = useRef<HTMLDivElement>(null);
+  const [whyNot, setWhyNot] = useState<string>();
   const { store, choices, taken, editing, checked = new Set<string>() } = state;
   const { open, view = frame.views?.[0]?.id ?? "" } = choices;
   const columns = useMemo(
@@ -43,6 +45,7 @@ export function MainTable({
           <Table
             id="row"
             label={frame.title}
+            widthsKey={`tab ${frame.tabs?.selected ?? ""}`}
             {...shown.current}
             valueColumn={frame.columns.find((column) => column.holdsFields && !columns.includes(column))}
             scroller={scroller}
@@ -67,7 +70,9 @@ export function MainTable({
             onOpen={(row) => model.choose({ open: row })}
             onFold={onFold}
             onAction={model.act}
-            onCopy={(format, row) => model.post({ type: "copy", format, rows: [row] })}
+            onCopy={(row) => model.post({ type: "copy", rows: [row] })}
+            onCell={(action, row, column) => model.post({ type: "cell", action, row, column })}
+            onWhyNot={setWhyNot}
             onSight={(rows) =>
               taken && reporter.update(open === undefined || rows.includes(open) ? rows : [...rows, open])
             }
@@ -81,6 +86,12 @@ export function MainTable({
           )}
         </div>
       </div>
+      {whyNot ? (
+        <div class="strip" role="alert">
+          <Icon name="info" />
+          <p>{whyNot}</p>
+        </div>
+      ) : null}
       <Note icon="info" content={editing ? words.editing : describePartial({ state, frame })} />
     </>
   );

@@ -1,5 +1,6 @@
 import { render } from "preact";
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { KeptContext, type KeptWidths } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
@@ -8,6 +9,7 @@ import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
+import { focusTable, useTableFocus } from "../shared/table-focus";
 import { Details } from "./details";
 import { Header } from "./header";
 import { PanelContext, type PanelInfo } from "./hooks";
@@ -37,7 +39,7 @@ import "./flow.css";
 import "./tiles.css";
 import "./search/search.css";
 
-const vscode = acquireVsCodeApi<FromPanel, SavedState>();
+const vscode = acquireVsCodeApi<FromPanel, SavedState & KeptWidths>();
 
 /** A table with at most so many rows leaves most of the page to long details. */
 const FEW_ROWS = 6;
@@ -62,7 +64,9 @@ function App({ model }: { readonly model: PanelModel }) {
   if (!frame || !info) return <Skeleton rows={16} />;
   return (
     <PanelContext.Provider value={info}>
-      <Panel model={model} state={state} frame={frame} />
+      <KeptContext.Provider value={vscode}>
+        <Panel model={model} state={state} frame={frame} />
+      </KeptContext.Provider>
     </PanelContext.Provider>
   );
 }
@@ -70,7 +74,6 @@ function App({ model }: { readonly model: PanelModel }) {
 function Panel({ model, state, frame }: PanelProps) {
   const [menu, setMenu] = useState<MenuRequest>();
   const closeMenu = useMemo(() => () => setMenu(undefined), []);
-  const list = useRef<HTMLDivElement>(null);
   const top = useRef<HTMLElement>(null);
   const { choices, taken, store } = state;
   const { open } = choices;
@@ -84,31 +87,24 @@ function Panel({ model, state, frame }: PanelProps) {
   const close = useMemo(
     () => () => {
       model.choose({ open: undefined });
-      list.current?.querySelector("table")?.focus();
+      focusTable();
     },
     [model],
   );
 
-  useEffect(() => {
+  useTableFocus(frame.filtering === "search");
+  useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
+      const isInBox = event.target instanceof Element && event.target.matches(".toolbar .filter input");
       if (event.key === "Escape" && model.state.choices.open !== undefined) close();
+      else if (event.key === "ArrowDown" && isInBox && !event.isComposing) focusTable();
       else if (event.key === "f" && (event.ctrlKey || event.metaKey)) {
         top.current?.querySelector<HTMLInputElement>(".toolbar input")?.select();
       } else return;
       event.preventDefault();
     };
-    // The focus returns to the cell or row that had it before a dialog. A search gives it to its box instead.
-    const onFocus = () => {
-      if (document.activeElement !== document.body || model.state.frame?.filtering === "search") return;
-      const find = (selector: string) => list.current?.querySelector<HTMLElement>(selector);
-      (find(".cell-editor") ?? find("table:has(.active)"))?.focus({ preventScroll: true });
-    };
     window.addEventListener("keydown", onKeyDown);
-    window.addEventListener("focus", onFocus);
-    return () => {
-      window.removeEventListener("keydown", onKeyDown);
-      window.removeEventListener("focus", onFocus);
-    };
+    return () => window.removeEventListener("keydown", onKeyDown);
   }, [model, close]);
 
   const [folded, setFolded] = useState<ReadonlyMap<string, boolean>>(new Map());
@@ -132,7 +128,7 @@ function Panel({ model, state, frame }: PanelProps) {
         <ProblemStrip status={state.status} takenAt={taken?.at} onAction={model.act} onRetry={() => model.retry()} />
         {frame.filtering === "search" ? null : warnings}
         <div class="panes">
-          <div class="list" ref={list} key={frame.tabs?.selected}>
+          <div class="list" key={frame.tabs?.selected}>
             {overview ? (
               <div class="scroller">
                 <OverviewSection model={model} overview={overview} />
@@ -221,7 +217,10 @@ const pageModel = new PageModel(vscode, (model) => {
   render(<App model={model} />, top);
 });
 
-window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => pageModel.receive(data));
+window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => {
+  if (data.type === "clear") vscode.setState({ ...vscode.getState(), widths: undefined });
+  pageModel.receive(data);
+});
 document.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && pageModel.noteTyping());
 
 limitSelectAll();

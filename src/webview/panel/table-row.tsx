@@ -11,7 +11,8 @@ interface RowProps {
   readonly line: Line;
   readonly columns: readonly FittedColumn[];
   readonly shapes: Shapes;
-  readonly active: boolean;
+  /** The column of the active cell, if it is in this row. */
+  readonly active?: string;
   readonly selected: boolean;
   readonly tree: boolean;
   readonly hasActions: boolean;
@@ -37,7 +38,7 @@ export function TableRow(props: RowProps) {
   return (
     <tr
       id={id}
-      class={`${active ? "active" : ""} ${isFresh ? "fresh" : ""} row-${row.link ? "link" : (row.tone ?? "none")}`}
+      class={`${active === undefined ? "" : "active"} ${isFresh ? "fresh" : ""} row-${row.link ? "link" : (row.tone ?? "none")}`}
       aria-rowindex={index + 2}
       aria-selected={selected}
       data-index={index}
@@ -54,7 +55,8 @@ export function TableRow(props: RowProps) {
         return (
           <td
             key={column.id}
-            class={`align-${column.align ?? "start"} ${isEditable ? "editable" : ""}`}
+            id={`${id}-${at}`}
+            class={`align-${column.align ?? "start"} ${isEditable ? "editable" : ""} ${column.id === active ? "active" : ""}`}
             style={column.span ? { gridColumn: `span ${column.span}` } : undefined}
             colSpan={column.span}
             title={isEditable ? `${cellTitle(cell)}\n${words.editHint}` : cellTitle(cell)}

@@ -1,32 +1,38 @@
-import type { RefObject } from "preact";
+import type { ComponentChildren, RefObject } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { type MenuItem, useMenu } from "../shared/menu";
+import { useColumnSizes } from "../shared/column-sizes";
+import { type CellActions, SIDEWAYS, useGridActions } from "../shared/grid-actions";
+import type { MenuItem } from "../shared/menu";
 import { keyTarget, ROW_HEIGHT } from "../shared/scroll-geometry";
 import { useScroller } from "../shared/scroller";
-import { Shapes } from "./cell";
+import { measureCell, readCell, Shapes } from "./cell";
 import { type Editor, listEdits } from "./cell-editor";
 import {
+  applySizes,
+  type FittedColumn,
   fitAroundName,
   gridTemplate,
   isField,
   listRowColumns,
-  measureNames,
+  measureColumn,
+  measureHead,
   narrowToFit,
   sumWidths,
-  widenNumberColumns,
+  widenColumns,
 } from "./column-widths";
 import { usePanel } from "./hooks";
-import { foldEffect, type Line, nextSort } from "./lines";
-import type { Column, Sort } from "./protocol/table";
+import { cellText, foldEffect, type Line, nextSort } from "./lines";
+import type { Cell, CellAction, Column, Row, Sort } from "./protocol/table";
 import { CheckAll, type RowSelection, useToggle } from "./row-selection";
 import { TableHead } from "./table-head";
 import { TableRow } from "./table-row";
-import { measureText } from "./text-width";
 
 interface TableProps {
   /** unique on the page */
   readonly id: string;
   readonly label: string;
+  /** The name under which the widths of its columns are kept; by default the label. */
+  readonly widthsKey?: string;
   readonly columns: readonly Column[];
   readonly lines: readonly Line[];
   /** what scrolls; the table need not be alone in it */
@@ -40,7 +46,13 @@ interface TableProps {
   readonly onOpen?: (row: string) => void;
   readonly onFold?: (row: string, open: boolean) => void;
   readonly onAction?: (action: string, row: string) => void;
-  readonly onCopy?: (format: "csv" | "json", row: string) => void;
+  readonly onCopy?: (row: string) => void;
+  /** Absent if the host does not know the rows. A cell is then copied as it is shown. */
+  readonly onCell?: (action: CellAction, row: string, column: string) => void;
+  /** Shows why a cell cannot be edited, or with undefined no longer. */
+  readonly onWhyNot?: (reason: string | undefined) => void;
+  /** Draws a cell for each column, as a new row above the others. */
+  readonly renderFirstRow?: (columns: readonly Column[]) => ComponentChildren;
   /** called after drawing and scrolling with the ids of the visible rows */
   readonly onSight?: (rows: readonly string[]) => void;
   readonly shapes?: Shapes;
@@ -52,12 +64,11 @@ interface TableProps {
 
 /** pixels, left and right together: as in the style sheet */
 const ROW_PADDING = 16;
-/** Pixels of the column of check boxes, and of a step sideways with an arrow key. */
+/** Pixels of the column of check boxes. */
 const CHECK_WIDTH = 30;
-const SCROLL_STEP = 120;
 
 /**
- * A table that renders only its visible rows. It is one tab stop: the arrow keys move the active row, which
+ * A table that renders only its visible rows. It is one tab stop: the arrow keys move the active cell, which
  * `aria-activedescendant` announces, since a focused row would disappear when it is scrolled away.
  */
 export function Table(props: TableProps) {
@@ -66,10 +77,12 @@ export function Table(props: TableProps) {
   const body = useRef<HTMLTableSectionElement>(null);
   const ownShapes = useRef(new Shapes());
   const shapes = props.shapes ?? ownShapes.current;
-  const [active, setActive] = useState<string>();
-  const lastIndex = useRef(-1);
-  const widths = useRef(new Map<string, number>());
-  const { actions } = usePanel();
+  const [active, setActive] = useState<{ readonly row: string; readonly column: string }>();
+  const lastIndex = useRef(0);
+  const known = useRef(new Map<string, number>()).current;
+  const sizes = useColumnSizes(`table ${props.widthsKey ?? label}`);
+  const panel = usePanel();
+  const { actions, words } = panel;
   const toggle = useToggle(selection, lines);
   const showDetails = useDetails(props);
 
@@ -77,58 +90,96 @@ export function Table(props: TableProps) {
     scroller,
     body,
     count: lines.length,
-    header: ROW_HEIGHT,
+    header: ROW_HEIGHT * (props.renderFirstRow ? 2 : 1),
     onVisible: ({ from, to }) => props.onSight?.(lines.slice(from, to).map(({ row }) => row.id)),
   });
-  const widened = useMemo(
-    () => widenNumberColumns(props.columns, lines, widths.current, measureText),
-    [props.columns, lines],
-  );
-  // It only grows, so that columns do not jitter as rows come and go.
-  const nameWidth = useRef(0);
-  nameWidth.current = useMemo(() => Math.max(nameWidth.current, measureNames(props.columns, lines)), [widened]);
+  const measure = (cell: Cell | undefined) => measureCell(cell, panel);
+  const widened = useMemo(() => widenColumns(props.columns, lines, known, measure), [props.columns, lines]);
   const margin = ROW_PADDING + (selection ? CHECK_WIDTH : 0);
   const editing = editor?.editing;
-  const scrolls = widened.some(isField);
   const fitColumns = () =>
-    scrolls
-      ? narrowToFit(widened, (scroller.current?.clientWidth ?? 0) - margin)
+    widened.some(isField)
+      ? narrowToFit(widened, view.width - margin)
       : fitAroundName(
           widened.map((column) => (column.id === editing?.column ? { ...column, essential: true } : column)),
           view.width - margin,
-          nameWidth.current,
+          known.get(widened.find(({ isName }) => isName)?.id ?? "") ?? 0,
         );
-  const columns = view.width ? fitColumns() : widened;
+  const columns = applySizes(view.width ? fitColumns() : widened, sizes.widths, known);
+  const findColumn = (wanted: string) => columns.find((column) => column.id === wanted);
+  const gridActions = useGridActions({
+    grid,
+    words,
+    sizes,
+    measure: (wanted, limit) => {
+      const column = findColumn(wanted);
+      const options = { limit, isIndented: column === columns[0] };
+      return column ? Math.max(measureHead(column, measure), measureColumn(column, lines, measure, options)) : 0;
+    },
+    getColumnItems: (wanted) => {
+      const column = findColumn(wanted);
+      return (column && props.getColumnItems?.(column)) ?? [];
+    },
+  });
 
   /** Returns what starts the edit of a cell, by default the row's first. Nothing replaces a text that was typed. */
-  const findEdit = (row: Line["row"], column?: string | null) => {
+  const findEdit = (row: Row, column?: string) => {
+    if (editing?.text !== editing?.before) return undefined;
     const edits = listEdits(row, listRowColumns(widened, row, props.valueColumn));
     const edit = edits.find((one) => column === undefined || one.column === column);
-    return edit && editing?.text === editing?.before ? () => editor?.onChange(edit) : undefined;
+    if (edit) return () => editor?.onChange(edit);
+    const cell = column === undefined ? undefined : row.cells[column];
+    const instead = typeof cell === "object" && "instead" in cell ? cell.instead : undefined;
+    return (
+      instead &&
+      (() => ("action" in instead ? props.onAction?.(instead.action, row.id) : props.onWhyNot?.(instead.whyNot)))
+    );
   };
-  const openMenu = useRowMenu(props, grid, findEdit);
-  const wasEditing = useRef(false);
-  useLayoutEffect(() => {
-    // The input has taken the focus with it.
-    const isLost = wasEditing.current && !editing && document.activeElement === document.body;
-    if (isLost && document.hasFocus()) grid.current?.focus({ preventScroll: true });
-    wasEditing.current = editing !== undefined;
-  });
+  useLayoutEffect(() => editing && setActive(editing), [editing?.row, editing?.column]);
   const tree = lines.some((line) => line.open !== undefined);
   const hasActions = lines.some(({ row }) => row.actions?.length);
 
   // The active row is found by its id. If it no longer exists, the row at its index becomes active.
-  const found = active === undefined ? -1 : lines.findIndex(({ row }) => row.id === active);
+  const activeId = active?.row ?? open;
+  const found = activeId === undefined ? -1 : lines.findIndex(({ row }) => row.id === activeId);
   if (found >= 0) lastIndex.current = found;
-  else if (active !== undefined) lastIndex.current = Math.min(lastIndex.current, lines.length - 1);
-  const activeIndex = lastIndex.current;
+  const activeIndex = Math.min(lastIndex.current, lines.length - 1);
+  const activeRow = lines[activeIndex]?.row;
+  const listColumns = (all: readonly FittedColumn[]) =>
+    activeRow ? listRowColumns(all, activeRow, props.valueColumn) : all;
+  const rowColumns = listColumns(columns);
+  // A clicked cell stays active even if the details that the click opens leave no room for its column.
+  const activeColumn =
+    (
+      listColumns(widened).find((column) => column.id === active?.column) ??
+      rowColumns.find((column) => active && column.span) ??
+      rowColumns[0]
+    )?.id ?? "";
+  const activeAt = rowColumns.findIndex((column) => column.id === activeColumn);
 
-  const goTo = (index: number) => {
+  const activate = (index: number, column = active?.column ?? activeColumn) => {
     const line = lines[index];
-    if (!line) return;
-    lastIndex.current = index;
-    setActive(line.row.id);
-    reveal(index);
+    if (line) setActive({ row: line.row.id, column });
+    props.onWhyNot?.(undefined);
+  };
+
+  const getCellActions = (row: Row, column: string): CellActions => {
+    const { onCell, onCopy } = props;
+    const cell = row.cells[column];
+    const edit = findEdit(row, column) ?? findEdit(row);
+    const items = [
+      onOpen && { id: "open", label: words.openRow, onPick: () => onOpen(row.id) },
+      edit && { id: "editCell", label: words.editCell, icon: "edit", onPick: edit },
+      ...(row.actions ?? [])
+        .flatMap((id) => actions.get(id) ?? [])
+        .map((action) => ({ ...action, onPick: () => props.onAction?.(action.id, row.id) })),
+      onCopy && { id: "copyRow", label: words.copyRowAs, icon: "copy", onPick: () => onCopy(row.id) },
+    ].filter((item) => item !== undefined);
+    // Drawings and times that tick have no value to search for.
+    if (!onCell || !cellText(cell))
+      return { items, copy: () => void navigator.clipboard.writeText(readCell(cell, panel)) };
+    const post = (action: CellAction) => () => onCell(action, row.id, column);
+    return { items, copy: post("copy"), filter: post("filter"), find: post("find") };
   };
 
   const press = (line: Line) => {
@@ -137,9 +188,9 @@ export function Table(props: TableProps) {
     else if (line.open !== undefined) onFold?.(line.row.id, !line.open);
   };
 
-  const findDefault = (row: Line["row"]) => row.actions?.find((id) => actions.get(id)?.isDefault);
+  const findDefault = (row: Row) => row.actions?.find((id) => actions.get(id)?.isDefault);
 
-  const findKeyAction = (key: string, row: Line["row"]) => {
+  const findKeyAction = (key: string, row: Row) => {
     // With checked rows, it would be unclear which ones the key means.
     if (key === "Delete" && !selection?.checked.size) return row.actions?.find((id) => actions.get(id)?.isDelete);
     // Enter opens the details, and then does what a double click does.
@@ -147,52 +198,62 @@ export function Table(props: TableProps) {
   };
 
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.target !== grid.current || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (event.target !== grid.current) return;
+    if (gridActions.handleKey(event, activeColumn, activeRow && getCellActions(activeRow, activeColumn))) return;
+    if (event.altKey || event.ctrlKey || event.metaKey) return;
     const line = lines[activeIndex];
     const target = keyTarget(event.key, { count: lines.length, active: activeIndex, page });
-    const fold = foldEffect(event.key, lines, activeIndex);
+    const fold = activeAt > 0 ? undefined : foldEffect(event.key, lines, activeIndex);
+    const step = SIDEWAYS[event.key];
     const action = line && findKeyAction(event.key, line.row);
     const next = target ?? (fold && "to" in fold ? fold.to : undefined);
     if (next !== undefined) {
-      goTo(next);
+      activate(next);
+      reveal(next);
       if (open !== undefined && lines[next]) showDetails(lines[next].row.id, event.repeat);
     } else if (fold && "open" in fold && line) onFold?.(line.row.id, fold.open);
-    // Browsers on macOS have no key for the context menu.
-    else if (event.key === "F10" && event.shiftKey) openMenu(activeIndex);
-    else if (event.key === "F2" && line) findEdit(line.row)?.();
-    else if (event.key === "ArrowLeft" || event.key === "ArrowRight")
-      scroller.current?.scrollBy(event.key === "ArrowLeft" ? -SCROLL_STEP : SCROLL_STEP, 0);
-    else if (event.key === " " && selection) toggle(activeIndex, event.shiftKey);
+    else if (event.key === "F2" && line) {
+      reveal(activeIndex);
+      (findEdit(line.row, activeColumn) ?? findEdit(line.row))?.();
+    } else if (step) {
+      const column = rowColumns[Math.max(0, activeAt + step)]?.id ?? activeColumn;
+      activate(activeIndex, column);
+      gridActions.revealColumn(column);
+    } else if (event.key === " " && selection) toggle(activeIndex, event.shiftKey);
     else if (line && action) props.onAction?.(action, line.row.id);
     else if (line && (event.key === "Enter" || event.key === " ")) press(line);
     else return;
     event.preventDefault();
   };
 
+  const locate = (target: Element) => ({
+    index: Number(target.closest("[data-index]")?.getAttribute("data-index") ?? -1),
+    column: target.closest("[data-cell]")?.getAttribute("data-cell") ?? undefined,
+  });
+
   const onClick = (event: MouseEvent) => {
     if (!(event.target instanceof Element) || isInEditor(event)) return;
-    const index = Number(event.target.closest("[data-index]")?.getAttribute("data-index") ?? -1);
+    const { index, column } = locate(event.target);
     const line = lines[index];
     if (!line) return;
-    lastIndex.current = index;
-    setActive(line.row.id);
+    activate(index, column);
     grid.current?.focus({ preventScroll: true });
     const action = event.target.closest("[data-action]")?.getAttribute("data-action");
-    const menuButton = event.target.closest("[data-menu]")?.getBoundingClientRect();
     if (action) props.onAction?.(action, line.row.id);
     else if (event.target.closest("[data-check]")) toggle(index, event.shiftKey);
-    else if (menuButton) openMenu(index, { x: menuButton.left, y: menuButton.bottom });
+    else if (event.target.closest("[data-menu]"))
+      gridActions.openCellMenu(getCellActions(line.row, activeColumn), event);
     else if (line.open !== undefined && event.target.closest("[data-twistie]")) onFold?.(line.row.id, !line.open);
     else {
       press(line);
       const link = event.target.closest("[data-link]")?.getAttribute("data-link");
       if (link) props.onAction?.(link, line.row.id);
-      else awaitDoubleClick(line, event.target.closest("[data-cell]")?.getAttribute("data-cell") ?? null);
+      else awaitDoubleClick(line, column ?? "");
     }
   };
 
   // The first click opens the details and moves everything, so the second may land on a button or outside the table.
-  const awaitDoubleClick = ({ row }: Line, column: string | null) => {
+  const awaitDoubleClick = ({ row }: Line, column: string) => {
     const action = findDefault(row);
     const run = findEdit(row, column) ?? (action && (() => props.onAction?.(action, row.id)));
     if (!run) return;
@@ -206,21 +267,14 @@ export function Table(props: TableProps) {
   };
 
   const onContextMenu = (event: MouseEvent) => {
-    const pressed = event.target instanceof Element ? event.target.closest("[data-index]") : null;
-    const index = pressed ? Number(pressed.getAttribute("data-index")) : activeIndex;
-    if (!lines[index] || isInEditor(event)) return;
+    if (!(event.target instanceof Element) || isInEditor(event)) return;
+    const { index, column = activeColumn } =
+      event.target === grid.current ? { index: activeIndex } : locate(event.target);
+    const line = lines[index];
+    if (!line) return;
     event.preventDefault();
-    openMenu(index, pressed ? { x: event.clientX, y: event.clientY } : undefined);
-  };
-
-  const onFocus = () => {
-    if (activeIndex >= 0 || lines.length === 0) return;
-    goTo(
-      Math.max(
-        0,
-        lines.findIndex(({ row }) => row.id === open),
-      ),
-    );
+    activate(index, column);
+    gridActions.openCellMenu(getCellActions(line.row, column), event);
   };
 
   const activeIsDrawn = activeIndex >= drawn.from && activeIndex < drawn.to;
@@ -230,7 +284,7 @@ export function Table(props: TableProps) {
     "aria-label": label,
     "aria-rowcount": lines.length + 1,
     "aria-colcount": columns.length + (hasActions ? 1 : 0) + (selection ? 1 : 0),
-    "aria-activedescendant": activeIsDrawn ? `${id}-${activeIndex}` : undefined,
+    "aria-activedescendant": activeIsDrawn ? `${id}-${activeIndex}${activeAt < 0 ? "" : `-${activeAt}`}` : undefined,
   };
   return (
     <table
@@ -239,11 +293,10 @@ export function Table(props: TableProps) {
       {...aria}
       style={{
         "--columns": `${selection ? `${CHECK_WIDTH}px ` : ""}${gridTemplate(columns)}`,
-        minWidth: scrolls ? `${sumWidths(columns) + margin}px` : undefined,
+        minWidth: view.width ? `${sumWidths(columns) + margin}px` : undefined,
       }}
       onKeyDown={onKeyDown}
       onClick={onClick}
-      onFocus={onFocus}
       onContextMenu={onContextMenu}
     >
       <TableHead
@@ -252,8 +305,9 @@ export function Table(props: TableProps) {
         hasActions={hasActions}
         check={selection && <CheckAll {...selection} lines={lines} />}
         onSort={(column) => onSort(nextSort(sort, column.id, largestFirst(column, lines)), column)}
-        getItems={props.getColumnItems}
-        onLeave={() => grid.current?.focus()}
+        actions={gridActions}
+        hasMenuButton={(column) => Boolean(props.getColumnItems?.(column).length)}
+        firstRow={props.renderFirstRow?.(columns)}
       />
       <tbody
         ref={body}
@@ -271,7 +325,7 @@ export function Table(props: TableProps) {
               isChecked={selection?.checked.has(line.row.id)}
               editor={editor}
               shapes={shapes}
-              active={index === activeIndex}
+              active={index === activeIndex ? activeColumn : undefined}
               selected={line.row.id === open}
               tree={tree}
               hasActions={hasActions}
@@ -290,7 +344,7 @@ function largestFirst(column: Column, lines: readonly Line[]): boolean {
   return column.align === "end" || isDrawing(lines[0]?.row.cells[column.id]);
 }
 
-const isDrawing = (cell: Line["row"]["cells"][string] | undefined): boolean =>
+const isDrawing = (cell: Cell | undefined): boolean =>
   typeof cell === "object" && (cell.kind === "spark" || cell.kind === "bar");
 
 /** Milliseconds after the last repetition of a held key until the details follow. Each row's details may cost a request. */
@@ -305,40 +359,5 @@ function useDetails({ open, onOpen }: Pick<TableProps, "open" | "onOpen">) {
     clearTimeout(timer.current);
     if (isDelayed) timer.current = setTimeout(() => onOpen?.(row), FOLLOW_DELAY_MS);
     else onOpen?.(row);
-  };
-}
-
-type Needs = Pick<TableProps, "lines" | "onOpen" | "onAction" | "onCopy">;
-
-/** Returns a function that opens the menu of a row: at a point, or else below the row. */
-function useRowMenu(
-  { lines, onOpen, onAction, onCopy }: Needs,
-  grid: RefObject<HTMLElement | null>,
-  findEdit: (row: Line["row"]) => (() => void) | undefined,
-) {
-  const { words, actions } = usePanel();
-  const open = useMenu();
-  return (index: number, point?: { readonly x: number; readonly y: number }) => {
-    const row = lines[index]?.row;
-    if (!row) return;
-    const items: MenuItem[] = onOpen ? [{ id: "open", label: words.openRow, onPick: () => onOpen(row.id) }] : [];
-    const offered = (row.actions ?? []).flatMap((id) => {
-      const action = actions.get(id);
-      return action ? [{ ...action, onPick: () => onAction?.(id, row.id) }] : [];
-    });
-    const edit = findEdit(row);
-    if (edit) items.push({ id: "editCell", label: words.editCell, icon: "edit", onPick: edit });
-    items.push(...offered);
-    if (onCopy) {
-      items.push(
-        { id: "csv", label: words.copyCsv, icon: "copy", onPick: () => onCopy("csv", row.id) },
-        { id: "json", label: words.copyJson, icon: "json", onPick: () => onCopy("json", row.id) },
-      );
-    }
-    if (items.length === 0) return;
-    const { left = 0, bottom = 0 } =
-      grid.current?.querySelector(`[data-index="${index}"]`)?.getBoundingClientRect() ?? {};
-    const { x, y } = point ?? { x: left + 24, y: bottom };
-    open({ label: words.more, items, x, y, from: grid.current });
   };
 }

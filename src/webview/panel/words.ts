@@ -30,7 +30,6 @@ export const WORDS = {
   inUtc: translate("Show Times in UTC"),
   exportCsv: translate("Export as CSV…"),
   exportJson: translate("Export as JSON…"),
-  more: translate("More Actions"),
   rowActions: translate("Other Actions"),
   rowMenu: translate("All Actions (Shift+F10)"),
   taken: translate("As of {0}"),

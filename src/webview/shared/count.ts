@@ -1,3 +1,4 @@
+import { GRID_WORDS } from "./grid-words";
 import { figure, translate } from "./text";
 
 /** What the user counts, in Search or in a table. */
@@ -39,11 +40,11 @@ export interface GroupsView extends Pick<CountChoices, "by" | "measure"> {
 }
 
 export const COUNT_WORDS = {
+  ...GRID_WORDS,
   count: translate("Count"),
   countByColumn: translate("Count by This Column"),
   onlyDuplicates: translate("Only Duplicates"),
   alsoByColumn: translate("Also Count by This Column"),
-  columnMenu: translate("Actions for {0}"),
   countBy: translate("Count by"),
   andBy: translate("And by (optional)"),
   measure: translate("Sum, min and max of (optional)"),

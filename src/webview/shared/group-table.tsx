@@ -1,11 +1,14 @@
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { ColumnHead } from "./column-head";
+import { useColumnSizes } from "./column-sizes";
 import { Note } from "./controls";
 import { type CountWords, formatFigures, formatShare, type GroupRow, type GroupsView } from "./count";
-import { useMenu } from "./menu";
+import { type CellActions, SIDEWAYS, useGridActions } from "./grid-actions";
 import { keyTarget, ROW_HEIGHT } from "./scroll-geometry";
 import { useScroller } from "./scroller";
 import { figure, fill, visibleText } from "./text";
+import { measureText } from "./text-width";
 
 interface GroupTableProps {
   readonly view: GroupsView;
@@ -26,17 +29,31 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
   const [activeId, setActiveId] = useState(opened.current);
   const { drawn, page, reveal } = useScroller({ scroller, body, count: groups.length, header: ROW_HEIGHT });
   const percent = useMemo(() => new Intl.NumberFormat(locale, PERCENT), [locale]);
-  const template = useMemo(() => buildTemplate(view, locale), [view, locale]);
-  const menu = useMenu();
+  const figureTitles = measure === undefined ? [] : [fill(words.measured, measure), words.min, words.max];
+  const titles = [...by, words.count, ...figureTitles];
+  const needed = useMemo(() => measureColumns(view, titles), [view]);
+  const sizes = useColumnSizes("groups");
+  const ids = titles.map((title, at) => `${at} ${title}`);
+  const actions = useGridActions({
+    grid,
+    words,
+    sizes,
+    measure: (id, limit) => Math.min(limit, needed[ids.indexOf(id)] ?? 0),
+  });
+  // Values are as wide as they need, so that their count is near. Numbers are never cut, and the bar gets the rest.
+  const tracks = ids.map((id, at) => {
+    const [size, width = 0] = [sizes.widths.get(id), needed[at]];
+    if (at >= by.length) return `${Math.max(size ?? 0, width)}px`;
+    return size ? `${size}px` : `minmax(64px, clamp(110px, ${width}px, 640px))`;
+  });
+  const [wantedColumn, setColumn] = useState(0);
+  const column = Math.min(wantedColumn, ids.length - 1);
   const active = Math.max(
     0,
     groups.findIndex(({ id }) => id === activeId),
   );
 
   useLayoutEffect(() => {
-    // The rows that had the focus were removed or hidden.
-    if (document.hasFocus() && document.activeElement?.matches("body, [inert] *"))
-      grid.current?.focus({ preventScroll: true });
     if (active > 0) reveal(active);
   }, []);
 
@@ -45,26 +62,31 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
     onOpen(group);
   };
 
-  const openMenu = (group: GroupRow, point?: { readonly x: number; readonly y: number }) => {
-    const { left = 0, bottom = 0 } = body.current?.querySelector(".active")?.getBoundingClientRect() ?? {};
-    const items = [
-      { id: "open", label: words.showRows, onPick: () => open(group) },
-      { id: "csv", label: words.copyCsv, icon: "copy", onPick: () => onCopy("csv", group.id) },
-      { id: "json", label: words.copyJson, icon: "json", onPick: () => onCopy("json", group.id) },
-    ];
-    setActiveId(group.id);
-    menu({ label: words.groups, items, x: left + 24, y: bottom, ...point, from: grid.current });
+  const getCellActions = (group: GroupRow, at: number): CellActions => {
+    const value = [...group.values, group.count, ...(group.figures ?? [])][at];
+    return {
+      copy: value === undefined ? undefined : () => void navigator.clipboard.writeText(`${value}`),
+      items: [
+        { id: "open", label: words.showRows, onPick: () => open(group) },
+        { id: "csv", label: words.copyCsv, icon: "copy", onPick: () => onCopy("csv", group.id) },
+        { id: "json", label: words.copyJson, icon: "json", onPick: () => onCopy("json", group.id) },
+      ],
+    };
   };
 
   const onKeyDown = (event: KeyboardEvent) => {
     const group = groups[active];
-    if (!group || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (!group || actions.handleKey(event, ids[column] ?? "", getCellActions(group, column))) return;
+    if (event.altKey || event.ctrlKey || event.metaKey) return;
+    const step = SIDEWAYS[event.key];
     const next = keyTarget(event.key, { count: groups.length, active, page });
     if (next !== undefined) {
       setActiveId(groups[next]?.id);
       reveal(next);
-    } else if (event.key === "F10" && event.shiftKey) openMenu(group);
-    else if (event.key === "Enter" || event.key === " ") open(group);
+    } else if (step) {
+      setColumn(Math.max(0, column + step));
+      actions.revealColumn(ids[column + step] ?? "");
+    } else if (event.key === "Enter" || event.key === " ") open(group);
     else return;
     event.preventDefault();
   };
@@ -72,13 +94,12 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
   const groupAt = ({ target }: MouseEvent): GroupRow | undefined =>
     groups[Number((target instanceof Element && target.closest("[data-index]")?.getAttribute("data-index")) || -1)];
 
-  const figureTitles = measure === undefined ? [] : [fill(words.measured, measure), words.min, words.max];
   const aria = {
     role: "grid" as const,
     tabIndex: 0,
     "aria-label": words.groups,
     "aria-rowcount": groups.length + 1,
-    "aria-activedescendant": active >= drawn.from && active < drawn.to ? `group-${active}` : undefined,
+    "aria-activedescendant": active >= drawn.from && active < drawn.to ? `group-${active}-${column}` : undefined,
   };
   return (
     <>
@@ -90,25 +111,33 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
             class="grid"
             ref={grid}
             {...aria}
-            style={{ "--columns": template }}
+            style={{ "--columns": `${tracks.join(" ")} minmax(150px, 1fr)` }}
             onKeyDown={onKeyDown}
             onClick={(event) => {
               const group = groupAt(event);
               if (group) open(group);
             }}
             onContextMenu={(event) => {
-              const pressed = groupAt(event);
-              const group = pressed ?? groups[active];
+              const group = groupAt(event) ?? groups[active];
+              const at =
+                (event.target instanceof Element ? event.target.closest("td")?.cellIndex : undefined) ?? column;
               event.preventDefault();
-              if (group) openMenu(group, pressed && { x: event.clientX, y: event.clientY });
+              setActiveId(group?.id);
+              setColumn(at);
+              if (group) actions.openCellMenu(getCellActions(group, at), event);
             }}
           >
             <thead>
               <tr aria-rowindex={1}>
-                {[...by, words.count, ...figureTitles].map((title, at) => (
-                  <th key={at} scope="col" class={at < by.length ? "" : "align-end"} title={title}>
-                    <span class="text">{visibleText(title)}</span>
-                  </th>
+                {titles.map((title, at) => (
+                  <ColumnHead
+                    key={at}
+                    actions={actions}
+                    id={ids[at] ?? ""}
+                    label={title}
+                    title={title}
+                    class={at < by.length ? "" : "align-end"}
+                  />
                 ))}
                 <th scope="col">
                   <span class="share-figure">{words.share}</span>
@@ -120,26 +149,18 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
               style={{ height: `${groups.length * ROW_HEIGHT}px`, paddingTop: `${drawn.from * ROW_HEIGHT}px` }}
             >
               {groups.slice(drawn.from, drawn.to).map((group, offset) => {
-                const { id, values, count } = group;
-                const figures = formatFigures(group, locale);
+                const { id, count } = group;
                 const index = drawn.from + offset;
                 return (
-                  <tr
-                    key={id}
-                    id={`group-${index}`}
-                    class={index === active ? "active" : ""}
-                    aria-rowindex={index + 2}
-                    data-index={index}
-                  >
-                    {values.map((value, at) => (
-                      <td key={by[at]} title={value ?? undefined}>
-                        <span class={value === null ? "none" : "text"}>{visibleText(value ?? "null")}</span>
-                      </td>
-                    ))}
-                    <td class="align-end">{figure(count, locale)}</td>
-                    {figureTitles.map((title, at) => (
-                      <td key={title} class="align-end" title={figures?.[at]}>
-                        <span class={figures ? "text" : "muted"}>{figures?.[at] ?? "–"}</span>
+                  <tr key={id} class={index === active ? "active" : ""} aria-rowindex={index + 2} data-index={index}>
+                    {listTexts(group, view, locale).map((text, at) => (
+                      <td
+                        key={ids[at]}
+                        id={`group-${index}-${at}`}
+                        class={`${at < by.length ? "" : "align-end"} ${index === active && at === column ? "active" : ""}`}
+                        title={text ?? undefined}
+                      >
+                        <span class={text === null ? "none" : "text"}>{visibleText(text ?? "null")}</span>
                       </td>
                     ))}
                     <td>
@@ -160,25 +181,21 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
 
 const PERCENT = { style: "percent", minimumFractionDigits: 1, maximumFractionDigits: 1 } as const;
 
-/** As long as the figure with its thousands separators, without the cost of formatting every group. */
-const padForSeparators = (digits = ""): string => digits.padEnd((digits.length * 4) / 3);
+/** The cells of a group before its share. */
+const listTexts = (group: GroupRow, { measure }: GroupsView, locale: string): readonly (string | null)[] => [
+  ...group.values,
+  figure(group.count, locale),
+  ...(measure === undefined ? [] : (formatFigures(group, locale) ?? ["–", "–", "–"])),
+];
 
-/** For `grid-template-columns`. Values are as wide as they need, so that their count is near; the bar gets the rest. */
-function buildTemplate({ by, measure, groups, total }: GroupsView, locale: string): string {
-  const width = (min: number, max: number, read: (group: GroupRow) => string | null | undefined) =>
-    `calc(${Math.min(
-      max,
-      groups.reduce((longest, group) => Math.max(longest, read(group)?.length ?? 0), min),
-    )}ch + 20px)`;
-  const values = by.map((name, at) => {
-    const widest = width(Math.max(12, name.length), 80, (group) => group.values[at]);
-    return `minmax(64px, ${widest})`;
-  });
-  const figures = measure === undefined ? [] : [Math.min(20, measure.length) + 7, 6, 6];
-  return [
-    ...values,
-    `calc(${Math.max(6, figure(total, locale).length)}ch + 20px)`,
-    ...figures.map((min, at) => width(min, 32, (group) => padForSeparators(group.figures?.[at]))),
-    "minmax(150px, 1fr)",
-  ].join(" ");
+/** The pixels that each column needs. Figures get room for their separators, without the cost of formatting every group. */
+function measureColumns({ by, groups }: GroupsView, titles: readonly string[]): readonly number[] {
+  const widths = titles.map((title) => measureText(title) + 8);
+  const separator = measureText(",");
+  for (const { values, count, figures = [] } of groups)
+    [...values, count, ...figures].forEach((value, at) => {
+      const text = `${value}`;
+      widths[at] = Math.max(widths[at] ?? 0, measureText(text) + (at < by.length ? 0 : (separator * text.length) / 3));
+    });
+  return widths.map((width) => Math.ceil(width + 20));
 }

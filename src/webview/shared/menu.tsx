@@ -52,7 +52,7 @@ export function Menu({ menu, onClose }: { readonly menu: MenuRequest; readonly o
 
   const leave = () => {
     onClose();
-    menu.from?.focus();
+    menu.from?.focus({ preventScroll: true });
   };
 
   const onKeyDown = (event: KeyboardEvent) => {
@@ -109,27 +109,3 @@ export function MoreButton({ label, items }: Pick<MenuRequest, "label" | "items"
     </button>
   );
 }
-
-/** Whether a key opens the menu of a column. Browsers on macOS have no key for the context menu. */
-export const isMenuKey = ({ key, shiftKey, altKey }: KeyboardEvent): boolean =>
-  (key === "F10" && shiftKey) || (key === "ArrowDown" && altKey);
-
-interface ColumnMenuButtonProps {
-  readonly label: string;
-  readonly onPress: (event: MouseEvent) => void;
-}
-
-/** The button in a column's header that opens its menu. It is no tab stop: see `isMenuKey`. */
-export const ColumnMenuButton = ({ label, onPress }: ColumnMenuButtonProps) => (
-  <button
-    type="button"
-    class="icon-button column-menu"
-    tabIndex={-1}
-    aria-label={label}
-    aria-haspopup="menu"
-    title={label}
-    onClick={onPress}
-  >
-    <Icon name="chevron-down" />
-  </button>
-);

@@ -60,7 +60,7 @@ export function useScroller(options: ScrollerOptions) {
     const thumb = computeScrollTop(top, extent());
     if (compressed && Math.abs(thumb - element.scrollTop) > 1) element.scrollTop = thumb;
     position.current = element.scrollTop;
-    const width = (body?.current ?? element).clientWidth;
+    const width = element.clientWidth;
     const { height } = extent();
     const resized = width !== view.current.width || height !== view.current.height;
     view.current = { top, left: element.scrollLeft, width, height };

@@ -175,7 +175,7 @@ describe("the Data view", () => {
 
   it("shows the progress of a sort and cancels it, and does not sort when a column is resized", async () => {
     await open(tableOf(100_000_000, columnsOf(5)));
-    await panel.page.locator(".data-edge").first().click();
+    await panel.page.locator(".column-edge").first().click();
     await panel.page.getByRole("columnheader", { name: "c0" }).click();
     await panel.page.getByText(/Sorting: [1-9][\d,]+ of 100,000,000 rows read/).waitFor();
     assert.equal(await panel.page.locator("[aria-sort]").getAttribute("aria-sort"), "ascending");
@@ -226,7 +226,7 @@ describe("the Data view", () => {
     const before = reads;
     await press("Enter");
     await panel.page.getByRole("grid", { name: "Groups" }).waitFor();
-    await press("Shift+F10", "ArrowDown", "Enter");
+    await press("Shift+F10", "ArrowDown", "ArrowDown", "Enter");
     await eventually(
       "the copy",
       async () => copied.join(),

@@ -3,12 +3,12 @@ import {
   columnsThatFit,
   fitAroundName,
   gridTemplate,
-  measureNames,
-  widenNumberColumns,
+  widenColumns,
   withoutEmptyColumns,
 } from "../../../src/webview/panel/column-widths";
 import { moment, sparkPath, spell, tick } from "../../../src/webview/panel/format";
-import { buildLines } from "../../../src/webview/panel/lines";
+import { buildLines, cellText } from "../../../src/webview/panel/lines";
+import type { Cell } from "../../../src/webview/panel/protocol/table";
 import { words } from "./example";
 
 describe("columns", () => {
@@ -45,9 +45,6 @@ describe("columns", () => {
     assert.equal(layOut(460, 200), "name 200, state 150, age 100");
     assert.equal(layOut(460, 5_000), "name 310, state 150");
     assert.equal(layOut(260, 5_000), "name 110, state 150");
-    const measure = (name: string) =>
-      measureNames(table, buildLines([{ id: "1", cells: { name } }], { locale: "en", isOpen: () => true }));
-    assert.ok(measure("lock:payout-batch:2026-11") > 150 && measure("a") < 100);
   });
 
   it("that must tell rows apart are hidden while all rows agree", () => {
@@ -63,14 +60,14 @@ describe("columns", () => {
     const lines = (b: string) =>
       buildLines([{ id: "1", cells: { a: "x".repeat(99), b } }], { locale: "en", isOpen: () => true });
     const known = new Map<string, number>();
-    const measure = (text: string) => text.length * 9;
-    const wide = widenNumberColumns(columns, lines("18,446,744,073,709,551,615"), known, measure).map(
+    const measure = (cell: Cell | undefined) => cellText(cell).length * 9;
+    const wide = widenColumns(columns, lines("18,446,744,073,709,551,615"), known, measure).map(
       ({ minWidth }) => minWidth,
     );
     assert.deepEqual([wide[0], wide[2]], [100, undefined]);
     assert.ok((wide[1] ?? 0) > 26 * 9);
     assert.deepEqual(
-      widenNumberColumns(columns, lines("1"), known, measure).map(({ minWidth }) => minWidth),
+      widenColumns(columns, lines("1"), known, measure).map(({ minWidth }) => minWidth),
       wide,
     );
   });

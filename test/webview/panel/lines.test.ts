@@ -67,7 +67,7 @@ describe("the keys of a table", () => {
   });
 
   it("fold and unfold, and go up and down between them", () => {
-    assert.deepEqual(foldEffect("ArrowRight", lines, 0), { to: 1 });
+    assert.equal(foldEffect("ArrowRight", lines, 0), undefined);
     assert.deepEqual(foldEffect("ArrowLeft", lines, 0), { open: false });
     assert.deepEqual(foldEffect("ArrowLeft", lines, 2), { to: 0 });
     assert.deepEqual(foldEffect("ArrowRight", lines, 3), { open: true });

@@ -112,8 +112,8 @@ describe("a panel", () => {
     assert.equal(await text(".details h2"), "orders-billing-0");
     await press("Shift+F10");
     await says(".menu", /Watch This Consumer Group/);
-    await press("ArrowDown");
-    await press("ArrowDown");
+    await press("End");
+    await press("ArrowUp");
     await press("Enter");
     assert.deepEqual(await panel.said("action"), { type: "action", action: "watch", row: "group-0" });
     await press("Escape");

@@ -38,17 +38,6 @@ export function labelTime(time: JobTime, state: JobState): Text {
       : text("Last Attempt");
 }
 
-/** Pixels of an average character, and of a cell's padding. */
-const [LETTER, PADDING] = [7.4, 16];
-/** Widths are multiples of this, so that a new job rarely moves the columns. */
-const WIDTH_STEP = 80;
-
-/** The width for the longest text. A table with many arguments scrolls, and then has no room to share. */
-function fitWidth(texts: readonly (string | undefined)[], max: number): number {
-  const longest = texts.reduce((most, one = "") => Math.max(most, one.length), 0);
-  return Math.min(max, Math.ceil((longest * LETTER + PADDING) / WIDTH_STEP) * WIDTH_STEP);
-}
-
 /** A column is left out if the library has stored it for none of the jobs. */
 export function listJobColumns(snapshot: JobsSnapshot | undefined, write: TableWriter): readonly Column[] {
   const { tab = "failed", list } = snapshot ?? {};
@@ -60,21 +49,8 @@ export function listJobColumns(snapshot: JobsSnapshot | undefined, write: TableW
     ifAny((job) => job[id], write.column(id, labelTime(id, tab), { minWidth: 104, priority }));
   return [
     ...time(main, 4),
-    ...ifAny(
-      ({ task }) => task,
-      write.column("task", text("Job"), {
-        minWidth: fitWidth(
-          jobs.map(({ task }) => task),
-          240,
-        ),
-        priority: 3,
-        isName: true,
-      }),
-    ),
-    ...ifAny(
-      getError,
-      write.column("error", text("Error"), { grow: 8, minWidth: fitWidth(jobs.map(getError), 400), priority: 5 }),
-    ),
+    ...ifAny(({ task }) => task, write.column("task", text("Job"), { fitsUpTo: 240, priority: 3, isName: true })),
+    ...ifAny(getError, write.column("error", text("Error"), { grow: 8, fitsUpTo: 400, priority: 5 })),
     ...ifAny(
       (job) => listWarnings(job)[0],
       write.column("note", text("Note"), { grow: 3, minWidth: 300, priority: 3 }),

@@ -85,7 +85,8 @@ export function searchFrame(
       write.column("key", ENTRY_TITLES[keyField] ?? (snapshot?.unit === "files" ? text("File") : text("Key")), {
         field: keyField,
         grow: 2,
-        minWidth: keyField === "id" ? 150 : Math.max(nameWidth, keyWidth(snapshot)),
+        minWidth: keyField === "id" ? 150 : Math.max(nameWidth, 100),
+        fitsUpTo: hasMatchInKey(snapshot) ? 250 : undefined,
         narrow: keyField === "id" ? undefined : { minWidth: nameWidth },
         essential: true,
         showsMatches: true,
@@ -136,16 +137,9 @@ export function searchFrame(
 const KEY_LENGTH = 28;
 const KEY_LEAD = 8;
 
-/** The min width of the Key column in pixels, at which the matches in it are not cut off. */
-function keyWidth(snapshot: PlacesSnapshot | undefined): number {
+function hasMatchInKey(snapshot: PlacesSnapshot | undefined): boolean {
   const highlight = compileHighlight(snapshot?.wanted);
-  let length = 0;
-  for (const { item } of snapshot?.hits ?? []) {
-    const match = highlight?.exec(item.text("key") ?? "");
-    if (match) length = Math.max(length, match.index + match[0].length);
-  }
-  // 8 for each character and for an ellipsis, and the padding.
-  return Math.max(100, (Math.min(length, KEY_LENGTH) + 1) * 8 + 16);
+  return snapshot?.hits.some(({ item }) => highlight?.test(item.text("key") ?? "")) ?? false;
 }
 
 function explainNoRows(snapshot: PlacesSnapshot | undefined): Text {

@@ -10,6 +10,8 @@ export interface Column {
   readonly grow?: number;
   /** least width in pixels */
   readonly minWidth?: number;
+  /** Present if the column widens to its longest text, up to so many pixels. */
+  readonly fitsUpTo?: number;
   /** Without enough space, the lowest priority is hidden first, and among equals the last column. Default: 0. */
   readonly priority?: number;
   /** its form if a column with a priority would otherwise be hidden; its cells then show their `short` text */

@@ -141,7 +141,7 @@ describe("the table of a search", () => {
     const idsAt = (width: number) => columnsThatFit(columns, width).map(({ id }) => id);
     assert.deepEqual(idsAt(476), ["time", "place", "key", "value"]);
     assert.deepEqual(idsAt(320), ["place", "key", "value"]);
-    assert.equal(columnsThatFit(columns, 900).find(({ id }) => id === "key")?.minWidth, 248);
+    assert.equal(columnsThatFit(columns, 900).find(({ id }) => id === "key")?.fitsUpTo, 250);
   });
 
   it("keeps the time of records in a narrow panel", async () => {
