@@ -1,5 +1,6 @@
 import { commands, type Tab, TabInputText, type TextDocumentShowOptions, Uri, window } from "vscode";
 import { type Address, addressFromUriParts, SCHEME, uriPath } from "../core/address";
+import { isPin } from "../core/contract/entries";
 import type { Node } from "../core/contract/system";
 import { notAnAddress } from "../core/failure";
 
@@ -34,7 +35,7 @@ export const hexUri = (uri: Uri): Uri => uri.with({ scheme: HEX_SCHEME, fragment
 export const DECODED_SCHEME = "cluster-decoded";
 
 export interface DecodedTarget {
-  /** the `cluster://` address, without its part */
+  /** the `cluster://` address, without its part unless that is a pin */
   readonly source: Uri;
   /** the part of the decoded document that is shown */
   readonly part?: string;
@@ -43,13 +44,15 @@ export interface DecodedTarget {
 }
 
 export function decodedUri({ source, part, as }: DecodedTarget): Uri {
-  const query = [part, as && `as=${as}`].filter(Boolean).join("&");
+  const query = [isPin(source.query) && source.query, !isPin(part) && part, as && `as=${as}`].filter(Boolean).join("&");
   return Uri.from({ scheme: DECODED_SCHEME, authority: source.authority, path: source.path, query });
 }
 
 export function decodedTarget({ authority, path, query }: Uri): DecodedTarget {
-  const [, part, as] = /^(?:(?!as=)([^&]+))?&?(?:as=(.+))?$/s.exec(query) ?? [];
-  return { source: Uri.from({ scheme: SCHEME, authority, path }), part, as };
+  const pin = query.split("&", 1).find(isPin);
+  const rest = pin ? query.slice(pin.length + 1) : query;
+  const [, part, as] = /^(?:(?!as=)([^&]+))?&?(?:as=(.+))?$/s.exec(rest) ?? [];
+  return { source: Uri.from({ scheme: SCHEME, authority, path, query: pin }), part, as };
 }
 
 /** The `cluster://` document whose bytes an exact, decoded or hex document shows; undefined for any other. */

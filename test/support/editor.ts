@@ -1,5 +1,13 @@
 import type { Address } from "../../src/core/address";
-import type { Answers, EditInput, EditOutcome, EditPlan, EditSource, EditStep } from "../../src/core/contract/edit";
+import type {
+  Answers,
+  AppliedEdit,
+  EditInput,
+  EditOutcome,
+  EditPlan,
+  EditSource,
+  EditStep,
+} from "../../src/core/contract/edit";
 import type { Session } from "../../src/core/contract/system";
 import { planLines } from "../../src/core/edits/edit-plan";
 import { NEVER, say } from "./session";
@@ -28,7 +36,7 @@ export class SessionEditor {
     answers: Answers = {},
     progress: (step: EditStep) => void = () => {},
     signal: AbortSignal = NEVER,
-  ): Promise<EditOutcome> {
+  ): Promise<AppliedEdit> {
     return (await this.plan(id, targets, answers)).apply(progress, signal);
   }
 

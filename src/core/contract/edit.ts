@@ -129,7 +129,12 @@ export type Answers = Readonly<Record<string, string | readonly string[] | Uint8
 export type Loss =
   /** `isObvious`: the edit plainly creates something, so its confirmation does not say that nothing is lost. */
   | { readonly kind: "nothing"; readonly isObvious?: boolean }
-  | { readonly kind: "known"; readonly what: readonly [Text, ...Text[]] }
+  | {
+      readonly kind: "known";
+      readonly what: readonly [Text, ...Text[]];
+      /** True: only the old value of what is written is lost, so a line such as “a → b” says it all. */
+      readonly isOldValue?: boolean;
+    }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
 
 /** A value that an edit writes, as the views will show it. */
@@ -166,6 +171,8 @@ export interface EditPlan {
   readonly button: Text;
   /** true: an edit that only reads needs confirmation nevertheless, because it would replace a local file */
   readonly asks?: boolean;
+  /** True: its outcome will have an `undo`. */
+  readonly hasUndo?: boolean;
   /** true: an import skips items that `replace` would overwrite */
   readonly skipsExisting?: boolean;
   /** a list that “Show Details” opens as a document: the matching keys, the new offsets */
@@ -188,6 +195,11 @@ export interface EditPlan {
 export interface AppliedEdit extends EditOutcome {
   /** a plan for the remaining work, which repeats nothing that is done */
   readonly rest?: EditPlan;
+  /**
+   * A plan that takes the edit back. It rejects with "changed" if the data is no longer as the edit left it, and may
+   * therefore be applied again after a failure.
+   */
+  readonly undo?: EditPlan;
 }
 
 export interface EditStep {

@@ -22,6 +22,12 @@ export const MAX_SMALL_ENTRIES = 1_000;
  */
 export const ANY_VERSION = "any";
 
+/**
+ * Whether a `part` is that of a list element's `target`. It then names no piece of the document, but pins the document
+ * to that element, which may have another index by now.
+ */
+export const isPin = (part = ""): boolean => /^[\w-]{43}@[\w.-]+$/.test(part);
+
 export interface EntryRequest {
   /** only entries that match; see `matcher` */
   readonly find?: string;
@@ -66,7 +72,7 @@ export interface EntryPage {
   readonly cursor?: string;
   /**
    * The edits of this type. `add` takes the collection as its target, the others `Entry.target`. The answers of `change`
-   * are `score`, or `value` and perhaps the `path` of the one JSON field that it replaces.
+   * are `score`, or `value` and perhaps the `path` of the one JSON field that it replaces. `delete` takes any number of targets.
    */
   readonly edits: {
     readonly add?: Edit;

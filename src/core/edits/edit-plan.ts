@@ -14,6 +14,14 @@ export function knownLoss(...what: readonly Text[]): Loss {
   return first ? { kind: "known", what: [first, ...rest] } : NO_LOSS;
 }
 
+export const oldValueLoss = (what: Text): Loss => ({ kind: "known", what: [what], isOldValue: true });
+
+const losesOnlyOldValue = (loss: Loss): boolean => loss.kind === "known" && loss.isOldValue === true;
+
+/** Whether the confirmation of a plan would only repeat the old and the new value. */
+export const isRoutine = ({ destroys, sideEffects, warnings = [] }: EditPlan): boolean =>
+  (destroys.kind === "nothing" || losesOnlyOldValue(destroys)) && sideEffects.length + warnings.length === 0;
+
 /** @param why a full sentence that says why the amount is unknown */
 export const unknownLoss = (what: Text, why: Text): Loss => ({ kind: "unknown", what, why });
 
@@ -42,12 +50,13 @@ type PlanEffects = Pick<EditPlan, "summary" | "destroys" | "sideEffects" | "writ
 export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
   const { summary, destroys, sideEffects, writes, warnings = [], detail, review } = plan;
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
+  const isLossShown = losesOnlyOldValue(destroys) && writes.some(({ changes }) => changes?.length);
   const lines = [
     ...(summary ? [summary] : []),
     // That nothing is lost must not precede a side effect, which may be just as permanent.
     ...(destroys.kind === "nothing"
       ? [...sideEffects, ...lossLines(destroys)]
-      : [...lossLines(destroys), ...sideEffects]),
+      : [...(isLossShown ? [] : lossLines(destroys)), ...sideEffects]),
     ...previews.slice(0, MAX_PREVIEWS),
     ...(previews.length > MAX_PREVIEWS
       ? [plural(previews.length - MAX_PREVIEWS, "1 more value is not shown.", "{0} more values are not shown.")]

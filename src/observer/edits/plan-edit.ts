@@ -48,7 +48,9 @@ export function guardApply(
       if (wasClosed && sessions.connection(at) !== planned) throw profileChanged(planned.profile.name);
       return unconfirmedOutcome(error, at);
     });
-    return outcome.rest ? { ...outcome, rest: guardPlan(sessions, at, planned, outcome.rest) } : outcome;
+    const { rest, undo } = outcome;
+    const guard = (plan: EditPlan) => guardPlan(sessions, at, planned, plan);
+    return { ...outcome, ...(rest && { rest: guard(rest) }), ...(undo && { undo: guard(undo) }) };
   };
 }
 

@@ -51,6 +51,8 @@ export type CheckedDraft<Context> = Omit<EditDraft<Context>, "writes" | "compare
 export interface DraftOutcome<Context> extends EditOutcome {
   /** The plan for the remaining work. It holds only previews, so that a failed read-back cannot hide what was done. */
   readonly rest?: CheckedDraft<Context>;
+  /** See `AppliedEdit.undo`. */
+  readonly undo?: CheckedDraft<Context>;
 }
 
 /** The list behind “Show Details”, one line per item; undefined if there is only one line. */
@@ -133,22 +135,29 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     throw new Failure({ code: "unsupported", what: text("{0} has no edit “{1}”.", system, id) });
   };
 
-  const toApply = (run: EditDraft<Context>["run"], reads = false): EditPlan["apply"] => {
+  const toApply = (run: EditDraft<Context>["run"], reads = false, mayRetry = false): EditPlan["apply"] => {
     let begun = false;
     return async (progress, signal) => {
       if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
       begun = true;
-      const { rest, ...outcome } = await withContext({ step: "apply", reads }, signal, (context) =>
+      const { rest, undo, ...outcome } = await withContext({ step: "apply", reads }, signal, (context) =>
         run(context, progress),
-      );
+      ).catch((error: unknown) => {
+        begun = !mayRetry;
+        throw error;
+      });
       forget?.(outcome.changed);
-      return rest ? { ...outcome, rest: toPlan(rest, reads) } : outcome;
+      return {
+        ...outcome,
+        ...(rest && { rest: toPlan(rest, reads) }),
+        ...(undo && { undo: toPlan(undo, reads, true) }),
+      };
     };
   };
 
-  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean): EditPlan => ({
+  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean, mayRetry = false): EditPlan => ({
     ...plan,
-    apply: toApply(run, reads),
+    apply: toApply(run, reads, mayRetry),
   });
 
   type Planner = (context: Context) => Promise<EditDraft<Context>>;

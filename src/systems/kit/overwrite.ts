@@ -1,5 +1,5 @@
 import type { Loss } from "../../core/contract/edit";
-import { knownLoss, NO_LOSS, unknownLoss } from "../../core/edits/edit-plan";
+import { knownLoss, NO_LOSS, oldValueLoss, unknownLoss } from "../../core/edits/edit-plan";
 import { size, type Text, text } from "../../core/text";
 
 /** The size of a smaller value says nothing about what is lost. */
@@ -7,11 +7,9 @@ const MIN_NAMED_BYTES = 1024;
 
 export function overwriteLoss(bytes: number): Loss {
   if (bytes === 0) return NO_LOSS;
-  return knownLoss(
-    bytes < MIN_NAMED_BYTES
-      ? text("Overwrites the current value.")
-      : text("Overwrites the current value ({0}).", size(bytes)),
-  );
+  return bytes < MIN_NAMED_BYTES
+    ? oldValueLoss(text("Overwrites the current value."))
+    : knownLoss(text("Overwrites the current value ({0}).", size(bytes)));
 }
 
 const LINE_FEED = 0x0a;

@@ -54,7 +54,7 @@ export class DecodedDocuments implements TextDocumentContentProvider, Disposable
         if (isClosed) this.known.delete(uri.toString());
       }),
       documents.onDidChangeFile((changes) => {
-        const sources = new Set(changes.map(({ uri }) => uri.with({ query: "" }).toString()));
+        const sources = new Set(changes.flatMap(({ uri }) => [uri, uri.with({ query: "" })]).map(String));
         this.refresh((uri) => sources.has(decodedTarget(uri).source.toString()));
       }),
     ];

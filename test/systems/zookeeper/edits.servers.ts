@@ -156,7 +156,7 @@ describe("edits of ZooKeeper", () => {
     await holder.ask("w", "create", "/service/leader", "EPHEMERAL", Buffer.from("me").toString("base64"));
     assert.match(
       planText(await plan("replaceValue", ["service"], { data: Buffer.from("newer") })),
-      /\? Overwrites the current value\. Data: old → newer/,
+      /\? Data: old → newer/,
     );
     assert.match(
       planText(await plan("delete", ["service"])),

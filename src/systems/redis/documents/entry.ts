@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { DocumentPart } from "../../../core/contract/document";
+import { isPin } from "../../../core/contract/entries";
 import type { Node, Range } from "../../../core/contract/system";
 import { Failure, nothingAt } from "../../../core/failure";
 import { size, text } from "../../../core/text";
@@ -10,6 +11,7 @@ import { arrayIn, bytesIn } from "../client/replies";
 import type { EntryTarget } from "../values/entry-target";
 import type { KeyReader } from "../values/key-reader";
 import type { MemberWriter } from "../values/member-writer";
+import { formatAnchor, readPinned } from "../values/pinned-elements";
 import { readType } from "../values/read-type";
 import { readContent } from "../values/stored-entry";
 import { readSurrounded } from "../values/surroundings";
@@ -46,6 +48,17 @@ export async function readEntry(
   mayBeSaved: boolean,
 ): Promise<DocumentPart> {
   const type = await readType(reader);
+  if (type === "list" && isPin(address.part)) {
+    const pinned = await readPinned(reader, address, name);
+    if (!pinned) throw nothingAt(address);
+    // It is read whole, since a further part would be found by the index alone.
+    const whole = partOfBytes(pinned.content, undefined, {
+      ...range,
+      length: Math.max(range.length, pinned.content.length),
+    });
+    const writable = whole.bytes.length === pinned.content.length;
+    return { ...whole, source: keyValue(reader.key), writable, anchor: formatAnchor(pinned, address.part) };
+  }
   const value = isCollection(type) ? await readContent(reader, type, name) : undefined;
   if (value === undefined) throw nothingAt(address);
   if (type === "stream") return readPiece(address.part, range, () => readStreamEntry(reader, members, name.toString()));
@@ -63,7 +76,7 @@ export async function readEntry(
     ...documentPart,
     source: keyValue(reader.key),
     ...(writable && { writable }),
-    ...(element && { anchor: `@${element.surroundings}` }),
+    ...(element && { anchor: formatAnchor(element) }),
   };
 }
 

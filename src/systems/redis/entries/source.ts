@@ -129,7 +129,7 @@ class Step {
   async list(request: PageRequest, start: EntryRequest["start"]): Promise<StepResult> {
     const cursor = request.cursor ?? (start && (await this.findStart(start, request)));
     const page = await readPage(this.reader, { ...request, cursor });
-    const entries = await this.buildEntries(listEditable(page, request));
+    const entries = await this.buildEntries(listEditable(page, { ...request, cursor }));
     return { entries, cursor: page.cursor, ...(page.isShifted && { warning: SHIFTED }) };
   }
 
@@ -159,7 +159,7 @@ class Step {
     if (hasNames && cursor === undefined) found = await this.exactly(find.trim());
     do {
       const next = await readPage(reader, { ...batch, pattern, cursor });
-      const read = listEditable(next, batch);
+      const read = listEditable(next, { ...batch, cursor });
       if (next.isShifted) warning = SHIFTED;
       for (const [at, entry] of (await this.decode(read)).entries()) {
         const contents = searchesValues ? listContents(entry) : [entry.name];
@@ -250,9 +250,9 @@ class Step {
   }
 }
 
-function listEditable(page: Page, { isDescending }: PageRequest): readonly StoredEntry[] {
+function listEditable(page: Page, { isDescending, cursor }: PageRequest): readonly StoredEntry[] {
   const stored = listStored(page, isDescending);
-  return page.type === "list" ? addSurroundings(stored) : stored;
+  return page.type === "list" ? addSurroundings(stored, cursor === undefined && page.cursor === undefined) : stored;
 }
 
 const noCollection = (name: string): Failure =>

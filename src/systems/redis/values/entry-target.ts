@@ -30,5 +30,5 @@ export function computeVersion(value: FieldValue, type?: CollectionType): string
 /** Commands write the same double differently: ZSCAN has 1.10000000000000009 where ZSCORE has 1.1. */
 export function shortestScore(written: Buffer | string): string {
   const score = Number(written.toString());
-  return Number.isFinite(score) ? `${score}` : written.toString();
+  return Number.isFinite(score) ? `${score}` : written.toString().replace("+inf", "inf");
 }

@@ -1,15 +1,18 @@
 // @needs own:redis python @core
 
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import { type Address, child } from "../../../../src/core/address";
 import type { Answers, EditPlan } from "../../../../src/core/contract/edit";
+import { ANY_VERSION } from "../../../../src/core/contract/entries";
+import { isRoutine } from "../../../../src/core/edits/edit-plan";
 import { isFailure } from "../../../../src/core/failure";
 import { CutProxy } from "../../../support/cut-proxy";
 import { NEVER, say } from "../../../support/session";
-import { Editor, planned, saidBy } from "../edits/editing";
+import { Editor, planned, saidBy, told } from "../edits/editing";
 import { keyAt } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { allEntries, namesOf } from "./read-entries";
@@ -102,6 +105,163 @@ describe("edits of one entry", () => {
       await apply(await editor.save(element, "saved", Buffer.from("changed")));
       assert.equal(await client.lindex("k", index), "saved");
     }
+  });
+
+  const cli = (...command: string[]) =>
+    execFileSync("redis-cli", ["-p", `${server.port}`, "--raw", ...command], { encoding: "latin1" }).slice(0, -1);
+  const list = () => cli("LRANGE", "k", "0", "-1").split("\n");
+  const series = (prefix: string, length: number) => Array.from({ length }, (_, n) => `${prefix}${n}`);
+  const change = async (target: Address, answers: Answers) =>
+    (await editor.do("changeEntry", target, answers)).undo ?? assert.fail("no undo");
+
+  it("changes, undoes, saves and deletes an element that moves before each step", async () => {
+    for (const [length, shift] of [
+      [1, 1],
+      [20, 3],
+      [3_000, 2_100],
+    ] as const) {
+      let expected = series("e", length);
+      await client
+        .multi()
+        .del("k")
+        .rpush("k", ...expected)
+        .exec();
+      const index = Math.floor(length / 2);
+      const [row, document] = [await entry("k", `${index}`), await openElement(index)];
+      const applyMoved = async (plan: EditPlan, old: string, ...now: string[]) => {
+        const pushed = series(`p${expected.length}-`, shift);
+        await client.lpush("k", ...pushed);
+        const outcome = await apply(plan);
+        expected = [...pushed.reverse(), ...expected.flatMap((one) => (one === old ? now : one))];
+        assert.deepEqual(list(), expected);
+        return outcome;
+      };
+      const old = `e${index}`;
+      const { undo } = await applyMoved(await editor.plan("changeEntry", row, { value: "new" }), old, "new");
+      await applyMoved(undo ?? assert.fail(), "new", old);
+      await applyMoved(await editor.save(document, "saved", Buffer.from(old)), old, "saved");
+      await applyMoved(await editor.plan("deleteEntry", await entry("k", `${expected.indexOf("saved")}`)), "saved");
+    }
+  });
+
+  it("keeps the document of a row on its element through shifts and saves", async () => {
+    await client.rpush("k", ...series("e", 30));
+    const row = await entry("k", "12");
+    for (const [old, typed] of [
+      ["e12", "first"],
+      ["first", "second"],
+    ] as const) {
+      await client.lpush("k", `before ${old}`);
+      const { anchor, bytes } = await editor.session.read(row, { offset: 0, length: 1_000, lines: true }, NEVER);
+      assert.equal(`${Buffer.from(bytes)}`, old);
+      await client.lpush("k", `after ${old}`);
+      await apply(await editor.save({ ...row, part: anchor }, typed, bytes));
+    }
+    assert.deepEqual(list().slice(4), series("e", 30).with(12, "second"));
+  });
+
+  it("does not take the twin of a consumed element, whether on another page or made by the edit", async () => {
+    await client.rpush("k", "X", "Y", ...series("e", 300), "X");
+    const row = await entry("k", "0");
+    const undo = await change(await entry("k", "1"), { value: "e200" });
+    await client.lpop("k", 2);
+    await assert.rejects(editor.do("deleteEntry", row), /cannot be told apart/);
+    await assert.rejects(apply(undo), /cannot be told apart/);
+    assert.deepEqual(list(), [...series("e", 300), "X"]);
+  });
+
+  it("undoes to the exact bytes that were overwritten, and keeps each time to live", async () => {
+    const plan = await editor.plan("changeEntry", { ...(await entry("h", "a")), part: ANY_VERSION }, { value: "mine" });
+    await client.hset("h", "a", Buffer.of(0xff, 0, 0x0d));
+    await client.call("HEXPIRE", "h", 5_000, "FIELDS", 1, "a");
+    await client.zadd("z", "0.30000000000000004", "low");
+    for (const key of ["h", "s", "z"]) await client.expire(key, 9_000);
+    await apply((await apply(plan)).undo ?? assert.fail());
+    await apply(await change(await entry("s", "one"), { value: "two" }));
+    await apply(await change(await entry("z", "low"), { score: "inf" }));
+    assert.deepEqual(
+      [cli("HGET", "h", "a"), cli("SMEMBERS", "s"), cli("ZSCORE", "z", "low")],
+      ["\xff\0\r", "one", "0.30000000000000004"],
+    );
+    for (const key of ["h", "s", "z"]) assert.ok(Number(cli("TTL", key)) > 0);
+    assert.ok(Number(cli("HTTL", "h", "FIELDS", "1", "a")) > 0);
+  });
+
+  it("refuses to undo after another client's change", async () => {
+    for (const [key, name, interfere] of [
+      ["h", "a", () => client.hset("h", "a", "theirs")],
+      ["h", "b", () => client.hdel("h", "b")],
+      ["l", "1", () => client.lset("l", 1, "theirs")],
+      ["z", "low", () => client.zincrby("z", 1, "low")],
+      ["s", "one", () => client.sadd("s", "one")],
+    ] as const) {
+      const undo = await change(await entry(key, name), { value: "mine", score: "7" });
+      await interfere();
+      const before = cli("DUMP", key);
+      assert.match(await saidBy(apply(undo)), /^changed.*not undone/);
+      assert.equal(cli("DUMP", key), before);
+    }
+  });
+
+  it("undoes at a second attempt if the server refused the first, but only once", async () => {
+    const undo = await change(await entry("h", "a"), { value: "mine" });
+    await client.config("SET", "min-replicas-to-write", 1);
+    await assert.rejects(apply(undo)).finally(() => client.config("SET", "min-replicas-to-write", 0));
+    await apply(undo);
+    assert.equal(cli("HGET", "h", "a"), "1");
+    await assert.rejects(apply(undo), /already been done/);
+  });
+
+  it("needs a question after a conflict, for another format, and without Undo", async () => {
+    const row = await entry("h", "a");
+    const plan = (target: Address, value: string) => editor.plan("changeEntry", target, { value });
+    const plans = [await plan(row, "2"), await plan({ ...row, part: ANY_VERSION }, "2"), await plan(row, "2\n")];
+    assert.deepEqual(plans.map(isRoutine), [true, false, false]);
+    const large = await plan(row, "a b".repeat(400_000));
+    assert.deepEqual([plans[0]?.hasUndo, large.hasUndo, (await apply(large)).undo], [true, false, undefined]);
+  });
+
+  it("deletes many entries, except those that change before or after the plan", async () => {
+    const names = series("1-", 251).slice(1);
+    for (const [add, interfere, read, left] of [
+      [(n: string) => client.hset("k", n, "v"), (n: string) => client.hset("k", n, "w"), "HKEYS k", "1-1,1-7,1-8"],
+      [(n: string) => client.zadd("k", 1, n), (n: string) => client.zadd("k", 2, n), "ZRANGE k 0 -1", "1-1,1-7,1-8"],
+      [(n: string) => client.sadd("k", n), (n: string) => client.srem("k", n), "SMEMBERS k", "1-1"],
+      [(n: string) => client.xadd("k", n, "f", "v"), (n: string) => client.xdel("k", n), "XRANGE k - +", "1-1,f,v"],
+    ] as const) {
+      await client.del("k");
+      await Promise.all(names.map((name) => add(name)));
+      const rows = (await allEntries(editor.session, "k")).filter((row) => namesOf([row])[0] !== "1-1");
+      await interfere("1-7");
+      const plan = await editor.plan(
+        "deleteEntry",
+        rows.map((row) => row.target()),
+      );
+      assert.match(planned(plan), /^Delete 248 .*1 row is left alone/s);
+      await interfere("1-8");
+      assert.match(told(await apply(plan)), /^Deleted 247 .*\n2 rows are left alone/);
+      assert.equal(
+        `${cli(...read.split(" "))
+          .split("\n")
+          .sort()}`,
+        left,
+      );
+    }
+  });
+
+  it("deletes many elements of a list that moves, and equal ones only while it stands still", async () => {
+    await client.rpush("k", "twin", "twin", "twin", ...series("e", 1_500));
+    const planAfter = async (first: number) =>
+      editor.plan(
+        "deleteEntry",
+        (await allEntries(editor.session, "k")).slice(first).map((row) => row.target()),
+      );
+    const plan = await planAfter(1);
+    await client.multi().lset("k", 50, "theirs").lpush("k", "new").exec();
+    assert.match(told(await apply(plan)), /^Deleted 1,499 elements of k.\n3 rows are left alone/);
+    assert.deepEqual(list(), ["new", "twin", "twin", "twin", "theirs"]);
+    await apply(await planAfter(2));
+    assert.deepEqual(list(), ["new", "twin"]);
   });
 
   it("changes members, scores and streams", async () => {
@@ -279,7 +439,7 @@ describe("edits of one entry", () => {
     );
     assert.match(
       planned(await editor.plan("changeEntry", await entry("z", "low"), { score: "5" })),
-      /Overwrites the score 1\./,
+      /of z\?\nScore: 1 → 5$/,
     );
   });
 

@@ -18,7 +18,7 @@ import { createReader, type RedisEditKind, requireKey } from "../context";
 import { compareNames, listValues, sampleEntries } from "../neighbors";
 import { mayEvict } from "../stored";
 import { addStreamEntry, readIdInputs } from "./add-to-stream";
-import { assertAbsent, changeChecked, collectionType, entryChanged, entryName } from "./edited-entry";
+import { assertAbsent, changeCollection, collectionType, entryChanged, entryName } from "./edited-entry";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
 
 const MEMBER_INPUT: EditInput = { ...VALUE_INPUT, label: text("Member") };
@@ -108,7 +108,7 @@ async function addNamed(
     compared: compareNames(key, [entry.name], names),
     sideEffects: [...missingTtlEffects(ttls ?? []), ...(score ? timeUnitEffects(score, scores) : [])],
     async run(context) {
-      await changeChecked(context, entry, async () => [command]);
+      await changeCollection(context, entry, (reader) => assertAbsent(reader, entry).then(() => [command]));
       return entryChanged(context, target, entry.name, text("Added {0}.", entryName(entry)));
     },
   };

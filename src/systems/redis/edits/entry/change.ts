@@ -1,8 +1,8 @@
-import type { Address } from "../../../../core/address";
+import { type Address, child } from "../../../../core/address";
 import { utf8 } from "../../../../core/bytes";
 import type { EditInput } from "../../../../core/contract/edit";
 import { ANY_VERSION } from "../../../../core/contract/entries";
-import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
+import { NO_LOSS, oldValueLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import { type EditDraft, invalid, requiredContent } from "../../../kit/edits";
@@ -13,12 +13,14 @@ import { lineBreakChange, overwriteLoss, withEviction } from "../../../kit/overw
 import type { RedisEditContext } from "../../keys/edit-context";
 import { computeVersion, shortestScore } from "../../values/entry-target";
 import type { FieldValue } from "../../values/hash-fields";
+import { notePinnedSave, parseAnchor } from "../../values/pinned-elements";
 import { createReader, type RedisEditKind } from "../context";
 import { OVERWRITES_LATER } from "../effects";
-import { fieldTtlEffects, readFieldTtls, restoreFieldTtls } from "../field-ttls";
+import { fieldTtlEffects, readFieldTtls } from "../field-ttls";
 import { mayEvict } from "../stored";
-import { assertAbsent, changeChecked, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
+import { assertAbsent, type EditedEntry, entryName, readEdited } from "./edited-entry";
 import { replaceJsonField } from "./json-field";
+import { fitsUndo, replaceEntry } from "./replace";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -54,13 +56,27 @@ export async function saveEntryPlan(
   content: Uint8Array,
   loaded: Uint8Array,
 ): Promise<Draft> {
-  const [, surroundings = ""] = address.part?.split("@") ?? [];
-  const part = `${computeVersion(Buffer.from(loaded))}@${surroundings}`;
-  const entry = await readEdited(context, [{ ...address, part }]);
-  return { ...(await valuePlan(context, entry, () => Buffer.from(content))), button: text("Save") };
+  const { index, surroundings, pin } = parseAnchor(address.part);
+  const own = computeVersion(Buffer.from(loaded));
+  const target = index ? child({ ...address, path: address.path.slice(0, -1) }, index) : address;
+  const entry = await readEdited(context, [{ ...target, part: surroundings ? `${own}@${surroundings}` : own }]);
+  const build = () => Buffer.from(content);
+  return {
+    ...(await valuePlan(context, entry, build)),
+    button: text("Save"),
+    // The editor has an Undo of its own.
+    hasUndo: false,
+    async run(context) {
+      const { undo, ...outcome } = await replaceEntry(context, entry, build, ({ name, version }) => {
+        if (pin) notePinnedSave({ ...address, part: pin }, { name, version });
+      });
+      return outcome;
+    },
+  };
 }
 
-const MAX_PREFILLED_BYTES = 2_000;
+/** Enough for the 2,000 characters of a cell. */
+const MAX_PREFILLED_BYTES = 6_000;
 
 /** An input box drops line breaks, so other values are replaced by text, a file or the content of an editor. */
 function prefilled(content: FieldValue): EditInput {
@@ -82,7 +98,7 @@ async function valuePlan(
   const fields = type === "hash" ? [name] : [];
   const value = build(content);
   const overwritten = isOneField
-    ? knownLoss(text("Overwrites one field of its JSON."))
+    ? oldValueLoss(text("Overwrites one field of its JSON."))
     : overwriteLoss(old?.length ?? Number(content));
   const loss = old?.equals(value) && entry.version !== ANY_VERSION ? NO_LOSS : overwritten;
   return {
@@ -95,38 +111,30 @@ async function valuePlan(
     writes: [{ label: text("Value"), source: keyValue(key), bytes: value, replaces: old }],
     detail: [],
     button: text("Change"),
-    async run(context) {
-      await changeChecked(context, entry, async (reader, latest = content) => [
-        [type === "hash" ? "HSET" : "LSET", key, name, build(latest)],
-        ...restoreFieldTtls(key, await readFieldTtls(reader, fields)),
-      ]);
-      return entryChanged(context, entry, name, text("Changed {0}.", entryName(entry)));
-    },
+    hasUndo: fitsUndo(content) && fitsUndo(value),
+    run: (context) => replaceEntry(context, entry, build),
   };
 }
 
 function scorePlan(entry: EditedEntry, score: string): Draft {
-  const { key, name, content } = entry;
+  const { content } = entry;
   return {
     question: text("Change the score of {0}?", entryName(entry)),
-    destroys: knownLoss(text("Overwrites the score {0}.", shortestScore(`${content}`))),
+    destroys: oldValueLoss(text("Overwrites the score {0}.", shortestScore(`${content}`))),
     sideEffects: timeUnitEffects(score, [content.toString()]),
     writes: [{ label: text("Score"), text: score, changes: [{ before: shortestScore(`${content}`), after: score }] }],
     detail: [],
     button: text("Change"),
-    async run(context) {
-      await changeChecked(context, entry, async () => [["ZADD", key, score, name]]);
-      return entryChanged(context, entry, name, text("Changed {0}.", entryName(entry)));
-    },
+    hasUndo: true,
+    run: (context) => replaceEntry(context, entry, () => Buffer.from(score)),
   };
 }
 
 async function memberPlan(context: RedisEditContext, entry: EditedEntry, member: Buffer): Promise<Draft> {
   const { db, key, name } = entry;
   if (member.equals(name)) throw invalid(text("There is nothing to change."));
-  const replacement = { ...entry, name: member };
-  await assertAbsent(createReader(context, entry), replacement);
-  const loss = knownLoss(text("Replaces the member {0}.", shownKey(name)));
+  await assertAbsent(createReader(context, entry), { ...entry, name: member });
+  const loss = oldValueLoss(text("Replaces the member {0}.", shownKey(name)));
   return {
     question: text("Change {0}?", entryName(entry)),
     destroys: withEviction(loss, await mayEvict(context, db, key, member.length)),
@@ -134,17 +142,8 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
     writes: [{ label: text("Member"), source: keyValue(key), bytes: member, replaces: name }],
     detail: [],
     button: text("Change"),
-    async run(context) {
-      await changeChecked(context, entry, async (reader) => {
-        await assertAbsent(reader, replacement);
-        // In this order, since a set without members is deleted with its time to live.
-        return [
-          ["SADD", key, member],
-          ["SREM", key, name],
-        ];
-      });
-      return entryChanged(context, entry, name, text("Changed {0}.", entryName(entry)));
-    },
+    hasUndo: fitsUndo(name) && fitsUndo(member),
+    run: (context) => replaceEntry(context, entry, () => member),
   };
 }
 

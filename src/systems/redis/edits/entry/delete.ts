@@ -1,23 +1,23 @@
-import { randomUUID } from "node:crypto";
 import { clip, shown } from "../../../../core/bytes";
 import { knownLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
 import { unsure } from "../../../kit/edits";
 import { shownKey } from "../../../kit/keys/edited-key";
-import type { Command } from "../../allowed";
 import { numberIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { shortestScore } from "../../values/entry-target";
 import { createReader, type RedisEditKind } from "../context";
 import { readStored } from "../stored";
+import { buildRemoval, draftDeletions } from "./delete-many";
 import { changeChecked, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
 
-/** Deletes one entry. */
+/** Deletes entries of one collection. */
 export const entryDeletion: RedisEditKind = {
   form: async () => [],
 
   async draft(context, targets) {
+    if (targets.length > 1) return draftDeletions(context, targets);
     const entry = await readEdited(context, targets);
     const length = (await readStored(createReader(context, entry)))?.length;
     return {
@@ -29,7 +29,7 @@ export const entryDeletion: RedisEditKind = {
       button: text("Delete"),
       async run(context) {
         if (entry.type === "stream") await deleteStreamEntry(context, entry);
-        else await changeChecked(context, entry, async () => buildCommands(entry));
+        else await changeChecked(context, entry, async ({ name }) => buildRemoval(entry, [name]));
         return entryChanged(context, entry, entry.name, text("Deleted {0}.", entryName(entry)));
       },
     };
@@ -51,16 +51,6 @@ function listSideEffects({ type }: EditedEntry, length: number | undefined): rea
   if (type === "stream") return [text("Consumer groups that have not read or acknowledged it will not get it again.")];
   if (length === 1) return [text("It is the last entry, so the key is deleted with its time to live.")];
   return type === "list" ? [text("The elements after it move up by one index.")] : [];
-}
-
-function buildCommands({ type, key, name }: EditedEntry): readonly Command[] {
-  if (type !== "list") return [[type === "hash" ? "HDEL" : type === "set" ? "SREM" : "ZREM", key, name]];
-  // Redis removes elements only by value, which may occur several times.
-  const marker = randomUUID();
-  return [
-    ["LSET", key, name, marker],
-    ["LREM", key, "1", marker],
-  ];
 }
 
 async function deleteStreamEntry(context: RedisEditContext, entry: EditedEntry): Promise<void> {

@@ -9,11 +9,11 @@ import type { Command } from "../../allowed";
 import type { RedisEditContext } from "../../keys/edit-context";
 import type { KeyTarget } from "../../keys/target";
 import { computeVersion, type EntryTarget, entryAddress, parseEntry } from "../../values/entry-target";
+import { findElement, toSeen } from "../../values/find-elements";
 import type { FieldValue } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
 import { readType } from "../../values/read-type";
 import { readContent } from "../../values/stored-entry";
-import { hasSurroundings } from "../../values/surroundings";
 import { isCollection } from "../../values/types";
 import { inTransaction, MAX_ATTEMPTS } from "../commands";
 import { createReader } from "../context";
@@ -41,33 +41,43 @@ export async function readEdited(
   if (!target) throw invalid(text("Choose one entry."));
   const reader = createReader(context, target);
   const type = await collectionType(reader);
-  const version = address?.part ?? "";
-  return { ...target, type, version, content: await unchangedContent(reader, { ...target, type }, version) };
+  return findUnchanged(reader, { ...target, type, version: address?.part ?? "" });
 }
 
 type Named = Pick<EditedEntry, "type" | "key" | "name">;
 
-async function unchangedContent(reader: KeyReader, entry: Named, version: string): Promise<FieldValue> {
-  const content = await readContent(reader, entry.type, entry.name);
-  const mayOverwrite = content !== undefined && (entry.type === "hash" || entry.type === "zset");
-  if (mayOverwrite && version === ANY_VERSION) return content;
-  const [own, surroundings] = version.split("@");
-  const isSame = content !== undefined && computeVersion(content, entry.type) === own;
-  if (isSame && (!surroundings || (await hasSurroundings(reader, Number(`${entry.name}`), surroundings))))
-    return content;
-  throw new Failure({
-    code: "changed",
-    what:
-      content === undefined
-        ? text("Nothing was changed: {0} no longer exists.", entryName(entry))
-        : isSame
-          ? text("Nothing was changed: {0} has other neighbors now, so the list may have shifted.", entryName(entry))
-          : text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
-    fix: mayOverwrite
-      ? text("Refresh, and try again. To overwrite a value that keeps changing, double-click its cell in the table.")
-      : text("Refresh, review the change, and try again."),
-  });
+export type SeenEntry = Omit<EditedEntry, "content">;
+
+/** An element that has moved is returned with its new index. */
+async function findUnchanged(reader: KeyReader, entry: SeenEntry): Promise<EditedEntry> {
+  const { type, name, version } = entry;
+  if (type === "list") {
+    const found = await findElement(reader, entry);
+    if (typeof found !== "string") return { ...entry, ...toSeen(found), content: found.content };
+    // These name no index, since the table may show another one by now.
+    throw refusal(
+      found === "missing"
+        ? text(
+            "Nothing was changed: this element of {0} was changed, removed or moved far away since it was read.",
+            shownKey(entry.key),
+          )
+        : text(
+            "Nothing was changed: {0} may have shifted, and this element cannot be told apart from an equal one.",
+            shownKey(entry.key),
+          ),
+    );
+  }
+  const content = await readContent(reader, type, name);
+  if (content === undefined) throw refusal(text("Nothing was changed: {0} no longer exists.", entryName(entry)));
+  if (version === ANY_VERSION || computeVersion(content, type) === version) return { ...entry, content };
+  throw refusal(
+    text("Nothing was changed: {0} has changed since it was read.", entryName(entry)),
+    text("Refresh, and try again. To overwrite a value that keeps changing, double-click its cell in the table."),
+  );
 }
+
+const refusal = (what: Text, fix = text("Refresh, review the change, and try again.")): Failure =>
+  new Failure({ code: "changed", what, fix });
 
 export async function assertAbsent(reader: KeyReader, entry: Named): Promise<void> {
   if ((await readContent(reader, entry.type, entry.name)) === undefined) return;
@@ -78,20 +88,29 @@ export async function assertAbsent(reader: KeyReader, entry: Named): Promise<voi
   });
 }
 
-/** Runs the commands if the key still has its type, and the entry, unless it is new, still has its content. */
+/** Runs the commands if the key still has its type, and nothing that `prepare` has read has changed. */
+export async function changeCollection(
+  context: RedisEditContext,
+  target: KeyTarget & Pick<Named, "type">,
+  prepare: (reader: KeyReader) => Promise<readonly Command[]>,
+): Promise<void> {
+  const reader = createReader(context, target);
+  const checked = () => assertType(reader, target.type).then(() => prepare(reader));
+  await inTransaction(context, target.db, target.key, checked, MAX_ATTEMPTS);
+}
+
+/** Runs the commands if the entry still has its content. Resolves with the entry as it was just before them. */
 export async function changeChecked(
   context: RedisEditContext,
-  entry: EntryTarget & Named & { readonly version?: string },
-  prepare: (reader: KeyReader, content?: FieldValue) => Promise<readonly Command[]>,
-): Promise<void> {
-  const reader = createReader(context, entry);
-  const checked = async (): Promise<readonly Command[]> => {
-    await assertType(reader, entry.type);
-    if (entry.version !== undefined) return prepare(reader, await unchangedContent(reader, entry, entry.version));
-    await assertAbsent(reader, entry);
-    return prepare(reader);
-  };
-  await inTransaction(context, entry.db, entry.key, checked, MAX_ATTEMPTS);
+  entry: EditedEntry,
+  prepare: (latest: EditedEntry, reader: KeyReader) => Promise<readonly Command[]>,
+): Promise<EditedEntry> {
+  let latest = entry;
+  await changeCollection(context, entry, async (reader) => {
+    latest = await findUnchanged(reader, latest);
+    return prepare(latest, reader);
+  });
+  return latest;
 }
 
 export async function assertType(reader: KeyReader, type: CollectionType): Promise<void> {
