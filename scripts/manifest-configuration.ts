@@ -210,6 +210,11 @@ export function configuration(): Entry {
     ["pageSize", number("pageSize", 500, 10, 500)],
     ["singleTree", { type: "boolean", default: false, markdownDescription: "%setting.singleTree%" }],
     ["liveTrees", liveTreesSchema()],
+    // A workspace must not turn off a confirmation.
+    [
+      "confirmCellEdits",
+      { type: "boolean", scope: "application", default: true, markdownDescription: "%setting.confirmCellEdits%" },
+    ],
     ["hover", { type: "boolean", default: true, markdownDescription: "%setting.hover%" }],
     ["previewSize", number("previewSize", 1024, 16, 16_384)],
     [

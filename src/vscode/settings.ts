@@ -3,6 +3,7 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 
 export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
+const CONFIRM_CELL_EDITS = "confirmCellEdits";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
 export const CHECKPOINT_BEFORE_FIRST_RUN = "changes.checkpointBeforeFirstRun";
 export const EXCLUDED_PLACES = "changes.exclude";
@@ -23,6 +24,9 @@ export const settings = {
     const value = read<string>(LIVE_TREES, "exceptProduction");
     return value === "always" || (value !== "never" && !isProduction);
   },
+  /** False: a routine edit of one cell is not confirmed. Only the user's own settings can say so. */
+  confirmsCellEdits: (): boolean =>
+    workspace.getConfiguration(SECTION).inspect(CONFIRM_CELL_EDITS)?.globalValue !== false,
   /** true: strings in code that are known names have a hover */
   hover: (): boolean => read<boolean>("hover", true),
   /** bytes of one part of a document */
@@ -47,6 +51,12 @@ export const settings = {
 export async function saveProjectSetting(name: string, value: unknown): Promise<void> {
   const target = workspace.workspaceFolders?.length ? ConfigurationTarget.Workspace : ConfigurationTarget.Global;
   await workspace.getConfiguration(SECTION).update(name, value, target);
+}
+
+export async function setConfirmsCellEdits(confirms: boolean): Promise<void> {
+  await workspace
+    .getConfiguration(SECTION)
+    .update(CONFIRM_CELL_EDITS, confirms ? undefined : false, ConfigurationTarget.Global);
 }
 
 function readEntries(name: string): readonly string[] {

@@ -60,9 +60,11 @@ describe("the page of a collection, in the single tree", () => {
   const click = async (key: string) => (await view.row(...at(key))).locator(".monaco-icon-label").click();
   const find = (label: string, text: string) => panel.frame.getByRole("textbox", { name: label }).fill(text);
   const firstRow = () => panel.frame.locator("main .list tbody tr").first();
-  const starts = (...cells: string[]) => panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n] === cell));
+  /** The first cell of a row has its check box. */
+  const starts = (...cells: string[]) =>
+    panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n + 1] === cell));
   const press = async (action: string) => {
-    await firstRow().locator("td").first().click({ button: "right" });
+    await firstRow().locator("[data-cell]").first().click({ button: "right" });
     await panel.frame.getByRole("menuitem", { name: action }).click();
   };
 
@@ -75,7 +77,7 @@ describe("the page of a collection, in the single tree", () => {
     assert.equal(await panel.frame.locator(":focus").count(), 0, "the tree keeps the focus");
     await panel.frame.getByText("moka-pot").first().click();
     await client.rpush("cart", item(11));
-    await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[1] === "<b>cups</b>");
+    await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[2] === "<b>cups</b>");
     await workbench.picture("key");
     await assertAccessible(panel.frame);
   });
@@ -154,7 +156,7 @@ describe("the page of a collection, in the single tree", () => {
     await find("Find a field", "user:41234");
     await starts("user:41234", "41234", "free", "1.50", "true");
     await panel.frame.getByText("1 match", { exact: true }).waitFor();
-    await firstRow().locator("td").first().click();
+    await firstRow().locator("[data-cell]").first().click();
     await panel.frame.locator(".details .json-number", { hasText: "1.50" }).waitFor();
     await panel.button("Exact Text").click();
     assert.equal(await panel.frame.locator(".details pre").last().textContent(), user(41_234));
@@ -203,9 +205,9 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.dialog("Delete");
     await panel.frame.getByText("No field matches.").waitFor();
     await panel.button("Add Field…").click();
-    await workbench.quickInput.answer("user:41234");
-    await workbench.quickInput.pick("Enter Text…");
-    await workbench.quickInput.answer("back");
+    await panel.frame.getByPlaceholder("Field", { exact: true }).fill("user:41234");
+    await panel.frame.getByPlaceholder("Value", { exact: true }).fill("back");
+    await workbench.page.keyboard.press("Enter");
     await workbench.dialog("Add");
     await starts("user:41234", "back");
   });
@@ -235,7 +237,7 @@ describe("the page of a collection, in the single tree", () => {
   });
 
   it("changes a score with the keyboard", async () => {
-    await firstRow().locator("td").first().click();
+    await firstRow().locator('[data-cell="score"]').click();
     await workbench.page.keyboard.press("F2");
     await panel.frame.locator("input.cell-editor").fill("0.1");
     await workbench.page.keyboard.press("Enter");
@@ -250,7 +252,7 @@ describe("the page of a collection, in the single tree", () => {
     await view.action(at("places"), "Open as Table");
     await starts("0", "3684363709426071", "oslo");
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Decode as Coordinates");
-    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(1, 3)}`));
+    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(2, 4)}`));
   });
 
   it("goes to a hash by its name, and shows the time to live and the date of its fields", async () => {
@@ -258,9 +260,9 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.quickInput.asks("Redis: Go to Key…");
     await workbench.quickInput.answer("tokens");
     await panel.has("a date", ([, row]) => /,\d{4}-\d\d-\d\d /.test(`${row}`));
-    await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,,10 d"));
+    await panel.has("ten days", ([row]) => `${row}`.startsWith(",phone,a1,,10 d"));
     await panel.frame.locator(".list table:focus").waitFor();
-    await firstRow().locator("td").first().click();
+    await firstRow().locator("[data-cell]").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();
     await workbench.picture("field-ttl");
   });
@@ -271,7 +273,7 @@ describe("the page of a collection, in the single tree", () => {
     await panel.button("More Actions").click();
     await panel.frame.getByRole("menuitemcheckbox", { name: "Show Times in UTC" }).click();
     await starts("1700000000250-0", "2023-11-14 22:13:20.250", "7", "paid");
-    await firstRow().locator("td").first().click();
+    await firstRow().locator("[data-cell]").first().click();
     await panel.frame.locator(".details .json-name").waitFor();
     await workbench.picture("stream");
   });
@@ -285,9 +287,9 @@ describe("the page of a collection, in the single tree", () => {
     await panel.has("three entries", (rows) => rows.length === 3);
     await panel.search("paid");
     await panel.has("the paid ones", (rows) => rows.length === 2 && rows[0]?.includes("1700000002000-0") === true);
-    await firstRow().locator("td").first().click();
+    await firstRow().locator("[data-cell]").first().click();
     await workbench.picture("entries-search");
-    await firstRow().locator("td").first().dblclick();
+    await firstRow().locator("[data-cell]").first().dblclick();
     await workbench.editorText('"total": "30"');
     await workbench.runCommand("View: Close Editor");
     await panel.button("Count").click();
@@ -305,6 +307,78 @@ describe("the page of a collection, in the single tree", () => {
     await view.titleMenu("Toggle Single Tree");
     await view.pane.waitFor({ state: "detached" });
     await (await workbench.view("Redis")).find(["shop", "db0"]);
+  });
+
+  async function goTo(key: string): Promise<void> {
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Redis: Go to Key…");
+    await workbench.quickInput.asks("Redis: Go to Key…");
+    await workbench.quickInput.answer(key);
+  }
+  const cell = (text: string) => panel.frame.locator("[data-cell]", { hasText: text });
+
+  it("stops asking for single cells on request, and undoes them", async () => {
+    await client.hset("prefs", { color: "red", size: "large" });
+    await goTo("prefs");
+    const change = async (old: string, typed: string) => {
+      await cell(old).click();
+      await workbench.page.keyboard.press("F2");
+      await panel.frame.locator("input.cell-editor").fill(typed);
+      await workbench.page.keyboard.press("Enter");
+    };
+    await change("red", "green");
+    await workbench.dialog("Always Change Cells Without Asking");
+    await change("green", "blue");
+    await starts("color", "blue");
+    await panel.frame.getByRole("grid").first().press("ControlOrMeta+z");
+    await starts("color", "green");
+    await panel.button("Undo the Edit Before").click();
+    await starts("color", "red");
+    assert.equal(await client.hget("prefs", "color"), "red");
+    await panel.button("More Actions").click();
+    await panel.frame.getByRole("menuitem", { name: "Ask Before Changing a Cell" }).click();
+  });
+
+  it("keeps a new row that is refused, and deletes the checked rows", async () => {
+    await panel.button("Add Field…").click();
+    const field = panel.frame.getByPlaceholder("Field", { exact: true });
+    await field.fill("size");
+    await field.press("Enter");
+    await workbench.page.keyboard.insertText("two\nlines");
+    await workbench.page.keyboard.press("Enter");
+    await workbench.dismiss("already exists");
+    await field.fill("note");
+    await workbench.picture("key-new-row");
+    await assertAccessible(panel.frame);
+    await field.press("Enter");
+    await workbench.dialog("Add");
+    await cell("lines").waitFor();
+    for (const at of [0, 2]) await panel.frame.locator("tbody [data-check]").nth(at).click();
+    await panel.button("Delete 2 Fields…").click();
+    await workbench.dialog("Delete");
+    await starts("note");
+    assert.deepEqual(await client.hgetall("prefs"), { note: "two\nlines" });
+  });
+
+  it("opens a long element of a moving list in the editor, and saves it", async () => {
+    const job = (note: string) => `{"note":"${note}"}`;
+    // A list of this length is not followed, so its row keeps the old index.
+    await client.rpush("moving", job("first\\nsecond"), ...Array.from({ length: 1_001 }, (_, n) => job(`${n}`)));
+    await goTo("moving");
+    await cell("second").click();
+    await client.lpush("moving", "a");
+    await workbench.page.keyboard.press("F2");
+    await workbench.editorText("second");
+    await workbench.page.locator(".monaco-editor .view-line", { hasText: '"note": ' }).click();
+    for (const key of ["End", "ArrowLeft", "x"]) await workbench.page.keyboard.press(key);
+    await workbench.page.locator(".tab.active.dirty").waitFor();
+    await client.lpush("moving", "b");
+    await workbench.page.keyboard.press("ControlOrMeta+S");
+    await workbench.dialog("Save");
+    await workbench.page.locator(".tab.active.dirty").waitFor({ state: "detached" });
+    assert.deepEqual(await client.lrange("moving", 0, 3), ["b", "a", job("first\\nsecondx"), job("0")]);
+    await workbench.picture("key-element");
+    await workbench.editorText("secondx");
   });
 
   it("saves an element's document after an append, but not over an equal element after a shift", async () => {

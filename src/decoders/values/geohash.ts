@@ -18,3 +18,10 @@ export function decodeGeohash(score: number): Coordinates | undefined {
   };
   return { longitude: center(1) * 180, latitude: center(0) * MAX_LATITUDE };
 }
+
+/** Lower scores, such as points and times in milliseconds, all lie south of 63° S and west of 135° W. */
+const MIN_LIKELY_SCORE = 2 ** 46;
+
+/** Whether GEOADD may have written a sorted set with these scores. */
+export const mayBeGeohashes = (scores: readonly number[]): boolean =>
+  scores.some((score) => score >= MIN_LIKELY_SCORE) && scores.every((score) => decodeGeohash(score));

@@ -11,7 +11,7 @@ import type {
   EditPlan,
   EditSource,
 } from "../../core/contract/edit";
-import { layOutPlan } from "../../core/edits/edit-plan";
+import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
 import { Failure } from "../../core/failure";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
@@ -29,6 +29,7 @@ import { notify } from "../dialogs";
 import { localize } from "../localize";
 import { type Action, report, toLinkAction } from "../notifications";
 import type { Services } from "../services";
+import { setConfirmsCellEdits, settings } from "../settings";
 import type { ClusterView } from "../tree/cluster-view";
 import { toUri } from "../uris";
 import { allowEditing, ensureEditable } from "./allow-editing";
@@ -83,13 +84,57 @@ export class EditRunner {
    * @returns whether the edit was confirmed and applied completely
    */
   async submit(edit: Edit, targets: readonly Address[], given: Answers = {}): Promise<boolean> {
-    const findProfile = () => targets[0] && this.services.profiles.byId(targets[0].profile);
-    const profile = findProfile();
-    if (!edit.reads && profile?.access === "observe") {
-      await allowEditing(profile);
-      if (findProfile()?.access !== "edit") return false;
-    }
+    const [first] = targets;
+    if (!first || !(edit.reads || (await this.askToAllow(first)))) return false;
     return this.runForm(edit, targets, given);
+  }
+
+  /**
+   * Like `submit`, for what was typed into one cell. The page shows a success and its Undo, so only trouble is reported.
+   * @returns undefined if the edit was not confirmed, or not applied completely
+   */
+  async submitCell(edit: Edit, at: Address, answers: Answers): Promise<AppliedEdit | undefined> {
+    if (!(await this.askToAllow(at))) return undefined;
+    const plan = await this.plan(edit, at, async (_progress, signal) =>
+      (await this.ask(at, async (edits) => edits)).plan(edit.id, [at], answers, signal),
+    );
+    const maySkip = plan.hasUndo === true && !this.mustConfirm(at, plan);
+    let isSkipped = maySkip && !settings.confirmsCellEdits();
+    const stopAsking = {
+      title: l10n.t("Always Change Cells Without Asking"),
+      async run() {
+        await setConfirmsCellEdits(false);
+        isSkipped = true;
+      },
+    };
+    const isConfirmed = !isSkipped && (await this.confirm(edit, at, plan, maySkip ? stopAsking : undefined));
+    return isConfirmed || isSkipped ? this.applyQuietly(edit, at, plan) : undefined;
+  }
+
+  /** Applies the `undo` of an outcome. Reports and resolves like `submitCell`. */
+  async undo(at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
+    requireEditable(this.services.observer, at);
+    if (this.mustConfirm(at, plan) && !(await this.confirm(UNDOING, at, plan))) return undefined;
+    return this.applyQuietly(UNDOING, at, plan);
+  }
+
+  private mustConfirm(at: Address, plan: EditPlan): boolean {
+    return this.services.profiles.byId(at.profile)?.production !== false || !isRoutine(plan);
+  }
+
+  private async applyQuietly(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
+    const outcome = await this.execute(edit, at, plan.apply, withStepsIfSlow);
+    const isComplete = outcome.failed.length === 0 && outcome.left.length === 0;
+    if (!isComplete || outcome.warnings?.length) void this.followUp(edit, at, outcome);
+    return isComplete ? outcome : undefined;
+  }
+
+  /** Resolves with false if the profile stays read-only. */
+  private async askToAllow(at: Address): Promise<boolean> {
+    const profile = this.services.profiles.byId(at.profile);
+    if (profile?.access !== "observe") return true;
+    await allowEditing(profile);
+    return this.services.profiles.byId(at.profile)?.access === "edit";
   }
 
   /** @param asksAll true: advanced inputs are asked for at once */
@@ -228,7 +273,7 @@ export class EditRunner {
 
   /** Reports an outcome, and applies its rest if the user continues. Never rejects. @returns the last outcome */
   private async followUp(edit: EditAction, at: Address, outcome: AppliedEdit, correct?: Action): Promise<EditOutcome> {
-    const { done, failed, left, rest } = outcome;
+    const { done, failed, left, rest, undo } = outcome;
     // Repeating an edit that may have been applied could write twice.
     const isUntouched = done.length === 0 && !failed.some(({ unconfirmed }) => unconfirmed);
     let last: EditOutcome = outcome;
@@ -239,7 +284,9 @@ export class EditRunner {
       },
     };
     const next = resume ?? (isUntouched ? correct : undefined);
-    await this.tell(edit, outcome, next && (failed.length || left.length) ? [next] : []);
+    const actions = next && (failed.length || left.length) ? [next] : [];
+    if (undo) actions.push({ title: l10n.t("Undo"), run: async () => void (await this.undo(at, undo)) });
+    await this.tell(edit, outcome, actions);
     return last;
   }
 
@@ -303,6 +350,7 @@ export const formatTitle = ({ title }: EditAction): string => localize(title).re
 
 /** The edit behind the editor's own “Save”, which no system lists. */
 const SAVING: EditAction = { id: "save", title: text("Save") };
+const UNDOING: EditAction = { id: "undo", title: text("Undo") };
 
 /** Edits do not run in the session pool, which records the connection of other failures. */
 const rethrowAt =

@@ -2,7 +2,7 @@ import type { CountChoices } from "../shared/count";
 import type { Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
 import type { SearchChoices } from "./protocol/search";
-import type { CellEdit, Row } from "./protocol/table";
+import type { CellEdit, NewRow, NewValues, Row } from "./protocol/table";
 import { buildQuery, EVERYTHING, staysPaused } from "./search/choices";
 
 export type DetailsMessage = Extract<ToPanel, { type: "details" }>;
@@ -17,6 +17,7 @@ export interface PanelState {
   /** The IDs of the rows whose box is checked. */
   readonly checked?: ReadonlySet<string>;
   readonly editing?: Editing;
+  readonly adding?: Adding;
   /** milliseconds that the host's clock is ahead of the reader's */
   readonly skew: number;
   readonly status: Status;
@@ -27,6 +28,12 @@ export interface PanelState {
 /** The cell that the user is typing in. */
 export interface Editing extends CellEdit {
   /** True while the host asks for confirmation, or writes. */
+  readonly isSaving?: boolean;
+}
+
+/** The new row that the user is typing in. It keeps its inputs, since the frame loses them if the key vanishes. */
+export interface Adding extends NewRow {
+  readonly values: NewValues;
   readonly isSaving?: boolean;
 }
 
@@ -112,8 +119,9 @@ export class PanelModel {
         break;
       }
       case "edited": {
-        const { editing } = this.state;
-        this.edit(editing && !message.isSaved ? { ...editing, isSaving: false } : undefined);
+        const { editing, adding } = this.state;
+        if (adding?.isSaving) this.add(message.isSaved ? undefined : { ...adding, isSaving: false });
+        else this.edit(editing && !message.isSaved ? { ...editing, isSaving: false } : undefined);
         break;
       }
       case "details":
@@ -147,7 +155,14 @@ export class PanelModel {
     if (!later) this.sendChoices();
   }
 
-  readonly act = (action: string, row: string): void => this.post({ type: "action", action, row });
+  readonly act = (action: string, row: string): void => {
+    const { frame: { newRow } = {}, adding } = this.state;
+    if (action !== newRow?.action) this.post({ type: "action", action, row });
+    else if (!adding) {
+      const values = Object.fromEntries(newRow.inputs.map(({ id, options }) => [id, options?.[0]?.value ?? ""]));
+      this.add({ ...newRow, values });
+    }
+  };
 
   /** Another tab has other rows, so what narrowed or ordered the old ones is dropped. */
   selectTab(tab: string): void {
@@ -169,10 +184,28 @@ export class PanelModel {
   /** Sends the typed text. It stays in its cell until the host has saved it. */
   saveEdit(): void {
     const { editing } = this.state;
-    if (!editing || editing.isSaving) return;
+    if (!editing || this.isSaving) return;
     const { row, column, before, text } = editing;
     this.edit(text === before ? undefined : { ...editing, isSaving: true });
     if (text !== before) this.post({ type: "edit", row, column, before, text });
+  }
+
+  /** Begins, changes or discards the new row. */
+  add(adding: Adding | undefined): void {
+    this.set({ adding });
+  }
+
+  /** Sends the new row. It stays until the host has saved it. */
+  saveAdded(): void {
+    const { adding } = this.state;
+    if (!adding || this.isSaving) return;
+    this.add({ ...adding, isSaving: true });
+    this.post({ type: "add", values: adding.values });
+  }
+
+  /** One text is saved at a time, since the response does not say which. */
+  private get isSaving(): boolean {
+    return Boolean(this.state.editing?.isSaving || this.state.adding?.isSaving);
   }
 
   private changeFrame(frame: Frame): void {

@@ -1,22 +1,28 @@
-import { commands } from "vscode";
-import { type Address, addressFromUriParts, formatAddress } from "../../../core/address";
-import type { Entry } from "../../../core/contract/entries";
+import { commands, l10n } from "vscode";
+import { type Address, addressFromUriParts, formatAddress, parent } from "../../../core/address";
+import { chosenBy } from "../../../core/collections/group-by";
+import type { Answers, Edit } from "../../../core/contract/edit";
+import { type Entry, isPin } from "../../../core/contract/entries";
 import { systemClock } from "../../../core/deadline";
+import { NO_OUTCOME } from "../../../core/edits/edit-plan";
 import { Failure } from "../../../core/failure";
 import { text } from "../../../core/text";
+import { EditHistory } from "../../../features/entries/edit-history";
 import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import {
   FollowedEntries,
   type FollowedSnapshot,
   type FollowObstacle,
 } from "../../../features/entries/followed-entries";
+import type { ListedEntry } from "../../../features/entries/row-identities";
 import { entries as feature, lag } from "../../../features/features";
 import { isSmallCollection, mayReread } from "../../../observer/decoding/follow-mode";
 import type { Observer } from "../../../observer/observer";
 import { findSystem, labelPath } from "../../../systems/index";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import { copyText } from "../../command-kit/copy-value";
-import { SECTION, settings } from "../../settings";
+import { notify } from "../../dialogs";
+import { SECTION, setConfirmsCellEdits, settings } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
@@ -24,6 +30,7 @@ import type { PanelKind } from "../kind";
 import { askStart } from "./ask-start";
 import { saveCell } from "./cell-edit";
 import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-details";
+import { explainUnsaved, findEditable, getChangedColumn } from "./entry-fields";
 import { buildQuery, entryFrame } from "./entry-frame";
 import { entryTable } from "./entry-rows";
 import { PreferredForm } from "./preferred-form";
@@ -31,6 +38,7 @@ import { PreferredForm } from "./preferred-form";
 interface OpenPage {
   readonly address: Address;
   readonly entries: FollowedEntries;
+  readonly history: EditHistory;
   /** Switches between reading the text in the box as a condition and finding it as it is. */
   switchMode(): void;
 }
@@ -88,6 +96,10 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
   const { observer } = services;
   /** The zone in which the pages show local times. The extension may run in another one. */
   let localZone: string | undefined;
+  const listeners = new Set<() => void>();
+  const redraw = () => {
+    for (const listener of listeners) listener();
+  };
   return {
     id: feature.id,
     title: text("Key"),
@@ -95,7 +107,11 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     gone: GONE,
     frame(reader, address, snapshot, choices) {
       if (!choices?.utc) localZone = reader.timeZone;
-      return entryFrame(reader, labelPath(observer.connection(address), address.path), snapshot);
+      return entryFrame(reader, labelPath(observer.connection(address), address.path), snapshot, {
+        view: choices?.view,
+        history: open.get(formatAddress(address))?.history,
+        skipsQuestion: !settings.confirmsCellEdits(),
+      });
     },
     subscribe(address, options) {
       const entries = new FollowedEntries(
@@ -117,7 +133,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
         switched = switched === find ? undefined : find;
         choose();
       };
-      open.set(formatAddress(address), { address, entries, switchMode });
+      open.set(formatAddress(address), { address, entries, history: new EditHistory(), switchMode });
       return {
         get state() {
           return entries.state;
@@ -134,10 +150,26 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       };
     },
     async edit(edit, address, snapshot) {
-      const isSaved = await saveCell(edit, snapshot, (...submitted) => editor.submit(...submitted));
-      const entry = snapshot.entries.find(({ rowId }) => rowId === edit.row);
-      if (isSaved) open.get(formatAddress(address))?.entries.list.refresh(entry);
-      return isSaved;
+      const outcome = await saveCell(edit, snapshot, (...submitted) => editor.submitCell(...submitted));
+      if (!outcome) return false;
+      const page = open.get(formatAddress(address));
+      page?.history.add(outcome);
+      page?.entries.list.refresh(snapshot.entries.find(({ rowId }) => rowId === edit.row));
+      return true;
+    },
+    async add(values, address, { edits: { add } }) {
+      if (!add) throw new Failure({ code: "notFound", what: text("The key no longer exists.") });
+      return submit(address, add, [address], values);
+    },
+    async actOnAll(action, rows, { entries, edits }) {
+      const targets = chosenBy(rows, entries, ({ rowId }) => rowId).map((entry) => entry.target());
+      const key = targets[0] && parent(targets[0]);
+      if (!key || !edits.delete) throw new Failure({ code: "changed", what: GONE });
+      if (action === "delete") await submit(key, edits.delete, targets);
+    },
+    onDidChange(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
     },
     table: entryTable,
     details: entryDetails,
@@ -149,13 +181,14 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
         (one) => one.id === KEY_EDITS.get(action),
       );
       const entry = snapshot?.entries.find((one) => one.rowId === id);
-      const { add, change, delete: remove } = snapshot?.edits ?? {};
-      if (keyEdit) await editor.submit(keyEdit, [address]);
-      else if (action === "add" && add) await editor.submit(add, [address]);
-      else if (action === "change" && change && entry) {
-        if (await editor.submit(change, [entry.target()], {})) list?.refresh(entry);
-      } else if (action === "delete" && remove && entry) await editor.submit(remove, [entry.target()]);
-      else if (action === "open" && entry) await openCurrent({ ...entry.target(), part: undefined });
+      const { add, delete: remove } = snapshot?.edits ?? {};
+      if (keyEdit) await submit(address, keyEdit, [address]);
+      else if ((action === "add" || action === "addFromFile") && add) await submit(address, add, [address]);
+      else if (action === "change" && snapshot && entry) await changeEntry(address, snapshot, entry);
+      else if (action === "delete" && remove && entry) await submit(address, remove, [entry.target()]);
+      else if (action === "open" && entry) await openEntry(entry);
+      else if (action === "undo") await page?.history.undo((plan) => editor.undo(address, plan)).finally(redraw);
+      else if (action === "askAgain") await setConfirmsCellEdits(true).then(redraw);
       else if (action === "document" && snapshot)
         await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
       else if (action === "reveal") await context.reveal(address);
@@ -172,6 +205,37 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       }
     },
   };
+
+  /** Runs an edit that the page of `key` cannot undo. */
+  async function submit(key: Address, edit: Edit, targets: readonly Address[], answers?: Answers): Promise<boolean> {
+    const isApplied = await editor.submit(edit, targets, answers);
+    if (isApplied) open.get(formatAddress(key))?.history.add(NO_OUTCOME);
+    return isApplied;
+  }
+
+  /** Asks for a value of one line in a box. Any other opens in the editor, with the reason if that cannot save it. */
+  async function changeEntry(key: Address, snapshot: EntriesSnapshot, entry: ListedEntry): Promise<void> {
+    const {
+      type,
+      edits: { change },
+    } = snapshot;
+    const replace = async () => {
+      if (change && (await submit(key, change, [entry.target()])))
+        open.get(formatAddress(key))?.entries.list.refresh(entry);
+    };
+    if (findEditable(type, entry, new Map(), getChangedColumn(type))) return replace();
+    const why = explainUnsaved(entry, settings.previewSize());
+    const actions = [
+      { title: l10n.t("Replace Value…"), run: replace },
+      ...(isSmallCollection(snapshot) ? [{ title: l10n.t("Open as JSON"), run: () => openCurrent(key) }] : []),
+    ];
+    await Promise.all([openEntry(entry), why && notify({ severity: "info", lines: [why], actions })]);
+  }
+
+  function openEntry(entry: Entry): Promise<void> {
+    const target = entry.target();
+    return openCurrent(isPin(target.part) ? target : { ...target, part: undefined });
+  }
 
   function openCurrent(address: Address): Promise<void> {
     services.documents.refreshAt(address);

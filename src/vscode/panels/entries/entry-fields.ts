@@ -1,5 +1,7 @@
 // What the cells of an entry hold: the fields of its value, and the texts that can be edited in place.
+import { survivesEditing } from "../../../core/bytes";
 import type { CollectionType, Entry, EntryContent } from "../../../core/contract/entries";
+import { type Text, text } from "../../../core/text";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { parseJson } from "../../../decoders/values/json";
 import { FIELD } from "../../../webview/panel/protocol/table";
@@ -47,6 +49,33 @@ export function findEditable(
   if (text === undefined || text.length > MAX_EDITED_LENGTH || /[\p{Cc}\p{Cs}\u2028\u2029]/u.test(text))
     return undefined;
   return { text, path: field?.path };
+}
+
+/** The column with what “Change…” changes. */
+export const getChangedColumn = (type: CollectionType): string =>
+  type === "zset" ? "score" : type === "set" ? "name" : "value";
+
+/** Why nothing edits the cells of a column. Undefined if they hold the value, or a part of it. */
+export function explainFixedColumn(type: CollectionType, column: string): Text | undefined {
+  if (type === "stream") return text("Redis cannot change an entry of a stream.");
+  const isField = column.startsWith(FIELD);
+  if (column === getChangedColumn(type) || (isField && type !== "zset")) return undefined;
+  if (column === "name" || isField) return text("Redis cannot rename this. Add a new row, and delete this one.");
+  if (column === "ttl") return text("To change a field's time to live, run HEXPIRE in the console.");
+  if (type === "zset") return text("This follows from the score. Edit that instead.");
+  return column === "position"
+    ? text("The index follows from the order of the list.")
+    : text("This follows from the value. Edit that instead.");
+}
+
+/** Why the document of an entry cannot be saved. Undefined if it can. */
+export function explainUnsaved({ value }: Entry, maxBytes: number): Text | undefined {
+  if (!value) return text("A member cannot be saved from its own editor. Replace it, or edit the key as JSON.");
+  if (value.isTruncated || value.size > maxBytes) return text("This value is too large to be saved from the editor.");
+  if (value.format) return text("This value is shown decoded ({0}), and cannot be saved in that form.", value.format);
+  return survivesEditing(Buffer.from(value.text))
+    ? undefined
+    : text("This value has line endings or control characters that the editor would change.");
 }
 
 function formatScalar(value: Decoded): string | undefined {

@@ -1,5 +1,7 @@
 import type { CollectionType } from "../../../core/contract/entries";
 import { type LocaleContext, type Text, text, timestamp } from "../../../core/text";
+import { mayBeGeohashes } from "../../../decoders/values/geohash";
+import type { EditHistory } from "../../../features/entries/edit-history";
 import type { EntriesSnapshot, EntryQuery } from "../../../features/entries/entry-list";
 import type { FollowedSnapshot, FollowObstacle } from "../../../features/entries/followed-entries";
 import { parseExpression } from "../../../features/search/expression";
@@ -9,6 +11,7 @@ import { isCondition } from "../../../webview/panel/search/is-condition";
 import type { Action } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
+import { buildNewRow, buildSelection, describeLastEdit } from "./edit-controls";
 import { buildHeading } from "./entry-heading";
 
 type Named = readonly [id: string, label: Text];
@@ -79,8 +82,21 @@ export function buildQuery({ filter, view }: Choices, timeZone: string | undefin
   return { find, condition, inValues: view === "values", reversed: view === "reversed" };
 }
 
+/** What a frame depends on besides the snapshot. */
+interface PageState {
+  readonly view?: string;
+  readonly history?: EditHistory;
+  /** True: the user has turned off the question for single cells. */
+  readonly skipsQuestion?: boolean;
+}
+
 /** @param path the labels of the database and the key */
-export function entryFrame(reader: LocaleContext, path: readonly string[], snapshot?: FollowedSnapshot): FrameParts {
+export function entryFrame(
+  reader: LocaleContext,
+  path: readonly string[],
+  snapshot?: FollowedSnapshot,
+  { view, history, skipsQuestion }: PageState = {},
+): FrameParts {
   const write = new TableWriter(reader);
   const frame = {
     heading: buildHeading(write, path, snapshot),
@@ -89,15 +105,32 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
   };
   if (!snapshot) return { ...frame, readsOnce: true, columns: [], actions: [] };
   const { type, edits, query, dropped, obstacle } = snapshot;
-  const { find, views, goTo } = LAYOUTS[type];
+  const { find, goTo } = LAYOUTS[type];
+  const views = LAYOUTS[type].views.filter(
+    ([id]) => id !== "coordinates" || id === view || mayBeGeohashes(snapshot.entries.map(({ score }) => Number(score))),
+  );
   const action = (id: string, label: Text | undefined, more: Partial<Action> = {}): Action[] =>
     label ? [{ id, label: write.say(label), ...more }] : [];
   const isLater = dropped > 0 || (query.start !== undefined && !query.find);
-  const follow = obstacle === "trace" ? text("Follow Changes (Leaves a Trace)") : text("Follow Changes");
-  const places = query.find ? [] : goTo.flatMap(([id, label]) => action(id, label));
+  const follow = obstacle === "trace" ? text("Live (Leaves a Trace)") : text("Live");
+  const toolbar = [
+    ...(type === "stream" ? action("showLag", text("Consumer Groups")) : []),
+    ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
+    ...(obstacle && obstacle !== "stopped"
+      ? action("follow", follow, { icon: "play", title: write.say(OBSTACLES[obstacle]) })
+      : []),
+  ];
+  const selection = buildSelection(snapshot, write);
+  const menu = [
+    // The button for the matches takes the place of the toolbar's.
+    ...(query.find && selection ? toolbar : []),
+    ...(query.find ? [] : goTo.flatMap(([id, label]) => action(id, label))),
+    ...(frame.heading.menu ?? []),
+    ...(skipsQuestion ? action("askAgain", text("Ask Before Changing a Cell")) : []),
+  ];
   return {
     ...frame,
-    heading: { ...frame.heading, menu: [...places, ...(frame.heading.menu ?? [])] },
+    heading: { ...frame.heading, menu },
     readsOnce: obstacle !== undefined,
     filterLabel: write.say(find),
     filterMode: describeMode(query, write),
@@ -109,13 +142,10 @@ export function entryFrame(reader: LocaleContext, path: readonly string[], snaps
       ...action("delete", edits.delete?.title, { icon: "trash", isDelete: true }),
       ...action("open", text("Open in Editor"), { icon: "go-to-file", hasLabel: true }),
     ],
-    toolbar: [
-      ...(type === "stream" ? action("showLag", text("Consumer Groups")) : []),
-      ...(isLater ? action("firstRows", text("First Rows"), { icon: "arrow-up" }) : []),
-      ...(obstacle && obstacle !== "stopped"
-        ? action("follow", follow, { icon: "pulse", title: write.say(OBSTACLES[obstacle]) })
-        : []),
-    ],
+    toolbar,
+    selection,
+    newRow: buildNewRow(snapshot, write),
+    lastEdit: history && describeLastEdit(history, write),
   };
 }
 

@@ -41,6 +41,7 @@ export function buildHeading(write: TableWriter, path: readonly string[], snapsh
     buttons: [action("document", text("Open as JSON"), "json"), action("deleteKey", text("Delete Key…"), "trash")],
     menu: [
       ...(add && edits.isReadOnly ? [add] : []),
+      ...(add && type !== "stream" ? [action("addFromFile", text("Add from a File…"))] : []),
       action("rename", text("Rename…")),
       action("reveal", text("Show in Tree")),
     ],

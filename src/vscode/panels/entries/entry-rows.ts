@@ -1,4 +1,5 @@
 import { clip } from "../../../core/bytes";
+import { getOrCreate } from "../../../core/collections/group-by";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
 import { TimeSlice } from "../../../core/deadline";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
@@ -12,7 +13,7 @@ import { type Cell, FIELD, type Fields, type Row } from "../../../webview/panel/
 import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, markWhitespace, type RowFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
-import { findEditable, listEntryFields } from "./entry-fields";
+import { explainFixedColumn, findEditable, listEntryFields } from "./entry-fields";
 
 /** IDs outside the years 2001 to 2286 are taken for counters. */
 const TIME_ID = /^([1-9]\d{12})-/;
@@ -26,8 +27,10 @@ export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Prom
   const isRecord = type === "hash" && !snapshot.query.find && !haveCommonField(values);
   const selected = isRecord ? undefined : (view.fieldColumns ?? new FieldColumns()).select(values, view.choices.fields);
   const fields = selected?.offered.length ? selected : undefined;
+  const insteads = new Map<string, Instead>();
+  const instead = (column: string) => getOrCreate(insteads, column, () => findInstead(snapshot, column, write));
   return {
-    rows: await writeRows(parsed, ([entry, own]) => buildRow(entry, own, fields, snapshot, write)),
+    rows: await writeRows(parsed, ([entry, own]) => buildRow(entry, own, fields, snapshot, write, instead)),
     facets: [],
     fields,
     takenAt,
@@ -36,6 +39,13 @@ export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Prom
     extent: describeExtent(snapshot, write),
     isPartial: isPartial(snapshot),
   };
+}
+
+type Instead = Extract<Cell, { text: string }>["instead"];
+
+function findInstead({ type }: EntriesSnapshot, column: string, write: TableWriter): Instead {
+  const whyNot = explainFixedColumn(type, column);
+  return whyNot ? { whyNot: write.say(whyNot) } : { action: "change" };
 }
 
 async function parseEntries(entries: readonly ListedEntry[]): Promise<(readonly [ListedEntry, RowFields])[]> {
@@ -101,6 +111,7 @@ function buildRow(
   columns: Fields | undefined,
   snapshot: EntriesSnapshot,
   write: TableWriter,
+  instead: (column: string) => Instead,
 ): Row {
   const { id, name, value, fields, position, score, expiresAt } = entry;
   const cells: Record<string, Cell> = columns ? buildFieldCells(own, columns) : {};
@@ -134,7 +145,11 @@ function buildRow(
     const shown = typeof cell === "string" ? { text: cell } : cell;
     if (!("text" in shown)) continue;
     const title = column.startsWith(FIELD) ? readAsDate(shown.text, write)?.text : undefined;
-    cells[column] = { ...shown, ...(edit !== undefined && { edit }), ...(title && { title }) };
+    cells[column] = {
+      ...shown,
+      ...(edit === undefined ? { instead: instead(column) } : { edit }),
+      ...(title && { title }),
+    };
   }
   return { id: entry.rowId, changedAt: entry.changedAt, cells, actions: listActions(entry, snapshot) };
 }

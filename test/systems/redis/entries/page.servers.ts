@@ -5,9 +5,13 @@ import { gzipSync } from "node:zlib";
 import type { Redis } from "ioredis";
 import { valkeyProgram } from "../../../../dev/servers/valkey";
 import { ANY_VERSION } from "../../../../src/core/contract/entries";
+import { EditHistory } from "../../../../src/features/entries/edit-history";
 import type { EntryQuery } from "../../../../src/features/entries/entry-list";
 import { FollowedEntries, type FollowObstacle } from "../../../../src/features/entries/followed-entries";
 import { saveCell } from "../../../../src/vscode/panels/entries/cell-edit";
+import { explainUnsaved } from "../../../../src/vscode/panels/entries/entry-fields";
+import { entryFrame } from "../../../../src/vscode/panels/entries/entry-frame";
+import { entryTable } from "../../../../src/vscode/panels/entries/entry-rows";
 import { eventually } from "../../../support/eventually";
 import { ManualClock } from "../../../support/manual-clock";
 import { NEVER, say } from "../../../support/session";
@@ -61,11 +65,11 @@ describe("the page of a collection", () => {
     const edit = (at: number, column: string, before: string) => {
       const row = shown().entries[at]?.rowId ?? "";
       return (text: string, meanwhile?: () => Promise<unknown>) =>
-        saveCell({ row, column, before, text }, shown(), async ({ id }, targets, answers) => {
-          const plan = await editor.edits.plan(id, targets, answers, NEVER);
+        saveCell({ row, column, before, text }, shown(), async ({ id }, target, answers) => {
+          const plan = await editor.edits.plan(id, [target], answers, NEVER);
           seen.plans.push(planned(plan));
           await meanwhile?.();
-          return (await plan.apply(() => {}, NEVER)).done.length > 0;
+          return plan.apply(() => {}, NEVER);
         });
     };
     page.list.select(query);
@@ -156,11 +160,11 @@ describe("the page of a collection", () => {
     const { edit, tick } = await open();
     const [first, second] = [edit(0, "field:tries", "1"), edit(1, "field:tries", "1")];
     await client.lpop("k");
-    await assert.rejects(second("9"), { code: "changed" });
+    await assert.rejects(first("9"), { code: "changed" });
     await tick();
     await assert.rejects(first("9"), { code: "changed" });
-    await second("9");
-    assert.deepEqual(await elements(), [job(1, 9), job(2)]);
+    await second("9", () => client.lpush("k", job(3)));
+    assert.deepEqual(await elements(), [job(3), job(1, 9), job(2)]);
   });
 
   it("does not take an equal element that has moved to the index", async () => {
@@ -174,6 +178,74 @@ describe("the page of a collection", () => {
       await client.lpop("k", 2);
       await save("mine");
       assert.deepEqual(await elements(), ["x", "y", "mine", "z", "z"]);
+    }
+  });
+
+  const reader = { locale: "en", now: 0, timeZone: "UTC", translate: (message: string) => message };
+  const readFrame = async (query?: EntryQuery) => entryFrame(reader, ["db0", "k"], (await open(query)).shown());
+
+  it("edits each cell in place or in the editor, or says why not", async () => {
+    await client.hset("k", {
+      a: "short",
+      b: "two\nlines",
+      c: "long ".repeat(500),
+      d: Buffer.of(0xff, 0),
+      e: "a\r\nb\n",
+    });
+    const snapshot = (await open()).shown();
+    const choices = { filter: "", facets: {}, intervalMs: 1_000, paused: false, utc: true };
+    const { rows } = await entryTable(snapshot, { reader, connection: keyAt(0, "k"), choices });
+    for (const [
+      at,
+      {
+        cells: { value, ...others },
+      },
+    ] of rows.entries()) {
+      assert.match(JSON.stringify(value), at ? /"instead":{"action":"change"}/ : /"edit":"short"/);
+      for (const cell of Object.values(others)) assert.match(JSON.stringify(cell), /"whyNot":"\w/);
+    }
+    assert.deepEqual(
+      snapshot.entries.map((entry) => !explainUnsaved(entry, 1 << 20)),
+      [true, true, true, false, false],
+    );
+  });
+
+  it("offers to delete the matches only if it has all of them", async () => {
+    await client.rpush("k", ...numbers(5_000).map((n) => `job${n}`));
+    const label = async (find: string) => (await readFrame({ find })).selection?.[0]?.matching?.label;
+    assert.deepEqual(
+      [await label(""), await label("job"), await label("job499")],
+      [undefined, "Delete {0} Loaded…", "Delete {0} Matching…"],
+    );
+  });
+
+  it("offers coordinates for places, but not for points or times", async () => {
+    const isOffered = async () => (await readFrame()).views?.some(({ id }) => id === "coordinates");
+    await client.zadd("k", 4_200, "points", 1_767_225_600_000, "time");
+    assert.equal(await isOffered(), false);
+    await client.multi().del("k").geoadd("k", -176.56, -43.95, "Chatham Islands").exec();
+    assert.equal(await isOffered(), true);
+  });
+
+  it("undoes edits from the newest, and goes on after one whose value has changed", async () => {
+    await client.hset("k", { a: "1", b: "1" });
+    const { edit, tick } = await open();
+    const history = new EditHistory();
+    for (const [at, before, typed] of [
+      [0, "1", "2"],
+      [0, "2", "3"],
+      [1, "1", "2"],
+    ] as const) {
+      history.add((await edit(at, "value", before)(typed)) ?? assert.fail());
+      await tick();
+    }
+    await client.hset("k", "b", "theirs");
+    const undo = () => history.undo((plan) => plan.apply(() => {}, NEVER));
+    await assert.rejects(undo(), { code: "changed" });
+    await history.undo(async () => undefined);
+    for (const a of ["2", "1", "1"]) {
+      await undo();
+      assert.deepEqual(await client.hgetall("k"), { a, b: "theirs" });
     }
   });
 
