@@ -1,7 +1,7 @@
 // Writes a new value, score or member, and plans the way back, which is the same checked write with the old bytes.
 import { oldValueLoss } from "../../../../core/edits/edit-plan";
 import { listChanges } from "../../../../core/edits/value-changes";
-import { Failure, hasCode } from "../../../../core/failure";
+import { asFailure, Failure, hasCode } from "../../../../core/failure";
 import { text } from "../../../../core/text";
 import type { CheckedDraft, DraftOutcome } from "../../../kit/edits";
 import type { Command } from "../../allowed";
@@ -10,6 +10,7 @@ import { computeVersion, shortestScore } from "../../values/entry-target";
 import { type FieldValue, MAX_FIELD_BYTES } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
 import { readSurrounded } from "../../values/surroundings";
+import { MAX_ATTEMPTS } from "../commands";
 import { readFieldTtls, restoreFieldTtls } from "../field-ttls";
 import { assertAbsent, changeChecked, type EditedEntry, entryChanged, entryName } from "./edited-entry";
 
@@ -74,16 +75,21 @@ function draftUndo(written: EditedEntry, now: Buffer, old: Buffer): CheckedDraft
     detail: [],
     button: text("Undo"),
     async run(context) {
-      const found = await changeChecked(context, written, (latest, reader) => prepareWrite(reader, latest, old)).catch(
-        explainRefusal,
-      );
+      let passedChecks = 0;
+      const found = await changeChecked(context, written, async (latest, reader) => {
+        const commands = await prepareWrite(reader, latest, old);
+        passedChecks++;
+        return commands;
+      }).catch((error: unknown) => explainRefusal(error, passedChecks === MAX_ATTEMPTS));
       return entryChanged(context, found, found.name, text("Undid the change to {0}.", entryName(found)));
     },
   };
 }
 
-/** The usual advice, to refresh and try again, does not help an undo. */
-function explainRefusal(error: unknown): never {
-  if (!(error instanceof Failure) || !hasCode(error, "changed")) throw error;
-  throw new Failure({ code: "changed", what: text("The change was not undone."), why: error.what });
+/** The usual advice, to refresh and try again, does not help an undo. Only a busy key is worth another attempt. */
+function explainRefusal(error: unknown, isOnlyBusy: boolean): never {
+  if (!hasCode(error, "changed")) throw error;
+  const { what: why, fix } = asFailure(error);
+  const what = text("The change was not undone.");
+  throw new Failure(isOnlyBusy ? { code: "unavailable", what, why, fix } : { code: "changed", what, why });
 }
