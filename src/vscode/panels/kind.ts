@@ -7,7 +7,7 @@ import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Content, Frame } from "../../webview/panel/protocol/messages";
 import type { Query } from "../../webview/panel/protocol/search";
 import type { Section } from "../../webview/panel/protocol/sections";
-import type { CellEdit, Row } from "../../webview/panel/protocol/table";
+import type { CellEdit, NewValues, Row } from "../../webview/panel/protocol/table";
 import type { FieldColumns } from "./field-columns";
 
 /**
@@ -64,6 +64,8 @@ export interface TabKind<S> {
   act(action: string, row: string, connection: Address, snapshot: S | undefined, reader: LocaleContext): Promise<void>;
   /** Plans, confirms and saves what was typed into a cell. Resolves with true if it was saved. */
   edit?(edit: CellEdit, connection: Address, snapshot: S): Promise<boolean>;
+  /** The same for what was typed into `Frame.newRow`. */
+  add?(values: NewValues, connection: Address, snapshot: S): Promise<boolean>;
   /** Runs one of `allActions` or `selection` on these rows. @param open the row whose details are shown */
   actOnAll?(action: string, rows: readonly string[], snapshot: S, open?: string): Promise<void>;
 }

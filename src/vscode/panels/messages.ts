@@ -111,6 +111,7 @@ const message = v.variant("type", [
     isRestored: v.fallback(v.boolean(), false),
   }),
   v.object({ type: v.literal("action"), action: string, row: string }),
+  v.object({ type: v.literal("add"), values: v.record(string, string) }),
   v.object({ type: v.literal("edit"), row: string, column: string, before: string, text: string }),
   v.object({ type: v.literal("cell"), action: v.picklist(["copy", "filter", "find"]), row: string, column: string }),
   v.object({ type: v.literal("actionOnAll"), action: string, rows: strings }),

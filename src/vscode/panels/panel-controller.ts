@@ -164,6 +164,9 @@ export class PanelController<S> {
       case "edit":
         this.edit(message);
         break;
+      case "add":
+        this.save((snapshot) => this.kind.add?.(message.values, this.connection, snapshot));
+        break;
       case "actionOnAll":
         this.actOnAll(message.action, message.rows);
         break;
@@ -267,12 +270,16 @@ export class PanelController<S> {
   }
 
   private edit({ row, column, before, text }: CellEdit): void {
+    this.save((snapshot) => this.kind.edit?.({ row, column, before, text }, this.connection, snapshot));
+  }
+
+  /** Tells the webview in any case whether it may drop the typed text. */
+  private save(write: (snapshot: S) => Promise<boolean> | undefined): void {
     const { snapshot } = this.state;
     this.host.attempt(async () => {
       let isSaved = false;
       try {
-        if (snapshot !== undefined && this.kind.edit)
-          isSaved = await this.kind.edit({ row, column, before, text }, this.connection, snapshot);
+        if (snapshot !== undefined) isSaved = (await write(snapshot)) ?? false;
       } finally {
         this.host.refocus?.();
         this.host.post({ type: "edited", isSaved });

@@ -5,8 +5,10 @@ import { Icon } from "../shared/icons";
 import { figure, fill } from "../shared/text";
 import { withoutEmptyColumns } from "./column-widths";
 import { usePanel } from "./hooks";
+import { LastEdit } from "./last-edit";
 import { isNarrowed } from "./lines";
 import type { LinesProps, PanelModel, PanelProps } from "./model";
+import { NewRowEditor } from "./new-row";
 import type { Frame } from "./protocol/messages";
 import type { Column, Fields, Sort } from "./protocol/table";
 import { Table } from "./table";
@@ -68,6 +70,7 @@ export function MainTable({
             }
             editor={{ editing, onChange: (next) => model.edit(next), onSave: () => model.saveEdit() }}
             onOpen={(row) => model.choose({ open: row })}
+            renderFirstRow={state.adding && (() => <NewRowEditor model={model} adding={state.adding} />)}
             onFold={onFold}
             onAction={model.act}
             onCopy={(row) => model.post({ type: "copy", rows: [row] })}
@@ -92,6 +95,7 @@ export function MainTable({
           <p>{whyNot}</p>
         </div>
       ) : null}
+      <LastEdit model={model} state={state} frame={frame} />
       <Note icon="info" content={editing ? words.editing : describePartial({ state, frame })} />
     </>
   );

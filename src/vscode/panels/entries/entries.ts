@@ -1,5 +1,5 @@
 import { commands, l10n } from "vscode";
-import { type Address, addressFromUriParts, formatAddress, parent } from "../../../core/address";
+import { type Address, addressFromUriParts, formatAddress, toParentAddress } from "../../../core/address";
 import { chosenBy } from "../../../core/collections/group-by";
 import type { Answers, Edit } from "../../../core/contract/edit";
 import { type Entry, isPin } from "../../../core/contract/entries";
@@ -163,7 +163,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     },
     async actOnAll(action, rows, { entries, edits }) {
       const targets = chosenBy(rows, entries, ({ rowId }) => rowId).map((entry) => entry.target());
-      const key = targets[0] && parent(targets[0]);
+      const key = targets[0] && toParentAddress(targets[0]);
       if (!key || !edits.delete) throw new Failure({ code: "changed", what: GONE });
       if (action === "delete") await submit(key, edits.delete, targets);
     },

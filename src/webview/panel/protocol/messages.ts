@@ -3,7 +3,18 @@ import type { Words } from "../words";
 import type { Overview } from "./overview";
 import type { Query, SearchChoices, SearchView } from "./search";
 import type { Section, Sentence } from "./sections";
-import type { CellAction, CellEdit, Column, Facet, Fields, Row, SelectionAction, Sort } from "./table";
+import type {
+  CellAction,
+  CellEdit,
+  Column,
+  Facet,
+  Fields,
+  NewRow,
+  NewValues,
+  Row,
+  SelectionAction,
+  Sort,
+} from "./table";
 
 /**
  * The messages between the extension host and the webview of a panel; both sides compile this folder.
@@ -75,6 +86,9 @@ export interface Frame {
   readonly selection?: readonly SelectionAction[];
   /** Buttons at the end of the toolbar while no row is checked. They send "action" with an empty row id. */
   readonly toolbar?: readonly Action[];
+  readonly newRow?: NewRow;
+  /** What the last edit of a cell did, and the action that Ctrl+Z runs. It is sent with an empty row ID. */
+  readonly lastEdit?: { readonly text: string; readonly undo?: Action };
   readonly intervals: readonly { readonly ms: number; readonly label: string }[];
   /** the webview's own words, by the keys of `WORDS` */
   readonly words: Words;
@@ -152,7 +166,7 @@ export type ToPanel =
     } & Content)
   /** Replaces the frame while there are no rows yet. */
   | { readonly type: "frameChanged"; readonly frame: Frame }
-  /** The response to "edit". A text that was not saved stays in its cell's input. */
+  /** The response to "edit" and "add". A text that was not saved stays in its cell's input. */
   | { readonly type: "edited"; readonly isSaved: boolean }
   | {
       readonly type: "details";
@@ -221,6 +235,7 @@ export type FromPanel =
   | { readonly type: "more"; readonly place: string; readonly isAlways?: boolean }
   | { readonly type: "action"; readonly action: string; readonly row: string }
   | ({ readonly type: "edit" } & CellEdit)
+  | { readonly type: "add"; readonly values: NewValues }
   | { readonly type: "cell"; readonly action: CellAction; readonly row: string; readonly column: string }
   /** one of `Frame.allActions` or `Frame.selection` */
   | { readonly type: "actionOnAll"; readonly action: string; readonly rows: readonly string[] }

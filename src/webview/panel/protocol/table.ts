@@ -187,3 +187,20 @@ export interface CellEdit {
   readonly before: string;
   readonly text: string;
 }
+
+/** The row that the user fills in to add an entry. */
+export interface NewRow {
+  /** The ID of the heading's action that opens it. */
+  readonly action: string;
+  /** Each is a text, or a choice if it has options. `grow` is its share of the width. */
+  readonly inputs: readonly {
+    readonly id: string;
+    readonly label: string;
+    readonly grow: number;
+    readonly options?: readonly { readonly value: string; readonly label: string }[];
+  }[];
+  readonly words: { readonly save: string; readonly cancel: string };
+}
+
+/** What was typed into a new row, by the IDs of its inputs. */
+export type NewValues = Readonly<Record<string, string>>;
