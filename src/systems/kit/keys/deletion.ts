@@ -1,5 +1,6 @@
 import type { Address } from "../../../core/address";
 import { utf8 } from "../../../core/bytes";
+import { chunks } from "../../../core/collections/chunks";
 import { groupBy } from "../../../core/collections/group-by";
 import type { EditStep, Loss } from "../../../core/contract/edit";
 import { knownLoss } from "../../../core/edits/edit-plan";
@@ -8,7 +9,7 @@ import { count, plural, size, type Text, text, verbatim } from "../../../core/te
 import { type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
 import { compareBytes } from "../names/arena";
 import {
-  changedBy,
+  changedByMany,
   type EditedKey,
   gone,
   type KeyAt,
@@ -20,15 +21,13 @@ import {
 
 /** number of keys per batch */
 const AT_ONCE = 500;
-/** max number of deleted keys whose open documents are refreshed */
-const DOCUMENTS = 1_000;
 const MAX_NAMED_KEYS = 5;
 
 export interface KeyRemoval<Context extends KeyEditContext, Key extends EditedKey> {
   readonly keyAt: KeyAt<Key>;
   /** What each key holds now: "hash, 12 fields". Undefined for a key that does not exist. */
   contents(context: Context, keys: readonly Key[]): Promise<readonly (Text | undefined)[]>;
-  /** Deletes a batch of keys. Returns for each key whether it existed, or why it was not deleted. */
+  /** Deletes a batch of keys of one database. Returns for each key whether it existed, or why it was not deleted. */
   remove(context: Context, keys: readonly Key[]): Promise<readonly (boolean | Failure)[]>;
 }
 
@@ -76,7 +75,7 @@ function buildReview(keys: readonly Uint8Array[]) {
   return { title: text("Keys to delete"), text: names.join("\n"), names };
 }
 
-/** Deletes exactly these keys of one database, and reports each that was not deleted. */
+/** Deletes exactly these keys, and reports each that was not deleted. */
 async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
   removal: KeyRemoval<Context, Key>,
   context: Context,
@@ -88,8 +87,9 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
   const lost: { readonly failure: Failure; readonly key: Uint8Array }[] = [];
   let deleted = 0;
   let goneBefore = 0;
-  for (let begin = 0; begin < targets.length && !context.signal.aborted; begin += AT_ONCE) {
-    const part = targets.slice(begin, begin + AT_ONCE);
+  const byDatabase = [...groupBy(targets, ({ database }) => database.path[0]).values()];
+  for (const part of byDatabase.flatMap((own) => chunks(own, AT_ONCE))) {
+    if (context.signal.aborted) break;
     const outcomes = await removal.remove(context, part);
     for (const [index, { key }] of part.entries()) {
       const outcome = outcomes[index];
@@ -109,12 +109,7 @@ async function deleteAll<Context extends KeyEditContext, Key extends EditedKey>(
     tally.leave(
       plural(kept, "1 of {1} keys was not deleted.", "{0} of {1} keys were not deleted.", count(targets.length)),
     );
-  const [first] = targets;
-  if (first) {
-    // Refreshing the row of the database refreshes everything below it.
-    const keys = targets.slice(0, DOCUMENTS).map(({ key }) => key);
-    tally.change(...changedBy(context, first.database, keys));
-  }
+  tally.change(...changedByMany(context, targets));
   return tally.outcome(doneWords(deleted, goneBefore, targets));
 }
 

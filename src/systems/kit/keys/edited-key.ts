@@ -1,5 +1,6 @@
 import { type Address, child, formatAddress } from "../../../core/address";
 import { clip, shown } from "../../../core/bytes";
+import { groupBy } from "../../../core/collections/group-by";
 import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
@@ -43,6 +44,16 @@ export function changedBy(
   const changed = keys.flatMap((key) => [...rowsAbove(database, key, delimiter), child(database, key)]);
   return [...new Map(changed.map((address) => [formatAddress(address), address])).values()];
 }
+
+/** Max keys of a database whose open documents are refreshed. Refreshing its row refreshes all rows below it. */
+const MAX_REFRESHED_KEYS = 1_000;
+
+/** Like `changedBy`, for any number of keys in any databases. */
+export const changedByMany = (context: KeyEditContext, keys: readonly EditedKey[]): readonly Address[] =>
+  [...groupBy(keys, ({ database }) => database.path[0]).values()].flatMap((own) => {
+    const names = own.slice(0, MAX_REFRESHED_KEYS).map(({ key }) => key);
+    return own[0] ? changedBy(context, own[0].database, names) : [];
+  });
 
 export const keyChanged = (context: KeyEditContext, { database, key }: EditedKey, done: Text): EditOutcome =>
   allDone(done, changedBy(context, database, [key]));

@@ -3,9 +3,9 @@ import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
 import { Failure, isOutcomeUnknown } from "../../../core/failure";
 import { count, duration, plural, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
-import { type EditKind, required, reviewNames, Tally, unsure } from "../edits";
+import { type EditKind, Meter, required, reviewNames, Tally, unsure } from "../edits";
 import {
-  changedBy,
+  changedByMany,
   type EditedKey,
   gone,
   type KeyAt,
@@ -77,19 +77,19 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
           }),
       async run(applying, progress) {
         const tally = new Tally();
+        const meter = new Meter(progress, chosen.length);
         await tally.each(
           chosen,
           applying.signal,
-          async (key, index) => {
-            progress({ text: text("Changing {0}", shownKey(key.key)), fraction: index / chosen.length });
+          async (key) => {
+            meter.add(1, () => text("Changing {0}", shownKey(key.key)));
             await write(applying, key, ttl);
           },
           (error, { key }) => (one ? unsure(error, shownKey(key)) : named(error, key)),
           (rest) => text("Did not change {0}.", portion(rest.length, chosen.length, "keys")),
         );
-        const keys = chosen.map(({ key }) => key);
-        for (const { database } of chosen.slice(0, 1)) tally.change(...changedBy(context, database, keys));
-        return tally.outcome(tally.succeeded ? [doneWords(one, tally.succeeded, ttl)] : []);
+        tally.change(...changedByMany(context, chosen));
+        return tally.outcome(tally.succeeded ? [describeNewTtl(one, tally.succeeded, ttl)] : []);
       },
     };
   },
@@ -131,7 +131,7 @@ function formatQuestion(one: EditedKey | undefined, many: number, ttl: number | 
     : text("Set the time to live of {0} keys to {1}?", count(many), duration(ttl));
 }
 
-function doneWords(one: EditedKey | undefined, done: number, ttl: number | "none"): Text {
+export function describeNewTtl(one: EditedKey | undefined, done: number, ttl: number | "none"): Text {
   if (ttl === "none")
     return one
       ? text("{0} no longer expires.", shownKey(one.key))

@@ -13,15 +13,17 @@ import { ask } from "../client/deployment";
 import { numberIn, textIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import type { KeyTarget } from "../keys/target";
-import { createReader, keyAt, type RedisEditKind, requireKey } from "./context";
+import { createReader, keyAt, type RedisEditKind, readTtls, requireKey } from "./context";
+
+export const buildTtlCommand = (key: Buffer, ttl: number | "none"): Command =>
+  ttl === "none" ? ["PERSIST", key] : ["PEXPIRE", key, `${ttl}`];
 
 /** Sets the time to live of one or more keys; "none" removes it. */
 export const ttlChange: RedisEditKind = ttlSetting<RedisEditContext, KeyTarget>({
   keyAt,
-  read: (context, keys) => Promise.all(keys.map(async (key) => numberIn(await createReader(context, key).ask("PTTL")))),
+  read: readTtls,
   async write({ opened: { deployment }, signal }, { db, key }, ttl) {
-    const command: Command = ttl === "none" ? ["PERSIST", key] : ["PEXPIRE", key, `${ttl}`];
-    const changed = numberIn(await ask(deployment, db, key, command, signal));
+    const changed = numberIn(await ask(deployment, db, key, buildTtlCommand(key, ttl), signal));
     // PERSIST also returns 0 if there was no time to live.
     if (changed === 0 && numberIn(await ask(deployment, db, key, ["PTTL", key], signal)) === -2) throw gone(key);
   },

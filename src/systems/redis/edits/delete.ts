@@ -6,22 +6,27 @@ import { ifUnavailable, numberIn } from "../client/replies";
 import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import type { KeyTarget } from "../keys/target";
-import { createReader, keyAt } from "./context";
+import { askEach, createReader, keyAt, readTtls } from "./context";
 import { readStored, storedText } from "./stored";
 
 type RedisKey = Pick<KeyTarget, "db" | "database" | "key">;
 
+/** The confirmation only counts a longer list of keys, so their sizes are not read. */
+const MAX_MEASURED_KEYS = 20;
+
 const removal: KeyRemoval<RedisEditContext, RedisKey> = {
   keyAt,
-  contents: (context, keys) =>
-    Promise.all(
-      keys.map((key) =>
-        readStored(createReader(context, key)).then(
-          (stored) => stored && storedText(stored),
-          (error: unknown) => ifUnavailable(error) ?? text("size unknown"),
+  contents: async (context, keys) =>
+    keys.length > MAX_MEASURED_KEYS
+      ? (await readTtls(context, keys)).map((ttl) => (ttl === -2 ? undefined : text("size unknown")))
+      : Promise.all(
+          keys.map((key) =>
+            readStored(createReader(context, key)).then(
+              (stored) => stored && storedText(stored),
+              (error: unknown) => ifUnavailable(error) ?? text("size unknown"),
+            ),
+          ),
         ),
-      ),
-    ),
   remove: unlinkAll,
 };
 
@@ -59,26 +64,17 @@ export const deletionByPattern = patternDeletion({
  * server or the user does not have UNLINK. Returns for each whether the key existed.
  */
 async function unlinkAll(
-  { opened: { deployment }, signal }: RedisEditContext,
+  context: RedisEditContext,
   part: readonly RedisKey[],
 ): Promise<readonly (boolean | Failure)[]> {
-  const attempt = async (name: "UNLINK" | "DEL", keys: readonly Buffer[]): Promise<readonly Outcome[]> => {
-    const commands = keys.map((key) => ({ key, command: [name, key] as const }));
-    try {
-      return await deployment.batch(part[0]?.db ?? 0, commands, signal);
-    } catch (error) {
+  const attempt = (name: "UNLINK" | "DEL", keys: readonly RedisKey[]): Promise<readonly Outcome[]> =>
+    askEach(context, name, keys).catch((error: unknown) => {
       if (isFailure(error)) return keys.map(() => error);
       throw error;
-    }
-  };
-  const outcomes = [
-    ...(await attempt(
-      "UNLINK",
-      part.map(({ key }) => key),
-    )),
-  ];
+    });
+  const outcomes = [...(await attempt("UNLINK", part))];
   const isLacking = (outcome: unknown) => hasCode(outcome, "unsupported") || hasCode(outcome, "denied");
-  const again = part.flatMap(({ key }, index) => (isLacking(outcomes[index]) ? [{ key, index }] : []));
+  const again = part.flatMap((key, index) => (isLacking(outcomes[index]) ? [{ key, index }] : []));
   const second = await attempt(
     "DEL",
     again.map(({ key }) => key),
