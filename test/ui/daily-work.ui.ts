@@ -188,7 +188,7 @@ describe("everyday jobs in the workbench", () => {
     await panel.has("the hit", (rows) => rows.length === 1 && rows.join().includes("line 22000"));
     assert.doesNotMatch(`${await panel.rows()}`, /\\n|line 21999/);
     await panel.frame
-      .locator("main .list tbody td")
+      .locator("main .list tbody td:not(.check-cell)")
       .nth(3)
       .dblclick({ position: { x: 30, y: 8 }, delay: 100 });
     await workbench.editorText("line 22000 ");
@@ -205,7 +205,7 @@ describe("everyday jobs in the workbench", () => {
     await panel.button("Condition").waitFor();
     await panel.has("the hit", (found) => found.length === 1 && found.join().includes("O-2345"));
     assert.equal(await panel.button("Live").count(), 0);
-    await panel.frame.locator("main .list tbody td").first().dblclick();
+    await panel.frame.locator("main .list tbody td:not(.check-cell)").first().dblclick();
     await workbench.panelFrame().locator(".details pre, .details .code").getByText('"O-2345"').waitFor();
     await workbench.panelFrame().locator(".data-grid").getByText("O-2345").waitFor();
     await workbench.picture("row");

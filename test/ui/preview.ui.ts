@@ -100,7 +100,7 @@ describe("the preview tab of topics and tables", () => {
   it("shows one place after another in the same page, also after a document, and nothing of the previous one", async () => {
     await open(ONE);
     await panel.frame.locator("body").evaluate((body) => body.setAttribute("data-loaded", "once"));
-    await panel.frame.locator("main .list tbody td").first().click();
+    await panel.frame.locator("main .list tbody td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").waitFor();
     await open(TWO);
     await hasTabs(preview(topicTab(TWO)));

@@ -14,7 +14,9 @@ export class SearchPanel {
   rows(): Promise<readonly (readonly string[])[]> {
     return this.frame
       .locator("main .list table tbody tr")
-      .evaluateAll((rows) => rows.map((row) => [...row.querySelectorAll("td")].map((cell) => cell.textContent ?? "")));
+      .evaluateAll((rows) =>
+        rows.map((row) => [...row.querySelectorAll("td:not(.check-cell)")].map((cell) => cell.textContent ?? "")),
+      );
   }
 
   async has(what: string, accept: (rows: readonly (readonly string[])[]) => boolean): Promise<void> {

@@ -96,7 +96,7 @@ describe("searching in the workbench", () => {
   });
 
   it("reads again after another click on the topic, which leaves the focus in the tree", async () => {
-    await panel.frame.locator("main .list tbody td").first().click();
+    await panel.frame.locator("main .list tbody td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").waitFor();
     await panel.search("late");
     await panel.frame.getByText("No record matches.").waitFor();
@@ -174,7 +174,7 @@ describe("searching in the workbench", () => {
 
   it("opens a record as its document, and compares it with the value before", async () => {
     const row = panel.frame.locator("main .list table tbody tr").first();
-    await row.locator("td").first().click();
+    await row.locator("td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").getByText('"customer": "Ada"').waitFor();
     await eventually("the narrow columns", headers, (names) => names.join().startsWith("Time,P,Offset,"));
     await panel.button("Compare with…").click();
@@ -195,11 +195,14 @@ describe("searching in the workbench", () => {
     await workbench.quickInput.closed();
   });
 
-  it("sends a record again, after a question", async () => {
-    await detailsMenu("Send Again…");
+  it("sends a checked record again, after a question", async () => {
+    const box = panel.frame.locator("main .list tbody").getByRole("checkbox").first();
+    await box.click();
+    await panel.button("Send 1 Record Again…").click();
     await workbench.quickInput.pick("To the same topic");
     await workbench.dialog("Send");
     await workbench.dismiss("Sent 1 record.");
+    await box.click();
   });
 
   it("opens a record as a draft", async () => {
@@ -318,7 +321,7 @@ describe("searching in the workbench", () => {
     await pageTab(/^Partitions\s*3/).click();
     await panel.has("the partitions", (rows) => rows.length === 3);
     await assertAccessible(panel.frame);
-    await panel.frame.locator("main .list tbody tr").last().locator("td").first().click();
+    await panel.frame.locator("main .list tbody tr").last().locator("td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").getByRole("button", { name: "Show Records" }).click();
     await panel.has("its records", (rows) => rows.length > 5 && rows.every((row) => row[1] === "2"));
     await pageTab(/^Consumers/).click();

@@ -122,7 +122,7 @@ describe("“Copy To…” in the workbench", () => {
   });
 
   it("copies the selected match", async () => {
-    await panel.frame.locator("main .list table tbody tr td").first().click();
+    await panel.frame.locator("main .list table tbody tr td:not(.check-cell)").first().click();
     await panel.frame.locator("section.details").getByText("O-897").first().waitFor();
     await chooseInPanel("Select Matches…");
     await workbench.quickInput.says("1 Selected");

@@ -109,4 +109,23 @@ describe("the Keys panel", () => {
       (exists) => exists === 0,
     );
   });
+
+  it("leads to the keys of a pattern that never expire, and changes the checked ones and then all", async () => {
+    await panel.frame.getByRole("tab", { name: "Patterns" }).click();
+    await panel.frame.getByText("never for 300").click();
+    await workbench.page.locator(".tab.active", { hasText: "user:" }).waitFor();
+    await panel.button("Delete All Matches…").waitFor();
+    const boxes = panel.frame.locator("main .list tbody").getByRole("checkbox");
+    await boxes.first().click();
+    await boxes.nth(2).click({ modifiers: ["Shift"] });
+    await workbench.picture("keys-checked");
+    await assertAccessible(panel.frame);
+    await panel.button("Set Time to Live of 3 Keys…").click();
+    await workbench.quickInput.answer("1h");
+    await workbench.dialog("Set Time to Live");
+    await panel.button("Delete All Matches…").click();
+    assert.match(await workbench.dialog("Delete"), /Delete 296 keys\?/);
+    await panel.frame.getByText("No key matches.").waitFor();
+    assert.equal((await client.keys("user:*")).length, 3);
+  });
 });

@@ -1,6 +1,7 @@
 import type { Address } from "../address";
 import type { Failure } from "../failure";
 import type { Text } from "../text";
+import type { MatchEdit, MatchTest } from "./match-edits";
 import type { RestoreComparison, RestoreInput } from "./restore";
 import type { ImportInput, ImportOptions } from "./transfer";
 
@@ -17,6 +18,7 @@ export interface Edit {
   readonly on: readonly string[];
   /** true: on several nodes at a time */
   readonly many?: boolean;
+  readonly onMatches?: MatchEdit;
   /** true: opens the value as a document; if it cannot be saved as one, the edit is offered as “Replace Value…” */
   readonly asDocument?: boolean;
   /** true: its only input, `document`, is written in an editor tab; see `EditSource.template` */
@@ -57,6 +59,8 @@ export interface EditSource {
   write?(address: Address, content: Uint8Array, loaded: Uint8Array, signal: AbortSignal): Promise<EditPlan>;
   /** Checks the whole input, and plans to write its items to a place. A failure names the first bad line. */
   import?(target: Address, input: ImportInput, options: ImportOptions, signal: AbortSignal): Promise<EditPlan>;
+  /** The edits with `onMatches`, such that testing an item and changing it are one atomic step. */
+  ifMatching?(test: MatchTest): EditSource;
   /** Present in a system that has checkpoints. */
   readonly restore?: RestoreSource;
   /** The JSON with comments that an edit with `inEditor` starts from. */

@@ -83,11 +83,11 @@ export async function exportItems(
 export async function* findHits(
   observer: Observer,
   places: readonly Address[],
-  search: NonNullable<Selection["search"]>,
+  search: NonNullable<Selection["search"]> & Pick<SearchRequest, "allowTrace" | "keyTable">,
   gaps: Gap[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly SearchHit[]> {
-  const request = { ...search, order: "oldest", limit: HITS_AT_ONCE, allowTrace: true } as const;
+  const request = { allowTrace: true, ...search, order: "oldest", limit: HITS_AT_ONCE } as const;
   for (const place of places)
     for (let cursor: string | undefined, readAtPause = -1; ; ) {
       const step = await observer.searchStep(place, { ...request, cursor }, signal);

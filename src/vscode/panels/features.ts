@@ -43,7 +43,7 @@ export function activateFeatures(loader: Omit<FeatureContext, "preview">, monito
     ...monitored,
     ...activateOverview(context, monitors, monitored),
     search,
-    usage: activateUsage(context),
+    usage: activateUsage(context, search.show),
     diskUsage: activateDiskUsage(context),
     entries: activateEntries(context),
     queues: activateQueues(context, monitors.lag),

@@ -61,7 +61,7 @@ export function Toolbar(props: LinesProps) {
       <FieldMenu fields={state.taken?.fields} onChoose={(fields) => model.choose({ fields })} />
       <div class="tools-end">
         <Extent {...props} />
-        <Buttons {...props} />
+        <TableButtons {...props} />
       </div>
     </div>
   );
@@ -94,7 +94,7 @@ function Extent({ model, state: { taken, store }, frame: { words, locale, filter
  * The buttons for the checked rows, or else for those that match the filter, or else those of the table. A checked row
  * that a filter hides is not acted on.
  */
-function Buttons({
+export function TableButtons({
   model,
   state: { checked, choices },
   frame: { words, locale, toolbar, selection },

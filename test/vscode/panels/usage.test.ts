@@ -91,8 +91,9 @@ describe("the Keys panel's times to live", () => {
         ["within 1 d", "–"],
         ["within 7 d", "–"],
         ["in more than 7 d", "–"],
-        ["never", "up to 0 ms", "keysOf"],
+        ["never", "up to 0 ms", "keysOf", "findLasting"],
       ],
     );
+    assert.deepEqual(rows.at(-1)?.cells.ttl, { text: "never for 1", sort: 1, link: "findLasting" });
   });
 });

@@ -1,6 +1,7 @@
 import { shownPath } from "../../../core/address";
 import type { Edit } from "../../../core/contract/edit";
 import { text } from "../../../core/text";
+import { isDocument, parseTarget } from "../tree/target";
 
 const IN_DRAFT: Omit<Edit, "id" | "title" | "on"> = {
   inEditor: true,
@@ -26,6 +27,12 @@ export const EDITS_OF_MONGODB: readonly Edit[] = [
     title: text("Delete…"),
     on: ["mongodb.document"],
     many: true,
+    // Only checked rows: a deletion compares each document with its plan, and not with the query.
+    onMatches: {
+      accepts: (match) => isDocument(parseTarget(match)),
+      one: text("Delete 1 Document…"),
+      several: text("Delete {0} Documents…"),
+    },
     group: "remove",
     key: "delete",
     goTo: "goToDocument",

@@ -126,25 +126,39 @@ export async function inTransaction(
   prepare: () => Promise<readonly Command[]>,
   attempts?: number,
 ): Promise<boolean> {
-  await step(context, db, key, ["WATCH", key]);
+  await sendStep(context, db, key, ["WATCH", key]);
   const commands = await prepare();
   // Closing the connection after the edit also ends the WATCH.
   if (commands.length === 0) return false;
+  if (await commit(context, db, key, commands)) return true;
+  if (attempts === undefined) throw changedMeanwhile(key);
+  if (attempts <= 1) throw tooBusy(key);
+  return inTransaction(context, db, key, prepare, attempts - 1);
+}
+
+/** Runs commands in a transaction on the node of `key`, after WATCH. Returns undefined if a watched key has changed. */
+export async function commit(
+  context: RedisEditContext,
+  db: number,
+  key: Buffer,
+  commands: readonly Command[],
+): Promise<readonly Reply[] | undefined> {
   // Sent alone: if MULTI was refused, the following commands would be executed without a transaction.
-  await step(context, db, key, ["MULTI"]);
+  await sendStep(context, db, key, ["MULTI"]);
   const results = await execute(context, db, key, commands);
-  if (results === null) {
-    if (attempts === undefined) throw changedMeanwhile(key);
-    if (attempts <= 1) throw tooBusy(key);
-    return inTransaction(context, db, key, prepare, attempts - 1);
-  }
-  if (Array.isArray(results) && results.length === commands.length) return true;
+  if (results === null) return undefined;
+  if (Array.isArray(results) && results.length === commands.length) return results;
   const strange = text("The response for the key {0} is not valid.", shown(key));
   throw unsure(new Failure({ code: "protocol", what: strange }), shown(key));
 }
 
 /** Sends a command that changes nothing, so that any failure is harmless. */
-async function step({ opened: { deployment }, signal }: RedisEditContext, db: number, key: Buffer, command: Command) {
+export async function sendStep(
+  { opened: { deployment }, signal }: RedisEditContext,
+  db: number,
+  key: Buffer,
+  command: Command,
+) {
   try {
     await ask(deployment, db, key, command, signal);
   } catch (error) {

@@ -9,7 +9,7 @@ import { allowLooking, type Permit } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
 import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
-import { allowEdits } from "../permits/edits";
+import { allowEdits, allowMatchChanges } from "../permits/edits";
 import { allowImports } from "../permits/imports";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseEntry } from "../values/entry-target";
@@ -22,6 +22,7 @@ import { entryDeletion } from "./entry/delete";
 import { acknowledgment, claiming } from "./group/pending-edits";
 import { positionChange } from "./group/set-position";
 import { EDITS_OF_REDIS } from "./list";
+import { buildMatchKinds } from "./matches/kinds";
 import { publishing } from "./publish";
 import { savePlan } from "./save";
 import { keySetting, valueReplacement } from "./set-key";
@@ -56,6 +57,8 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
   });
   return {
     ...editSource(buildOptions(tree, decoder, allowEdits)),
+    ifMatching: (test) =>
+      editSource({ ...buildOptions(tree, decoder, allowMatchChanges), kinds: buildMatchKinds(test, decoder) }),
     import: transfers.import,
     restore: transfers.restore,
   };

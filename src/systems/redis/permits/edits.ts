@@ -21,6 +21,9 @@ const IN_TRANSACTIONS = {
 };
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 
+/** Commands that change the matches of a search. */
+const MATCH_CHANGES: ReadonlySet<string> = new Set(["DEL", "PERSIST", "PEXPIRE", "UNLINK"]);
+
 /**
  * The permit for one connection of an edit; only `edits/source.ts` uses it. A value can only be written in a transaction,
  * which fails if the key has changed. Each connection needs its own permit, which remembers what is watched.
@@ -28,6 +31,16 @@ const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 export function allowEdits(): Permit {
   return allowTransactions(isChange, (commands) => allowLooking(commands.filter((command) => !isAlone(command))));
 }
+
+/** The permit for changes of a search's matches. In a transaction, each must be about one of the watched keys. */
+export const allowMatchChanges = (): Permit =>
+  allowTransactions(
+    (changes, ...watched) =>
+      changes.every(
+        ([name, key]) => MATCH_CHANGES.has(name) && Buffer.isBuffer(key) && watched.some((one) => key.equals(one)),
+      ),
+    (commands) => allowLooking(commands.filter(([name]) => !MATCH_CHANGES.has(name))),
+  );
 
 const isAlone = (command: Command): boolean => {
   const keyAt = countNameWords(command[0]);
@@ -85,19 +98,22 @@ function isLockChange(changes: readonly Command[], watched: Buffer): boolean {
  * @param may checks the commands before EXEC
  * @param otherwise checks all other commands
  */
-function allowTransactions(may: (changes: readonly Command[], watched: Buffer) => boolean, otherwise: Permit): Permit {
-  let watched: Buffer | undefined;
+function allowTransactions(
+  may: (changes: readonly Command[], ...watched: Buffer[]) => boolean,
+  otherwise: Permit,
+): Permit {
+  let watched: Buffer[] | undefined;
   let begun = false;
   return (commands) => {
-    const [[name, key] = [""]] = commands;
+    const [[name, key, ...others] = [""]] = commands;
     const alone = commands.length === 1;
     if (begun) {
-      const ends = watched && commands.at(-1)?.[0] === "EXEC" && may(commands.slice(0, -1), watched);
+      const ends = watched && commands.at(-1)?.[0] === "EXEC" && may(commands.slice(0, -1), ...watched);
       if (!ends) throw refusal(name);
       begun = false;
       watched = undefined;
     } else if (alone && name === "WATCH" && Buffer.isBuffer(key)) {
-      watched = key;
+      watched = [key, ...others.filter((other) => Buffer.isBuffer(other))];
     } else if (alone && name === "UNWATCH") {
       watched = undefined;
     } else if (alone && name === "MULTI" && watched) {

@@ -126,9 +126,6 @@ export function searchFrame(
       { id: "hide", label: write.say(text("Hide Similar…")), icon: "eye-closed" },
       { id: "copyAddress", label: write.say(text("Copy Address")), icon: "link" },
     ],
-    ...(mayEdit && snapshot?.hits.some(({ item }) => item.facts.has("offset"))
-      ? { allActions: [{ ...send, label: write.say(text("Send All Again…")) }] }
-      : {}),
     noRows: write.say(explainNoRows(snapshot)),
   };
 }

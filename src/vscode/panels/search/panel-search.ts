@@ -16,9 +16,10 @@ import { checkQueryLength } from "../../../core/input/query-length";
 import type { Text } from "../../../core/text";
 import { narrowToGroup } from "../../../features/count/counter";
 import { parseExpression } from "../../../features/search/expression";
-import { compileFilter } from "../../../features/search/filter";
+import { compileFilter, compileQuery } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
 import { inOrder } from "../../../features/search/kept-hits";
+import { explainKeyTtl } from "../../../features/search/key-ttl-hint";
 import {
   RunningSearch,
   type RunningSearchParts,
@@ -68,6 +69,10 @@ export interface PlacesSnapshot {
   readonly count?: CountSnapshot;
   /** All matches in one of the places, also those that are not loaded. */
   readonly selectMatches?: (place: Address) => Selection;
+  /** See `MatchTest`. */
+  readonly readsValues?: boolean;
+  /** Repeats the panel's current search, unless the panel was closed. */
+  readonly searchAgain?: () => void;
 }
 
 interface SearchPlace {
@@ -105,6 +110,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   private sort: FieldSort | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
   private selectMatches: PlacesSnapshot["selectMatches"];
+  private readsValues = true;
   private hidden: () => number = () => 0;
   /** The count with its searches. It is kept, paused, while the rows of one of its groups are shown. */
   private counted: { readonly count: PanelCount; readonly places: readonly SearchPlace[]; readAt: number } | undefined;
@@ -200,6 +206,9 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const { from, to, partitions, statement } = plan;
     const isNarrowed =
       hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions || statement;
+    this.readsValues =
+      Boolean(query.text || count || rules.length) ||
+      compileQuery(pickConditions(query)).fields.some(({ part }) => part !== "key");
     this.selectMatches = (place) => ({
       places: [place],
       // A filter counts what it hides, so the panel's own is not shared.
@@ -322,6 +331,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   }
 
   dispose(): void {
+    this.query = undefined;
     this.stopSearches(false);
     this.updateSubscription(undefined);
     this.profiler?.dispose();
@@ -436,6 +446,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     const withHits = places.filter((place) => place.hits.length).map(({ address }) => address);
     const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
     const wildcards = isEmpty && this.query ? explainWildcards(pickConditions(this.query)) : undefined;
+    const hasKeys = places.some(({ address }) => findUnit(this.sessions, [address]) === "keys");
+    const ttl = isEmpty && hasKeys ? explainKeyTtl(this.query?.conditions.join(" ") ?? "") : undefined;
     const snapshot = {
       takenAt: this.readAt,
       hits,
@@ -451,6 +463,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       places,
       hidden: this.hidden(),
       hint:
+        ttl ??
         absent ??
         wildcards ??
         buildRangeHint(this.sessions, withHits, {
@@ -459,6 +472,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         }),
       count,
       selectMatches: count ? undefined : this.selectMatches,
+      readsValues: this.readsValues,
+      searchAgain: () => this.refresh(),
     };
     const isLive = places.some(({ live }) => live);
     const atRest = places.some(({ canContinue, failure }) => canContinue && !failure) ? "paused" : "done";

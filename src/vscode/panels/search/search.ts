@@ -37,6 +37,7 @@ import { hitDetails } from "./hit-details";
 import { getChosenFields } from "./hit-fields";
 import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
 import { jobCommands } from "./job-commands";
+import { buildMatchButtons, listMatchActions, openMatchEdits, toIdForAll } from "./match-actions";
 import { openMatch } from "./open-match";
 import { createPageHost } from "./page/page-host";
 import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
@@ -164,7 +165,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     show(address, findProfiler(services, address) ? { ...search, live: false } : search);
   }
 
-  return { open, active, restore };
+  return { open, show, active, restore };
 }
 
 function searchPanel(
@@ -182,9 +183,10 @@ function searchPanel(
     titleAt,
     perAddress: true,
     frame(reader, address, snapshot, choices) {
-      const { allActions = [], ...frame } = searchFrame(reader, mayEdit(), snapshot);
+      const { allActions = [], ...buttons } = buildMatchButtons(new TableWriter(reader), services.observer, snapshot);
       return {
-        ...frame,
+        ...searchFrame(reader, mayEdit(), snapshot),
+        ...buttons,
         heading: buildSearchHeading(new TableWriter(reader), services.observer, address, snapshot, choices?.search),
         ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
         allActions: [...allActions, ...listTransfers(services.observer, snapshot)],
@@ -210,6 +212,7 @@ function searchPanel(
     }),
     async act(action, id, address, snapshot) {
       if (action === CHOOSE_PLACES) return askScope(address);
+      if (!id && snapshot) return actOnMatches(action, [], snapshot);
       const hit = snapshot && find(snapshot, id);
       if (!hit) return;
       if (action === "open") await open(hit, snapshot);
@@ -224,8 +227,21 @@ function searchPanel(
     actOnAll: (action, listed, snapshot, open) =>
       isTransfer(action)
         ? transferMatches(context, action, snapshot, { listed, open })
-        : sendMatches(context, snapshot, listed, open),
+        : actOnMatches(action, listed, snapshot),
   };
+
+  async function actOnMatches(pressed: string, rows: readonly string[], snapshot: PlacesSnapshot): Promise<void> {
+    const { observer } = services;
+    const action = listMatchActions(observer, snapshot).find(
+      (one) => pressed === one.id || (one.all && pressed === toIdForAll(one)),
+    );
+    if (!action) return;
+    const checked = pressed === action.id ? chosenBy(rows, action.hits, hitId) : undefined;
+    if (!action.edit) return sendMatches(context, snapshot, checked);
+    const [place] = snapshot.places;
+    const source = openMatchEdits(observer, snapshot, action, checked);
+    if (place && source) await context.editor.run(action.edit, [place.address], {}, source);
+  }
 
   function offerAt(place: Address) {
     return findSearchOffer(services.observer, place);

@@ -1,18 +1,16 @@
 import { l10n, type QuickPickItem, window } from "vscode";
-import { type Address, child } from "../../../core/address";
-import { chosenBy, groupBy } from "../../../core/collections/group-by";
+import { child } from "../../../core/address";
+import { groupBy } from "../../../core/collections/group-by";
 import type { SearchHit } from "../../../core/contract/search";
 import type { ImportOptions } from "../../../core/contract/transfer";
 import { hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
-import { hitId } from "../../../features/search/kept-hits";
 import { withCopyPlan } from "../../../observer/transfer/copy-items";
 import type { Selection } from "../../../observer/transfer/export-items";
 import { findSystem } from "../../../systems/index";
 import { pickEditableConnection } from "../../edits/allow-editing";
 import type { FeatureContext } from "../context";
 import type { PlacesSnapshot } from "./panel-search";
-import { askMatches } from "./transfer-matches";
 
 const SENDING = { id: "send", title: text("Send Again") };
 
@@ -21,39 +19,25 @@ interface SendTarget extends NonNullable<ImportOptions["sendAgain"]> {
   readonly topic?: string;
 }
 
-/** Sends the matches of a search again: all, the listed ones, or some of them. Each connection has a plan of its own. */
+/** Sends matches of a search again. Each connection has a plan of its own. @param checked absent: all matches */
 export async function sendMatches(
   context: FeatureContext,
   { places, selectMatches }: PlacesSnapshot,
-  listed: readonly string[],
-  open?: string,
+  checked?: readonly SearchHit[],
 ): Promise<void> {
-  const withRecords = places.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
-  for (const own of groupBy(withRecords, ({ address }) => context.services.observer.connection(address)).values()) {
-    const [first, ...others] = own.map(({ address }) => address);
-    if (!first || !selectMatches) return;
-    const hits = chosenBy(
-      listed,
-      own.flatMap((place) => place.hits),
-      hitId,
-    );
-    const selection = await askMatches(
-      l10n.t("Send Again"),
-      { ...selectMatches(first), places: [first, ...others] },
-      hits,
-      open,
-    );
-    if (!selection) return;
-    await sendAgain(context, selection);
-  }
+  const sources = checked ?? places.filter(({ hits }) => hits.some(({ item }) => item.facts.has("offset")));
+  const addresses = sources.map(({ address }) => address);
+  for (const [first, ...others] of groupBy(addresses, (one) => context.services.observer.connection(one)).values())
+    if (first && selectMatches)
+      await sendAgain(context, { ...(!checked && selectMatches(first)), places: [first, ...others] });
 }
 
 /** Sends records again: to the topic they are in, to the one that a dead letter comes from, or to another one. */
 export async function sendAgain(
   { services: { observer, profiles }, editor, report }: FeatureContext,
-  chosen: Selection,
+  selection: Selection,
 ): Promise<void> {
-  const own = observer.connection(chosen.places[0]);
+  const own = observer.connection(selection.places[0]);
   const title = l10n.t("Send Again");
   if (!own) return;
   // The connection that the records come from is the first to choose.
@@ -65,11 +49,6 @@ export async function sendAgain(
   const none = l10n.t("No profile has a connection to {0} yet.", findSystem(own.system)?.title ?? own.system);
   const connection = await pickEditableConnection(profiles, list, { title, none });
   if (!connection) return;
-  // Hits can be read only once, but a mistyped topic needs a second plan.
-  const records: Address[] = [];
-  for await (const hits of chosen.hits ?? []) for (const { address } of hits) records.push(address);
-  const [first, ...others] = records;
-  const selection: Selection = first ? { places: [first, ...others] } : chosen;
   let to = await askTarget(title);
   while (to) {
     try {

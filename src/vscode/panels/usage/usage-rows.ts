@@ -50,6 +50,7 @@ const LENGTH = text(
 
 const SUM_ID = /^(pattern|type|expiry) (.*)$/s;
 
+export const FIND_LASTING = "findLasting";
 const KEY_ACTIONS = ["open", "reveal", "copyName"];
 /** begins the id of an action that is an edit */
 export const EDIT = "edit:";
@@ -103,6 +104,7 @@ export function usageFrame(
       { id: "reveal", label: write.say(text("Show in Tree")), icon: "list-tree" },
       { id: "copyName", label: write.say(text("Copy Name")), icon: "copy" },
       { id: "keysOf", label: write.say(text("Show Keys")), icon: "search", hasLabel: true, isDefault: true },
+      { id: FIND_LASTING, label: write.say(text("Find Keys That Never Expire")), icon: "search" },
       ...edits.map(toAction),
     ],
     ...(selected === "keys" && { allActions: onMany }),
@@ -164,8 +166,7 @@ async function buildRows(
 ): Promise<{ rows: Row[]; note?: Text }> {
   const sums = (of: string, all: Iterable<readonly [string, Text, UsageSum]>) => ({
     rows: [...all].map(([id, name, sum]) => ({
-      ...sumRow(`${of} ${id}`, name, sum, write),
-      actions: sumActions(table, `${of} ${id}`),
+      ...sumRow(`${of} ${id}`, name, sum, write, sumActions(table, `${of} ${id}`)),
       // The facets of the keys view can still be selected here, and must not hide any sum.
       facets: choices.facets,
     })),
@@ -225,15 +226,17 @@ function keyRow(table: UsageTable, index: number, write: TableWriter): Row {
   };
 }
 
-function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter): Row {
+function sumRow(id: string, name: Text, sum: UsageSum, write: TableWriter, actions: readonly string[]): Row {
+  const link = actions.find((action) => action === FIND_LASTING);
   const { count: keys, bytes, lasting, idle } = sum;
   return {
     id,
+    actions,
     cells: {
       name: write.say(name),
       count: write.figure(count(keys), keys),
       bytes: write.figure(sizeText(sum), bytes),
-      ttl: lasting ? write.figure(text("never for {0}", count(lasting)), lasting) : write.muted(),
+      ttl: lasting ? { text: write.say(text("never for {0}", count(lasting))), sort: lasting, link } : write.muted(),
       idle: write.figure(idle === undefined ? NONE : text("up to {0}", duration(idle)), idle),
     },
   };
@@ -248,7 +251,7 @@ export function keysOfSum(table: UsageTable, id: string): InitialChoices | undef
 }
 
 export const sumActions = (table: UsageTable, id: string): readonly string[] =>
-  keysOfSum(table, id) ? ["keysOf"] : [];
+  keysOfSum(table, id) ? ["keysOf", ...(sumAt(table, id)?.sum.lasting ? [FIND_LASTING] : [])] : [];
 
 /** An unknown size never counts as zero. */
 export function sizeText({ count: keys, withSize, bytes }: UsageSum): Text {

@@ -6,22 +6,27 @@ import { usage as feature } from "../../../features/features";
 import { PausableScan } from "../../../features/pausable-scan";
 import { type UsageSnapshot, UsageTask } from "../../../features/usage/usage-task";
 import { findSystem } from "../../../systems/index";
+import type { SearchChoices } from "../../../webview/panel/protocol/search";
+import { EVERYTHING } from "../../../webview/panel/search/choices";
 import { localize } from "../../localize";
 import { copy } from "../../notifications";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { InitialChoices, PanelKind } from "../kind";
+import { searchLastingKeys } from "./lasting-keys";
 import { exportedUsage, usageDetails } from "./usage-details";
-import { EDIT, keyAt, keysOfSum, usageFrame, usageTable } from "./usage-rows";
+import { EDIT, FIND_LASTING, keyAt, keysOfSum, usageFrame, usageTable } from "./usage-rows";
 
 /** The time between two updates of the panel during a scan. */
 const UPDATE_INTERVAL_MS = 1_000;
 
+type ShowSearch = (address: Address, search: SearchChoices) => void;
+
 /** The Keys panel: what takes the memory of a server, what never expires, and what nobody uses. */
-export function activateUsage(context: FeatureContext): void {
+export function activateUsage(context: FeatureContext, showSearch: ShowSearch): void {
   const panels = addPanel(context, feature, {
-    kind: usagePanel(context, (address, choices): void => panels.show(address, choices)),
+    kind: usagePanel(context, (address, choices): void => panels.show(address, choices), showSearch),
     pickTitle: text("Analyze Keys"),
     noConnection: text("No profile has a connection whose keys can be analyzed."),
   });
@@ -30,6 +35,7 @@ export function activateUsage(context: FeatureContext): void {
 function usagePanel(
   { services: { observer }, reveal, editor }: FeatureContext,
   showKeys: (address: Address, choices: InitialChoices) => void,
+  showSearch: ShowSearch,
 ): PanelKind<UsageSnapshot> {
   const keyAddress = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
     const index = keyAt(table, id);
@@ -62,6 +68,10 @@ function usagePanel(
       if (!snapshot) return;
       const choices = keysOfSum(snapshot.table, id);
       if (action === "keysOf" && choices) return showKeys(address, choices);
+      if (action === FIND_LASTING && choices) {
+        const { place, conditions } = searchLastingKeys(address, snapshot.top, choices);
+        return showSearch(place, { ...EVERYTHING, conditions });
+      }
       const key = keyAddress(snapshot, id);
       if (!key) return;
       const edit = findEdit(action, key);

@@ -5,6 +5,7 @@ import { FacetMenus } from "../facets";
 import { FieldMenu } from "../field-menu";
 import type { LinesProps } from "../model";
 import type { SearchChoices } from "../protocol/search";
+import { TableButtons } from "../toolbar";
 import { ALL_TIME, EVERYTHING } from "./choices";
 import { ConditionMenu } from "./condition-menu";
 import { RangeMenu } from "./range-menu";
@@ -56,6 +57,9 @@ export function SearchTools(props: LinesProps) {
           </button>
         ) : null}
         <SearchStatus {...props} listsPlaces={listsPlaces} onListPlaces={setListsPlaces} />
+        <div class="tools-end">
+          <TableButtons {...props} />
+        </div>
       </div>
       {conditions.length || key || count ? (
         <ul class="tools conditions">

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { Cluster, type Redis } from "ioredis";
 import { redisCli } from "../../../../dev/servers/redis";
+import { compileFilter } from "../../../../src/features/search/filter";
 import { NEVER } from "../../../support/session";
 import { joinCluster } from "../join-cluster";
 import { database, keyAt } from "../opened";
@@ -61,6 +62,23 @@ describe("a Redis that refuses a part of an edit", () => {
       assert.match(told(await editor.do("delete", keyAt(0, "k"))), /does not allow your user to do this/);
     } finally {
       await editor.close();
+    }
+  });
+
+  it("deletes each selected key in its own database, also with DEL", async () => {
+    for (const rules of [[], ["-unlink"]]) {
+      for (const db of ["0", "1"]) await redisCli(server, ["-n", db, "MSET", "a", "1", "b", "1"]);
+      const editor = await as(...rules);
+      try {
+        await (await editor.edits.plan("delete", [keyAt(0, "a"), keyAt(1, "b")], {}, NEVER)).apply(() => {}, NEVER);
+        const left = await Promise.all(["0", "1"].map((db) => redisCli(server, ["-n", db, "KEYS", "*"])));
+        assert.deepEqual(
+          left.map((keys) => keys.trim()),
+          ["b", "a"],
+        );
+      } finally {
+        await editor.close();
+      }
     }
   });
 
@@ -234,6 +252,27 @@ describe("a cluster whose slots move during an edit", () => {
         /^unsupported: .*different slots/,
       );
       assert.match(told(await editor.do("deletePattern", database(0), { pattern: "*:2" })), /4 of 4 keys were deleted/);
+    } finally {
+      await editor.close();
+    }
+  });
+
+  it("deletes the keys of all nodes that still match a search", async () => {
+    const keys = [..."abcdefgh", "{a}1", "{a}2"].map((name) => `found:${name}`);
+    for (const key of keys) await client.set(key, "stale");
+    const editor = await Editor.open({ url: `${nodes[0]?.url}` });
+    try {
+      const edits =
+        editor.edits.ifMatching?.({ filter: compileFilter({ text: "stale" }), readsValues: true }) ?? assert.fail();
+      const plan = await edits.plan(
+        "delete",
+        keys.map((key) => keyAt(0, key)),
+        {},
+        NEVER,
+      );
+      for (const key of ["found:b", "found:{a}1"]) await client.set(key, "fresh");
+      assert.match(told(await plan.apply(() => {}, NEVER)), /^8 of 10 keys were deleted.\n2 keys no longer matched/);
+      assert.deepEqual((await Promise.all(keys.map((key) => client.getdel(key)))).filter(Boolean), ["fresh", "fresh"]);
     } finally {
       await editor.close();
     }

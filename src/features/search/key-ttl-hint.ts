@@ -1,0 +1,16 @@
+import { type Text, text } from "../../core/text";
+
+/** A comparison of `ttl`, which is a field of the value, or with the -1 that the command TTL returns. */
+const MISTAKEN_TTL = /(?:^|[\s(])(?:p?ttl\s*(?:[=<>!:]|is\s)|key\.ttl\s*(?:==?\s*-1|<\s*0)(?![\d.]))/i;
+
+/** For a search of keys that has found nothing: how to test the time to live, if its condition seems to mean that. */
+export const explainKeyTtl = (expression: string): Text | undefined =>
+  MISTAKEN_TTL.test(expression)
+    ? text(
+        "A key's time to live is “{0}”, in seconds. For keys that never expire, use “{1}”.",
+        "key.ttl",
+        NEVER_EXPIRES,
+      )
+    : undefined;
+
+export const NEVER_EXPIRES = "key.ttl = null";

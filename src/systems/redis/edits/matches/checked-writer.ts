@@ -1,0 +1,146 @@
+// Changes keys that still pass a test. The test may need a decoder, so it cannot run in a script on the server.
+//
+// 1. WATCH a batch of keys, and then test each of them.
+// 2. Change those that pass in one transaction, which the server refuses if any watched key has changed since step 1.
+// 3. After a refusal, begin again with each half, so that a busy or forbidden key does not hold back the others.
+import { chunks } from "../../../../core/collections/chunks";
+import { groupBy } from "../../../../core/collections/group-by";
+import { Failure, isFailure } from "../../../../core/failure";
+import { text } from "../../../../core/text";
+import { endsAll, unsure } from "../../../kit/edits";
+import { shownKey } from "../../../kit/keys/edited-key";
+import type { Command } from "../../allowed";
+import { computeSlot } from "../../client/cluster";
+import { isCommandRefused } from "../../client/refusals";
+import type { Reply } from "../../client/replies";
+import type { RedisEditContext } from "../../keys/edit-context";
+import type { KeyTarget } from "../../keys/target";
+import { commit, MAX_ATTEMPTS, sendStep } from "../commands";
+import type { Verdict } from "./recheck";
+
+/** "unaffected": the command returned 0. A failure without `unconfirmed` has changed nothing. */
+export type KeyResult = "changed" | "unaffected" | "differs" | "gone" | Failure;
+
+export interface CheckedChange {
+  /** The number of keys that are tested at the same time. */
+  readonly batchSize: number;
+  /** No write can change a name, so such a key needs no transaction, which would fail if it is busy. */
+  passesByName(key: KeyTarget): boolean;
+  test(key: KeyTarget): Promise<Verdict>;
+  /** Ways to change a key. The next is used if the server or the user lacks a command. */
+  readonly commands: readonly ((key: Buffer) => Command)[];
+}
+
+const UNCHECKED_AT_ONCE = 500;
+
+const TOO_BUSY = {
+  code: "changed",
+  what: text("Other clients write too often for a checked change."),
+  fix: text("Try again later, or search by name alone."),
+} as const;
+
+export class CheckedWriter {
+  /** Lacks the keys that were not reached. */
+  readonly results = new Map<KeyTarget, KeyResult>();
+  private commands: CheckedChange["commands"];
+  private hasFailed = false;
+  /** Is never aborted: Cancel waits for the changes that are under way, so that their result is known. */
+  private readonly sending = new AbortController().signal;
+
+  constructor(
+    private readonly context: RedisEditContext,
+    private readonly change: CheckedChange,
+  ) {
+    this.commands = change.commands;
+  }
+
+  async writeAll(keys: readonly KeyTarget[], onBatch: (keys: number) => void): Promise<void> {
+    const isCluster = this.context.opened.deployment.mode === "cluster";
+    for (const [isUnchecked, own] of groupBy(keys, this.change.passesByName)) {
+      // In a cluster, a transaction stays within one slot.
+      const findGroup = ({ db, key }: KeyTarget) => `${db} ${isCluster && !isUnchecked ? computeSlot(key) : ""}`;
+      const size = isUnchecked ? UNCHECKED_AT_ONCE : this.change.batchSize;
+      for (const batch of [...groupBy(own, findGroup).values()].flatMap((group) => chunks(group, size))) {
+        if (this.isStopped) return;
+        await (isUnchecked ? this.writeUnchecked(batch) : this.write(batch));
+        onBatch(batch.length);
+      }
+    }
+  }
+
+  private async writeUnchecked(keys: readonly KeyTarget[]): Promise<void> {
+    const [[first], [toCommand, ...fallbacks]] = [keys, this.commands];
+    if (!first || !toCommand) return;
+    const commands = keys.map(({ key }) => ({ key, command: toCommand(key) }));
+    const outcomes = await this.context.opened.deployment
+      .batch(first.db, commands, this.sending)
+      .catch((error: unknown) => keys.map(() => requireFailure(error)));
+    const refused: KeyTarget[] = [];
+    for (const [at, key] of keys.entries()) {
+      const outcome = outcomes[at];
+      if (!isFailure(outcome)) this.results.set(key, toResult(outcome));
+      else if (fallbacks.length && isCommandRefused(outcome)) refused.push(key);
+      else {
+        this.results.set(key, unsure(outcome, shownKey(first.key)));
+        this.hasFailed ||= endsAll(outcome) || isCommandRefused(outcome);
+      }
+    }
+    if (refused.length) this.commands = fallbacks;
+    await this.writeUnchecked(refused);
+  }
+
+  private get isStopped(): boolean {
+    return this.hasFailed || this.context.signal.aborted;
+  }
+
+  private async write(keys: readonly KeyTarget[], attempts = MAX_ATTEMPTS): Promise<void> {
+    if (this.isStopped) return;
+    const result = await this.attempt(keys).catch(requireFailure);
+    const rest = keys.filter((key) => !this.results.has(key));
+    if (result === true) return;
+    if (result && !result.unconfirmed && this.context.signal.aborted) return;
+    if (result && (result.unconfirmed || endsAll(result) || isCommandRefused(result))) {
+      this.hasFailed = true;
+      for (const key of rest) this.results.set(key, result);
+    } else if (keys.length > 1) for (const half of chunks(rest, Math.ceil(keys.length / 2))) await this.write(half);
+    else if (!result && attempts > 1) await this.write(rest, attempts - 1);
+    else for (const key of rest) this.results.set(key, result || new Failure(TOO_BUSY));
+  }
+
+  /** Returns false if nothing was changed, but another attempt may succeed. */
+  private async attempt(keys: readonly KeyTarget[]): Promise<boolean> {
+    const { context, results } = this;
+    const [[first], [toCommand, ...fallbacks]] = [keys, this.commands];
+    if (!first || !toCommand) return true;
+    await sendStep(context, first.db, first.key, ["WATCH", ...keys.map(({ key }) => key)]);
+    const tested = await Promise.all(
+      keys.map(async (key) => ({ key, verdict: await this.change.test(key).catch(requireFailure) })),
+    );
+    for (const { key, verdict } of tested) {
+      if (isFailure(verdict) && endsAll(verdict)) throw verdict;
+      if (verdict !== "matches") results.set(key, verdict);
+    }
+    const passed = keys.filter((key) => !results.has(key));
+    const commands = passed.map(({ key }) => toCommand(key));
+    if (context.signal.aborted) return false;
+    try {
+      // An empty transaction ends the WATCH.
+      const replies = await commit({ ...context, signal: this.sending }, first.db, first.key, commands);
+      if (!replies) return !passed.length;
+      for (const [at, key] of passed.entries()) results.set(key, toResult(replies[at]));
+      return true;
+    } catch (error) {
+      const refused = isFailure(error) && isCommandRefused(error) ? error.message.toUpperCase() : "";
+      if (!fallbacks.length || !refused.includes(toCommand(first.key)[0])) throw error;
+      this.commands = fallbacks;
+      return false;
+    }
+  }
+}
+
+const toResult = (reply: Reply | undefined): KeyResult => (Number(reply) === 0 ? "unaffected" : "changed");
+
+function requireFailure(error: unknown): Failure {
+  if (isFailure(error)) return error;
+  throw error;
+}
