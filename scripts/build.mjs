@@ -7,6 +7,7 @@ import * as esbuild from "esbuild";
 import * as rolldown from "rolldown";
 import { assembleKernels, watchKernels } from "./assemble.mjs";
 import { configureHost } from "./build-host.mjs";
+import { CODICONS_PACKAGE, readCodicons } from "./codicons.mjs";
 import { writeNotices } from "./notices.mjs";
 
 const top = join(dirname(fileURLToPath(import.meta.url)), "..");
@@ -57,6 +58,7 @@ const panel = {
   platform: "browser",
   format: "iife",
   target: ["es2022", "chrome134", "firefox135", "safari18"],
+  define: { CODICONS: JSON.stringify(readCodicons()) },
   jsx: "automatic",
   jsxImportSource: "preact",
   tsconfigRaw: {},
@@ -75,6 +77,7 @@ if (process.argv.includes("--watch")) {
     esbuild.build(panel),
   ]);
   writeNotices(top, [
+    CODICONS_PACKAGE,
     ...output.flatMap(({ moduleIds = [] }) => moduleIds),
     ...others.flatMap(({ metafile }) => Object.values(metafile.outputs)).flatMap(({ inputs }) => Object.keys(inputs)),
   ]);

@@ -8,6 +8,13 @@ const PACKAGE_FOLDER = /^.*node_modules\/(@[^/]+\/)?[^/]+/;
 const LEGAL_FILE = /^(licen[cs]e|copying|notice)/i;
 /** The licenses of packages that are published without one. */
 const LICENSES = fileURLToPath(new URL("licenses", import.meta.url));
+/** CC BY asks for the creator, the source and any changes, which its license file does not name. */
+const CREDITS = {
+  "@vscode/codicons": [
+    "Codicons, copyright Microsoft Corporation and contributors: https://github.com/microsoft/vscode-codicons",
+    "A selection is included, with rounded coordinates, under https://creativecommons.org/licenses/by/4.0/",
+  ],
+};
 
 /**
  * Writes dist/ThirdPartyNotices.txt for the packages that have code in a bundle.
@@ -29,5 +36,9 @@ function buildNotice(folder) {
   const copy = join(LICENSES, `${name.replace("/", "+")}.txt`);
   if (!files.length && existsSync(copy)) files.push(copy);
   if (!files.length) throw new Error(`${name} ${version} is bundled, but has no license file in ${folder}.`);
-  return [`${name} ${version}${license ? ` (${license})` : ""}`, ...files.sort().map(read)].join("\n\n");
+  return [
+    `${name} ${version}${license ? ` (${license})` : ""}`,
+    ...(CREDITS[name] ?? []),
+    ...files.sort().map(read),
+  ].join("\n\n");
 }

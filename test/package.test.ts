@@ -99,6 +99,7 @@ describe("the vsix", () => {
     for (const name of [...Object.keys(manifest.dependencies), "denque"])
       assert.ok(notices.includes(`=\n${name} `), name);
     assert.ok(notices.includes(readFileSync("node_modules/denque/LICENSE", "utf8").trim()));
+    assert.match(notices, /@vscode\/codicons .*\(CC-BY-4.0\)\s+Codicons, copyright Microsoft/);
     assert.ok(!notices.includes("=\nesbuild "));
   });
 
