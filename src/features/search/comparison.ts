@@ -1,4 +1,5 @@
 import type { ToSortKey } from "../../core/contract/search";
+import type { Operator, ValueType } from "../../core/expression/grammar";
 import { halfWidth } from "../../core/input/punctuation";
 import { readTime, type TimeZone } from "../../core/input/time";
 import type { Decoded } from "../../core/values/decoded";
@@ -21,7 +22,7 @@ import { type Field, isWholeKey } from "./fields";
 import { findInValue } from "./find-in-value";
 import { parsePrintedOperand } from "./forms/printed-value";
 import { compileTextForms } from "./forms/text-forms";
-import { typeOf, unwrap, type ValueType } from "./unwrap";
+import { typeOf, unwrap } from "./unwrap";
 import { type FindWords, findUnescaped, writtenValue } from "./words";
 
 export type Comparison = (field: Field, operand: Operand, zone: TimeZone) => Condition;
@@ -155,15 +156,15 @@ const withDeclaredOrder = (
   },
 });
 
-export const COMPARISONS: ReadonlyMap<string, Comparison> = new Map([
-  ["=", equals],
-  ["!=", differs],
-  ["<", ordered((order) => order < 0)],
-  ["<=", ordered((order) => order <= 0)],
-  [">", ordered((order) => order > 0)],
-  [">=", ordered((order) => order >= 0)],
-  ["contains", contains],
-]);
+export const COMPARISONS: Readonly<Record<Operator, Comparison>> = {
+  "=": equals,
+  "!=": differs,
+  "<": ordered((order) => order < 0),
+  "<=": ordered((order) => order <= 0),
+  ">": ordered((order) => order > 0),
+  ">=": ordered((order) => order >= 0),
+  contains,
+};
 
 /** The condition for a field without an operator: it exists, and is not null, false or empty. */
 export const exists = (field: Field): Condition => anyValue(field, isSet, undefined, { passesList: true });

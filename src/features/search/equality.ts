@@ -2,6 +2,7 @@
 import { shown } from "../../core/bytes";
 import type { Candidates } from "../../core/contract/constraint";
 import type { MatchResult, SearchLiteral, Undecided } from "../../core/contract/search";
+import type { ValueType } from "../../core/expression/grammar";
 import { halfWidth } from "../../core/input/punctuation";
 import type { TimeZone } from "../../core/input/time";
 import { splitAtUuid } from "../../core/names/stored-forms";
@@ -19,7 +20,7 @@ import { markForm } from "./forms/mark";
 import { parsePrinted } from "./forms/parse-printed";
 import { compilePrintedEquality, formatRegex } from "./forms/printed-value";
 import type { Token } from "./tokens";
-import { typeOf, unwrap, type ValueType } from "./unwrap";
+import { typeOf, unwrap } from "./unwrap";
 import { excerpt, writtenValue } from "./words";
 
 /** What a value is compared with. A "text" was quoted, and a "word" was not. */

@@ -6,13 +6,14 @@ import {
   type SearchLiteral,
   type Undecided,
 } from "../../core/contract/search";
+import type { ValueType } from "../../core/expression/grammar";
 import { advise, count, type Text, text } from "../../core/text";
 import { type Decoded, Tagged } from "../../core/values/decoded";
 import { isNotJsonRow } from "../../core/values/not-json";
 import { isTextRow } from "../../core/values/number-format";
 import { readAs } from "../../core/wording/advice";
 import { listItems, listMembers, listWrappedItems, readList, readPhpList } from "./members";
-import { unwrap, type ValueType } from "./unwrap";
+import { unwrap } from "./unwrap";
 import { looseText, writtenValue } from "./words";
 
 /** Max values that are visited for one field of one record, since a value may contain itself. */

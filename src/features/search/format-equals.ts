@@ -1,14 +1,16 @@
 // Writes the condition of “Filter by This Value”.
+
+import { MAX_EXPRESSION_LENGTH } from "../../core/expression/grammar";
 import { isFailure } from "../../core/failure";
 import { halfWidth } from "../../core/input/punctuation";
 import type { Decoded } from "../../core/values/decoded";
-import { MAX_EXPRESSION_LENGTH, parseExpression } from "./expression";
+import { parseExpression } from "./expression";
 import { parseField } from "./fields";
 import { readBytes } from "./forms/printed-value";
 import { typeOf, unwrap } from "./unwrap";
 import { writtenValue } from "./words";
 
-const PLAIN_PATH = /^(?!not$)[\p{L}_][\p{L}\d_-]*(?:\.[\p{L}\d_-]+|\[\d+\])*$/iu;
+const PLAIN_PATH = /^(?!not$)[\p{L}_][\p{L}\d_-]*(?:\.[\p{L}\d_-]+|\[\d+\])*(?<!-)$/iu;
 const CONTROL = /[^ -~\x80-\uffff]/;
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 

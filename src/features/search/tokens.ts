@@ -1,5 +1,5 @@
+import type { Lexeme } from "../../core/expression/lexemes";
 import { Failure } from "../../core/failure";
-import { closingQuotes, halfWidth } from "../../core/input/punctuation";
 import { type Text, text } from "../../core/text";
 import { readPrintedString } from "./forms/printed-string";
 import { readShellCall } from "./forms/shell-calls";
@@ -13,51 +13,12 @@ export interface Token {
   readonly at: number;
 }
 
-const TOKEN = /(\s+)|(===?|!==?|<>|<=|>=|&&|\|\||[()=<>!≠≤≥])|([^\s()=<>!≠≤≥&|"'“”]+)/y;
-const CALL = /(?:new\s+)?[A-Za-z][\w.]*\([^()]*\)?/y;
-const SIGNS: Readonly<Record<string, string>> = {
-  "==": "=",
-  "===": "=",
-  "!==": "!=",
-  "<>": "!=",
-  "≠": "!=",
-  "≤": "<=",
-  "≥": ">=",
-  "&&": "and",
-  "||": "or",
-  "!": "not",
-};
-
-export function tokenize(input: string): readonly Token[] {
-  const syntax = halfWidth(input);
-  const tokens: Token[] = [];
-  for (let at = 0, end = 0; at < input.length; at = end) {
-    const quotes = input[at] === "`" ? "`" : closingQuotes(input[at]);
-    if (quotes) {
-      end = stringEnd(input, at, quotes);
-      tokens.push({ is: "text", ...readString(input.slice(at + 1, end - 1), quotes), at });
-      continue;
-    }
-    CALL.lastIndex = at;
-    const call = expectsValue(tokens) ? CALL.exec(syntax)?.[0] : undefined;
-    if (call) {
-      end = at + call.length;
-      tokens.push({ is: "text", text: readCall(call, input, at), at });
-      continue;
-    }
-    TOKEN.lastIndex = at;
-    const [, space, sign, word] = TOKEN.exec(syntax) ?? [];
-    end = TOKEN.lastIndex;
-    if (sign) tokens.push({ is: "sign", text: SIGNS[sign] ?? sign, at });
-    else if (word) tokens.push({ is: "word", text: word, alternative: input.slice(at, end), at });
-    else if (!space) throw syntaxError(input, at, EXPECTED_OPERATOR);
-  }
-  return tokens;
-}
-
-function expectsValue(tokens: readonly Token[]): boolean {
-  const last = tokens.at(-1);
-  return last?.is === "sign" && /[=<>]/.test(last.text);
+/** Reads the escapes or the call of a lexeme. Throws a `Failure` if it is invalid. */
+export function readToken({ is, text: typed, at, quotes = "" }: Lexeme, input: string): Token {
+  if (is === "invalid") throw syntaxError(input, at, quotes ? text("unterminated string") : EXPECTED_OPERATOR);
+  if (is === "text") return { is, ...readString(typed, quotes), at };
+  if (is === "call") return { is: "text", text: readCall(typed, input, at), at };
+  return { is, text: typed, at, ...(is === "word" && { alternative: input.slice(at, at + typed.length) }) };
 }
 
 function readCall(typed: string, input: string, at: number): string {
@@ -67,14 +28,6 @@ function readCall(typed: string, input: string, at: number): string {
     ? text("this value cannot be read exactly. Write it like {0}", call.example)
     : text("this function is not supported in a condition. Write the value itself, or put the text in quotes");
   throw syntaxError(input, at, why);
-}
-
-function stringEnd(input: string, start: number, quotes: string): number {
-  for (let at = start + 1; at < input.length; at++) {
-    if (quotes.includes(input.charAt(at))) return at + 1;
-    if (input[at] === "\\" && quotes !== "'") at++;
-  }
-  throw syntaxError(input, start, text("unterminated string"));
 }
 
 /** Only backslashes and quotes are certain to be escaped: the `\t` of `C:\tmp` is no tab. */

@@ -1,3 +1,4 @@
+import type { ValueType } from "../../core/expression/grammar";
 import { Decimal, type Decoded, Tagged } from "../../core/values/decoded";
 import { formatLongDate } from "../../core/values/extended-dates";
 
@@ -28,9 +29,6 @@ export function isNumberObject(value: Decoded): boolean {
   if (value instanceof Map) return value.size === 1 && `${value.keys().next().value}`.startsWith("$number");
   return value instanceof Decimal || (value instanceof Tagged && value.tag.startsWith("number"));
 }
-
-export const VALUE_TYPES = ["null", "boolean", "number", "text"] as const;
-export type ValueType = (typeof VALUE_TYPES)[number];
 
 /** The type by which a count tells 7 from "7". Undefined for objects, lists and bytes. */
 export function typeOf(value: Decoded): ValueType | undefined {

@@ -1,6 +1,7 @@
 import type { SearchedItem } from "../../core/contract/search";
+import { classifyInput } from "../../core/expression/classify-input";
+import type { Lexeme } from "../../core/expression/lexemes";
 import { Failure, isFailure } from "../../core/failure";
-import { halfWidth } from "../../core/input/punctuation";
 import { checkQueryLength } from "../../core/input/query-length";
 import { matcher } from "../../core/names/matcher";
 import { findNearestName } from "../../core/names/nearest-name";
@@ -14,6 +15,7 @@ import type { Condition, Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
 import { explainFields, type UsedColumn } from "../../features/search/remarks";
+import { readToken } from "../../features/search/tokens";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { compileBatchCondition } from "./columns/batch-condition";
 import { type BatchFilter, combineBatchFilters, NO } from "./columns/batch-filter";
@@ -43,31 +45,41 @@ export interface RowFilter {
   inspect?(batch: TableBatch, rows: Int32Array, signal: AbortSignal): Promise<void>;
 }
 
-const OPERATOR = /[=<>≠≤≥]|\scontains\b|\sis\s+(?:not\s+)?(?:null|boolean|number|text)\b/i;
-/** The name at the start of a condition, quoted or not. */
-const FIRST_NAME =
-  /^(?:[\s(!]|not(?=[\s(]))*(?:["'`“]([^"'`”]+)["'`”]|([^\s()=<>!≠≤≥&|]+))(?:\s*(?:[=<>≠≤≥]|!=|&&|\|\|)|\s+(?:contains|is|and|or)\b)/di;
-
 export const ALL_ROWS: RowFilter = { kind: "text", paths: [], test: () => true };
 
 const NO_BYTES = new Uint8Array();
 const NO_FACTS: SearchedItem["facts"] = new Map();
 
-/**
- * Input is a condition if it has an operator and starts with a column; anything else, such as `<div>`, is text to find.
- * Throws a `Failure` for an invalid condition.
- */
-export function rowFilter(input: string, table: Pick<Table, "columns" | "format" | "decimal">): RowFilter {
-  checkQueryLength(input);
-  const syntax = halfWidth(input);
-  if (!OPERATOR.test(syntax)) return textFilter(input);
-  const [, quoted, word] = FIRST_NAME.exec(syntax)?.indices ?? [];
-  const span = quoted ?? word;
-  if (!span) return textFilter(input, text("A condition starts with a column name. Put a name with spaces in quotes."));
-  const name = input.slice(...span);
+/** Whether input is a condition on the columns of a table, or text to find. */
+export function classifyRowInput(input: string, table: Pick<Table, "columns">): Pick<RowFilter, "kind" | "hint"> {
   const names = listColumnNames(table);
-  const isColumn = locate(name, names) ?? locate(name.replace(/:.*/, ""), names);
-  if (!isColumn) return textFilter(input, noColumn(name, names));
+  const readName = (field: Lexeme) => readToken(field, input).text;
+  const isColumn = (field: Lexeme) =>
+    Boolean(locate(readName(field), names) ?? locate(readName(field).replace(/:.*/, ""), names));
+  const { isCondition, attempt } = classifyInput(input, isColumn);
+  if (isCondition || !attempt) return { kind: isCondition ? "condition" : "text" };
+  const { field } = attempt;
+  if (!field)
+    return { kind: "text", hint: text("A condition starts with a column name. Put a name with spaces in quotes.") };
+  const hint = isColumn(field)
+    ? text("In a condition, join comparisons with “and”, and put a value with spaces in quotes.")
+    : noColumn(readName(field), names);
+  return { kind: "text", hint };
+}
+
+/**
+ * Throws a `Failure` for an invalid condition.
+ * @param meaning absent: `classifyRowInput` decides
+ */
+export function rowFilter(
+  input: string,
+  table: Pick<Table, "columns" | "format" | "decimal">,
+  meaning?: RowFilter["kind"],
+): RowFilter {
+  checkQueryLength(input);
+  const { kind, hint } = meaning ? { kind: meaning, hint: undefined } : classifyRowInput(input, table);
+  if (kind === "text") return textFilter(input, hint);
+  const names = listColumnNames(table);
   return conditionFilter(
     table,
     (resolve) => parse(input, resolve),
@@ -80,7 +92,7 @@ export function rowFilter(input: string, table: Pick<Table, "columns" | "format"
   );
 }
 
-function noColumn(name: string, names: readonly string[]): Text {
+export function noColumn(name: string, names: readonly string[]): Text {
   const absent = text("No column is named “{0}”.", name);
   const nearest = findNearestName(name.replace(/^value\./, ""), names);
   return nearest === undefined ? absent : joinSentences(absent, text("Did you mean “{0}”?", nearest.trim()));
@@ -138,7 +150,10 @@ function parse(input: string, columnField: (path: string) => Field) {
     return parseExpression(input, "UTC", columnField);
   } catch (error) {
     if (!isFailure(error)) throw error;
-    const fix = text("Example: {0}. To find text instead, put it between asterisks.", 'total > 300 and city = "Oslo"');
+    const fix = text(
+      "Example: {0}. To find text instead, click “Condition” in the search box.",
+      'total > 300 and city = "Oslo"',
+    );
     throw new Failure({ code: "invalid", what: error.what, why: error.why, fix });
   }
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { classifyInput } from "../../../src/core/expression/classify-input";
 import { Decimal, type Decoded, Tagged } from "../../../src/core/values/decoded";
 import { parseField, readOneValue } from "../../../src/features/search/fields";
 import { compileFilter } from "../../../src/features/search/filter";
@@ -17,13 +18,14 @@ const PIECES = [
   "2026-03-04",
 ];
 const texts = fc.string({ unit: fc.constantFrom(...PIECES), maxLength: 6 });
-const names = fc.constantFrom("a", "not", "unit price", 'a"b', "a\\n", "dc:title", "a*", "金额（元）", "-a");
+const names = fc.constantFrom("a", "not", "unit price", 'a"b', "a\\n", "dc:title", "a*", "金额（元）", "a-");
 
 /** Asserts that the condition for a field of the first JSON matches it, and not the second. */
 async function assertSelects(field: string, own: string, other: string): Promise<void> {
   const item = itemOf({ value: own });
   const expression = formatEquals(field, (await readOneValue(parseField(field), item)).value);
   assert.match(expression ?? "", /^.+$/, own);
+  assert.ok(classifyInput(expression ?? "").isCondition, expression);
   const filter = compileFilter({ expression });
   assert.equal(typeof (await filter.matches(item)), "string", expression);
   assert.notEqual(typeof (await filter.matches(itemOf({ value: other }))), "string", expression);

@@ -1,7 +1,8 @@
 // How the search box reads its text.
+
+import { classifyInput } from "../../../core/expression/classify-input";
 import type { Frame } from "../protocol/messages";
 import type { SearchChoices } from "../protocol/search";
-import { isCondition } from "./is-condition";
 
 export type Meaning = "text" | "condition" | "statement";
 
@@ -12,7 +13,7 @@ export function guessMeaning(typed: string, language: Frame["language"]): Meanin
   // Chinese input methods write full-width signs.
   if (language && new RegExp(language.start, "i").test(typed.slice(0, MAX_START_LENGTH).normalize("NFKC")))
     return "statement";
-  return isCondition(typed) ? "condition" : "text";
+  return classifyInput(typed).isCondition ? "condition" : "text";
 }
 
 export const getMeaning = (search: SearchChoices): Meaning =>
