@@ -128,7 +128,7 @@ describe("data files as tables", () => {
   it("filters by a condition, and sorts by clicks on a header", async () => {
     const header = frame().getByRole("columnheader", { name: "sku" });
     await frame().getByPlaceholder("Search All Rows").fill("id > 12 and id <= 15");
-    await frame().getByText("Condition · Found 3 in rows 1 to 150,000").waitFor();
+    await frame().getByText("Found 3 in rows 1 to 150,000").waitFor();
     await header.click();
     await frame().getByText("Sorted by sku, ascending").waitFor();
     assert.deepEqual(await numbers(), [16, 14, 15]);
@@ -136,7 +136,10 @@ describe("data files as tables", () => {
     await frame().getByText("Sorted by sku, descending").waitFor();
     assert.deepEqual(await numbers(), [15, 14, 16]);
     await frame().getByRole("button", { name: "More Actions" }).click();
-    await frame().getByText("Export as CSV (Unfiltered, Unsorted)…").waitFor();
+    await frame().getByRole("menuitem", { name: "Export…" }).click();
+    const forms = workbench.page.locator(".quick-input-list .monaco-list-row");
+    await forms.filter({ hasText: "CSV (Unfiltered, Unsorted)" }).waitFor();
+    assert.match((await forms.allInnerTexts())[0] ?? "", /CSV\s*3 rows/);
     await workbench.picture("data-sort");
     await workbench.page.keyboard.press("Escape");
     await header.click();
@@ -153,7 +156,8 @@ describe("data files as tables", () => {
     await frame().getByText("2 items in 2 groups", { exact: true }).waitFor();
     await workbench.picture("data-count");
     await button("More Actions").click();
-    await frame().getByRole("menuitem", { name: "Copy as CSV" }).click();
+    await frame().getByRole("menuitem", { name: "Copy…" }).click();
+    await workbench.page.locator(".quick-input-list .monaco-list-row", { hasText: /CSV\s*2 rows/ }).click();
     await workbench.clipboard("sku,count,share\r\nP-7,1,0.5\r\nP-1049993,1,0.5\r\n");
   });
 

@@ -9,6 +9,7 @@
 
 import { sortInSteps } from "../../core/collections/sort-in-steps";
 import type { Gap } from "../../core/contract/coverage";
+import { gap } from "../../core/coverage";
 import { inSlices, TimeSlice } from "../../core/deadline";
 import type { Text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
@@ -76,6 +77,31 @@ const buildRequest = ({ paths, text, needsRows }: RowFilter): BatchRequest => ({
   needsRows,
   picks: true,
 });
+
+/**
+ * All matches with their whole values, one at a time in the order of the table.
+ * @param report gets what could not be read or decided
+ */
+export async function* readAllMatches(
+  table: Table,
+  filter: RowFilter,
+  report: (gaps: readonly Gap[]) => void,
+  signal: AbortSignal,
+): AsyncGenerator<Row> {
+  for await (const batch of readBatches(table, { ...buildRequest(filter), isTransient: true }, signal)) {
+    const { rows, undecided } = await selectRows(filter, batch, signal);
+    const why = undecided.at(-1);
+    report(why ? [...batch.gaps, gap(why, { count: undecided.length, unit: "rows" })] : batch.gaps);
+    if (batch.row) for (const at of rows) yield batch.row(at);
+    else
+      yield* pickRows(
+        table,
+        Array.from(rows, (at) => batch.first + at),
+        report,
+        signal,
+      );
+  }
+}
 
 async function* findInOrder<Cell>(
   table: Table,

@@ -15,21 +15,37 @@ import { DecodeError } from "../../decoders/budget";
 import { TABLE_FORMATS } from "../../decoders/file-kind";
 import type { Table } from "../../decoders/table";
 import { OPTION_NAMES, type OptionName, type OptionValues } from "../../decoders/text-options";
+import type { TableFormat } from "../../observer/exports/export-table";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
-import { narrowToRowGroup } from "../../observer/tables/group-filter";
-import { rowFilter } from "../../observer/tables/row-filter";
+import { classifyRowInput } from "../../observer/tables/row-filter";
 import { formatValue, toNamedRow } from "../../observer/tables/rows";
 import { SeenGaps } from "../../observer/tables/seen-gaps";
 import { chainWith, OPTION_TITLES, shownOptions } from "../../observer/tables/text-choices";
+import { type DataFilter, hasFilter, pickFilter } from "../../webview/data/filter";
 import type { DataFrame, Fact, FromData, ToData } from "../../webview/data/protocol";
 import { DATA_WORDS } from "../../webview/data/words";
 import { countKey } from "../../webview/shared/count";
+import { type ChooseRows, compileDataFilter, formatCellCondition, formatCellSearch, prepareChoice } from "./data-query";
 import { readMessage } from "./messages";
 import { readPage } from "./read-page";
 import { RowSearch } from "./row-search";
 import { TableCount } from "./table-count";
 
 type Message<T extends FromData["type"]> = Extract<FromData, { type: T }>;
+
+export interface FormQuestion {
+  readonly to: "copy" | "export";
+  /** How many rows are shown, if that is known. */
+  readonly rows: number | undefined;
+  /** True: they differ from the whole table, which is offered too. */
+  readonly offersWhole?: boolean;
+}
+
+export interface ExportForm {
+  readonly format: TableFormat;
+  /** True: the filter and the order are ignored. */
+  readonly isWhole?: boolean;
+}
 
 /** What the conversation needs from the window. */
 export interface DataHost {
@@ -48,8 +64,10 @@ export interface DataHost {
   /** Saves the options as a rule. True if a rule now applies them to this table. */
   remember(table: Table): Promise<boolean>;
   copy(content: string): Promise<void>;
-  /** Asks for a file, and writes all rows to it. */
-  exportRows(format: "csv" | "jsonl", chosen?: string): Promise<void>;
+  chooseForm?(question: FormQuestion): Promise<ExportForm | undefined>;
+  /** Asks for a file, and writes the rows to it: all of them, unless `choose` is given. */
+  exportRows(format: TableFormat, chosen?: string, choose?: ChooseRows): Promise<void>;
+  findEverywhere?(wanted: string): Promise<void>;
   /** Copies or exports the groups of a count. */
   deliver?(rows: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
   showSchema(schema: NonNullable<Table["schema"]>): Promise<void>;
@@ -140,10 +158,10 @@ export class DataConversation {
       case "stopCount":
         return this.count?.stop();
       case "copyGroups":
-      case "exportGroups": {
-        const to = message.type === "copyGroups" ? "copy" : "export";
-        return this.count && this.host.deliver?.(this.count.export(message.groups), to, message.format);
-      }
+      case "exportGroups":
+        return this.deliverGroups(message);
+      case "cell":
+        return this.actOnCell(table, message, signal);
       case "row": {
         const json = decodedJson(toNamedRow(table, await rowAt(table, message.index, signal)));
         const isCut = json.length > MAX_ROW_LENGTH;
@@ -159,7 +177,7 @@ export class DataConversation {
       case "copyText":
         return this.host.copy(message.text);
       case "export":
-        return this.host.exportRows(message.format, this.chosen);
+        return this.exportRows(table, message);
       case "option": {
         const name = OPTION_NAMES.find((known) => known === message.name);
         const change = name && (await this.host.chooseOption(table, name));
@@ -170,6 +188,28 @@ export class DataConversation {
       case "schema":
         return table.schema && this.host.showSchema(table.schema);
     }
+  }
+
+  private async exportRows(table: Table, query: Message<"export">): Promise<void> {
+    const { chosen } = this;
+    const choose = hasFilter(query) || query.sort || query.count ? prepareChoice(query, table) : undefined;
+    const form = await this.host.chooseForm?.({ to: "export", rows: query.rows, offersWhole: choose !== undefined });
+    if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
+  }
+
+  private async deliverGroups({ type, format, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
+    const rows = this.count?.export(groups);
+    if (!rows) return;
+    const to = type === "copyGroups" ? "copy" : "export";
+    const form = format ? { format } : await this.host.chooseForm?.({ to, rows: rows.lines.length });
+    if (form) await this.host.deliver?.(rows, to, form.format === "csv" ? "csv" : "json");
+  }
+
+  private async actOnCell(table: Table, { action, row, column }: Message<"cell">, signal: AbortSignal): Promise<void> {
+    const cells = await rowAt(table, row, signal);
+    if (action === "find") return this.host.findEverywhere?.(formatCellSearch(cells[column] ?? null));
+    const condition = await formatCellCondition(table, cells, column);
+    if (!signal.aborted) this.host.post({ type: "narrow", condition });
   }
 
   /** Reads the table with other options. If it cannot be opened with them, the view keeps the old ones. */
@@ -268,23 +308,27 @@ export class DataConversation {
 
   /** Filters and sorts until there are enough matches, the table ends, or another search starts. */
   private async find(table: Table, message: Message<"search">, current: AbortSignal): Promise<void> {
-    const { text: sought, sort, from, count } = message;
+    const { sort, from, count } = message;
+    const sought = pickFilter(message);
     this.search.abort();
     if (!count || !this.count?.serves(sought, count)) this.endCount();
-    if (sought.trim() === "" && !sort && !count) return;
+    if (!hasFilter(sought) && !sort && !count) return;
     this.search = new AbortController();
     const signal = AbortSignal.any([this.search.signal, current]);
     const translate = (sentence: Text) => render(sentence, this.host.reader());
-    const found = { type: "found", text: sought, sort, ...(count?.group && { group: count.group.id }) } as const;
+    const found = { type: "found", ...sought, sort, ...(count?.group && { group: count.group.id }) } as const;
     try {
-      if (from === 0 || !this.lastSearch) {
-        const all = rowFilter(sought, table);
-        const filter = count?.group ? narrowToRowGroup(all, table, count.by, count.group.id) : all;
-        this.lastSearch = new RowSearch(table, filter, this.gaps, sort);
-      }
+      if (from === 0 || !this.lastSearch)
+        this.lastSearch = new RowSearch(table, compileDataFilter(message, table), this.gaps, sort);
     } catch (error) {
       if (!isFailure(error)) throw error;
-      return this.host.post({ ...found, rows: [], searched: 0, state: "done", invalid: paragraph(error, translate) });
+      return this.host.post({
+        ...found,
+        rows: [],
+        searched: 0,
+        state: "done",
+        ...this.describeInvalid(error, sought, table),
+      });
     }
     const search = this.lastSearch;
     const { kind } = search.filter;
@@ -302,7 +346,9 @@ export class DataConversation {
     });
   }
 
-  private async countRows(table: Table, { text: input, count: choices, again }: Message<"count">): Promise<void> {
+  private async countRows(table: Table, message: Message<"count">): Promise<void> {
+    const { count: choices, again } = message;
+    const input = pickFilter(message);
     this.search.abort();
     if (!again && this.count?.serves(input, choices)) return this.count.list(choices);
     this.endCount();
@@ -311,13 +357,20 @@ export class DataConversation {
       if (this.count) this.host.post(this.count.toMessage(this.host.reader()));
     };
     try {
-      this.count = new TableCount(table, input, rowFilter(input, table), choices, onChange);
+      this.count = new TableCount(table, input, compileDataFilter(input, table), choices, onChange);
     } catch (error) {
       if (!isFailure(error)) throw error;
-      const invalid = paragraph(error, (sentence) => render(sentence, this.host.reader()));
-      return this.host.post({ type: "counted", text: input, key: countKey(choices), read: 0, state: "done", invalid });
+      const invalid = this.describeInvalid(error, input, table);
+      return this.host.post({ type: "counted", ...input, key: countKey(choices), read: 0, state: "done", ...invalid });
     }
     await this.count.run();
+  }
+
+  private describeInvalid(failure: Failure, filter: DataFilter, table: Table) {
+    return {
+      kind: filter.meaning ?? classifyRowInput(filter.text, table).kind,
+      invalid: paragraph(failure, (sentence) => render(sentence, this.host.reader())),
+    };
   }
 
   private endCount(): void {

@@ -12,6 +12,7 @@ import type { Observer } from "../../observer/observer";
 import type { OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { chainWith, isDirectory } from "../../observer/tables/text-choices";
+import { findEverywhere } from "../command-kit/find-everywhere";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
 import { reader } from "../localize";
@@ -19,8 +20,10 @@ import { askMapping, copy, report } from "../notifications";
 import { saveTable } from "../save-table";
 import type { Services } from "../services";
 import { addressOfUri } from "../uris";
+import { chooseForm } from "./choose-form";
 import { chooseOption } from "./choose-option";
 import { DataConversation } from "./conversation";
+import type { ChooseRows } from "./data-query";
 import { fileName, openTableAt } from "./sources";
 
 /** The schema of a data file as its author wrote it, or one line per column. */
@@ -61,10 +64,13 @@ export class DataFileView {
       post: (message) => void webview.postMessage(message),
       open: (signal, chosen) => this.open(signal, chosen),
       chooseOption,
+      chooseForm,
+      findEverywhere: (wanted) => findEverywhere(wanted, uri.scheme === SCHEME ? uri.authority : undefined),
       remember: (table) => this.remember(table),
       copy: (content) => copy(content, l10n.t("Copied")),
       // An export has its own table, so that it continues when the tab is closed or the file is read again.
-      exportRows: (format, chosen) => exportRows((signal) => this.openTable(signal, chosen), format, uri),
+      exportRows: (format, chosen, choose) =>
+        exportRows((signal) => this.openTable(signal, chosen), format, uri, choose),
       deliver: (rows, to, format) => deliverRows(rows, to, format, fileName(uri)),
       showSchema: async ({ text: content, language }) => {
         await window.showTextDocument(await workspace.openTextDocument({ content, language }), { preview: true });
@@ -161,12 +167,21 @@ function onDidWrite(file: Uri, listener: () => void): Disposable {
   };
 }
 
-const exportRows = (open: (signal: AbortSignal) => Promise<OpenedTable>, format: TableFormat, uri: Uri) =>
-  saveTable(`${fileName(uri).replace(/\.\w+$/, "")}.${format}`, async (path, signal, progress) => {
-    const opened = await open(signal);
-    try {
-      return await exportTable(opened.table, format, path, signal, progress);
-    } finally {
-      await opened.close();
-    }
-  });
+const exportRows = (
+  open: (signal: AbortSignal) => Promise<OpenedTable>,
+  format: TableFormat,
+  uri: Uri,
+  choose?: ChooseRows,
+) =>
+  // With the file's own name, one confirmation would replace it by a part of its rows.
+  saveTable(
+    `${fileName(uri).replace(/\.\w+$/, "")}${choose ? "-rows" : ""}.${format}`,
+    async (path, signal, progress) => {
+      const opened = await open(signal);
+      try {
+        return await exportTable(opened.table, format, path, signal, progress, await choose?.(opened.table, signal));
+      } finally {
+        await opened.close();
+      }
+    },
+  );

@@ -1,71 +1,45 @@
 import * as v from "valibot";
-import type { DataSort, FromData } from "../../webview/data/protocol";
+import type { FromData } from "../../webview/data/protocol";
 import { countChoices } from "../count/count-schema";
+
+const index = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const texts = v.array(v.string());
+/** A part that an earlier release may have stored in another form. It is then left out. */
+const stored = <Schema extends v.GenericSchema>(schema: Schema) =>
+  v.optional(v.fallback(v.optional(schema), undefined));
+
+const filter = {
+  text: v.string(),
+  meaning: v.optional(v.picklist(["text", "condition"])),
+  conditions: v.optional(texts),
+};
+const query = {
+  ...filter,
+  sort: stored(v.object({ column: index, descending: v.boolean() })),
+  count: stored(countChoices),
+};
+
+const message = v.variant("type", [
+  v.object({ type: v.literal("ready"), chosen: stored(v.string()) }),
+  v.object({ type: v.literal("option"), name: v.string() }),
+  v.object({ type: v.picklist(["retry", "map", "remember", "schema", "stopCount"]) }),
+  v.object({ type: v.literal("rows"), first: index, from: index }),
+  v.object({ type: v.literal("search"), ...query, from: index }),
+  v.object({ type: v.literal("count"), ...filter, count: countChoices, again: v.optional(v.boolean()) }),
+  v.object({
+    type: v.picklist(["copyGroups", "exportGroups"]),
+    format: v.optional(v.picklist(["csv", "json"])),
+    groups: texts,
+  }),
+  v.object({ type: v.literal("row"), index }),
+  v.object({ type: v.literal("cell"), action: v.picklist(["filter", "find"]), row: index, column: index }),
+  v.object({ type: v.literal("copy"), index, column: v.fallback(v.optional(index), undefined) }),
+  v.object({ type: v.literal("copyText"), text: v.string() }),
+  v.object({ type: v.literal("export"), ...query, rows: v.optional(index) }),
+]);
 
 /** Checks a message from the webview; undefined if it is not valid. */
 export function readMessage(value: unknown): FromData | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const {
-    type,
-    first,
-    from,
-    index,
-    column,
-    format,
-    name,
-    chosen,
-    sort,
-    count,
-    again,
-    groups,
-    text: written,
-  }: Readonly<Record<string, unknown>> = { ...value };
-  switch (type) {
-    case "ready":
-      return typeof chosen === "string" ? { type, chosen } : { type };
-    case "option":
-      return typeof name === "string" ? { type, name } : undefined;
-    case "retry":
-    case "map":
-    case "remember":
-    case "schema":
-    case "stopCount":
-      return { type };
-    case "rows":
-      return isIndex(first) && isIndex(from) ? { type, first, from } : undefined;
-    case "search":
-      if (typeof written !== "string" || !isIndex(from)) return undefined;
-      return {
-        type,
-        text: written,
-        from,
-        ...(isSort(sort) && { sort }),
-        ...(v.is(countChoices, count) && { count }),
-      };
-    case "count":
-      if (typeof written !== "string" || !v.is(countChoices, count)) return undefined;
-      return { type, text: written, count, again: again === true };
-    case "copyGroups":
-    case "exportGroups":
-      return (format === "csv" || format === "json") && v.is(v.array(v.string()), groups)
-        ? { type, format, groups }
-        : undefined;
-    case "row":
-      return isIndex(index) ? { type, index } : undefined;
-    case "copy":
-      return isIndex(index) ? { type, index, ...(isIndex(column) ? { column } : {}) } : undefined;
-    case "copyText":
-      return typeof written === "string" ? { type, text: written } : undefined;
-    case "export":
-      return format === "csv" || format === "jsonl" ? { type, format } : undefined;
-    default:
-      return undefined;
-  }
+  const result = v.safeParse(message, value);
+  return result.success ? result.output : undefined;
 }
-
-function isSort(value: unknown): value is DataSort {
-  if (typeof value !== "object" || value === null) return false;
-  return "column" in value && isIndex(value.column) && "descending" in value && typeof value.descending === "boolean";
-}
-
-const isIndex = (value: unknown): value is number => Number.isSafeInteger(value) && Number(value) >= 0;

@@ -7,6 +7,7 @@ import { joinHints } from "../../features/search/remarks";
 import { countRows } from "../../observer/count/count-rows";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { RowFilter } from "../../observer/tables/row-filter";
+import { type DataFilter, isSameFilter } from "../../webview/data/filter";
 import type { ToData } from "../../webview/data/protocol";
 import { type CountChoices, countKey } from "../../webview/shared/count";
 import { GroupLister } from "../count/group-lister";
@@ -26,7 +27,7 @@ export class TableCount {
   /** @param input what `filter` was compiled from */
   constructor(
     private readonly table: Table,
-    private readonly input: string,
+    private readonly input: DataFilter,
     private readonly filter: RowFilter,
     private choices: CountChoices,
     onChange: () => void,
@@ -36,8 +37,8 @@ export class TableCount {
   }
 
   /** Whether its groups answer this request, too. */
-  serves(input: string, choices: CountChoices): boolean {
-    return input === this.input && countKey(choices) === countKey(this.choices);
+  serves(input: DataFilter, choices: CountChoices): boolean {
+    return isSameFilter(input, this.input) && countKey(choices) === countKey(this.choices);
   }
 
   /** Reads the whole table, unless it is stopped. */
@@ -85,7 +86,8 @@ export class TableCount {
     const hint = joinHints([filter.hint && text("Searched as text. {0}", filter.hint), this.hint]);
     return {
       type: "counted",
-      text: this.input,
+      ...this.input,
+      kind: filter.kind,
       key: countKey(this.choices),
       view: buildGroupsView(snapshot, reader),
       read: coverage.read,

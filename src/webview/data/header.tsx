@@ -1,11 +1,12 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { FilterBox } from "../shared/controls";
+import { Chip, FilterBox, ModeButton } from "../shared/controls";
 import { CountChips, CountMenu } from "../shared/count-controls";
 import type { Fact, Heading } from "../shared/heading";
 import { Icon } from "../shared/icons";
 import { PageHeader } from "../shared/page-header";
-import { figure } from "../shared/text";
+import { figure, visibleText } from "../shared/text";
 import { CountLine, listColumnNames, toCountProps } from "./count-status";
+import type { DataFilter } from "./filter";
 import { showsGroups, type TableProps } from "./model";
 import type { DataFrame } from "./protocol";
 import { SearchLine } from "./search-status";
@@ -16,32 +17,20 @@ export function Header({ model, state, frame }: TableProps) {
   const { search, side, counting, counted } = state;
   const names = useMemo(() => listColumnNames(columns), [columns]);
   const countProps = toCountProps({ model, state, frame });
-  const sendGroups = (type: "copyGroups" | "exportGroups", format: "csv" | "json") => () =>
-    model.send({ type, format, groups: counted?.view?.groups.map(({ id }) => id) ?? [] });
+  const sendGroups = (type: "copyGroups" | "exportGroups") => () =>
+    model.send({ type, groups: counted?.view?.groups.map(({ id }) => id) ?? [] });
   const groupItems = [
-    { id: "copyCsv", label: words.copyCsv, icon: "copy", onPick: sendGroups("copyGroups", "csv") },
-    { id: "copyJson", label: words.copyJson, icon: "copy", onPick: sendGroups("copyGroups", "json") },
-    { id: "csv", label: words.exportGroupsCsv, icon: "export", onPick: sendGroups("exportGroups", "csv") },
-    { id: "json", label: words.exportGroupsJson, icon: "json", onPick: sendGroups("exportGroups", "json") },
+    { id: "copy", label: words.copy, icon: "copy", onPick: sendGroups("copyGroups") },
+    { id: "export", label: words.export, icon: "export", onPick: sendGroups("exportGroups") },
   ];
+  const conditions = search?.conditions ?? [];
   const [wantsOptions, setWantsOptions] = useState(false);
   const { options = [] } = frame;
   // A warning or a single column suggests that the detection has failed.
   const showsOptions =
     wantsOptions || state.problem !== undefined || columns.length < 2 || options.some(({ isChosen }) => isChosen);
   const items = [
-    {
-      id: "csv",
-      label: search ? words.exportAllCsv : words.exportCsv,
-      icon: "export",
-      onPick: () => model.send({ type: "export", format: "csv" }),
-    },
-    {
-      id: "json",
-      label: search ? words.exportAllJson : words.exportJson,
-      icon: "json",
-      onPick: () => model.send({ type: "export", format: "jsonl" }),
-    },
+    { id: "export", label: words.export, icon: "export", onPick: () => model.exportRows() },
     ...(hasSchema
       ? [{ id: "schema", label: words.openSchema, icon: "go-to-file", onPick: () => model.send({ type: "schema" }) }]
       : []),
@@ -66,7 +55,12 @@ export function Header({ model, state, frame }: TableProps) {
       />
       <div class="toolbar" hidden={tab === "schema"}>
         <div class="tools" role="toolbar" aria-label={frame.title}>
-          <SearchBox model={model} sought={search?.text || undefined} words={words} />
+          <SearchBox
+            model={model}
+            sought={search?.text || undefined}
+            meaning={search?.meaning ?? search?.kind ?? counted?.kind}
+            words={words}
+          />
           <input
             class="go-to-row"
             type="text"
@@ -86,8 +80,16 @@ export function Header({ model, state, frame }: TableProps) {
           </div>
         </div>
         {showsOptions ? <TextOptions model={model} frame={frame} /> : null}
-        {counting ? (
+        {counting || conditions.length ? (
           <ul class="tools conditions">
+            {conditions.map((condition) => (
+              <Chip
+                key={condition}
+                text={visibleText(condition)}
+                removeLabel={words.removeChip}
+                onRemove={() => model.filter({ conditions: conditions.filter((other) => other !== condition) })}
+              />
+            ))}
             <CountChips {...countProps} />
           </ul>
         ) : null}
@@ -116,10 +118,12 @@ const TYPING_PAUSE = 400;
 interface SearchBoxProps extends Pick<TableProps, "model"> {
   /** the text whose matches are shown */
   readonly sought: string | undefined;
+  /** How that text is read. Undefined until the host has said so. */
+  readonly meaning: DataFilter["meaning"];
   readonly words: DataFrame["words"];
 }
 
-function SearchBox({ model, sought, words }: SearchBoxProps) {
+function SearchBox({ model, sought, meaning, words }: SearchBoxProps) {
   const [text, setText] = useState(sought ?? "");
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined);
   // The search may have been ended somewhere else.
@@ -131,6 +135,14 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
     clearTimeout(timer.current);
     if (isTyping) timer.current = setTimeout(() => model.search(now), TYPING_PAUSE);
     else if (now !== (sought ?? "")) model.search(now);
+  };
+  const mode =
+    meaning === "text"
+      ? { label: words.asText, title: words.switchToCondition }
+      : { label: words.asCondition, title: words.switchToText };
+  const switchMeaning = () => {
+    clearTimeout(timer.current);
+    model.filter({ text, meaning: meaning === "text" ? "condition" : "text" });
   };
   return (
     <FilterBox
@@ -144,7 +156,9 @@ function SearchBox({ model, sought, words }: SearchBoxProps) {
         event.preventDefault();
         event.stopPropagation();
       }}
-    />
+    >
+      {sought && meaning ? <ModeButton action={mode} onPress={switchMeaning} /> : null}
+    </FilterBox>
   );
 }
 

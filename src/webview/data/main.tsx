@@ -12,6 +12,7 @@ import { Sash, type SashPositions } from "../shared/sash";
 import { limitSelectAll } from "../shared/select-all";
 import { focusTable, useTableFocus } from "../shared/table-focus";
 import { CountNotes } from "./count-status";
+import { type DataFilter, hasFilter } from "./filter";
 import { Grid } from "./grid";
 import { Header } from "./header";
 import { DataModel, showsGroups, type TableProps } from "./model";
@@ -28,7 +29,7 @@ import "../shared/count.css";
 import "./data.css";
 
 /** The state that survives a reload of the window. */
-interface Kept extends SashPositions, KeptWidths {
+interface Kept extends SashPositions, KeptWidths, Omit<DataFilter, "text"> {
   readonly row?: number;
   readonly column?: number;
   readonly chosen?: string;
@@ -164,13 +165,16 @@ window.addEventListener("message", ({ data }: MessageEvent<ToData>) => {
   if (data.type === "frame") vscode.setState({ ...vscode.getState(), chosen: data.frame.chosen });
   model.receive(data);
   if (!isFirstFrame) return;
-  const { filter = "", sort, counting } = kept ?? {};
-  if (filter || sort || counting)
+  const { filter: text = "", meaning, conditions, sort, counting } = kept ?? {};
+  const filter = { text, meaning, conditions };
+  if (hasFilter(filter) || sort || counting)
     model.query(filter, sort && sort.column < data.frame.columns.length ? sort : undefined, { counting });
   model.listen(() =>
     vscode.setState({
       ...vscode.getState(),
       filter: model.state.search?.text,
+      meaning: model.state.search?.meaning,
+      conditions: model.state.search?.conditions,
       sort: model.state.search?.sort,
       counting: model.state.counting,
     }),

@@ -1,4 +1,5 @@
 import { type CountChoices, countKey } from "../shared/count";
+import { type DataFilter, hasFilter, isSameFilter, pickFilter } from "./filter";
 import { cellText } from "./layout";
 import {
   COLUMNS_AT_ONCE,
@@ -91,7 +92,7 @@ export class DataModel {
         break;
       case "counted": {
         const { counting, search } = this.state;
-        if (counting && message.key === countKey(counting) && message.text === (search?.text ?? ""))
+        if (counting && message.key === countKey(counting) && isSameFilter(message, search))
           this.set({ counted: message });
         break;
       }
@@ -102,6 +103,9 @@ export class DataModel {
       case "show":
         this.goTo(message.index);
         this.openRow(message.index);
+        break;
+      case "narrow":
+        this.filter({ conditions: [...new Set(this.state.search?.conditions).add(message.condition)] });
         break;
       case "failed":
         this.asked = "";
@@ -173,11 +177,26 @@ export class DataModel {
   }
 
   search(text: string): void {
-    this.query(text, this.state.search?.sort);
+    this.filter({ text, meaning: undefined });
+  }
+
+  filter(change: Partial<DataFilter>): void {
+    const { search } = this.state;
+    this.query({ ...pickFilter(search), ...change }, search?.sort);
+  }
+
+  /** Asks the host to export the rows that are shown. */
+  exportRows(): void {
+    const { search, counting, known, isComplete } = this.state;
+    if (search) {
+      const { sort, kind, meaning = kind, state, matched = search.rows.length } = search;
+      const rows = state === "done" ? matched : undefined;
+      this.send({ type: "export", ...pickFilter({ ...search, meaning }), sort, count: counting, rows });
+    } else this.send({ type: "export", text: "", rows: isComplete ? known : undefined });
   }
 
   sort(sort: DataSort | undefined): void {
-    this.query(this.state.search?.text ?? "", sort);
+    this.query(this.state.search, sort);
   }
 
   /** Ascending, descending, off. */
@@ -191,33 +210,46 @@ export class DataModel {
   searchOn(): void {
     const { search, counting } = this.state;
     if (!search) return;
-    const { text, sort } = search;
+    const { sort } = search;
     const from = sort ? search.rows.length : search.searched;
-    this.send({ type: "search", text, from, ...(sort && { sort }), ...(counting && { count: counting }) });
+    this.send({
+      type: "search",
+      ...pickFilter(search),
+      from,
+      ...(sort && { sort }),
+      ...(counting && { count: counting }),
+    });
     this.set({ search: { ...search, state: "searching", ...(sort && { searched: 0 }) } });
   }
 
   /** Starts, changes or ends the count. The search text stays, and decides what is counted. */
   count(counting: CountChoices | undefined): void {
     const { search } = this.state;
-    this.query(search?.text ?? "", search?.sort, { counting });
+    this.query(search, search?.sort, { counting });
   }
 
   countAgain(): void {
     const { search, counting } = this.state;
-    if (counting) this.send({ type: "count", text: search?.text ?? "", count: counting, again: true });
+    if (counting) this.send({ type: "count", ...pickFilter(search), count: counting, again: true });
   }
 
-  query(typed: string, sort: DataSort | undefined, { counting }: Pick<DataState, "counting"> = this.state): void {
-    const text = typed.trim() === "" ? "" : typed;
+  query(
+    wanted: DataFilter | undefined,
+    sort: DataSort | undefined,
+    { counting }: Pick<DataState, "counting"> = this.state,
+  ): void {
+    const filter = pickFilter(wanted);
     const { counted, side } = this.state;
     const showsGroups = counting && !counting.group;
-    if (showsGroups) this.send({ type: "count", text, count: counting });
-    else this.send({ type: "search", text, from: 0, ...(sort && { sort }), ...(counting && { count: counting }) });
+    if (showsGroups) this.send({ type: "count", ...filter, count: counting });
+    else this.send({ type: "search", ...filter, from: 0, ...(sort && { sort }), ...(counting && { count: counting }) });
     this.set({
-      search: text || sort || counting?.group ? { text, sort, rows: [], searched: 0, state: "searching" } : undefined,
+      search:
+        hasFilter(filter) || sort || counting?.group
+          ? { ...filter, sort, rows: [], searched: 0, state: "searching" }
+          : undefined,
       counting,
-      counted: counting && counted?.key === countKey(counting) && counted.text === text ? counted : undefined,
+      counted: counting && counted?.key === countKey(counting) && isSameFilter(counted, filter) ? counted : undefined,
       side: showsGroups && side?.kind === "row" ? undefined : side,
     });
   }
@@ -237,7 +269,7 @@ export class DataModel {
     const column = search?.sort?.column ?? 0;
     const isSameColumn = frame.columns[column]?.name === before?.columns[column]?.name;
     this.set({ counted: undefined });
-    if (search || this.state.counting) this.query(search?.text ?? "", isSameColumn ? search?.sort : undefined);
+    if (search || this.state.counting) this.query(search, isSameColumn ? search?.sort : undefined);
     if (side?.kind === "row") this.send({ type: "row", index: side.index });
   }
 
@@ -271,9 +303,9 @@ export class DataModel {
 
   private takeFound({ type: _, total, problem = this.state.problem, ...found }: Found): void {
     const { search } = this.state;
-    const { text, sort, rows, searched } = found;
-    if (search?.text !== text || search.sort?.column !== sort?.column || search.sort?.descending !== sort?.descending)
-      return;
+    const { sort, rows, searched } = found;
+    if (!search || !isSameFilter(search, found)) return;
+    if (search.sort?.column !== sort?.column || search.sort?.descending !== sort?.descending) return;
     if (found.group !== this.state.counting?.group?.id) return;
     for (const { cells } of rows) this.measure(cells, 0);
     // A search also tells how many rows the table has.

@@ -4,6 +4,7 @@
  */
 
 import type { CountChoices, GroupsView } from "../shared/count";
+import type { DataFilter } from "./filter";
 import type { DataWords } from "./words";
 
 export interface DataColumn {
@@ -36,6 +37,13 @@ export interface DataRow {
 export interface DataSort {
   readonly column: number;
   readonly descending: boolean;
+}
+
+/** Which rows are shown, and in which order. */
+export interface DataQuery extends DataFilter {
+  readonly sort?: DataSort;
+  /** Limits the rows to its group. */
+  readonly count?: CountChoices;
 }
 
 /** An option with which a text table was read. */
@@ -88,14 +96,13 @@ export type ToData =
       readonly problem?: string;
     }
   /** rows that a search has found since the last message of this type; sorted rows come at the end of a pass */
-  | {
+  | (DataFilter & {
       readonly type: "found";
-      readonly text: string;
       readonly sort?: DataSort;
       /** the id of the group whose rows are searched */
       readonly group?: string;
       /** how the text was read */
-      readonly kind?: "text" | "condition";
+      readonly kind?: DataFilter["meaning"];
       /** why the text is not a valid condition; nothing was searched */
       readonly invalid?: string;
       /** why the text was not read as a condition */
@@ -117,11 +124,12 @@ export type ToData =
       readonly state: "searching" | "paused" | "done";
       /** as in "rows" */
       readonly problem?: string;
-    }
+    })
   /** the groups of the count with this search text and these columns, so far */
-  | {
+  | (DataFilter & {
       readonly type: "counted";
-      readonly text: string;
+      /** as in "found" */
+      readonly kind?: DataFilter["meaning"];
       /** see `countKey` */
       readonly key: string;
       /** absent if the text or a column is invalid */
@@ -134,11 +142,13 @@ export type ToData =
       readonly hint?: string;
       /** which rows were skipped, and why */
       readonly warning?: string;
-    }
+    })
   /** a whole row as JSON */
   | { readonly type: "row"; readonly index: number; readonly json: string }
   /** selects a row and opens its details */
   | { readonly type: "show"; readonly index: number }
+  /** adds a condition to the filter */
+  | { readonly type: "narrow"; readonly condition: string }
   | { readonly type: "failed"; readonly problem: Problem };
 
 export type FromData =
@@ -154,30 +164,27 @@ export type FromData =
    */
   | { readonly type: "rows"; readonly first: number; readonly from: number }
   /**
-   * An empty text without `sort` and `count` ends the search.
+   * An empty query ends the search, and one without `count` ends the count.
    * @param from the row at which the search starts; with `sort`, the number of sorted rows that the view has
-   * @param count limits the search to its group; absent: ends the count
    */
-  | {
-      readonly type: "search";
-      readonly text: string;
-      readonly from: number;
-      readonly sort?: DataSort;
-      readonly count?: CountChoices;
-    }
+  | (DataQuery & { readonly type: "search"; readonly from: number })
   /** Counts the rows that match the text. The last count is used if it is the same, unless `again` is set. */
-  | { readonly type: "count"; readonly text: string; readonly count: CountChoices; readonly again?: boolean }
+  | (DataFilter & { readonly type: "count"; readonly count: CountChoices; readonly again?: boolean })
   | { readonly type: "stopCount" }
   | {
       readonly type: "copyGroups" | "exportGroups";
-      readonly format: "csv" | "json";
+      /** absent: the host asks */
+      readonly format?: "csv" | "json";
       /** their ids */
       readonly groups: readonly string[];
     }
   | { readonly type: "row"; readonly index: number }
+  /** @param row its index in the whole table */
+  | { readonly type: "cell"; readonly action: "filter" | "find"; readonly row: number; readonly column: number }
   | { readonly type: "copy"; readonly index: number; readonly column?: number }
   | { readonly type: "copyText"; readonly text: string }
-  | { readonly type: "export"; readonly format: "csv" | "jsonl" }
+  /** @param rows the number of all matches, if it is known */
+  | (DataQuery & { readonly type: "export"; readonly rows?: number })
   | { readonly type: "schema" };
 
 export const ROWS_AT_ONCE = 200;

@@ -1,20 +1,21 @@
 import { Note } from "../shared/controls";
 import { figure, fill, visibleText } from "../shared/text";
+import { hasFilter } from "./filter";
 import type { Search, TableProps } from "./model";
 
 interface SearchProps extends TableProps {
   readonly search: Search;
 }
 
-/** How the input was read and how many rows were searched, so that the matches are not taken for all there are. */
+/** How many rows were searched, so that the matches are not taken for all there are. */
 export function SearchLine({ model, state: { known, isComplete, counting }, search, frame }: SearchProps) {
   const { words, locale, columns } = frame;
-  const { text, sort, state, kind, rows, matched = rows.length } = search;
+  const { sort, state, rows, matched = rows.length } = search;
   if (search.invalid) return null;
   const [searched, total] = [figure(search.searched, locale), figure(known, locale)];
-  const parts = text && kind ? [kind === "text" ? words.asText : words.asCondition] : [];
+  const parts: string[] = [];
   if (sort && state !== "done") parts.push(fill(isComplete ? words.sortingOf : words.sorting, searched, total));
-  else if (text || counting || !isComplete || search.searched < known)
+  else if (hasFilter(search) || counting || !isComplete || search.searched < known)
     parts.push(fill(words.found, figure(matched, locale), searched));
   if (sort && state === "done")
     parts.push(

@@ -25,7 +25,7 @@ const count =
   (table) =>
     new Promise((resolve, reject) => {
       const choices = { by: ["email"], measure, onlyDuplicates: false };
-      const running = new TableCount(table, "", rowFilter("", table), choices, () => {
+      const running = new TableCount(table, { text: "" }, rowFilter("", table), choices, () => {
         const message = running.toMessage(english());
         post(message);
         if (message.state === "done") resolve(message.read);

@@ -9,6 +9,7 @@ import { csv } from "../../../src/observer/exports/csv";
 import { DataConversation } from "../../../src/vscode/data/conversation";
 import type { FromData, ToData } from "../../../src/webview/data/protocol";
 import { openGroup } from "../../../src/webview/shared/count";
+import { eventually } from "../../support/eventually";
 
 const { signal } = new AbortController();
 const line = (n: number) => `{"id":${2n ** 60n + BigInt(n)},"name":"name ${n}","tags":["a"],"none":null}\n`;
@@ -25,6 +26,8 @@ describe("the conversation with a Data view", () => {
       post: (message) => said.push(message),
       open,
       copy: async (written) => void done.push(written),
+      chooseForm: async () => ({ format: "csv" }),
+      findEverywhere: async (wanted) => void done.push(wanted),
       exportRows: async (format) => {
         if (format === "csv") throw new Error("ENOSPC: no space left on device, write");
         done.push(format);
@@ -304,10 +307,35 @@ describe("the conversation with a Data view", () => {
     assert.match(row.json, /Truncated/);
   });
 
+  it("filters by the exact value of a cell, and finds it everywhere", async () => {
+    const { ask, done, conversation } = start();
+    const narrow = await ask({ type: "cell", action: "filter", row: 41, column: 0 });
+    const conditions = ["id = 1152921504606847017"];
+    assert.deepEqual(narrow, { type: "narrow", condition: conditions[0] });
+    for (const [text, groups] of [
+      ["name 4", 1],
+      ["name 5", 0],
+      ["id > 0 or id < 0", 1],
+    ] as const) {
+      const counted = await ask(
+        { type: "count", text, conditions, count: { by: ["name"], onlyDuplicates: false } },
+        (answer) => answer.type === "counted" && answer.state === "done",
+      );
+      assert.equal(counted.type === "counted" && counted.view?.groups.length, groups, text);
+    }
+    for (const column of [0, 3]) conversation.receive({ type: "cell", action: "find", row: 41, column });
+    await eventually(
+      "both responses",
+      async () => done,
+      ({ length }) => length === 2,
+    );
+    assert.match(done.sort().join(), /^1152921504606847017,.*The cell has no value/);
+  });
+
   it("says that an export has failed, and why", async () => {
     const { ask, done, conversation } = start();
     await ask({ type: "ready" });
-    conversation.receive({ type: "export", format: "csv" });
+    conversation.receive({ type: "export", text: "" });
     await ask({ type: "row", index: 0 });
     assert.match(done.join(), /Nothing was exported\. ENOSPC: no space left on device, write$/);
   });

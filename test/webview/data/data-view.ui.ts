@@ -59,6 +59,7 @@ describe("the Data view", () => {
       post: (message) => void panel.page.evaluate(`receive(${JSON.stringify(message)})`).catch(() => {}),
       open: async () => table,
       copy: async (written) => void copied.push(written),
+      chooseForm: async (question) => void copied.push(JSON.stringify(question)),
       exportRows: async () => {},
       deliver: async (rows) => void copied.push(csv(rows).text),
       chooseOption: async () => undefined,
@@ -162,7 +163,7 @@ describe("the Data view", () => {
     await active("r0 c5");
     await panel.page.getByPlaceholder("Search All Rows").fill("c0 > 100 or c1 > 2026-01-01");
     await panel.page.getByText("cannot be decided for 11 rows, which are not shown.").waitFor();
-    await panel.page.getByText("Condition · Found 11,989 in rows 1 to 12,000 · Sorted by c0, descending").waitFor();
+    await panel.page.getByText("Found 11,989 in rows 1 to 12,000 · Sorted by c0, descending").waitFor();
     for (const theme of ["light", "dark"] as const) {
       await panel.theme(theme);
       assert.deepEqual(await panel.accessibility(), [], theme);
@@ -171,6 +172,36 @@ describe("the Data view", () => {
     await panel.page.getByPlaceholder("Search All Rows").fill("c0 >");
     await panel.page.getByRole("alert").getByText("a value is missing").waitFor();
     await panel.picture("data-invalid-condition");
+  });
+
+  it("switches the meaning of its search, adds the value of a cell, and exports the matches", async () => {
+    await open(tableOf(100, columnsOf(5)));
+    const { page } = panel;
+    const click = (name: string) => page.getByRole("button", { name, exact: true }).click();
+    await page.getByPlaceholder("Search All Rows").fill("c3");
+    await page.getByText("Found 0 in rows 1 to 100").waitFor();
+    await click("Text");
+    await page.getByText("Found 66 in rows 1 to 100").waitFor();
+    conversation.receive({ type: "cell", action: "filter", row: 4, column: 1 });
+    await page.getByText("Found 1 in rows 1 to 100").waitFor();
+    assert.deepEqual(await panel.accessibility(), []);
+    assert.partialDeepStrictEqual(await panel.kept(), {
+      filter: "c3",
+      meaning: "condition",
+      conditions: ['c1 = "r4 c1"'],
+    });
+    await click("More Actions");
+    await panel.picture("data-cell-filter");
+    await page.getByRole("menuitem", { name: "Export…" }).click();
+    await eventually(
+      "the question",
+      async () => copied.join(),
+      (asked) => asked === '{"to":"export","rows":1,"offersWhole":true}',
+    );
+    await click('Remove “c1 = "r4 c1"”');
+    await page.getByText("Found 66 in rows 1 to 100").waitFor();
+    await click("Condition");
+    await page.getByText("Found 0 in rows 1 to 100").waitFor();
   });
 
   it("shows the progress of a sort and cancels it, and does not sort when a column is resized", async () => {

@@ -1,13 +1,12 @@
 import type { CollectionType } from "../../../core/contract/entries";
+import { classifyInput } from "../../../core/expression/classify-input";
 import { type LocaleContext, type Text, text, timestamp } from "../../../core/text";
 import { mayBeGeohashes } from "../../../decoders/values/geohash";
 import type { EditHistory } from "../../../features/entries/edit-history";
 import type { EntriesSnapshot, EntryQuery } from "../../../features/entries/entry-list";
 import type { FollowedSnapshot, FollowObstacle } from "../../../features/entries/followed-entries";
-import { parseExpression } from "../../../features/search/expression";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Column } from "../../../webview/panel/protocol/table";
-import { isCondition } from "../../../webview/panel/search/is-condition";
 import type { Action } from "../../../webview/shared/heading";
 import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
@@ -63,22 +62,10 @@ const OBSTACLES: Readonly<Record<Exclude<FollowObstacle, "stopped">, Text>> = {
   size: text("A large key is followed only on request."),
 };
 
-/** A longer condition was pasted, so its error is shown. */
-const MAX_TYPED_LENGTH = 1_000;
-
-/** A condition that is only half typed is found as text, so that no error interrupts the typing. */
-function readsAsCondition(find: string): boolean {
-  try {
-    return isCondition(find) && (find.length > MAX_TYPED_LENGTH || Boolean(parseExpression(find)));
-  } catch {
-    return false;
-  }
-}
-
 /** @param switched a text that the user wants read the other way: a condition as text, or a text as a condition */
 export function buildQuery({ filter, view }: Choices, timeZone: string | undefined, switched?: string): EntryQuery {
   const find = filter.trim();
-  const condition = readsAsCondition(find) !== (find === switched) ? { timeZone } : undefined;
+  const condition = classifyInput(find).isCondition !== (find === switched) ? { timeZone } : undefined;
   return { find, condition, inValues: view === "values", reversed: view === "reversed" };
 }
 

@@ -1,0 +1,135 @@
+// An external merge sort for the lines of an export. The table editor's own sort keeps only the first rows, and would
+// read a large table again for each further part.
+//
+// 1. Lines are collected up to a limit, sorted, and appended to a temporary file as one run of small blocks.
+// 2. The runs are merged in pairs, with one block of each in memory.
+import { randomBytes } from "node:crypto";
+import { type FileHandle, open, rm } from "node:fs/promises";
+import { sortInSteps } from "../../core/collections/sort-in-steps";
+import { inSlices, TimeSlice } from "../../core/deadline";
+import { compareKeys, type SortKey } from "../tables/sort-key";
+
+interface Line extends SortKey {
+  readonly text: string;
+}
+
+/** Sorted lines, in blocks that are not empty. */
+type Run = Generator<readonly Line[], undefined> | AsyncGenerator<readonly Line[], undefined>;
+
+/** A line in the temporary file. Its number is a string, since JSON has no infinity. */
+type StoredLine = readonly [rank: number, rough: string, exact: string, text: string];
+
+/** Sizes in characters. The object of a line counts as `LINE_OVERHEAD`. */
+const [MAX_RUN_SIZE, BLOCK_SIZE, LINE_OVERHEAD] = [16_000_000, 65_536, 100];
+
+const measure = ({ exact, text }: Line): number => exact.length + text.length + LINE_OVERHEAD;
+
+/** Lines with equal keys keep their order. */
+export class LineSorter {
+  private lines: Line[] = [];
+  private size = 0;
+  private readonly runs: Run[] = [];
+  private readonly path: string;
+  private file: FileHandle | undefined;
+  private fileSize = 0;
+
+  /** @param target the exported file. The temporary one lies beside it, since the system's folder may be in memory. */
+  constructor(
+    private readonly descending: boolean,
+    target: string,
+    private readonly signal: AbortSignal,
+    private readonly maxRunSize = MAX_RUN_SIZE,
+  ) {
+    this.path = `${target}.${randomBytes(4).toString("hex")}.sort`;
+  }
+
+  async add({ rank, rough, exact }: SortKey, text: string): Promise<void> {
+    const line = { rank, rough, exact: detach(exact), text: detach(text) };
+    this.lines.push(line);
+    this.size += measure(line);
+    if (this.size >= this.maxRunSize) await this.spill();
+  }
+
+  /** The text of all lines, in order. */
+  async *read(): AsyncGenerator<string> {
+    const slice = new TimeSlice();
+    for await (const block of this.merge([...this.runs, await this.takeRun()])) {
+      yield block.map(({ text }) => text).join("");
+      if (slice.isOver) await slice.next(this.signal);
+    }
+  }
+
+  async dispose(): Promise<void> {
+    await this.file?.close();
+    await rm(this.path, { force: true });
+  }
+
+  private async takeRun(): Promise<Run> {
+    const sorting = sortInSteps(this.lines, (one, other) => compareKeys(one, other, this.descending));
+    this.lines = [];
+    this.size = 0;
+    return splitBlocks(await inSlices(sorting, this.signal));
+  }
+
+  private async spill(): Promise<void> {
+    this.file ??= await open(this.path, "ax+", 0o600);
+    const start = this.fileSize;
+    const lengths: number[] = [];
+    for await (const block of await this.takeRun()) {
+      const stored = block.map(({ rank, rough, exact, text }): StoredLine => [rank, `${rough}`, exact, text]);
+      const bytes = Buffer.from(JSON.stringify(stored));
+      await this.file.appendFile(bytes);
+      lengths.push(bytes.length);
+      this.fileSize += bytes.length;
+    }
+    this.runs.push(readRun(this.file, start, lengths));
+  }
+
+  private merge(runs: readonly Run[]): Run {
+    const half = runs.length >> 1;
+    if (half === 0) return runs[0] as Run;
+    return mergeRuns(this.merge(runs.slice(0, half)), this.merge(runs.slice(half)), this.descending);
+  }
+}
+
+/** A copy that does not keep alive the large string that a cell was cut from. */
+const detach = (text: string): string => ` ${text}`.slice(1);
+
+function* splitBlocks(lines: readonly Line[]): Generator<readonly Line[], undefined> {
+  for (let start = 0, end = 0; start < lines.length; start = end) {
+    for (let size = 0; end < lines.length && size < BLOCK_SIZE; end++) size += measure(lines[end] as Line);
+    yield lines.slice(start, end);
+  }
+}
+
+async function* readRun(
+  file: FileHandle,
+  start: number,
+  lengths: readonly number[],
+): AsyncGenerator<readonly Line[], undefined> {
+  let position = start;
+  for (const length of lengths) {
+    const { buffer } = await file.read(Buffer.alloc(length), 0, length, position);
+    position += length;
+    const stored: readonly StoredLine[] = JSON.parse(buffer.toString());
+    yield stored.map(([rank, rough, exact, text]) => ({ rank, rough: Number(rough), exact, text }));
+  }
+}
+
+async function* mergeRuns(earlier: Run, later: Run, descending: boolean): AsyncGenerator<readonly Line[], undefined> {
+  const begin = async (run: Run) => ({ run, block: (await run.next()).value, at: 0 });
+  const [left, right] = [await begin(earlier), await begin(later)];
+  while (left.block || right.block) {
+    const merged: Line[] = [];
+    for (let size = 0; size < BLOCK_SIZE && (left.block || right.block); ) {
+      const one = left.block?.[left.at];
+      const other = right.block?.[right.at];
+      const side = !other || (one && compareKeys(one, other, descending) <= 0) ? left : right;
+      const line = (side === left ? one : other) as Line;
+      merged.push(line);
+      size += measure(line);
+      if (++side.at === side.block?.length) Object.assign(side, await begin(side.run));
+    }
+    yield merged;
+  }
+}
