@@ -64,7 +64,7 @@ const ORDERS: Record<string, FolderOrder> = {
   "vscode/panels": {
     levels: [
       ["failure-link.ts", "field-columns.ts", "kind.ts", "place-offer.ts", "rule-links.ts", "table-writer.ts"],
-      ["monitors", "tabs"],
+      ["monitors", "tabs", "values"],
       ["kept-fields.ts", "messages.ts", "open-rule.ts", "panel-controller.ts", "place-prompt.ts", "starts-work.ts"],
       ["context.ts", "panel-tab.ts", "panels.ts", "preview.ts"],
       ["feature-overlay.ts", "feature.ts", "watches.ts"],
@@ -74,6 +74,7 @@ const ORDERS: Record<string, FolderOrder> = {
       jobs: ["lag"],
       pending: ["jobs"],
       search: ["lag"],
+      usage: ["search"],
       overview: ["health", "lag", "locks"],
     },
   },

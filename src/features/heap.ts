@@ -1,3 +1,6 @@
+import { sortInSteps } from "../core/collections/sort-in-steps";
+import { inSlices } from "../core/deadline";
+
 /** A bounded heap that keeps the first items in an order. The last of the kept items is its root. */
 export class Heap<T> {
   private readonly items: T[] = [];
@@ -18,8 +21,9 @@ export class Heap<T> {
     }
   }
 
-  sorted(): readonly T[] {
-    return this.items.sort(this.compare);
+  /** An export keeps a million items, so they are sorted in slices. */
+  sort(signal: AbortSignal): Promise<readonly T[]> {
+    return inSlices(sortInSteps(this.items, this.compare), signal);
   }
 
   private up(at: number): void {

@@ -68,10 +68,10 @@ function written(records: ExportedRows, format: Format): { content: string; guar
 }
 
 /** Mentions what the rows lack, and names that were changed so that a spreadsheet does not run them. */
-function formatDone(
+export function formatDone(
   done: Parameters<typeof localize>[0],
   guarded: number,
-  { coverage, fromReplica }: ExportedRows,
+  { coverage, fromReplica }: Pick<ExportedRows, "coverage" | "fromReplica">,
 ): string {
   const notes = [
     ...(fromReplica ? [text("The data is from a replica, and may be stale.")] : []),

@@ -134,7 +134,8 @@ describe("consumer lag in the workbench", () => {
     await panel.frame.getByRole("textbox", { name: "Filter", exact: true }).fill("lag-ui-archive");
     await panel.shows("one group", (rows) => rows.length === 1);
     await panel.press("More Actions");
-    await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
+    await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
+    await workbench.quickInput.pick("CSV with Fixed Columns");
     const read = () => workbench.page.evaluate<string>("navigator.clipboard.readText()");
     const copied = await eventually("the clipboard", read, (text) => text.startsWith("group,type,"));
     assert.match(copied, /\r\nlag-ui-archive,classic,Empty,STOPPED,lag-ui-payments,0,STOPPED,0,1200,/);

@@ -103,7 +103,8 @@ describe("locks in the workbench", () => {
     await panel.filter("locks:invoices");
     await panel.shows("one lock", (rows) => rows.length === 1);
     await panel.press("More Actions");
-    await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
+    await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
+    await workbench.quickInput.pick("CSV with Fixed Columns");
     const read = () => workbench.page.evaluate<string>("navigator.clipboard.readText()");
     const copied = await eventually("the clipboard", read, (text) => text.startsWith("lock,convention,"));
     assert.match(copied, /\r\nlocks:invoices,node-redlock,pattern,leaked,(c0de){8},,,,5,3,5,0,unknown,/);

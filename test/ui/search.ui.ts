@@ -150,7 +150,8 @@ describe("searching in the workbench", () => {
     await panel.says("902 records in 3 groups");
     await workbench.picture("count-sum");
     await panel.button("More Actions").click();
-    await panel.frame.getByRole("menuitem", { name: "Copy as CSV" }).click();
+    await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
+    await workbench.quickInput.pick("CSV");
     // Every tenth of the amounts 0 to 899 is a test.
     const lines = [`web,810,${810 / 902},364500,1,899`, `test,90,${90 / 902},40050,0,890`, `,2,${2 / 902},,,`];
     await workbench.clipboard(["headers.source,count,share,sum,min,max", ...lines, ""].join("\r\n"));

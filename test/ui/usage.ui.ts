@@ -98,7 +98,7 @@ describe("the Keys panel", () => {
   });
 
   it("deletes a key of a profile that allows it, after a question", async () => {
-    await panel.frame.locator("main tbody tr").first().locator("td").first().click();
+    await panel.frame.locator("main tbody tr").first().locator("[data-cell]").first().click();
     const name = (await panel.rows())[0]?.[0] ?? "";
     await panel.button("Other Actions").click();
     await panel.frame.getByRole("menuitem", { name: "Delete…" }).click();

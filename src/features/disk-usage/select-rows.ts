@@ -32,7 +32,7 @@ export async function selectRows(
     count++;
     heap.add(row);
   }
-  return { rows: heap.sorted(), count };
+  return { rows: await heap.sort(signal), count };
 }
 
 const compare = <T extends string | bigint>(one: T, other: T): number => (one < other ? -1 : one > other ? 1 : 0);

@@ -46,6 +46,9 @@ const MAX_CHARACTERS = 32 * 1024 * 1024;
 
 const DELETED = { entries: [], total: 0, memory: 0, edits: {}, warning: undefined, dropped: 0, rest: "end" } as const;
 
+export const typeChanged = (): Failure =>
+  new Failure({ code: "notFound", what: text("The key now holds a value of another type.") });
+
 /** The entries that were read since the last restart. */
 class Rows {
   readonly byId = new Map<string, Entry>();
@@ -71,8 +74,7 @@ class Rows {
   }
 
   add(page: EntryPage): void {
-    if (this.last && this.last.type !== page.type)
-      throw new Failure({ code: "notFound", what: text("The key now holds a value of another type.") });
+    if (this.last && this.last.type !== page.type) throw typeChanged();
     for (const entry of page.entries) {
       this.byId.set(entry.id, entry);
       for (const content of listContents(entry)) this.characters += content?.text.length ?? 0;

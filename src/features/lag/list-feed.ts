@@ -8,7 +8,7 @@ import type { GroupLag, LagSnapshot } from "./snapshot";
 const FIRST_ROWS = 100;
 /** “Load More” multiplies the number of rows by this. */
 const GROWTH = 10;
-const MAX_ROWS = 10_000;
+export const MAX_ROWS = 10_000;
 /** A longer or larger list is read only on request, to spare the server. */
 const [MAX_FOLLOWED_ROWS, MAX_FOLLOWED_BYTES] = [1_000, 4 * 1024 * 1024];
 /** A reader adds nothing more to a list of this size. */

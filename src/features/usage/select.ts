@@ -54,5 +54,5 @@ export async function select(table: UsageTable, wanted: Selection, signal: Abort
     count++;
     heap.add(index);
   }
-  return { indexes: heap.sorted(), count };
+  return { indexes: await heap.sort(signal), count };
 }

@@ -32,7 +32,11 @@ interface Csv {
  *
  * @param quotesEmpty true: an empty text is `""`, which tells it from a missing value
  */
-export function csv({ header, lines, isTyped = false }: CsvTable, quotesEmpty = isTyped): Csv {
+export const csv = ({ header, lines, isTyped = false }: CsvTable, quotesEmpty = isTyped): Csv =>
+  csvLines([header, ...lines], quotesEmpty);
+
+/** Like `csv`, for lines that continue a table. */
+export function csvLines(lines: CsvTable["lines"], quotesEmpty: boolean): Csv {
   let guarded = 0;
   const fieldText = (field: Field, index: number, { length }: readonly Field[]): string => {
     if (field === undefined || field === null) return "";
@@ -51,7 +55,7 @@ export function csv({ header, lines, isTyped = false }: CsvTable, quotesEmpty = 
     guarded++;
     return `'${line}`;
   };
-  const all = [header, ...lines].map((line) => `${lineText(line)}\r\n`).join("");
+  const all = lines.map((line) => `${lineText(line)}\r\n`).join("");
   return { text: all, guarded };
 }
 

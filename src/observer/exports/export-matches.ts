@@ -9,7 +9,7 @@ import { compileFilter } from "../../features/search/filter";
 import { type FlatField, flattenFields } from "../../features/search/readable-fields";
 import type { Observer } from "../observer";
 import { findHits, type Selection } from "../transfer/export-items";
-import { BYTE_ORDER_MARK, csv } from "./csv";
+import { BYTE_ORDER_MARK, csvLines } from "./csv";
 import { type Exported, writeWhole } from "./write-whole";
 
 /** Documents that use IDs as the names of fields would make a column for each ID. */
@@ -47,10 +47,10 @@ export async function exportMatches(
       if (names.size > MAX_COLUMNS) throw tooManyColumns();
       if (!values.length) continue;
       if (rows === 0) header = [...names];
-      const all = csv({ header, lines: values.map((fields) => header.map((name) => fields.get(name))), isTyped: true });
-      const repeated = rows === 0 ? undefined : csv({ header, lines: [], isTyped: true });
-      yield repeated ? all.text.slice(repeated.text.length) : BYTE_ORDER_MARK + all.text;
-      guarded += all.guarded - (repeated?.guarded ?? 0);
+      const lines = values.map((fields) => header.map((name) => fields.get(name)));
+      const written = csvLines(rows === 0 ? [header, ...lines] : lines, true);
+      yield (rows === 0 ? BYTE_ORDER_MARK : "") + written.text;
+      guarded += written.guarded;
       rows += values.length;
       progress(rows);
     }

@@ -12,11 +12,11 @@ import { listNumberGaps } from "../tables/assumptions";
 import { readAllMatches } from "../tables/find-rows";
 import type { RowFilter } from "../tables/row-filter";
 import { formatValue, rowsAtOnce, toNamedRow } from "../tables/rows";
-import { sortKeys } from "../tables/sort-key";
+import { compareKeys, type SortKey, sortKeys } from "../tables/sort-key";
 import type { RowOrder } from "../tables/top-rows";
 import type { Field } from "./csv";
 import { BYTE_ORDER_MARK, csv } from "./csv";
-import { LineSorter } from "./line-sorter";
+import { detach, LineSorter } from "./line-sorter";
 import { type Exported, writeWhole } from "./write-whole";
 
 export type TableFormat = "csv" | "jsonl";
@@ -53,7 +53,8 @@ export async function exportTable(
     else for await (const rows of readPages(table, report, signal)) yield lines.formatRows(rows);
   }
   async function* formatMatches({ filter, sort }: RowChoice): AsyncGenerator<string> {
-    const sorter = sort && new LineSorter(sort.descending, path, signal);
+    const sorter =
+      sort && new LineSorter<SortKey>((one, other) => compareKeys(one, other, sort.descending), path, signal);
     const { column = 0 } = sort ?? {};
     const toKey = sortKeys(table, column);
     const slice = new TimeSlice();
@@ -61,7 +62,7 @@ export async function exportTable(
     try {
       for await (const row of readAllMatches(table, filter, report, signal)) {
         const line = lines.formatRows([row]);
-        if (sorter) await sorter.add(toKey(row[column]), line);
+        if (sorter) await sorter.add(detachKey(toKey(row[column])), line);
         else chunk += line;
         if (slice.isOver) await slice.next(signal);
         if (chunk.length < CHUNK_LENGTH) continue;
@@ -146,3 +147,5 @@ function toField(value: Decoded | undefined, isTyped: boolean): Field {
   if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean") return value;
   return value instanceof Decimal ? value : formatValue(value, Number.POSITIVE_INFINITY);
 }
+
+const detachKey = ({ rank, rough, exact }: SortKey): SortKey => ({ rank, rough, exact: detach(exact) });

@@ -5,37 +5,37 @@
 // 2. The runs are merged in pairs, with one block of each in memory.
 import { randomBytes } from "node:crypto";
 import { type FileHandle, open, rm } from "node:fs/promises";
+import { deserialize, serialize } from "node:v8";
 import { sortInSteps } from "../../core/collections/sort-in-steps";
 import { inSlices, TimeSlice } from "../../core/deadline";
-import { compareKeys, type SortKey } from "../tables/sort-key";
 
-interface Line extends SortKey {
+type Compare<K> = (one: K, other: K) => number;
+
+interface Line<K> {
+  readonly key: K;
   readonly text: string;
 }
 
 /** Sorted lines, in blocks that are not empty. */
-type Run = Generator<readonly Line[], undefined> | AsyncGenerator<readonly Line[], undefined>;
+type Run<K> = Generator<readonly Line<K>[], undefined> | AsyncGenerator<readonly Line<K>[], undefined>;
 
-/** A line in the temporary file. Its number is a string, since JSON has no infinity. */
-type StoredLine = readonly [rank: number, rough: string, exact: string, text: string];
+/** Sizes in characters. The object and the key of a line count as `LINE_OVERHEAD`. */
+const [MAX_RUN_SIZE, BLOCK_SIZE, LINE_OVERHEAD] = [16_000_000, 65_536, 150];
 
-/** Sizes in characters. The object of a line counts as `LINE_OVERHEAD`. */
-const [MAX_RUN_SIZE, BLOCK_SIZE, LINE_OVERHEAD] = [16_000_000, 65_536, 100];
-
-const measure = ({ exact, text }: Line): number => exact.length + text.length + LINE_OVERHEAD;
+const measure = ({ text }: { readonly text: string }): number => text.length + LINE_OVERHEAD;
 
 /** Lines with equal keys keep their order. */
-export class LineSorter {
-  private lines: Line[] = [];
+export class LineSorter<K> {
+  private lines: Line<K>[] = [];
   private size = 0;
-  private readonly runs: Run[] = [];
+  private readonly runs: Run<K>[] = [];
   private readonly path: string;
   private file: FileHandle | undefined;
   private fileSize = 0;
 
   /** @param target the exported file. The temporary one lies beside it, since the system's folder may be in memory. */
   constructor(
-    private readonly descending: boolean,
+    private readonly compare: Compare<K>,
     target: string,
     private readonly signal: AbortSignal,
     private readonly maxRunSize = MAX_RUN_SIZE,
@@ -43,8 +43,8 @@ export class LineSorter {
     this.path = `${target}.${randomBytes(4).toString("hex")}.sort`;
   }
 
-  async add({ rank, rough, exact }: SortKey, text: string): Promise<void> {
-    const line = { rank, rough, exact: detach(exact), text: detach(text) };
+  async add(key: K, text: string): Promise<void> {
+    const line = { key, text: detach(text) };
     this.lines.push(line);
     this.size += measure(line);
     if (this.size >= this.maxRunSize) await this.spill();
@@ -64,8 +64,8 @@ export class LineSorter {
     await rm(this.path, { force: true });
   }
 
-  private async takeRun(): Promise<Run> {
-    const sorting = sortInSteps(this.lines, (one, other) => compareKeys(one, other, this.descending));
+  private async takeRun(): Promise<Run<K>> {
+    const sorting = sortInSteps(this.lines, (one, other) => this.compare(one.key, other.key));
     this.lines = [];
     this.size = 0;
     return splitBlocks(await inSlices(sorting, this.signal));
@@ -76,8 +76,7 @@ export class LineSorter {
     const start = this.fileSize;
     const lengths: number[] = [];
     for await (const block of await this.takeRun()) {
-      const stored = block.map(({ rank, rough, exact, text }): StoredLine => [rank, `${rough}`, exact, text]);
-      const bytes = Buffer.from(JSON.stringify(stored));
+      const bytes = serialize(block);
       await this.file.appendFile(bytes);
       lengths.push(bytes.length);
       this.fileSize += bytes.length;
@@ -85,47 +84,50 @@ export class LineSorter {
     this.runs.push(readRun(this.file, start, lengths));
   }
 
-  private merge(runs: readonly Run[]): Run {
+  private merge(runs: readonly Run<K>[]): Run<K> {
     const half = runs.length >> 1;
-    if (half === 0) return runs[0] as Run;
-    return mergeRuns(this.merge(runs.slice(0, half)), this.merge(runs.slice(half)), this.descending);
+    if (half === 0) return runs[0] as Run<K>;
+    return mergeRuns(this.merge(runs.slice(0, half)), this.merge(runs.slice(half)), this.compare);
   }
 }
 
 /** A copy that does not keep alive the large string that a cell was cut from. */
-const detach = (text: string): string => ` ${text}`.slice(1);
+export const detach = (text: string): string => ` ${text}`.slice(1);
 
-function* splitBlocks(lines: readonly Line[]): Generator<readonly Line[], undefined> {
+function* splitBlocks<K>(lines: readonly Line<K>[]): Generator<readonly Line<K>[], undefined> {
   for (let start = 0, end = 0; start < lines.length; start = end) {
-    for (let size = 0; end < lines.length && size < BLOCK_SIZE; end++) size += measure(lines[end] as Line);
+    for (let size = 0; end < lines.length && size < BLOCK_SIZE; end++) size += measure(lines[end] as Line<K>);
     yield lines.slice(start, end);
   }
 }
 
-async function* readRun(
+async function* readRun<K>(
   file: FileHandle,
   start: number,
   lengths: readonly number[],
-): AsyncGenerator<readonly Line[], undefined> {
+): AsyncGenerator<readonly Line<K>[], undefined> {
   let position = start;
   for (const length of lengths) {
     const { buffer } = await file.read(Buffer.alloc(length), 0, length, position);
     position += length;
-    const stored: readonly StoredLine[] = JSON.parse(buffer.toString());
-    yield stored.map(([rank, rough, exact, text]) => ({ rank, rough: Number(rough), exact, text }));
+    yield deserialize(buffer);
   }
 }
 
-async function* mergeRuns(earlier: Run, later: Run, descending: boolean): AsyncGenerator<readonly Line[], undefined> {
-  const begin = async (run: Run) => ({ run, block: (await run.next()).value, at: 0 });
+async function* mergeRuns<K>(
+  earlier: Run<K>,
+  later: Run<K>,
+  compare: Compare<K>,
+): AsyncGenerator<readonly Line<K>[], undefined> {
+  const begin = async (run: Run<K>) => ({ run, block: (await run.next()).value, at: 0 });
   const [left, right] = [await begin(earlier), await begin(later)];
   while (left.block || right.block) {
-    const merged: Line[] = [];
+    const merged: Line<K>[] = [];
     for (let size = 0; size < BLOCK_SIZE && (left.block || right.block); ) {
       const one = left.block?.[left.at];
       const other = right.block?.[right.at];
-      const side = !other || (one && compareKeys(one, other, descending) <= 0) ? left : right;
-      const line = (side === left ? one : other) as Line;
+      const side = !other || (one && compare(one.key, other.key) <= 0) ? left : right;
+      const line = (side === left ? one : other) as Line<K>;
       merged.push(line);
       size += measure(line);
       if (++side.at === side.block?.length) Object.assign(side, await begin(side.run));

@@ -10,6 +10,8 @@ export interface Exported {
   readonly guarded: number;
   /** why rows or values are missing */
   readonly problem?: Text;
+  /** True: the rows may be stale. */
+  readonly fromReplica?: boolean;
 }
 
 /**

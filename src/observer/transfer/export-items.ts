@@ -79,11 +79,13 @@ export async function exportItems(
   return all;
 }
 
+export type HitSearch = NonNullable<Selection["search"]> & Pick<SearchRequest, "allowTrace" | "keyTable" | "entries">;
+
 /** @param gaps gets those of the search */
 export async function* findHits(
   observer: Observer,
   places: readonly Address[],
-  search: NonNullable<Selection["search"]> & Pick<SearchRequest, "allowTrace" | "keyTable">,
+  search: HitSearch,
   gaps: Gap[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly SearchHit[]> {
@@ -96,7 +98,8 @@ export async function* findHits(
       // A search that pauses at its budget goes on, and one that makes no progress does not.
       const isStuck = step.state !== "searching" && step.coverage.read === readAtPause;
       if (step.state !== "searching") readAtPause = step.coverage.read;
-      if (cursor !== undefined && !isStuck) continue;
+      // Continuing after the question about a trace would be consent.
+      if (cursor !== undefined && !isStuck && !step.asksAboutTrace) continue;
       gaps.push(...step.coverage.gaps);
       break;
     }

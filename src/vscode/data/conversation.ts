@@ -197,11 +197,11 @@ export class DataConversation {
     if (form) await this.host.exportRows(form.format, chosen, form.isWhole ? undefined : choose);
   }
 
-  private async deliverGroups({ type, format, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
+  private async deliverGroups({ type, groups }: Message<"copyGroups" | "exportGroups">): Promise<void> {
     const rows = this.count?.export(groups);
     if (!rows) return;
     const to = type === "copyGroups" ? "copy" : "export";
-    const form = format ? { format } : await this.host.chooseForm?.({ to, rows: rows.lines.length });
+    const form = await this.host.chooseForm?.({ to, rows: rows.lines.length });
     if (form) await this.host.deliver?.(rows, to, form.format === "csv" ? "csv" : "json");
   }
 

@@ -28,7 +28,6 @@ const message = v.variant("type", [
   v.object({ type: v.literal("count"), ...filter, count: countChoices, again: v.optional(v.boolean()) }),
   v.object({
     type: v.picklist(["copyGroups", "exportGroups"]),
-    format: v.optional(v.picklist(["csv", "json"])),
     groups: texts,
   }),
   v.object({ type: v.literal("row"), index }),

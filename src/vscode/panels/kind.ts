@@ -1,13 +1,15 @@
 import type { Address } from "../../core/address";
+import type { Gap } from "../../core/contract/coverage";
 import type { LocaleContext, Text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import type { PanelId } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
+import type { SortKey } from "../../webview/panel/lines";
 import type { Choices, Content, Frame } from "../../webview/panel/protocol/messages";
 import type { Query } from "../../webview/panel/protocol/search";
 import type { Section } from "../../webview/panel/protocol/sections";
-import type { CellEdit, NewValues, Row } from "../../webview/panel/protocol/table";
+import type { CellEdit, NewValues, Row, Sort } from "../../webview/panel/protocol/table";
 import type { FieldColumns } from "./field-columns";
 
 /**
@@ -55,6 +57,8 @@ export interface TabKind<S> {
   details(snapshot: S, row: string, view: RowView): Details | undefined;
   /** The whole value of a cell whose text is cut or formatted. Undefined: the cell itself has it. */
   readCell?(snapshot: S, row: string, column: string): Promise<CellValue | undefined>;
+  /** All rows that match, for an export. Undefined if the table has them all, or they cannot be read again. */
+  listMatches?(snapshot: S, view: RowView): Matches | undefined;
   /** the content of copy and export: these rows, in this order */
   exported(snapshot: S, rows: readonly string[], choices?: Choices): ExportedRows | Promise<ExportedRows>;
   /**
@@ -107,8 +111,25 @@ export const NO_ROWS = { rows: [], facets: [], summary: "", missing: [] } as con
 
 export interface CellValue {
   readonly value: Decoded;
-  /** What a condition calls it, such as `value.total`. Absent: it can only be searched for as text. */
+  /** What a condition calls it, such as `value.total`. Absent: no condition can name it. */
   readonly field?: string;
+  /** The condition of “Filter by This Value”, where equality would not do. */
+  readonly condition?: string;
+  /** True: only a part of the value was read. */
+  readonly isPart?: boolean;
+}
+
+/** The rows of an export. They are read one by one, so there may be any number of them. */
+export interface Matches {
+  /** The direction for each of the rows' `sortKeys`. Absent or empty: they come in their order. */
+  readonly order?: readonly Pick<Sort, "descending">[];
+  /** @param gaps gets what could not be read */
+  read(gaps: Gap[], signal: AbortSignal): AsyncIterable<MatchedRow> | Iterable<MatchedRow>;
+}
+
+export interface MatchedRow {
+  readonly sortKeys?: readonly SortKey[];
+  readCell(column: string): Promise<CellValue | undefined> | CellValue | undefined;
 }
 
 export interface Details {

@@ -115,7 +115,7 @@ const message = v.variant("type", [
   v.object({ type: v.literal("edit"), row: string, column: string, before: string, text: string }),
   v.object({ type: v.literal("cell"), action: v.picklist(["copy", "filter", "find"]), row: string, column: string }),
   v.object({ type: v.literal("actionOnAll"), action: string, rows: strings }),
-  v.object({ type: v.picklist(["copy", "export"]), format: v.picklist(["csv", "json"]), rows: strings }),
+  v.object({ type: v.picklist(["copy", "export"]), rows: strings, isWhole: v.optional(v.boolean()) }),
 ]);
 
 /** Validates a message from a webview, which may send anything. Undefined if it does not match the protocol. */

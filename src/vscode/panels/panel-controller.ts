@@ -4,11 +4,11 @@ import { Failure } from "../../core/failure";
 import { type LocaleContext, render, text } from "../../core/text";
 import { unreadableMessage } from "../../core/wording/unreadable-message";
 import type { MonitorState } from "../../features/subscription";
-import type { ExportedRows } from "../../observer/exports/exported-rows";
 import type { Choices, Frame, Status, ToPanel } from "../../webview/panel/protocol/messages";
 import { OPEN_RULE } from "../../webview/panel/protocol/sections";
-import type { CellEdit } from "../../webview/panel/protocol/table";
+import type { CellAction, CellEdit } from "../../webview/panel/protocol/table";
 import { buildQuery, EVERYTHING } from "../../webview/panel/search/choices";
+import type { Action } from "../../webview/shared/heading";
 import { OFFER_MAPPING, OPEN_LINK, readMappingRow, writeFailureLink, writeMappingLink } from "./failure-link";
 import { FieldColumns } from "./field-columns";
 import type { KeptFields } from "./kept-fields";
@@ -16,6 +16,9 @@ import type { Details, InitialChoices, PanelKind, PanelSubscription, RowView, Ta
 import { intervals, panelWords, RowDiff, readMessage } from "./messages";
 import { hasContent } from "./table-writer";
 import { type AnyKind, selectTab } from "./tabs/select-tab";
+import { filterByCell } from "./values/cell-filter";
+import { requireText } from "./values/cell-value";
+import { type Delivery, ShownTable } from "./values/shown-table";
 
 interface PanelHost {
   readonly title: string;
@@ -34,7 +37,10 @@ interface PanelHost {
   openDocument(address: Address): Promise<void>;
   askMapping?(connection: Address, field: string, suggestion: string): Promise<void>;
   openRule(rule: string): Promise<void>;
-  deliver(records: ExportedRows, to: "copy" | "export", format: "csv" | "json"): Promise<void>;
+  /** See `deliverTable`. */
+  deliver(delivery: Delivery, to: "copy" | "export", others: readonly Action[]): Promise<string | undefined>;
+  /** Copies the text of a cell, or finds it everywhere. */
+  useCell?(action: "copy" | "find", value: string): Promise<void>;
 }
 
 /**
@@ -172,7 +178,10 @@ export class PanelController<S> {
         break;
       case "copy":
       case "export":
-        this.deliver(message.type, message.format, message.rows);
+        this.host.attempt(() => this.deliver(message.type, message.rows, message.isWhole === true));
+        break;
+      case "cell":
+        this.host.attempt(() => this.actOnCell(message.action, message.row, message.column));
         break;
     }
   }
@@ -294,11 +303,24 @@ export class PanelController<S> {
     });
   }
 
-  private deliver(to: "copy" | "export", format: "csv" | "json", rows: readonly string[]): void {
-    this.host.attempt(async () => {
-      const records = this.kind.exported(this.requireSnapshot(), rows, this.choices);
-      await this.host.deliver(records instanceof Promise ? await records : records, to, format);
-    });
+  private async deliver(to: "copy" | "export", rows: readonly string[], isWhole: boolean): Promise<void> {
+    const table = await this.freezeTable();
+    const others = to === "export" ? (table.frame.exports ?? []) : [];
+    const other = await this.host.deliver(await table.deliver(rows, !isWhole), to, others);
+    if (other !== undefined) this.actOnAll(other, rows);
+  }
+
+  private async actOnCell(action: CellAction, row: string, column: string): Promise<void> {
+    const table = await this.freezeTable();
+    const cell = await table.findCell(row, column);
+    if (action === "filter") this.show(filterByCell(cell, table.frame, this.choices));
+    else await this.host.useCell?.(action, requireText(cell.value));
+  }
+
+  private async freezeTable(): Promise<ShownTable<S>> {
+    const [snapshot, view, frame] = [this.requireSnapshot(), this.view(), this.currentFrame()];
+    const table = await (this.shown?.snapshot === snapshot ? this.shown.table : this.kind.table(snapshot, view));
+    return new ShownTable(this.kind, snapshot, table, frame, view);
   }
 
   private requireSnapshot(): S {

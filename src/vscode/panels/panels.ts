@@ -4,7 +4,8 @@ import { features } from "../../features/features";
 import { findSystem, labelPath, offering } from "../../systems/index";
 import type { Choices } from "../../webview/panel/protocol/messages";
 import { EVERYTHING } from "../../webview/panel/search/choices";
-import { deliverRows } from "../deliver-rows";
+import { copyText } from "../command-kit/copy-value";
+import { findEverywhere } from "../command-kit/find-everywhere";
 import { localize, reader } from "../localize";
 import { askMapping } from "../notifications";
 import { SECTION } from "../settings";
@@ -19,6 +20,7 @@ import { PanelController } from "./panel-controller";
 import { getPreviewSuffix, PanelTab, type TabPort } from "./panel-tab";
 import { isSharedTab, type Preview } from "./preview";
 import type { AnyKind } from "./tabs/select-tab";
+import { deliverTable } from "./values/deliver-table";
 
 type PanelsContext = Pick<FeatureContext, "extension" | "services" | "report">;
 
@@ -209,7 +211,8 @@ export class Panels<S> implements Disposable {
         openDocument: (address) => openDocument(toUri(address)),
         askMapping,
         openRule: (rule) => openRule(extension.extensionUri, rule, tab.panel.viewColumn),
-        deliver: (records, to, format) => deliverRows(records, to, format, title),
+        deliver: (delivery, to, others) => deliverTable(delivery, to, others, title),
+        useCell: (action, value) => (action === "copy" ? copyText(value) : findEverywhere(value, connection.profile)),
       },
       kept,
     );

@@ -42,3 +42,9 @@ export const listEditActions = (
     const edit = findEdit(sessions, place, id);
     return edit ? [{ id, label: write.say(label ?? edit.title), icon, ...(isDefault && { isDefault }) }] : [];
   });
+
+/** What can be followed but has no range, such as a channel, stores nothing. */
+export function isTransient(sessions: Sessions, place: Address): boolean {
+  const { follows, hasTimes } = findSearchOffer(sessions, place) ?? {};
+  return Boolean(follows?.(place) && !hasTimes);
+}

@@ -98,7 +98,7 @@ function Table({ model, state, frame }: TableProps) {
                 locale={frame.locale}
                 opened={openedGroup}
                 onOpen={(group) => counting && model.count(openGroup(counting, group))}
-                onCopy={(format, group) => model.send({ type: "copyGroups", format, groups: [group] })}
+                onCopy={(group) => model.send({ type: "copyGroups", groups: [group] })}
               />
             ) : null}
             {hasSchema ? <Schema frame={frame} /> : null}

@@ -173,8 +173,6 @@ export type FromData =
   | { readonly type: "stopCount" }
   | {
       readonly type: "copyGroups" | "exportGroups";
-      /** absent: the host asks */
-      readonly format?: "csv" | "json";
       /** their ids */
       readonly groups: readonly string[];
     }

@@ -72,14 +72,6 @@ function narrowMatchColumns(columns: readonly Column[], excess: number): readonl
   return columns.map((column) => (column.showsMatches ? { ...column, minWidth: narrow(column) } : column));
 }
 
-const isEmpty = (cell: Cell | undefined): boolean => ["", "–"].includes(cellText(cell));
-
-export const withoutEmptyColumns = (columns: readonly Column[], rows: readonly Row[]): readonly Column[] =>
-  columns.filter(({ id, optional, onlyIfVaried }) => {
-    if (onlyIfVaried) return rows.some(({ cells }) => cellText(cells[id]) !== cellText(rows[0]?.cells[id]));
-    return !optional || !rows.every(({ cells }) => isEmpty(cells[id]));
-  });
-
 /** Returns the pixels of a cell's content. */
 type MeasureCell = (cell: Cell | undefined) => number;
 

@@ -7,8 +7,9 @@ import { useScroller } from "../shared/scroller";
 import { figure, visibleText } from "../shared/text";
 import { usePanel } from "./hooks";
 import type { PanelProps } from "./model";
-import type { Facet } from "./protocol/table";
 import "./facets.css";
+import { cellText } from "./lines";
+import { CELL_FACET, type Facet } from "./protocol/table";
 
 interface FacetProps {
   readonly facet: Facet;
@@ -18,8 +19,9 @@ interface FacetProps {
 }
 
 /** The menus of a table's facets. One that could not narrow the table is left out. */
-export function FacetMenus({ model, state: { taken, choices } }: Pick<PanelProps, "model" | "state">) {
-  return taken?.facets.map((facet) => {
+export function FacetMenus({ model, state }: Pick<PanelProps, "model" | "state">) {
+  const { taken, choices } = state;
+  return [...(taken?.facets ?? []), ...listCellFacets(state)].map((facet) => {
     const chosen = choices.facets[facet.id] ?? [];
     const onChoose = (values: readonly string[]) => model.choose({ facets: { ...choices.facets, [facet.id]: values } });
     const isUseful = facet.options.length > 1 || chosen.length > 0;
@@ -64,6 +66,18 @@ function FacetButtons({ facet, chosen, onChoose }: FacetProps) {
       ) : null}
     </fieldset>
   );
+}
+
+/** A facet for each column that is filtered by the value of a cell, so that the filter is in sight and can be changed. */
+function listCellFacets({ frame, taken, choices, store }: PanelProps["state"]): Facet[] {
+  const columns = [...(frame?.columns ?? []), ...(taken?.fields?.columns ?? [])];
+  return Object.entries(choices.facets).flatMap(([id, chosen]) => {
+    if (!id.startsWith(CELL_FACET) || !chosen.length) return [];
+    const column = id.slice(CELL_FACET.length);
+    const values = new Set([...chosen, ...store.rows.map(({ cells }) => cellText(cells[column]))]);
+    const options = [...values].filter(Boolean).map((value) => ({ value, label: value }));
+    return { id, label: columns.find((one) => one.id === column)?.label ?? column, options };
+  });
 }
 
 /** A button that shows the selected values and opens the list of all. */

@@ -41,21 +41,22 @@ export function Header(props: LinesProps) {
 }
 
 /** What can be done with all rows of the table. */
-function listRowItems({ model, state: { taken }, frame, lines }: LinesProps): readonly MenuItem[] {
+function listRowItems({ model, state: { taken, checked }, frame, lines }: LinesProps): readonly MenuItem[] {
   if (taken?.sections || taken?.overview?.isWholePage) return [];
   const { words, allActions = [] } = frame;
   const groups = taken?.search?.groups?.groups;
   const rows = () => (groups ?? lines.map(({ row }) => row)).map(({ id }) => id);
-  const send = (type: "copy" | "export", format: "csv" | "json") => () => model.post({ type, format, rows: rows() });
+  const send = (type: "copy" | "export") => () => {
+    const selected = rows().filter((id) => checked?.has(id));
+    model.post(selected.length ? { type, rows: selected } : { type, rows: rows(), isWhole: true });
+  };
   return [
     ...(groups ? [] : allActions).map((action) => ({
       ...action,
       onPick: () => model.post({ type: "actionOnAll", action: action.id, rows: rows() }),
     })),
-    { id: "copyCsv", label: words.copyCsv, icon: "copy", startsGroup: true, onPick: send("copy", "csv") },
-    { id: "copyJson", label: words.copyJson, icon: "copy", onPick: send("copy", "json") },
-    { id: "exportCsv", label: words.exportCsv, icon: "export", onPick: send("export", "csv") },
-    { id: "exportJson", label: words.exportJson, icon: "export", onPick: send("export", "json") },
+    { id: "copy", label: words.copyRows, icon: "copy", startsGroup: true, onPick: send("copy") },
+    { id: "export", label: words.exportRows, icon: "export", onPick: send("export") },
   ];
 }
 
@@ -65,15 +66,16 @@ function listSettings({
   frame: { words, readsOnce, intervals },
 }: PanelProps): readonly MenuItem[] {
   const { utc, intervalMs } = choices;
+  const current = readsOnce ? undefined : intervals.find(({ ms }) => ms === intervalMs);
+  const items = intervals.map(({ ms, label }) => ({
+    id: `${ms}`,
+    label,
+    isChecked: ms === intervalMs,
+    onPick: () => model.choose({ intervalMs: ms }),
+  }));
   return [
     { id: "utc", label: words.inUtc, isChecked: utc, startsGroup: true, onPick: () => model.choose({ utc: !utc }) },
-    ...(readsOnce ? [] : intervals).map(({ ms, label }, index) => ({
-      id: `interval ${ms}`,
-      label: fill(words.interval, label),
-      isChecked: ms === intervalMs,
-      startsGroup: index === 0,
-      onPick: () => model.choose({ intervalMs: ms }),
-    })),
+    ...(current ? [{ id: "interval", label: `${fill(words.interval, current.label)}…`, icon: "clock", items }] : []),
   ];
 }
 

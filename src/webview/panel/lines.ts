@@ -1,6 +1,6 @@
 import { matcher } from "../../core/names/matcher";
 import type { Choices } from "./protocol/messages";
-import type { Cell, Row, Sort } from "./protocol/table";
+import { CELL_FACET, type Cell, type Row, type Sort } from "./protocol/table";
 
 /** A visible row of a table, which may be a tree. */
 export interface Line {
@@ -76,7 +76,12 @@ function facetMatcher(chosen: Chosen): (row: Row) => boolean {
   const wanted = Object.entries(chosen)
     .filter(([, values]) => values.length > 0)
     .map(([id, values]) => ({ id, values: new Set(values) }));
-  return ({ facets }) => wanted.every(({ id, values }) => facets?.[id]?.some((value) => values.has(value)));
+  return ({ facets, cells }) =>
+    wanted.every(({ id, values }) =>
+      id.startsWith(CELL_FACET)
+        ? values.has(cellText(cells[id.slice(CELL_FACET.length)]))
+        : facets?.[id]?.some((value) => values.has(value)),
+    );
 }
 
 export function filterRows(
@@ -93,7 +98,7 @@ export const isNarrowed = ({ filter, facets }: Pick<Choices, "filter" | "facets"
   filter.trim() !== "" || Object.values(facets).some((values) => values.length > 0);
 
 /** The sort key of a cell. Empty cells have none and come last in either direction. */
-type SortKey = number | bigint | string | undefined;
+export type SortKey = number | bigint | string | undefined;
 
 const WHOLE = /^-?\d+$/;
 /** the digits that a double holds exactly, whatever they are */
@@ -124,6 +129,9 @@ export function sortKey(cell: Cell | undefined): SortKey {
   }
 }
 
+export const createCollator = (locale: string): Intl.Collator =>
+  new Intl.Collator(locale, { numeric: true, sensitivity: "base" });
+
 /** Numbers come before words. */
 export function compareKeys(a: SortKey, b: SortKey, words: Intl.Collator): number {
   if (typeof a === "string" && typeof b === "string") return words.compare(a, b);
@@ -136,7 +144,7 @@ export function compareKeys(a: SortKey, b: SortKey, words: Intl.Collator): numbe
 /** A stable sort. */
 export function sortRows(rows: readonly Row[], sort: Sort | undefined, locale: string): readonly Row[] {
   if (!sort) return rows;
-  const words = new Intl.Collator(locale, { numeric: true, sensitivity: "base" });
+  const words = createCollator(locale);
   const known: { readonly row: Row; readonly key: SortKey }[] = [];
   const empty: Row[] = [];
   for (const row of rows) {

@@ -3,14 +3,13 @@ import { Note, Skeleton } from "../shared/controls";
 import { buildCountItems } from "../shared/count-controls";
 import { Icon } from "../shared/icons";
 import { figure, fill } from "../shared/text";
-import { withoutEmptyColumns } from "./column-widths";
 import { usePanel } from "./hooks";
 import { LastEdit } from "./last-edit";
 import { isNarrowed } from "./lines";
 import type { LinesProps, PanelModel, PanelProps } from "./model";
 import { NewRowEditor } from "./new-row";
-import type { Frame } from "./protocol/messages";
-import type { Column, Fields, Sort } from "./protocol/table";
+import type { Column, Sort } from "./protocol/table";
+import { listShownColumns } from "./shown-columns";
 import { Table } from "./table";
 import { VisibleRowsReporter } from "./visible-rows-reporter";
 
@@ -27,8 +26,8 @@ export function MainTable({
   const [whyNot, setWhyNot] = useState<string>();
   const { store, choices, taken, editing, checked = new Set<string>() } = state;
   const { open, view = frame.views?.[0]?.id ?? "" } = choices;
-  const columns = useMemo(
-    () => withoutEmptyColumns(selectColumns(frame, view, taken?.fields), store.rows),
+  const { columns, valueColumn } = useMemo(
+    () => listShownColumns(frame, { view }, taken?.fields, store.rows),
     [frame, taken?.fields, view, store],
   );
   const reporter = useMemo(() => new VisibleRowsReporter((rows) => model.post({ type: "inSight", rows })), [model]);
@@ -49,7 +48,7 @@ export function MainTable({
             label={frame.title}
             widthsKey={`tab ${frame.tabs?.selected ?? ""}`}
             {...shown.current}
-            valueColumn={frame.columns.find((column) => column.holdsFields && !columns.includes(column))}
+            valueColumn={valueColumn}
             scroller={scroller}
             sort={choices.sort ?? frame.sort ?? findServerOrder(columns, view)}
             onSort={(sort, { orders }) =>
@@ -99,17 +98,6 @@ export function MainTable({
       <Note icon="info" content={editing ? words.editing : describePartial({ state, frame })} />
     </>
   );
-}
-
-/** The columns of a view, with the fields in the place of the whole value. */
-function selectColumns({ columns }: Frame, view: string, fields: Fields | undefined): readonly Column[] {
-  return columns
-    .filter((column) => column.views?.includes(view) ?? true)
-    .flatMap((column) =>
-      column.holdsFields && fields?.columns.length
-        ? [...fields.columns, ...(fields.keepsValue ? [column] : [])]
-        : column,
-    );
 }
 
 function findServerOrder(columns: readonly Column[], view: string): Sort | undefined {

@@ -142,7 +142,7 @@ function Panel({ model, state, frame }: PanelProps) {
                 locale={frame.locale}
                 opened={openedGroup}
                 onOpen={(group) => count && model.count(openGroup(count, group))}
-                onCopy={(format, group) => model.post({ type: "copy", format, rows: [group] })}
+                onCopy={(group) => model.post({ type: "copy", rows: [group] })}
               />
             ) : (
               <MainTable {...props} onFold={(row, isOpen) => setFolded(new Map(folded).set(row, !isOpen))} />

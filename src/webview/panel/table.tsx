@@ -129,7 +129,7 @@ export function Table(props: TableProps) {
     const edit = edits.find((one) => column === undefined || one.column === column);
     if (edit) return () => editor?.onChange(edit);
     const cell = column === undefined ? undefined : row.cells[column];
-    const instead = typeof cell === "object" && "instead" in cell ? cell.instead : undefined;
+    const instead = typeof cell === "object" && "instead" in cell ? cell.instead : row.instead;
     return (
       instead &&
       (() => ("action" in instead ? props.onAction?.(instead.action, row.id) : props.onWhyNot?.(instead.whyNot)))

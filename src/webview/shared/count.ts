@@ -57,8 +57,6 @@ export const COUNT_WORDS = {
   share: translate("Share"),
   min: translate("Min"),
   max: translate("Max"),
-  copyCsv: translate("Copy as CSV"),
-  copyJson: translate("Copy as JSON"),
 };
 export type CountWords = Readonly<Record<keyof typeof COUNT_WORDS, string>>;
 

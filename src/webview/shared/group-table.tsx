@@ -17,7 +17,7 @@ interface GroupTableProps {
   /** holds the id of the group that was opened last, which is active again when the user comes back */
   readonly opened: RefObject<string | undefined>;
   readonly onOpen: (group: GroupRow) => void;
-  readonly onCopy: (format: "csv" | "json", group: string) => void;
+  readonly onCopy: (group: string) => void;
 }
 
 /** The groups of a count, each with its share as a bar. It is one tab stop, and renders only its visible rows. */
@@ -68,8 +68,7 @@ export function GroupTable({ view, words, locale, opened, onOpen, onCopy }: Grou
       copy: value === undefined ? undefined : () => void navigator.clipboard.writeText(`${value}`),
       items: [
         { id: "open", label: words.showRows, onPick: () => open(group) },
-        { id: "csv", label: words.copyCsv, icon: "copy", onPick: () => onCopy("csv", group.id) },
-        { id: "json", label: words.copyJson, icon: "json", onPick: () => onCopy("json", group.id) },
+        { id: "row", label: words.copyRowAs, icon: "copy", onPick: () => onCopy(group.id) },
       ],
     };
   };

@@ -10,7 +10,9 @@ export interface MenuItem {
   readonly isChecked?: boolean;
   /** True: a line separates it from the entry above. */
   readonly startsGroup?: boolean;
-  readonly onPick: () => void;
+  /** Present if it opens another menu, which takes the place of this one. */
+  readonly items?: readonly MenuItem[];
+  readonly onPick?: () => void;
 }
 
 export interface MenuRequest {
@@ -29,6 +31,7 @@ export const useMenu = () => useContext(MenuContext);
 
 export function Menu({ menu, onClose }: { readonly menu: MenuRequest; readonly onClose: () => void }) {
   const box = useRef<HTMLDivElement>(null);
+  const open = useMenu();
 
   useLayoutEffect(() => {
     const element = box.current;
@@ -68,24 +71,28 @@ export function Menu({ menu, onClose }: { readonly menu: MenuRequest; readonly o
 
   return (
     <div class="menu" role="menu" aria-label={menu.label} ref={box} tabIndex={-1} onKeyDown={onKeyDown}>
-      {menu.items.map(({ id, label, isChecked, icon = isChecked ? "check" : undefined, startsGroup, onPick }) => (
-        <button
-          key={id}
-          type="button"
-          class={startsGroup ? "starts-group" : undefined}
-          {...(isChecked === undefined
-            ? { role: "menuitem" }
-            : { role: "menuitemcheckbox", "aria-checked": isChecked })}
-          tabIndex={-1}
-          onClick={() => {
-            leave();
-            onPick();
-          }}
-        >
-          {icon && hasIcon(icon) ? <Icon name={icon} /> : <span class="icon" />}
-          {label}
-        </button>
-      ))}
+      {menu.items.map(
+        ({ id, label, isChecked, icon = isChecked ? "check" : undefined, startsGroup, items, onPick }) => (
+          <button
+            key={id}
+            type="button"
+            class={startsGroup ? "starts-group" : undefined}
+            {...(isChecked === undefined
+              ? { role: "menuitem" }
+              : { role: "menuitemcheckbox", "aria-checked": isChecked })}
+            aria-haspopup={items && "menu"}
+            tabIndex={-1}
+            onClick={() => {
+              if (items) return open({ ...menu, label, items });
+              leave();
+              onPick?.();
+            }}
+          >
+            {icon && hasIcon(icon) ? <Icon name={icon} /> : <span class="icon" />}
+            {label}
+          </button>
+        ),
+      )}
     </div>
   );
 }

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { LineSorter } from "../../../src/observer/exports/line-sorter";
-import { compareKeys, sortKeys } from "../../../src/observer/tables/sort-key";
+import { compareKeys, type SortKey, sortKeys } from "../../../src/observer/tables/sort-key";
 
 const toKey = sortKeys({ format: ["parquet"], columns: [] }, 0);
 const values = fc.constantFrom(
@@ -31,7 +31,12 @@ describe("sorting the lines of an export", () => {
     await fc.assert(
       fc.asyncProperty(rows, fc.boolean(), fc.constantFrom(1, 150_000, 1e9), async (all, descending, runSize) => {
         const lines = all.map(([value, length], at) => ({ key: toKey(value), text: `${at}é${"x".repeat(length)}\n` }));
-        const sorter = new LineSorter(descending, join(folder, "out"), new AbortController().signal, runSize);
+        const sorter = new LineSorter<SortKey>(
+          (one, other) => compareKeys(one, other, descending),
+          join(folder, "out"),
+          new AbortController().signal,
+          runSize,
+        );
         for (const { key, text } of lines) await sorter.add(key, text);
         let written = "";
         for await (const part of sorter.read()) written += part;

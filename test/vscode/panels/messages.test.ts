@@ -15,8 +15,8 @@ describe("messages from a webview", () => {
       { type: "inSight", rows: ["a", ""] },
       { type: "now" },
       { type: "action", action: "watch", row: "a" },
-      { type: "copy", format: "csv", rows: [] },
-      { type: "export", format: "json", rows: ["a"] },
+      { type: "copy", rows: [] },
+      { type: "export", rows: ["a"] },
     ]) {
       assert.deepEqual(readMessage(message), message);
     }
@@ -29,7 +29,7 @@ describe("messages from a webview", () => {
       { type: "search", query: { ...searchFields, statement: long, text: long, count }, isRestored: false },
       { type: "choices", choices: { ...choices, filter: long, open: long } },
       { type: "action", action: "open", row: long },
-      { type: "export", format: "csv", rows: [long] },
+      { type: "export", rows: [long] },
     ])
       assert.deepEqual(readMessage(message), message);
   });
@@ -46,8 +46,8 @@ describe("messages from a webview", () => {
       { type: "inSight", rows: [1] },
       { type: "action", action: "watch" },
       { type: "action", action: ["watch"], row: "a" },
-      { type: "copy", format: "html", rows: [] },
-      { type: "export", format: "csv", rows: "a" },
+      { type: "cell", action: "delete", row: "a", column: "b" },
+      { type: "export", rows: "a" },
       { type: "choices" },
       ...[
         { filter: 1 },

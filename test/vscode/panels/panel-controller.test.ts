@@ -103,9 +103,7 @@ class Stage {
         openRule: async () => {},
         reader: (timeZone) => ({ ...english(), ...(timeZone ? { timeZone } : {}) }),
         attempt: (work) => this.attempts.push(work()),
-        deliver: async (records) => {
-          this.delivered.push(records);
-        },
+        deliver: async ({ fixed }) => void this.delivered.push(fixed),
       },
       kept,
     );
@@ -268,10 +266,11 @@ describe("the conversation with a panel", () => {
   it("delivers the rows that it is asked for, and does what a row offers", async () => {
     const stage = new Stage();
     stage.ready();
-    stage.conversation.receive({ type: "copy", format: "csv", rows: ["a"] });
+    stage.conversation.receive({ type: "copy", rows: ["a"] });
     await assert.rejects(stage.settled(), /no rows yet/);
     await stage.live("a", "b");
-    stage.conversation.receive({ type: "copy", format: "csv", rows: ["b", "a"] });
+    stage.conversation.receive({ type: "copy", rows: ["b", "a"] });
+    await stage.settled();
     assert.deepEqual(stage.delivered[0]?.lines, [["b"], ["a"]]);
     stage.conversation.receive({ type: "action", action: "watch", row: "a" });
     await stage.settled();

@@ -1,14 +1,9 @@
 import assert from "node:assert/strict";
-import {
-  columnsThatFit,
-  fitAroundName,
-  gridTemplate,
-  widenColumns,
-  withoutEmptyColumns,
-} from "../../../src/webview/panel/column-widths";
+import { columnsThatFit, fitAroundName, gridTemplate, widenColumns } from "../../../src/webview/panel/column-widths";
 import { moment, sparkPath, spell, tick } from "../../../src/webview/panel/format";
 import { buildLines, cellText } from "../../../src/webview/panel/lines";
 import type { Cell } from "../../../src/webview/panel/protocol/table";
+import { withoutEmptyColumns } from "../../../src/webview/panel/shown-columns";
 import { words } from "./example";
 
 describe("columns", () => {

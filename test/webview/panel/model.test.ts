@@ -28,7 +28,7 @@ describe("what a panel knows", () => {
   it("tells what was typed before what is done with it", () => {
     const { model, sent } = opened();
     model.choose({ filter: "x" }, true);
-    model.post({ type: "copy", format: "csv", rows: [] });
+    model.post({ type: "copy", rows: [] });
     assert.deepEqual(
       sent.map(({ type }) => type),
       ["choices", "copy"],

@@ -214,7 +214,8 @@ describe("a panel", () => {
     await press("Escape");
     await find('[aria-label="Pause"]').click();
     await find(`[aria-label="${words.more}"]`).click();
-    await panel.page.getByRole("menuitemcheckbox", { name: "Refresh Every 1 min" }).click();
+    await panel.page.getByRole("menuitem", { name: /^Refresh Every/ }).click();
+    await panel.page.getByRole("menuitemcheckbox", { name: "1 min" }).click();
     const { choices: told } = await panel.said("choices", (said) => said.choices.intervalMs === 60_000);
     assert.deepEqual(told, {
       ...choices,

@@ -285,7 +285,7 @@ describe("the search of a panel", () => {
   it("counts from a header and opens a group with the keyboard, and keeps the count over a reload", async () => {
     await open();
     const columns = [{ id: "key", label: "Key", field: "key", sortable: true }];
-    const searching = { ...frame, columns, filtering: "search" };
+    const searching: Frame = { ...frame, columns, filtering: "search" };
     await panel.receive({ type: "frame", frame: searching, choices });
     await panel.page.locator("th .sort").focus();
     for (const key of ["Alt+ArrowDown", "ArrowDown", "Enter"]) await press(key);

@@ -1,14 +1,15 @@
 import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import { isComplete, warningLines } from "../../../core/coverage";
+import { gap, isComplete, warningLines } from "../../../core/coverage";
 import { count, type LocaleContext, plural, renderAll, size, type Text, text } from "../../../core/text";
 import type { DiskSnapshot } from "../../../features/disk-usage/disk-task";
 import { type DiskRow, formatPath, type Measurement, TOTALS } from "../../../features/disk-usage/measurement";
 import { selectRows } from "../../../features/disk-usage/select-rows";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { Row } from "../../../webview/panel/protocol/table";
-import type { FrameParts, RowView, Table } from "../kind";
+import type { FrameParts, Matches, RowView, Table } from "../kind";
 import { NONE, TableWriter, writeRows } from "../table-writer";
+import { toMatchedRow } from "../values/cell-value";
 
 const MAX_SHOWN_ROWS = 2_000;
 
@@ -65,14 +66,11 @@ export function diskFrame(reader: LocaleContext, directory: Address, snapshot?: 
 
 export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader, choices }: RowView): Promise<Table> {
   const write = new TableWriter(reader);
-  const { column = "bytes", descending = true } = choices.sort ?? {};
-  const sort = column === "name" ? column : (TOTALS.find((one) => one === column) ?? "bytes");
-  const wanted = { filter: choices.filter, sort, descending, limit: MAX_SHOWN_ROWS } as const;
   // The measurement continues while the table is written in slices, so totals and rows are taken first.
   const { coverage, isDone, directory } = measurement;
   const summary = text("{0}: {1}", formatPath(directory), renderAll(listFacts(measurement), reader) ?? "");
-  const selected = await selectRows([...measurement.rows.values()], wanted);
-  const percent = new Intl.NumberFormat(reader.locale, { style: "percent", minimumFractionDigits: 1 });
+  const selected = await selectShown(measurement, choices, MAX_SHOWN_ROWS);
+  const percent = createPercentFormat(reader);
   const rows = await writeRows(selected.rows, (row) => tableRow(row, measurement.totals.bytes, percent, write));
   const notes = [
     ...(isDone ? [] : [progressText(coverage.read, coverage.of)]),
@@ -88,6 +86,28 @@ export async function diskTable({ measurement, takenAt }: DiskSnapshot, { reader
       ...limits(measurement).map((line): Sentence => ({ text: write.say(line), tone: "info" })),
     ],
     ...(notes.length ? { extent: { text: notes.map((note) => write.say(note)).join(" · ") } } : {}),
+  };
+}
+
+const createPercentFormat = ({ locale }: LocaleContext): Intl.NumberFormat =>
+  new Intl.NumberFormat(locale, { style: "percent", minimumFractionDigits: 1 });
+
+function selectShown({ rows }: Measurement, choices: RowView["choices"], limit: number): ReturnType<typeof selectRows> {
+  const { column = "bytes", descending = true } = choices.sort ?? {};
+  const sort = column === "name" ? column : (TOTALS.find((one) => one === column) ?? "bytes");
+  return selectRows([...rows.values()], { filter: choices.filter, sort, descending, limit });
+}
+
+/** All entries that match; undefined if the table can list them all. */
+export function listDiskMatches({ measurement }: DiskSnapshot, { reader, choices }: RowView): Matches | undefined {
+  if (measurement.rows.size <= MAX_SHOWN_ROWS) return undefined;
+  const [write, percent] = [new TableWriter(reader), createPercentFormat(reader)];
+  return {
+    async *read(gaps) {
+      gaps.push(...measurement.coverage.gaps, ...limits(measurement).map((why) => gap(why)));
+      const { rows } = await selectShown(measurement, choices, measurement.rows.size);
+      for (const row of rows) yield toMatchedRow(tableRow(row, measurement.totals.bytes, percent, write), reader);
+    },
   };
 }
 

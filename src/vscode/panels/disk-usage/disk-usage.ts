@@ -10,7 +10,7 @@ import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
 import type { PanelKind } from "../kind";
 import { diskDetails, exportedDiskUsage } from "./disk-details";
-import { diskFrame, diskTable } from "./disk-rows";
+import { diskFrame, diskTable, listDiskMatches } from "./disk-rows";
 
 /** The time between two updates of the panel during a scan. */
 const UPDATE_INTERVAL_MS = 500;
@@ -51,6 +51,7 @@ function diskUsagePanel(
     table: diskTable,
     details: diskDetails,
     exported: exportedDiskUsage,
+    listMatches: listDiskMatches,
     async act(action, name, directory, snapshot) {
       const parent = toParentAddress(directory);
       if (action === "up" && parent) return goTo(directory, parent, snapshot?.parent);

@@ -33,6 +33,7 @@ import { copiedValue, entryDetails, exportedEntries, GONE } from "./entry-detail
 import { explainUnsaved, findEditable, getChangedColumn } from "./entry-fields";
 import { buildQuery, entryFrame } from "./entry-frame";
 import { entryTable } from "./entry-rows";
+import { listEntryMatches, readEntryCell } from "./entry-values";
 import { PreferredForm } from "./preferred-form";
 
 interface OpenPage {
@@ -174,6 +175,9 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     table: entryTable,
     details: entryDetails,
     exported: exportedEntries,
+    readCell: readEntryCell,
+    listMatches: (snapshot, view) =>
+      listEntryMatches(snapshot, view, (request, signal) => observer.entries(view.connection, request, signal)),
     async act(action, id, address, snapshot, { timeZone }) {
       const page = open.get(formatAddress(address));
       const list = page?.entries.list;

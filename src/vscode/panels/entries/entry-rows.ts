@@ -105,14 +105,13 @@ export function parseIdTime({ id, fields }: Entry): number | undefined {
   return milliseconds === undefined ? undefined : Number(milliseconds);
 }
 
-function buildRow(
-  entry: ListedEntry,
+/** The cells of an entry, without the ways to edit them. */
+export function buildCells(
+  entry: Entry,
   own: RowFields,
   columns: Fields | undefined,
-  snapshot: EntriesSnapshot,
   write: TableWriter,
-  instead: (column: string) => Instead,
-): Row {
+): Record<string, Cell> {
   const { id, name, value, fields, position, score, expiresAt } = entry;
   const cells: Record<string, Cell> = columns ? buildFieldCells(own, columns) : {};
   const main = value ?? name;
@@ -140,6 +139,18 @@ function buildRow(
     for (const axis of ["longitude", "latitude"] as const)
       cells[axis] = coordinates ? { text: coordinates[axis].toFixed(6), sort: coordinates[axis] } : write.muted();
   }
+  return cells;
+}
+
+function buildRow(
+  entry: ListedEntry,
+  own: RowFields,
+  columns: Fields | undefined,
+  snapshot: EntriesSnapshot,
+  write: TableWriter,
+  instead: (column: string) => Instead,
+): Row {
+  const cells = buildCells(entry, own, columns, write);
   for (const [column, cell] of Object.entries(cells)) {
     const edit = findEditable(snapshot.type, entry, own, column)?.text;
     const shown = typeof cell === "string" ? { text: cell } : cell;

@@ -4,9 +4,10 @@ import { type Address, root } from "../../../core/address";
 import type { Text } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import { lag, type PanelId } from "../../../features/features";
-import { findItem, ListFeed, type ListSnapshot, type ListSource } from "../../../features/lag/list-feed";
+import { findItem, ListFeed, type ListSnapshot, type ListSource, MAX_ROWS } from "../../../features/lag/list-feed";
 import type { GroupLag, LagSnapshot } from "../../../features/lag/snapshot";
 import type { LagService } from "../../../observer/monitors/lag-service";
+import { filterRows, sortRows } from "../../../webview/panel/lines";
 import { pickOne } from "../../command-kit/command";
 import { escapeMarkup } from "../../escape-markup";
 import { localize } from "../../localize";
@@ -15,11 +16,12 @@ import { saveAllowTrace } from "../../profiles/save-allow-trace";
 import { settings } from "../../settings";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
-import type { PanelKind } from "../kind";
+import type { CellValue, Matches, PanelKind, RowView } from "../kind";
 import { groupName } from "../lag/kinds";
 import { rowWords } from "../monitors/lag-figures";
 import { Panels } from "../panels";
-import { getSubjectId, LIST_ACTIONS, toPageAddress } from "./list-page";
+import { readShownCell } from "../values/cell-value";
+import { coverList, getSubjectId, LIST_ACTIONS, toPageAddress } from "./list-page";
 
 export interface ListContext extends FeatureContext {
   readonly service: LagService;
@@ -76,6 +78,31 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
     refresh();
   }
 
+  async function readCell(snapshot: ListSnapshot<T, Tab>, row: string, column: string): Promise<CellValue | undefined> {
+    const item = findItem(snapshot, row);
+    const value = item && kind.readValue(item, column);
+    return value === undefined ? undefined : { value };
+  }
+
+  /** Reads as many rows as a page can hold, and filters and sorts them as the page does. */
+  function listMatches(snapshot: ListSnapshot<T, Tab>, view: RowView): Matches | undefined {
+    const { id, tab, list, loadMore } = snapshot;
+    if (id === undefined || !list || !loadMore) return undefined;
+    const { connection, choices, reader } = view;
+    return {
+      async *read(gaps, signal) {
+        const read = await kind.read(toConnection(connection), { id, tab, limit: MAX_ROWS }, signal);
+        const all = { ...snapshot, list: { ...list, ...read } };
+        gaps.push(...coverList(all, 0).gaps);
+        const { rows } = await kind.table(all, view);
+        for (const { id: row, cells } of sortRows(filterRows(rows, choices), choices.sort, reader.locale))
+          yield {
+            readCell: async (column) => (await readCell(all, row, column)) ?? readShownCell(cells[column], reader),
+          };
+      },
+    };
+  }
+
   const panels: Panels<ListSnapshot<T, Tab>> = new Panels<ListSnapshot<T, Tab>>(
     {
       ...kind,
@@ -92,11 +119,8 @@ export function addListPanels<T extends { readonly address: Address }, Tab exten
         };
         return new ListFeed(source, options);
       },
-      async readCell(snapshot, row, column) {
-        const item = findItem(snapshot, row);
-        const value = item && kind.readValue(item, column);
-        return value === undefined ? undefined : { value };
-      },
+      readCell,
+      listMatches,
       async act(action, row, page, snapshot) {
         if (action === LIST_ACTIONS.lag) return context.showLag(page, snapshot?.id ?? getSubjectId(page));
         if (!snapshot) return;

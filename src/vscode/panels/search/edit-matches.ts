@@ -24,7 +24,7 @@ export interface EditedMatches extends Pick<MatchEdit, "accepts"> {
   readonly rows: readonly Address[];
   readonly takesAll: boolean;
   /** Names the search in the confirmation. */
-  readonly summary: Text;
+  readonly summary?: Text;
 }
 
 /**

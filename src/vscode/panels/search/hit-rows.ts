@@ -37,7 +37,7 @@ export const ENTRY_TITLES: Readonly<Record<string, Text>> = {
 };
 
 /** The fact that tells the entries of a collection apart, and takes the place of their common key. */
-const findEntryFact = ({ item }: SearchHit): string | undefined =>
+export const findEntryFact = ({ item }: SearchHit): string | undefined =>
   item.isEntry ? ENTRY_FACTS.find((name) => item.facts.has(name)) : undefined;
 
 /** @param mayEdit whether there is a profile that records can be sent to */

@@ -1,5 +1,5 @@
 import { l10n, window, workspace } from "vscode";
-import { type Address, formatAddress, parseAddress, root, shownPath } from "../../../core/address";
+import { type Address, formatAddress, parseAddress, shownPath } from "../../../core/address";
 import { chosenBy } from "../../../core/collections/group-by";
 import type { SearchHit } from "../../../core/contract/search";
 import { Failure } from "../../../core/failure";
@@ -11,12 +11,12 @@ import { exportMatches } from "../../../observer/exports/export-matches";
 import { exportedHits } from "../../../observer/exports/hit-export";
 import type { LagService } from "../../../observer/monitors/lag-service";
 import type { Observer } from "../../../observer/observer";
-import { labelPath, offering } from "../../../systems/index";
+import { labelPath } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
-import { type Command, pickProfile, type Target } from "../../command-kit/command";
+import type { Target } from "../../command-kit/command";
 import { copyValueAt } from "../../command-kit/copy-value";
-import { getSearchTextAtCursor } from "../../command-kit/selection";
+import type { WantedText } from "../../command-kit/find-everywhere";
 import { exportGroups } from "../../count/groups-view";
 import { fileName } from "../../deliver-rows";
 import { localize } from "../../localize";
@@ -30,12 +30,14 @@ import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
 import type { Panels } from "../panels";
-import { findSearchOffer, isOnlyPlace } from "../place-offer";
+import { findSearchOffer, isOnlyPlace, isTransient } from "../place-offer";
 import { TableWriter } from "../table-writer";
 import { compare } from "./compare";
+import { runFindEverywhere } from "./find-everywhere";
 import { hitDetails } from "./hit-details";
 import { getChosenFields } from "./hit-fields";
 import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
+import { listHitMatches, readHitCell } from "./hit-values";
 import { jobCommands } from "./job-commands";
 import { buildMatchButtons, listMatchActions, openMatchEdits, toIdForAll } from "./match-actions";
 import { openMatch } from "./open-match";
@@ -49,7 +51,7 @@ import { buildSearchHeading, CHOOSE_PLACES } from "./search-heading";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
 import { withTables } from "./table/with-tables";
-import { isTransfer, listTransfers, transferMatches } from "./transfer-matches";
+import { isTransfer, offerTransfer, transferMatches } from "./transfer-matches";
 
 /** Opens the Search panel at an address. @param wanted a text to look for; absent: everything, or what a group has not read */
 export type OpenSearch = (address: Address, wanted?: string) => void;
@@ -125,24 +127,7 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     if ((await inform(localize(message), button)) === button) panels.show(address, FIRST_TAB);
   }
 
-  const findEverywhere: Command = async (target?: Target) => {
-    const searchable = () => offering(feature.id, services.observer.connections());
-    const question = { title: l10n.t("Find Everywhere"), none: localize(noConnection) };
-    const profile = target?.type === "profile" ? target.profile.id : (await pickProfile(searchable, question))?.profile;
-    if (profile === undefined) return;
-    const wanted = await window.showInputBox({
-      title: l10n.t("Find Everywhere"),
-      prompt: l10n.t("Text to find in topics, keys and files"),
-      placeHolder: "O-700596",
-      // The id may have to be copied from somewhere first.
-      ignoreFocusOut: true,
-      value: getSearchTextAtCursor(),
-    });
-    const places = wanted && (await choosePlaces(services, profile, []));
-    if (places)
-      panels.show(root(profile, ""), { search: { ...EVERYTHING, text: wanted, places: places.map(formatAddress) } });
-  };
-
+  const findEverywhere = (target?: Target | WantedText) => runFindEverywhere(services, target, show);
   context.addCommands({ [feature.showProfile]: findEverywhere, ...jobCommands(context, panels) });
   /** The search of the active panel, with a name to suggest for it. */
   function active() {
@@ -189,7 +174,8 @@ function searchPanel(
         ...buttons,
         heading: buildSearchHeading(new TableWriter(reader), services.observer, address, snapshot, choices?.search),
         ...controlsFor(snapshot?.places.map((place) => place.address) ?? [address]),
-        allActions: [...allActions, ...listTransfers(services.observer, snapshot)],
+        allActions: [...allActions, ...offerTransfer("copyTo", services.observer, snapshot)],
+        exports: offerTransfer("exportItems", services.observer, snapshot),
       };
     },
     subscribe: (address, options) =>
@@ -204,6 +190,8 @@ function searchPanel(
       const hit = find(snapshot, id);
       return hit && hitDetails(hit, reader, formatPath, snapshot.wanted);
     },
+    readCell: readHitCell,
+    listMatches: (snapshot, view) => listHitMatches(services.observer, snapshot, view, formatPath),
     exported: (snapshot, ids) => ({
       ...(snapshot.count
         ? exportGroups(snapshot.count, ids, exportCoverage(snapshot))
@@ -256,8 +244,7 @@ function searchPanel(
     return {
       withoutRange: !places.some((place) => offerAt(place)?.hasTimes || offerAt(place)?.hasEntries?.(place)),
       withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
-      // What can be followed but has no range, such as a channel, stores nothing.
-      withoutCount: places.some((place) => offerAt(place)?.follows?.(place) && !offerAt(place)?.hasTimes),
+      withoutCount: places.some((place) => isTransient(services.observer, place)),
     };
   }
 

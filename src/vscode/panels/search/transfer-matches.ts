@@ -15,26 +15,30 @@ import { localize } from "../../localize";
 import { formatPlace } from "../../transfer/questions";
 import { canExport } from "../../transfer/transfer-rows";
 import { type TransferHost, Transfers } from "../../transfer/transfers";
+import { isTransient } from "../place-offer";
 import type { PlacesSnapshot } from "./panel-search";
 
 const ACTIONS = {
-  exportItems: { title: text("Export…"), icon: "export" },
+  exportItems: { title: text("Export for Import…"), icon: "export" },
   copyTo: { title: text("Copy To…"), icon: "copy" },
 };
 
 export const isTransfer = (action: string): action is keyof typeof ACTIONS => Object.hasOwn(ACTIONS, action);
 
-/** The entries of the panel's “…” menu. */
-export function listTransfers(observer: Observer, snapshot: PlacesSnapshot | undefined): Action[] {
+/** The action, if the matches can be transferred. */
+export function offerTransfer(
+  id: keyof typeof ACTIONS,
+  observer: Observer,
+  snapshot: PlacesSnapshot | undefined,
+): Action[] {
   if (!snapshot?.places.some(({ address, table }) => hasItems(observer, address) && !table?.isComputed)) return [];
-  return Object.entries(ACTIONS).map(([id, { title, icon }]) => ({ id, label: localize(title), icon }));
+  return [{ id, label: localize(ACTIONS[id].title), icon: ACTIONS[id].icon }];
 }
 
 /** Whether the matches in a place are whole, stored items, unlike the entries of a key and the messages of a channel. */
 function hasItems(observer: Observer, place: Address): boolean {
   const system = findSystem(observer.connection(place)?.system ?? "");
-  const { hasEntries, hasTimes, follows } = system?.offers?.search ?? {};
-  return canExport(system?.id) && !hasEntries?.(place) && (hasTimes || !follows?.(place));
+  return canExport(system?.id) && !system?.offers?.search?.hasEntries?.(place) && !isTransient(observer, place);
 }
 
 /** The IDs of the rows that the panel lists, and of the one whose details are open. */
@@ -66,7 +70,7 @@ export async function transferMatches(
   if (selection) await new Transfers(host, observer.connection(place.address)?.system ?? "")[action](selection);
 }
 
-export async function askMatches(
+async function askMatches(
   title: string,
   all: Selection,
   listed: readonly SearchHit[],

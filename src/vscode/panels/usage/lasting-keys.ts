@@ -1,5 +1,6 @@
 import { type Address, segmentBytes } from "../../../core/address";
 import { NEVER_EXPIRES } from "../../../features/search/key-ttl-hint";
+import { EXPIRY } from "../../../features/usage/usage-table";
 import { namespaceAt } from "../../../systems/kit/names/name-address";
 import type { InitialChoices } from "../kind";
 
@@ -29,3 +30,17 @@ export function searchLastingKeys(
 }
 
 const quote = (value: string): string => `"${value.replace(/["\\]/g, "\\$&")}"`;
+
+/** The condition that the keys of the chosen facets keep passing while their time to live counts down. */
+export function describeFacets({ type = [], ttl = [] }: NonNullable<InitialChoices["facets"]>): string {
+  const types = type.filter(Boolean).map((name) => `key.type = ${JSON.stringify(name)}`);
+  const ttls = ttl.map((bucket) => {
+    const maxMs = EXPIRY[Number(bucket)];
+    return maxMs === undefined
+      ? "key.ttl is null"
+      : Number.isFinite(maxMs)
+        ? `key.ttl <= ${maxMs / 1_000}`
+        : "key.ttl >= 0";
+  });
+  return [types, ttls].flatMap((any) => (any.length ? `(${any.join(" or ")})` : [])).join(" and ");
+}

@@ -1,7 +1,7 @@
 import { segment } from "../../../core/address";
 import { shown } from "../../../core/bytes";
 import type { Edit } from "../../../core/contract/edit";
-import { isComplete, warningLines } from "../../../core/coverage";
+import { gap, isComplete, warningLines } from "../../../core/coverage";
 import {
   count,
   duration,
@@ -17,15 +17,16 @@ import {
 } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
 import { OTHER_PATTERNS } from "../../../features/usage/pattern-tree";
-import { select } from "../../../features/usage/select";
+import { type Selection, select } from "../../../features/usage/select";
 import type { UsageSum } from "../../../features/usage/usage-sum";
 import { EXPIRY, findExpiryBucket, LONGEST_TTL, MEASURES, type UsageTable } from "../../../features/usage/usage-table";
 import type { UsageSnapshot } from "../../../features/usage/usage-task";
 import type { Choices } from "../../../webview/panel/protocol/messages";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
 import type { Facet, Row } from "../../../webview/panel/protocol/table";
-import type { FrameParts, InitialChoices, RowView, Table } from "../kind";
+import type { FrameParts, InitialChoices, Matches, RowView, Table } from "../kind";
 import { NONE, TableWriter } from "../table-writer";
+import { toMatchedRow } from "../values/cell-value";
 
 /** rows that are sent: of a million keys the first ones in the chosen order */
 export const MAX_ROWS = 2_000;
@@ -72,7 +73,9 @@ export function usageFrame(
   const write = new TableWriter(reader);
   const toAction = ({ id, title }: Edit) => ({ id: EDIT + id, label: write.say(title) });
   const selected = findTab(choices);
-  const onMany = edits.filter(({ many }) => many).map(toAction);
+  const selection = edits.flatMap(({ id, onMatches }) =>
+    onMatches ? { id: EDIT + id, label: write.say(onMatches.several), labelForOne: write.say(onMatches.one) } : [],
+  );
   return {
     filtering: "select",
     readsOnce: true,
@@ -107,7 +110,7 @@ export function usageFrame(
       { id: FIND_LASTING, label: write.say(text("Find Keys That Never Expire")), icon: "search" },
       ...edits.map(toAction),
     ],
-    ...(selected === "keys" && { allActions: onMany }),
+    ...(selected === "keys" && { selection }),
     noRows: write.say(text("No keys were found.")),
   };
 }
@@ -137,7 +140,7 @@ export async function usageTable(snapshot: UsageSnapshot, view: RowView, edits: 
       ...(left
         ? [
             {
-              text: write.say(text("Only the first {0} are listed; totals include all keys.", count(kept))),
+              text: write.say(describeKept(kept)),
               tone: "info" as const,
             },
           ]
@@ -189,19 +192,45 @@ async function buildRows(
       };
     }
     default: {
-      const { column = "bytes", descending = true } = choices.sort ?? {};
-      const sort = SORTS.find((one) => one === column) ?? "bytes";
-      const { filter, facets } = choices;
-      const matchesLasting = filter.trim().toLowerCase() === write.say(text("never")).toLowerCase();
-      const [types, expiry] = [facets.type ?? [], facets.ttl?.map(Number)];
-      const wanted = { filter, types, expiry, matchesLasting, sort, descending, limit: MAX_ROWS };
-      const { indexes, count: matching } = await select(table, wanted, new AbortController().signal);
+      const { indexes, count: matching } = await select(
+        table,
+        { ...toSelection(choices, write), limit: MAX_ROWS },
+        new AbortController().signal,
+      );
       const rows = indexes.map((index) => ({ ...keyRow(table, index, write), actions }));
       const note = matching > rows.length ? text("Showing {0} of {1}", count(rows.length), count(matching)) : undefined;
       return note ? { rows, note } : { rows };
     }
   }
 }
+
+function toSelection(choices: Choices, write: TableWriter): Omit<Selection, "limit"> {
+  const { column = "bytes", descending = true } = choices.sort ?? {};
+  const sort = SORTS.find((one) => one === column) ?? "bytes";
+  const { filter, facets } = choices;
+  const matchesLasting = filter.trim().toLowerCase() === write.say(text("never")).toLowerCase();
+  const [types, expiry] = [facets.type ?? [], facets.ttl?.map(Number)];
+  return { filter, types, expiry, matchesLasting, sort, descending };
+}
+
+/** All keys that match; undefined if the table can list them all. */
+export function listUsageMatches(
+  { table, coverage }: UsageSnapshot,
+  { reader, choices }: RowView,
+): Matches | undefined {
+  if (findTab(choices) !== "keys" || table.size <= MAX_ROWS) return undefined;
+  const write = new TableWriter(reader);
+  return {
+    async *read(gaps, signal) {
+      gaps.push(...coverage.gaps, ...(table.left ? [gap(describeKept(table.size))] : []));
+      const { indexes } = await select(table, { ...toSelection(choices, write), limit: table.size }, signal);
+      for (const index of indexes) yield toMatchedRow(keyRow(table, index, write), reader);
+    },
+  };
+}
+
+const describeKept = (kept: number): Text =>
+  text("Only the first {0} are listed; totals include all keys.", count(kept));
 
 const named = (sums: ReadonlyMap<string, UsageSum>) =>
   [...sums].map(([name, sum]) => [name, verbatim(shown(name) || "–"), sum] as const);

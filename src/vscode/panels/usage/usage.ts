@@ -4,6 +4,7 @@ import { text } from "../../../core/text";
 import { inSense } from "../../../core/wording/in-sense";
 import { usage as feature } from "../../../features/features";
 import { PausableScan } from "../../../features/pausable-scan";
+import { compileFilter } from "../../../features/search/filter";
 import { type UsageSnapshot, UsageTask } from "../../../features/usage/usage-task";
 import { findSystem } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
@@ -13,10 +14,12 @@ import { copy } from "../../notifications";
 import { openDocument, toUri } from "../../uris";
 import type { FeatureContext } from "../context";
 import { addPanel } from "../feature";
-import type { InitialChoices, PanelKind } from "../kind";
-import { searchLastingKeys } from "./lasting-keys";
+import type { PanelKind } from "../kind";
+import type { Panels } from "../panels";
+import { editMatches } from "../search/edit-matches";
+import { describeFacets, searchLastingKeys } from "./lasting-keys";
 import { exportedUsage, usageDetails } from "./usage-details";
-import { EDIT, FIND_LASTING, keyAt, keysOfSum, usageFrame, usageTable } from "./usage-rows";
+import { EDIT, FIND_LASTING, keyAt, keysOfSum, listUsageMatches, usageFrame, usageTable } from "./usage-rows";
 
 /** The time between two updates of the panel during a scan. */
 const UPDATE_INTERVAL_MS = 1_000;
@@ -25,8 +28,8 @@ type ShowSearch = (address: Address, search: SearchChoices) => void;
 
 /** The Keys panel: what takes the memory of a server, what never expires, and what nobody uses. */
 export function activateUsage(context: FeatureContext, showSearch: ShowSearch): void {
-  const panels = addPanel(context, feature, {
-    kind: usagePanel(context, (address, choices): void => panels.show(address, choices), showSearch),
+  const panels: Panels<UsageSnapshot> = addPanel(context, feature, {
+    kind: usagePanel(context, () => panels, showSearch),
     pickTitle: text("Analyze Keys"),
     noConnection: text("No profile has a connection whose keys can be analyzed."),
   });
@@ -34,7 +37,7 @@ export function activateUsage(context: FeatureContext, showSearch: ShowSearch): 
 
 function usagePanel(
   { services: { observer }, reveal, editor }: FeatureContext,
-  showKeys: (address: Address, choices: InitialChoices) => void,
+  getPanels: () => Panels<UsageSnapshot>,
   showSearch: ShowSearch,
 ): PanelKind<UsageSnapshot> {
   const keyAddress = ({ table, top }: UsageSnapshot, id: string): Address | undefined => {
@@ -64,10 +67,11 @@ function usagePanel(
     table: (snapshot, view) => usageTable(snapshot, view, editsAt(view.connection)),
     details: (snapshot, id, view) => usageDetails(snapshot, id, view, editsAt(view.connection)),
     exported: exportedUsage,
+    listMatches: listUsageMatches,
     async act(action, id, address, snapshot) {
       if (!snapshot) return;
       const choices = keysOfSum(snapshot.table, id);
-      if (action === "keysOf" && choices) return showKeys(address, choices);
+      if (action === "keysOf" && choices) return getPanels().show(address, choices);
       if (action === FIND_LASTING && choices) {
         const { place, conditions } = searchLastingKeys(address, snapshot.top, choices);
         return showSearch(place, { ...EVERYTHING, conditions });
@@ -83,7 +87,17 @@ function usagePanel(
     async actOnAll(action, ids, snapshot) {
       const keys = ids.flatMap((id) => keyAddress(snapshot, id) ?? []);
       const edit = findEdit(action, snapshot.top);
-      if (edit && keys.length) await editor.run(edit, keys);
+      if (!edit?.onMatches || !keys.length) return;
+      // The analysis may be old, so a key whose type or expiry no longer passes the filter is left alone.
+      const expression = describeFacets(getPanels().active?.chosen.facets ?? {});
+      const source = editMatches(observer, {
+        place: snapshot.top,
+        test: expression ? { filter: compileFilter({ expression }), readsValues: false } : undefined,
+        accepts: edit.onMatches.accepts,
+        rows: keys,
+        takesAll: false,
+      });
+      await editor.run(edit, [snapshot.top], {}, source);
     },
   };
 }

@@ -82,6 +82,8 @@ export interface Frame {
   readonly actions: readonly Action[];
   /** what can be done with all rows of the table together */
   readonly allActions?: readonly Action[];
+  /** Further choices of “Export…”, which run like `allActions`. */
+  readonly exports?: readonly Action[];
   /** Present if rows have check boxes: the buttons that send "actionOnAll" with the checked rows. */
   readonly selection?: readonly SelectionAction[];
   /** Buttons at the end of the toolbar while no row is checked. They send "action" with an empty row id. */
@@ -239,5 +241,5 @@ export type FromPanel =
   | { readonly type: "cell"; readonly action: CellAction; readonly row: string; readonly column: string }
   /** one of `Frame.allActions` or `Frame.selection` */
   | { readonly type: "actionOnAll"; readonly action: string; readonly rows: readonly string[] }
-  /** `rows`: ids of the rows in the table, in their order */
-  | { readonly type: "copy" | "export"; readonly format: "csv" | "json"; readonly rows: readonly string[] };
+  /** `rows`: their IDs, in the table's order. `isWhole`: they are all that it lists, and not a selection. */
+  | { readonly type: "copy" | "export"; readonly rows: readonly string[]; readonly isWhole?: boolean };

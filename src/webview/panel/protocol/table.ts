@@ -135,11 +135,16 @@ export interface Row {
   readonly tone?: Tone;
   /** When the row was seen to appear or change, in milliseconds since 1970. It is highlighted for a moment. */
   readonly changedAt?: number;
+  /** Like that of a cell, for the cells that are empty or have no text. */
+  readonly instead?: { readonly whyNot: string };
   /** ids of the row's actions; absent: none */
   readonly actions?: readonly string[];
   /** the id of an action that a click or Enter runs, instead of opening the details */
   readonly link?: string;
 }
+
+/** Begins the ID of a facet that “Filter by This Value” has made. The rest is a column, whose texts are its values. */
+export const CELL_FACET = "cell:";
 
 export interface Facet {
   readonly id: string;

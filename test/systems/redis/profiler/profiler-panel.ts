@@ -87,7 +87,7 @@ export class ProfilerPanel {
         attempt: (work) => void work(),
         openDocument: async () => {},
         openRule: async () => {},
-        deliver: async () => {},
+        deliver: async () => undefined,
       },
       kept,
     );

@@ -14,10 +14,11 @@ import { FieldColumns } from "../../../../src/vscode/panels/field-columns";
 import { hitDetails } from "../../../../src/vscode/panels/search/hit-details";
 import { searchFrame, searchTable } from "../../../../src/vscode/panels/search/hit-rows";
 import type { PlacesSnapshot } from "../../../../src/vscode/panels/search/panel-search";
-import { columnsThatFit, listRowColumns, withoutEmptyColumns } from "../../../../src/webview/panel/column-widths";
+import { columnsThatFit, listRowColumns } from "../../../../src/webview/panel/column-widths";
 import { cellText } from "../../../../src/webview/panel/lines";
 import type { Choices } from "../../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../../src/webview/panel/search/choices";
+import { withoutEmptyColumns } from "../../../../src/webview/panel/shown-columns";
 import { NEVER } from "../../../support/session";
 import { choices } from "../../../webview/panel/example";
 

@@ -48,7 +48,11 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
       const { language } = findPlaceOffer(sessions, address) ?? {};
       if (!language || !isOnlyPlace(address, choices?.search)) return frame;
       const write = new TableWriter(reader);
-      const exportAll = { id: EXPORT_ALL, label: write.say(text("Export All Matches as CSV…")), icon: "table" };
+      const exportAll = {
+        id: EXPORT_ALL,
+        label: write.say(text("CSV with All Fields")),
+        title: write.say(text("All matches")),
+      };
       const noRows = snapshot && explainNoRows(snapshot, language);
       const [place] = snapshot?.places ?? [];
       const isEmpty = !place?.hits.length && place?.state !== "searching";
@@ -58,7 +62,7 @@ export function withTables(search: PanelKind<PlacesSnapshot>, host: TableHost): 
         heading: place?.table?.isReadOnly ? { ...frame.heading, primary: undefined } : frame.heading,
         columns: isEmpty ? [] : frame.columns.filter(({ holdsFields }) => holdsFields),
         actions: [...frame.actions, ...listEditActions(write, sessions, address, listRowEdits(address))],
-        allActions: [...(snapshot?.selectMatches ? [exportAll] : []), ...(frame.allActions ?? [])],
+        exports: [...(snapshot?.selectMatches ? [exportAll] : []), ...(frame.exports ?? [])],
         noRows: noRows ? write.say(noRows) : "",
       };
     },
