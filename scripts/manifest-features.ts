@@ -4,6 +4,7 @@ import {
   type Feature,
   features,
   findTreeRows,
+  lag,
   listFeatureCommands,
   listShortcuts,
   listViewCommands,
@@ -61,8 +62,8 @@ export const featurePaletteItems = (): Entry[] =>
   );
 
 function buildPaletteCondition(feature: Feature, command: string): string {
-  if (command === feature.watches?.stop) return isWatching(feature);
-  if (command === feature.polling?.refresh) return `activeWebviewPanelId == ${ID}.${feature.id}`;
+  if (command === STOP_WATCHING) return isWatching(features);
+  if (command === feature.watches?.stop || command === feature.polling?.refresh) return "false";
   if (command === feature.show && offering(feature).every((system) => hasOwnCommand(feature, system))) return "false";
   return offering(feature)
     .filter(({ id }) => !feature.edits?.[command] || id === (feature.editSystem ?? id))
@@ -75,17 +76,22 @@ function buildPaletteCondition(feature: Feature, command: string): string {
 const hasOwnCommand = (feature: Feature, system: System): boolean =>
   listShortcuts(feature, [system]).some(({ asksPlace, prompt }) => !asksPlace && !prompt);
 
-const isWatching = ({ id }: Feature): string => `${ID}.watching.${id}`;
+/** The command of each feature lists the watches of all, so the menus need only one. */
+const STOP_WATCHING = lag.watches.stop;
+
+const isWatching = (some: readonly Feature[]): string =>
+  some.flatMap(({ id, watches }) => (watches ? `${ID}.watching.${id}` : [])).join(" || ");
 
 export const featureTitleItems = (): Entry[] =>
-  features.flatMap((feature) =>
-    offering(feature).flatMap((system) => [
-      ...listViewCommands(feature, [system]).map(({ id }) => item(id, `view == ${viewId(system)}`, "navigation@0")),
-      ...(feature.watches && !feature.perProfile
-        ? [item(feature.watches.stop, `view == ${viewId(system)} && ${isWatching(feature)}`, "4_show@9")]
-        : []),
-    ]),
-  );
+  systems.flatMap((system) => {
+    const inView = `view == ${viewId(system)}`;
+    const watching = isWatching(features.filter(({ id }) => system.offers?.[id]));
+    const buttons = features.flatMap((feature) => listViewCommands(feature, [system]));
+    return [
+      ...buttons.map(({ id }) => item(id, inView, "navigation@0")),
+      ...(watching ? [item(STOP_WATCHING, `${inView} && (${watching})`, "4_show@9")] : []),
+    ];
+  });
 
 /** On connections, on the rows of the feature, and on those around them. */
 export const featureRowItems = (): Entry[] =>
@@ -116,10 +122,8 @@ function connectionItems({ id, show, pages, menuOrder, watches }: Feature): Entr
 }
 
 export const featureProfileItems = (when: string): Entry[] =>
-  features.flatMap(({ show, showProfile, perProfile, inline, menuOrder }) => [
-    ...(perProfile
-      ? [...(inline ? ["inline@0"] : []), `1_profile@${menuOrder}`].map((group) => item(show, when, group))
-      : []),
+  features.flatMap(({ show, showProfile, perProfile, menuOrder }) => [
+    ...(perProfile ? [item(show, when, `1_profile@${menuOrder}`)] : []),
     ...(showProfile ? [item(showProfile, when, "1_profile@2")] : []),
   ]);
 

@@ -15,6 +15,7 @@ const COPIES = ["copyValue", "copyName", "copyAddress", "copyLink", "copyTo"];
 
 /** The commands that every crowded row has in “More”. Here and below, a command is named without its system. */
 const RARE = [
+  "openAsJson",
   "openToSide",
   "openAsHex",
   "markNow",

@@ -25,7 +25,7 @@ export function views(): Entry {
           name: system.title,
           icon,
           initialSize: system.menus?.hasSmallView ? 3 : 4,
-          when: `(${viewId(system)}.shown && ${hasProfiles} || ${viewId(system)}.shown == byHand) && ${hasViews}`,
+          when: `(${viewId(system)}.shown && ${hasProfiles} || ${viewId(system)}.shown == byHand) && ${hasViews} && (!${ID}.maximized || ${ID}.maximized == ${system.id})`,
         })),
       ],
     },

@@ -57,6 +57,9 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   openProfilesSetting: "settings-gear",
   showView: undefined,
   toggleSingleTree: "list-tree",
+  restoreViews: "screen-normal",
+  refresh: undefined,
+  clearFilter: undefined,
   refreshAll: "refresh",
   goToAddress: undefined,
   openName: undefined,
@@ -104,6 +107,7 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
 /** Commands that only make sense on a row. */
 const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   open: "go-to-file",
+  openAsJson: undefined,
   openToSide: "split-horizontal",
   refreshNode: "refresh",
   copyName: undefined,
@@ -129,13 +133,14 @@ const ROW_COMMANDS: Readonly<Record<string, string | undefined>> = {
   ...FEATURE_ROW_COMMANDS,
 };
 
-/** Commands that are too rare for the palette. The menus of views and connections have them. */
-const MENU_ONLY = ["showView", "toggleSingleTree", "showSent"];
+/** Commands that are too rare for the palette, or that its “Refresh” stands for. Menus and buttons have them. */
+const MENU_ONLY = ["showView", "toggleSingleTree", "showSent", "restoreViews", "refreshAll", "refreshDocument"];
 
 const TITLE_COMMANDS: Readonly<Record<string, string>> = {
   refresh: "refresh",
   filter: "filter",
   clearFilter: "clear-all",
+  maximize: "screen-full",
 };
 
 const editKey = (system: System, edit: Edit): string => `edit.${system.id}.${edit.id}`;
@@ -169,7 +174,7 @@ function command(id: string, icon: string | undefined, title = `%command.${id}%`
 function commands(): Entry[] {
   const perSystem = systems.flatMap((system) => [
     ...Object.entries(TITLE_COMMANDS).map(([id, icon]) =>
-      command(`${system.id}.${id}`, icon, id === "filter" ? `%${filterKey(system)}%` : undefined),
+      command(`${system.id}.${id}`, icon, id === "filter" ? `%${filterKey(system)}%` : `%command.${id}%`),
     ),
     ...listToggleCommands(system).map((id) => command(id, undefined, undefined, system.title)),
     ...system.goTo.map((way) => command(`${system.id}.${way.id}`, "go-to-search")),
@@ -226,6 +231,9 @@ function menus(): Record<string, Entry[]> {
   const localTable = `resourceScheme =~ /^(file|vscode-remote)$/ && ${textTable}`;
   const tabular = `(${document} && ${ID}.hasBytes) || (${localTable} && !activeCustomEditorId)`;
   const named = row(`^node ${rowPattern(systems.flatMap(({ names }) => names?.kinds ?? []))}( |$)`);
+  const canMaximize = `${ID}.hasSeveralSystems && !${ID}.maximized`;
+  // Beside “Open as Table”, a bare “Open” would not say what it opens.
+  const withoutTable = "(?!.* (tabular|entries:offered))";
   const inCode = `${ID}.hasConnections && !(resourceScheme =~ /^cluster/)`;
   return {
     commandPalette: [
@@ -244,7 +252,7 @@ function menus(): Record<string, Entry[]> {
       { command: `${ID}.changeDraftTopic`, when: `${draft} && !(${isNoRecord})` },
       { command: `${ID}.follow`, when: followable },
       { command: `${ID}.stopFollowing`, when: followed },
-      ...["refreshDocument", "revealInView"].map((id) => ({ command: `${ID}.${id}`, when: anyDocument })),
+      { command: `${ID}.revealInView`, when: anyDocument },
       ...["selectForCompare", "compareWithSelected"].map((id) => ({
         command: `${ID}.${id}`,
         when: `${anyDocument} || ${asTable}`,
@@ -263,6 +271,7 @@ function menus(): Record<string, Entry[]> {
       item("lookOnLocalhost", `${inProfiles} && !${ID}.noProfiles`, "navigation@2"),
       item("addConnection", inFirstView, "0_add@1"),
       item("importConnections", inFirstView, "0_add@2"),
+      item("restoreViews", `view =~ /^${ID}\\./ && view != ${SINGLE_TREE.id} && ${ID}.maximized`, "navigation@4"),
       item("refreshAll", inSingleTree, "navigation@3"),
       item("showView", `${inFirstView} && view != ${SINGLE_TREE.id}`, "0_view@1"),
       item("toggleSingleTree", inFirstView, "0_view@2"),
@@ -274,6 +283,7 @@ function menus(): Record<string, Entry[]> {
         item(`${system.id}.filter`, `view == ${viewId(system)} && !${viewId(system)}.filtered`, "navigation@1"),
         item(`${system.id}.clearFilter`, `view == ${viewId(system)} && ${viewId(system)}.filtered`, "navigation@1"),
         item(`${system.id}.refresh`, `view == ${viewId(system)}`, "navigation@3"),
+        item(`${system.id}.maximize`, `view == ${viewId(system)} && ${canMaximize}`, "navigation@4"),
         ...system.goTo.map((way, index) =>
           item(`${system.id}.${way.id}`, `view == ${viewId(system)}`, index === 0 ? "navigation@2" : `2_go@${index}`),
         ),
@@ -297,8 +307,9 @@ function menus(): Record<string, Entry[]> {
       item("setPassword", profileConnection, "2_secret@1"),
       item("showSent", profileConnection, "1_connection@4"),
       item("editProfile", profileConnection, "3_edit@1"),
-      item("open", row(`^node (?!${listKinds("withoutOpenButton", " ")}).*readable`), "inline@1"),
-      item("open", row("^node .*readable"), "1_open@1"),
+      item("open", row(`^node (?!${listKinds("withoutOpenButton", " ")})${withoutTable}.*readable`), "inline@1"),
+      item("open", row(`^node ${withoutTable}.*readable`), "1_open@1"),
+      item("openAsJson", row("^node .*readable.* entries:offered"), "1_open@1"),
       item("openToSide", row("^node .*readable"), "1_open@2"),
       item("decodeAs", row(`^node (${listKinds("decodable")}|.*\\bbytes)\\b`), "1_open@3"),
       item("openSchema", row("^node .*\\bschema\\b"), "1_open@4"),
@@ -418,8 +429,9 @@ function systemPaletteItems(system: System): Entry[] {
     const edit = system.edits?.find((candidate) => candidate.id === id);
     // The button in a view's title repeats the general command of its feature.
     if (edit?.isMenuOnly || `${system.id}.${id}` in FEATURE_VIEW_COMMANDS) return { command, when: "false" };
+    if (id in TITLE_COMMANDS && id !== "filter") return { command, when: "false" };
     // Edits are also listed while every profile is read-only: the command then offers to allow editing.
-    return { command, when: id === "clearFilter" ? `${viewId(system)}.filtered` : inUse };
+    return { command, when: inUse };
   });
 }
 

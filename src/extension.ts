@@ -11,6 +11,7 @@ import { goToCommands, show } from "./vscode/command-kit/go-to";
 import { decodeCommands } from "./vscode/commands/decode-commands";
 import { documentCommands } from "./vscode/commands/document-commands";
 import { editCommands, FileDrop } from "./vscode/commands/edit-commands";
+import { registerFocusCommands } from "./vscode/commands/focus-commands";
 import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
@@ -85,6 +86,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     return new ClusterView(system, services, features.getOverlays(system), context.workspaceState, drop || undefined);
   });
   const trouble = new TroubleRows(services, views, () => features.load());
+  const profilesView = new ProfilesView(services, views, trouble);
   const favorites = new Favorites(context.globalState);
   const sent = new SentView(observer);
   context.subscriptions.push(
@@ -100,7 +102,8 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     ...features.start(),
     ...changes.start(),
     ...registerRuns({ extension: context, services, changes }),
-    new ProfilesView(services, views, trouble),
+    profilesView,
+    ...registerFocusCommands(views, profilesView, services),
     new AgentAccess(context, services),
     new SingleTree(views, services, trouble),
     trouble,
@@ -129,7 +132,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...transferCommands(views, { services, editor }),
       ...keyCommands(views, editor),
       ...drafts.commands(),
-      ...Object.assign({}, ...views.map(titleCommands)),
+      ...Object.assign({}, ...views.map((view) => titleCommands(view, services))),
     }),
     { dispose: profiles.onDidChangeRules(() => documents.refreshAll()) },
     schemas.onDidChange(() => {

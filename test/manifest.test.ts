@@ -60,11 +60,8 @@ describe("package.json", () => {
       assert.equal(find(job).length, 1, `${find(job)}`);
     for (const { title } of systems)
       assert.equal(find(new RegExp(`^(${title}|Cluster Observer): Search`)).length, 1, title);
-    const stops = entries.filter(({ title }) => title.startsWith("Stop Watching"));
-    assert.deepEqual(
-      stops.map(({ when }) => when),
-      ["lag", "locks", "health"].map((id) => `clusterObserver.watching.${id}`),
-    );
+    for (const job of ["Refresh", "Clear Filter", "Stop Watching"])
+      assert.equal(listPalette().filter(({ title }) => title.startsWith(job)).length, 1, job);
   });
 
   it("binds each key of a row to at most one edit", () => {

@@ -165,6 +165,16 @@ describe("the menu of a row", () => {
       }
   });
 
+  it("has no bare “Open” beside “Open as Table”, and at most one export", () => {
+    for (const row of systems.flatMap(({ id }) => listRows(id))) {
+      const all = listCommands(row);
+      const hasTable = all.includes("openAsTable") || all.includes("showEntries");
+      assert.equal(all.includes("open"), row.viewItem.includes("readable") && !hasTable, row.viewItem);
+      assert.equal(all.includes("openAsJson"), all.includes("showEntries"), row.viewItem);
+      assert.ok(all.filter((id) => id.includes("export")).length <= 1, row.viewItem);
+    }
+  });
+
   it("offers to disconnect only while connected", () => {
     const offers = (viewItem: string) => listCommands({ view: `${PREFIX}redis`, viewItem }).includes("disconnect");
     assert.deepEqual(["connection.connected", "connection.closed"].map(offers), [true, false]);

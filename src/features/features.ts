@@ -145,7 +145,6 @@ export const overview = {
   show: "showOverview",
   pages: { commands: ["showServer"] },
   perProfile: true,
-  inline: true,
   menuOrder: 0,
   polling: { refresh: "refreshOverview", interval: { fallback: 5, min: 1 } },
 } satisfies Feature;

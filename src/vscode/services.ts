@@ -25,6 +25,7 @@ import { Secrets } from "./profiles/secrets";
 import { SECTION, settings } from "./settings";
 import { Badges } from "./tree/badges";
 import type { Menus } from "./tree/lost-rows";
+import { MaximizedView } from "./tree/maximized-view";
 import { MenuRows } from "./tree/menu-rows";
 
 /** Shared by the parts of this folder; created once by `activate`. */
@@ -50,6 +51,7 @@ export interface Services {
   readonly wantedRows: WantedRows;
   readonly badges: Badges;
   readonly menuRows: MenuRows;
+  readonly maximized: MaximizedView;
 }
 
 const loadEditorAccess = async () => (await import("./access/editor-access")).editorAccess;
@@ -119,6 +121,7 @@ export function createServices(context: ExtensionContext): Services {
     openingTabs,
     wantedRows: new WantedRows(),
     badges: new Badges(systemClock),
+    maximized: new MaximizedView(),
     menuRows: new MenuRows(systemClock, () => commands.executeCommand("list.toggleSelection")),
   };
 }

@@ -72,12 +72,12 @@ describe("“Add Connection…” in the workbench", () => {
     );
   });
 
-  it("has “Stop Watching Health…” in the palette only while it is watched", async () => {
+  it("has “Stop Watching…” in the palette only while something is watched", async () => {
     const { page, quickInput } = workbench;
-    const title = "Cluster Observer: Stop Watching Health…";
+    const title = "Cluster Observer: Stop Watching…";
     await page.keyboard.press("F1");
-    await quickInput.type(">health");
-    await quickInput.says("Cluster Observer: Cluster Health");
+    await quickInput.type(">Cluster Observer: St");
+    await quickInput.says("Cluster Observer: Lock Status");
     assert.ok(!(await quickInput.choices()).includes(title));
     await quickInput.cancel();
     const view = await workbench.view("Redis");
@@ -89,7 +89,7 @@ describe("“Add Connection…” in the workbench", () => {
       ({ description }) => description.includes("watched"),
     );
     await workbench.runCommand(title);
-    await quickInput.says("local › redis");
+    await quickInput.says("Cluster Health · local › redis");
     await quickInput.cancel();
   });
 

@@ -85,11 +85,11 @@ describe("everyday jobs in the workbench", () => {
   });
 
   it("follows a key, says when it is gone, and stops reading while it is hidden", async () => {
-    await press("Follow");
+    await press("Turn On Live");
     await client.incr("counter");
     await workbench.editorText("43");
     await client.del("counter");
-    await statusSays(/Following failed/);
+    await statusSays(/Live update failed/);
     await workbench.picture("following-failed");
     await client.set("counter", "100");
     await workbench.editorText("100");
@@ -105,7 +105,7 @@ describe("everyday jobs in the workbench", () => {
   it("never replaces unsaved text", async () => {
     await workbench.page.locator(".editor-instance .view-lines").click();
     await workbench.page.keyboard.type(" and typed");
-    await press("Follow");
+    await press("Turn On Live");
     await client.set("note", "changed elsewhere");
     await view.press("Refresh");
     await workbench.openDocument(view, at("counter"));
@@ -152,7 +152,7 @@ describe("everyday jobs in the workbench", () => {
     const resume = freezeRedis(redis);
     try {
       await workbench.openDocument(view, at("slow"));
-      await press("Follow");
+      await press("Turn On Live");
     } finally {
       resume();
     }
@@ -166,15 +166,15 @@ describe("everyday jobs in the workbench", () => {
     const tree = await workbench.view("HDFS", { alone: true });
     await tree.expand("shop", TOP);
     await workbench.openDocument(tree, ["shop", TOP, "app.log"]);
-    await press("Follow");
+    await press("Turn On Live");
     await workbench.editorText("line 100 ");
     await append(lines(101, 200));
     await workbench.editorText("line 200 ");
     await append(lines(201, 900));
     await workbench.editorText("line 900 ");
-    await statusSays(/Following/);
+    await statusSays(/Live/);
     await workbench.picture("tail");
-    await press("Stop Following");
+    await press("Turn Off Live");
     await statusSays(/Read /);
     await tree.menu(["shop", TOP], "Add to Favorites");
   });

@@ -69,7 +69,7 @@ describe("values of Redis that are no text", () => {
   });
 
   it("are decoded inside of collections, whose exact content stays a click away", async () => {
-    await view.menu(at("job"), "Open");
+    await view.menu(at("job"), "Open as JSON");
     assert.match(await text("zlib > pickle"), /"shop\.send_mail"/);
     await workbench.picture("decoded-members");
     await workbench.followLens("Show Exact Text", '"base64"');

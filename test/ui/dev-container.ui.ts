@@ -31,8 +31,8 @@ describe("the settings of a dev container", () => {
   it("replace no profile of the user's own, and say where theirs come from", async () => {
     const view = await workbench.view("Profiles");
     await view.find(["theirs"]);
-    const described = (await view.rows())
-      .filter(({ level }) => level === 1)
+    const described = (await view.allRows())
+      .filter(({ level, label }) => level === 1 && !label.startsWith("Overview"))
       .map((row) => `${row.label}: ${row.description}`);
     assert.deepEqual(described.slice(0, 2), ["prod: editable · production", "theirs: read-only · from the machine"]);
     assert.ok(described.some((line) => /^prod: name “prod” is already the name of another profile/.test(line)));

@@ -177,14 +177,14 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.waitForToastInterval();
     await press("Delete Field…");
     await workbench.notification(/has changed since it was read/);
-    await workbench.runCommand("Cluster Observer: Refresh All");
+    await workbench.runCommand("Cluster Observer: Refresh");
     await starts("user:41234", "1", "free");
   });
 
   it("opens the value in an editor, and reveals its key", async () => {
     await press("Open in Editor");
     await workbench.editorText('"total": 1.50,');
-    await view.menu(at("places"), "Open");
+    await view.menu(at("places"), "Open as JSON");
     await workbench.editorText("oslo");
     await workbench.runCommand("Cluster Observer: Go to Address…");
     await workbench.quickInput.answer("cluster://shop/redis/0/users/user:7");

@@ -92,6 +92,7 @@ describe("edits of Kafka in the workbench", () => {
   });
 
   it("creates a topic from the palette, where it asks for no place, and shows it", async () => {
+    await view.expand("shop", "Topics");
     await workbench.runCommand("Kafka: New Topic…");
     await workbench.quickInput.asks("New Topic: Name");
     await workbench.quickInput.type("__consumer_offsets");
@@ -113,7 +114,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.picture("kafka-edits-created");
   });
 
-  it("writes a record with the schema of the newest ones, and shows it", async () => {
+  it("writes a record with the schema of the newest ones, and expands nothing", async () => {
     await view.menu(["shop", "Topics", ORDERS], "Produce from File…");
     await workbench.quickInput.pick("With a value");
     await workbench.quickInput.pick("Enter Text…");
@@ -138,9 +139,10 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.message("profile name does not match");
     assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "2");
     await workbench.quickInput.answer("shop");
-    await view.find(["shop", "Topics", ORDERS, "1", "@2"]);
+    await eventually(async () => assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "3"));
     await workbench.picture("kafka-edits-written");
-    assert.equal((await tools.offsets(ORDERS, -1))[`${ORDERS}:1`], "3");
+    assert.equal((await view.find(["shop", "Topics", ORDERS])).expanded, false);
+    await view.expand("shop", "Topics", ORDERS, "1");
   });
 
   it("sends no record as the value of another one", async () => {

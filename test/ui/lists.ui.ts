@@ -101,7 +101,7 @@ describe("lists", () => {
   });
 
   it("copy the value of a field in a document", async () => {
-    await view.menu(["mine", LABEL, "hash"], "Open");
+    await view.menu(["mine", LABEL, "hash"], "Open as JSON");
     await workbench.editorText("Lovelace");
     await workbench.page.getByText("Lovelace").first().click();
     await workbench.runCommand("Cluster Observer: Copy Value");
@@ -144,7 +144,7 @@ describe("lists", () => {
     await view.pane.locator(".monaco-list-row.focused").waitFor({ state: "hidden" });
     await keyboard.press("ControlOrMeta+C");
     // Opening a document takes longer than a copy would.
-    await view.menu(["mine", LABEL, "hash"], "Open");
+    await view.menu(["mine", LABEL, "hash"], "Open as JSON");
     await workbench.editorText("Lovelace");
     await workbench.clipboard("untouched");
   });

@@ -125,10 +125,10 @@ describe("trees beside a running program, without Refresh", () => {
     await fillBullQueue(port, { db: 1, failed: [{}, {}, {}, {}, {}], charge });
     await redis.mset("lock:payout-batch:2026-11:eu-central", randomUUID(), "lock:report", randomUUID());
     const view = await workbench.view("Profiles", { alone: true });
-    await shows(view, /^dev.*\n(.* click to check\n){3}.*\nprod.*\n(.* not checked in production\n){3}/);
+    await shows(view, /\ndev.*\n(.* click to check\n){3}.*\nprod.*\n(.* not checked in production\n){3}/);
     await (await view.row("dev", "Locks")).click();
     assert.match(await workbench.dialog("Always Allow"), /marks it as recently used/);
-    await shows(view, /^dev.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
+    await shows(view, /\ndev.*\nConsumer Lag none found\nJobs 5 jobs failed\nLocks 2 leaked\n/);
     await workbench.page.locator(".activitybar .badge-content").getByText("3", { exact: true }).waitFor();
     await (await view.row("dev", "Locks")).click();
     await workbench
@@ -151,11 +151,71 @@ describe("trees beside a running program, without Refresh", () => {
     await workbench.runCommand("View: Close All Editors");
     await workbench.restartExtension();
     const view = await workbench.view("Profiles", { alone: true });
-    await shows(view, /^dev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/);
+    await shows(
+      view,
+      /^Overview: dev .*2 leaked.*\ndev.*\n.*\nJobs 5 jobs failed\nLocks 2 leaked\n.*\nprod.*\nRedis.*$/,
+    );
     const badge = workbench.page.locator(".activitybar .badge-content");
     await badge.getByText("3", { exact: true }).waitFor();
     await workbench.view("Redis", { alone: true });
     await redis.del("lock:report");
     await badge.getByText("2", { exact: true }).waitFor();
+  });
+
+  it("opens the Overview on a click on a profile, and lists a second profile's trouble at the top", async () => {
+    const view = await workbench.view("Profiles", { alone: true });
+    await (await view.row("prod")).locator(".label-name").click();
+    await workbench.panelFrame().getByRole("button", { name: "Resume", exact: true }).waitFor();
+    assert.equal((await view.find(["prod"])).expanded, true);
+    await workbench.runCommand("View: Close All Editors");
+    const connections = [{ system: "redis", url: `redis://127.0.0.1:${port}`, allowTrace: true }];
+    const profiles = ["dev", "test", "prod"].map((name) => ({ name, connections, production: name === "prod" }));
+    await workbench.setUserSetting("clusterObserver.profiles", profiles);
+    await view.menu(["test", "Redis"], "Connect");
+    await shows(view, /^Overview: dev.*\nOverview: test .*1 leaked/);
+    await (await view.row("Overview: test")).click();
+    await workbench.panelFrame().locator(".block-card", { hasText: "card declined" }).waitFor();
+    await workbench.picture("overview-rows");
+    await workbench.runCommand("View: Close All Editors");
+  });
+
+  it("refreshes from the palette, and clears the filter of, the tree, page or document in use", async () => {
+    const run = async (title: string, status: string) => {
+      await workbench.runCommand(`Cluster Observer: ${title}`);
+      await workbench.page.locator(".statusbar-item", { hasText: status }).waitFor();
+    };
+    await redis.multi().hset("memo", "tea", "green").set("motto", "first").exec();
+    const view = await workbench.view("Redis", { alone: true });
+    await view.collapse("dev");
+    await view.expand("prod", "db0");
+    await view.press("Filter Keys…");
+    await workbench.quickInput.answer("m*");
+    await shows(view, /\ndb0 .*\nmemo /);
+    await (await view.row("prod", "db0", "memo")).locator(".label-name").click();
+    const page = workbench.panelFrame();
+    await page.getByText("green").first().waitFor();
+    await redis.set("mug", "1");
+    await run("Refresh", "Refreshing: Redis");
+    await view.find(["prod", "db0", "mug"]);
+
+    const box = page.locator(".toolbar input").first();
+    await box.click();
+    await box.fill("tea");
+    await run("Clear Filter", "Filter cleared: ");
+    assert.equal(await box.inputValue(), "");
+    await redis.hset("memo", "tea", "black");
+    await run("Refresh", "Refreshing: ");
+    await page.getByText("black").first().waitFor();
+    await workbench.runCommand("Cluster Observer: Clear Filter", "Redis");
+    await view.find(["prod", "db0", "cart:"]);
+    await workbench.runCommand("Cluster Observer: Clear Filter");
+    await workbench.dismiss("has no filter");
+
+    await workbench.openDocument(view, ["prod", "db0", "motto"]);
+    await workbench.editorText("first");
+    await workbench.page.locator(".editor-instance .view-line").first().click();
+    await redis.set("motto", "second");
+    await run("Refresh", "Refreshing: motto");
+    await workbench.editorText("second");
   });
 });

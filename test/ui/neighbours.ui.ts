@@ -260,8 +260,10 @@ describe("other systems in the workbench", () => {
     const connections = [{ system: "memcached", ...memcached.connection(port), allowTrace: true }];
     await workbench.resetViews();
     await workbench.setUserSetting("clusterObserver.profiles", [{ name: "shop", connections }]);
-    await workbench.runCommand("Cluster Observer: Refresh Document");
-    await workbench.page.locator(".statusbar-item", { hasText: "Following" }).waitFor();
+    await workbench.page
+      .locator('.editor-group-container.active .action-label[aria-label^="Refresh Document"]')
+      .click();
+    await workbench.page.locator(".statusbar-item", { hasText: "Live" }).waitFor();
     await write("the third");
     await workbench.editorText("the third");
     await showsHeader(/^no TTL · 9 B/);

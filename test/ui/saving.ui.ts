@@ -128,7 +128,7 @@ describe("saving and deleting in the workbench", () => {
   });
 
   it("saves a hash as JSON, and says what is wrong with one that is none", async () => {
-    await view.menu(["shop", `db${DB}`, "user"], "Open");
+    await view.menu(["shop", `db${DB}`, "user"], "Open as JSON");
     await workbench.editorText("London");
     await rewrite('{ "name": "Ada", "city": 7 }');
     await save();
@@ -164,7 +164,7 @@ describe("saving and deleting in the workbench", () => {
       assert.equal(await quickInput.text(), initial);
       await quickInput.answer(value);
     };
-    await view.menu(path, "Open");
+    await view.menu(path, "Open as JSON");
     await workbench.editorText('"u0"');
     await view.menu(path, "Edit…");
     await workbench.dismiss("cannot be edited as a document", "Replace Value…");
@@ -192,11 +192,13 @@ describe("saving and deleting in the workbench", () => {
     await workbench.quickInput.asks("New Key: Time to live (4/4)");
     await workbench.quickInput.answer("1h");
     assert.match(await workbench.dialog("Create Key"), /Create the key tmp:c\?[\s\S]*It will expire in 1 h/);
-    // The new key is revealed. A click on its prefix at that moment would collapse it again.
-    await view.find(["shop", `db${DB}`, "tmp:", "c"]);
+    const findPrefix = () => view.find(["shop", `db${DB}`, "tmp:"]);
+    await eventually("the new count", findPrefix, ({ description }) => description.startsWith("3 keys"));
     assert.equal(await client.get("tmp:c"), "3");
 
     await view.menu(["shop", `db${DB}`, "tmp:"], "Delete Keys by Pattern…");
+    await workbench.quickInput.asks();
+    assert.equal((await findPrefix()).expanded, false);
     await workbench.quickInput.answer("tmp:[ab]");
     assert.match(await workbench.dialog("Show Details"), /Delete the 2 keys that match.*Keys to delete: tmp:a, tmp:b/s);
     assert.match(

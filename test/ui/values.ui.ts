@@ -53,7 +53,7 @@ describe("formatted and decoded values in the workbench", () => {
   });
 
   async function open(key: string, expected: string, profile = "shop"): Promise<void> {
-    await view.menu([profile, `db${DB}`, key], "Open");
+    await view.menu([profile, `db${DB}`, key], (await client.type(key)) === "hash" ? "Open as JSON" : "Open");
     await workbench.editorText(expected);
   }
 
@@ -171,7 +171,7 @@ describe("formatted and decoded values in the workbench", () => {
       );
     // This server resets the idle time with each read, which the first profile does not allow.
     await idles("session");
-    await workbench.page.locator(".codelens-decoration:visible").getByText("Follow Changes (Leaves a Trace)").waitFor();
+    await workbench.page.locator(".codelens-decoration:visible").getByText("Live (Leaves a Trace)").waitFor();
     await view.collapse("shop");
     await view.expand("traced", `db${DB}`);
     await open("ride", '"state": "new"', "traced");

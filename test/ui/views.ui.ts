@@ -50,6 +50,44 @@ describe("the views of the sidebar", () => {
     await workbench.picture("four-systems");
   });
 
+  it("give their room to a maximized one, and get their heights back", async () => {
+    const measure = () =>
+      workbench.page.locator(".sidebar .pane").evaluateAll((panes) => panes.map((pane) => pane.clientHeight));
+    // VS Code stores the heights when the window's size changes.
+    await workbench.page.setViewportSize({ width: 1280, height: 1000 });
+    const before = await eventually("taller views", measure, (all) => all.reduce((sum, one) => sum + one) > 850);
+    const hasRoom = async (title: string) => {
+      await workbench.page.locator(".sidebar .pane-header", { hasText: new RegExp(`${title}.*maximized`) }).waitFor();
+      await shows("Profiles", title);
+      await eventually(async () => assert.ok(Math.min(...(await measure())) > 400));
+    };
+    await (await workbench.view("Redis")).press("Maximize View");
+    await hasRoom("Redis");
+    await workbench.picture("maximized");
+    await (await (await workbench.view("Profiles")).row("local", "Kafka")).locator(".label-name").click();
+    await hasRoom("Kafka");
+    await (await workbench.view("Kafka")).press("Restore Views");
+    await eventually(async () => assert.deepEqual(await measure(), before));
+    await (await workbench.view("Redis")).find(["local"]);
+  });
+
+  it("leave the palette's Clear Filter and Refresh to a data file that has the focus", async () => {
+    writeFileSync(join(WORKSPACE, "teas.csv"), "name,price\nsencha,4\nassam,3\n");
+    await workbench.page.keyboard.press("ControlOrMeta+P");
+    await workbench.quickInput.pick("teas.csv", "teas.csv");
+    await workbench.editorText("sencha");
+    await workbench.runCommand("Cluster Observer: Open as Table");
+    const frame = workbench.panelFrame();
+    await frame.getByText("assam").waitFor();
+    await frame.locator(".toolbar input").first().click();
+    await workbench.page.keyboard.insertText("sencha");
+    await frame.getByText("assam").waitFor({ state: "hidden" });
+    await workbench.runCommand("Cluster Observer: Clear Filter");
+    await frame.getByText("assam").waitFor();
+    await workbench.runCommand("Cluster Observer: Refresh");
+    await workbench.page.locator(".statusbar-item", { hasText: "Refreshing: teas.csv" }).waitFor();
+  });
+
   it("start expanded, and then stay as the user leaves them", async () => {
     const expanded = () =>
       workbench.page.locator('.sidebar .pane-header[aria-expanded="true"] h3.title').allTextContents();

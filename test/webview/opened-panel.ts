@@ -83,7 +83,8 @@ const themeArguments = (theme: Theme): string => JSON.stringify([themes[theme], 
 const IN_PAGE = `
   Object.assign(globalThis, { sent: [], kept: undefined, violations: [], acquireVsCodeApi, applyKept, applyTheme, decompress, receive });
   function acquireVsCodeApi() {
-    return { postMessage: (message) => { globalThis.sent.push(message); globalThis.toHost?.(message); }, getState: () => globalThis.kept, setState: (state) => { globalThis.kept = state; } };
+    // The host, too, keeps "focused" from the conversation.
+    return { postMessage: (message) => { if (message.type === "focused") return; globalThis.sent.push(message); globalThis.toHost?.(message); }, getState: () => globalThis.kept, setState: (state) => { globalThis.kept = state; } };
   }
   function applyKept(state) { globalThis.kept = state === null ? undefined : state; }
   function applyTheme([colors, name]) {

@@ -142,30 +142,14 @@ export const connectionItem = (connection: Connection) => ({
   connection,
 });
 
-interface Watched {
-  readonly connection: Address;
-  readonly id: string;
+/** A watch in the list of “Stop Watching…”. */
+export interface WatchItem extends QuickPickItem {
+  stop(): Promise<void>;
 }
 
-export interface WatchWords {
-  /** the name of a watched item, by its id */
-  getName(id: string, connection: Address): string;
-  readonly noWatches: Text;
-  readonly selectWatches: Text;
-}
-
-export async function stopWatching(
-  watches: { readonly all: readonly Watched[]; stop(connection: Address, id: string): Promise<void> },
-  { getName, noWatches, selectWatches }: WatchWords,
-): Promise<void> {
-  const items = watches.all.map((watch) => ({
-    label: escapeMarkup(getName(watch.id, watch.connection)),
-    description: escapeMarkup(`${watch.connection.profile} › ${watch.connection.connection}`),
-    watch,
-  }));
-  if (items.length === 0) return void (await inform(localize(noWatches)));
-  const options = { canPickMany: true as const, placeHolder: localize(selectWatches), ignoreFocusOut: true };
-  for (const { watch } of (await window.showQuickPick(items, options)) ?? []) {
-    await watches.stop(watch.connection, watch.id);
-  }
+export async function stopWatching(items: readonly WatchItem[]): Promise<void> {
+  if (items.length === 0) return void (await inform(l10n.t("Nothing is being watched.")));
+  const placeHolder = l10n.t("Select what to stop watching");
+  const options = { canPickMany: true as const, placeHolder, matchOnDescription: true, ignoreFocusOut: true };
+  for (const item of (await window.showQuickPick(items, options)) ?? []) await item.stop();
 }

@@ -16,7 +16,7 @@ import { addressOfRow, connectionOf, type Row } from "../tree/rows";
 import { openDocument, toUri } from "../uris";
 
 /** The commands in the title of each system's view: `clusterObserver.<system>.<id>`. */
-export function titleCommands(view: ClusterView): Record<string, Command> {
+export function titleCommands(view: ClusterView, { maximized }: Services): Record<string, Command> {
   const { id, settings: own = [] } = view.system;
   const toggles = own.flatMap(({ name, toggle }) =>
     toggle === undefined ? [] : [[`${id}.${toggle}`, () => toggleSetting(`${id}.${name}`)] as const],
@@ -26,6 +26,7 @@ export function titleCommands(view: ClusterView): Record<string, Command> {
     [`${id}.refresh`]: () => view.refresh(),
     [`${id}.filter`]: () => view.askFilter(),
     [`${id}.clearFilter`]: () => view.setFilter(undefined),
+    [`${id}.maximize`]: () => maximized.set(id),
   };
 }
 
@@ -36,8 +37,10 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
     if (!found) throw new Error(l10n.t("This row belongs to a profile that no longer exists."));
     return found;
   };
+  const open = async (row: Row) => openDocument(toUri(addressOfRow(row)));
   const onRow: Record<string, (row: Row) => Promise<void> | void> = {
-    open: async (row: Row) => openDocument(toUri(addressOfRow(row))),
+    open,
+    openAsJson: open,
     openToSide: async (row: Row) => openDocument(toUri(addressOfRow(row)), { preview: false, viewColumn: -2 }),
     refreshNode: (row: Row) => requireView(row).refresh(row),
     retry: (row: Row) => requireView(row).refresh(row),
@@ -60,6 +63,7 @@ export function rowCommands(views: readonly ClusterView[], services: Services): 
   };
   return {
     ...Object.fromEntries(Object.entries(onRow).map(([id, run]) => [id, (row?: Row) => run(requireRow(row))])),
+    restoreViews: () => services.maximized.set(undefined),
     showView: () => showView(services),
     toggleSingleTree: () => toggleSetting("singleTree"),
     refreshAll: () => {
@@ -87,8 +91,10 @@ const hasConnection = (all: readonly Connection[], { id }: { readonly id: string
  * Sets the context keys about profiles that package.json uses in `when` clauses. Until then, the welcome texts stay
  * hidden.
  */
-export function setProfileContexts({ observer, profiles }: Services): void {
+export function setProfileContexts({ observer, profiles, maximized }: Services): void {
   const connections = observer.connections();
+  if (!connections.some(({ system }) => system === maximized.system)) void maximized.set(undefined);
+  void setContext("hasSeveralSystems", new Set(connections.map(({ system }) => system)).size > 1);
   const hasProfiles = profiles.all.length + profiles.problems.length > 0;
   void setContext("noProfiles", !hasProfiles);
   void setContext("hasConnections", connections.length > 0);
@@ -100,11 +106,12 @@ export function setProfileContexts({ observer, profiles }: Services): void {
 }
 
 /** Shows a system's view, even if no profile has a connection to that system. */
-async function showView({ observer }: Services): Promise<void> {
+async function showView({ observer, maximized }: Services): Promise<void> {
   if (settings.singleTree()) return commands.executeCommand(`${SECTION}.tree.focus`);
   const items = systems.map(({ id, title }) => ({ label: title, id }));
   const chosen = await window.showQuickPick(items, { title: l10n.t("Show View"), ignoreFocusOut: true });
   if (!chosen) return;
+  await maximized.set(undefined);
   if (!hasConnection(observer.connections(), chosen)) await setContext(`${chosen.id}.shown`, "byHand");
   await commands.executeCommand(`${SECTION}.${chosen.id}.focus`);
 }

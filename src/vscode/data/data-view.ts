@@ -13,6 +13,7 @@ import type { OpenedTable } from "../../observer/tables/open-table";
 import { rulePath, textRuleAt } from "../../observer/tables/table-rule";
 import { chainWith, isDirectory } from "../../observer/tables/text-choices";
 import { findEverywhere } from "../command-kit/find-everywhere";
+import { listenToPage } from "../command-kit/open-pages";
 import { rememberFormat } from "../decoding/remember-format";
 import { deliverRows } from "../deliver-rows";
 import { reader } from "../localize";
@@ -88,7 +89,7 @@ export class DataFileView {
     const subscriptions = [
       { dispose: services.wantedRows.onDidChange(showWantedRow) },
       panel.onDidChangeViewState(showWantedRow),
-      webview.onDidReceiveMessage((message) => this.conversation.receive(message)),
+      listenToPage(panel, (message) => this.conversation.receive(message)),
       services.documents.onDidChangeFile((events) => {
         if (events.some((event) => event.uri.toString() === uri.toString())) this.readAgain();
       }),

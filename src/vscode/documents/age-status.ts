@@ -43,11 +43,11 @@ export class AgeStatus implements Disposable {
     // Unsaved text is not what was read.
     if (readAt === undefined || document?.isDirty) return void status.hide();
     const read = formatAge(readAt);
-    const working = followed ? `$(pulse) ${l10n.t("Following")}` : `$(history) ${read}`;
-    const state = followed?.error ? `$(warning) ${l10n.t("Following failed")} · ${read}` : working;
+    const working = followed ? `$(pulse) ${l10n.t("Live")}` : `$(history) ${read}`;
+    const state = followed?.error ? `$(warning) ${l10n.t("Live update failed")} · ${read}` : working;
     // The lens that names the replica scrolls out of view, and can be switched off.
     const isReplica = source && this.documents.part(source)?.origin?.isReplica;
-    const action = followed ? l10n.t("Click to stop following.") : l10n.t("Click to read it again.");
+    const action = followed ? l10n.t("Click to turn off Live.") : l10n.t("Click to read it again.");
     status.show({
       text: isReplica ? `${state} · ${l10n.t("replica")}` : state,
       tooltip: followed?.error ? `${escapeMarkup(explain(followed.error))}\n${action}` : action,

@@ -56,7 +56,7 @@ export class DocumentHeaders implements Disposable {
   }
 
   listFollow(uri: Uri): readonly Command[] {
-    const title = l10n.t("Follow Changes (Leaves a Trace)");
+    const title = l10n.t("Live (Leaves a Trace)");
     return this.following.needsTrace(uri) ? [{ title, command: "clusterObserver.follow", arguments: [uri] }] : [];
   }
 

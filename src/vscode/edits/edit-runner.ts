@@ -337,7 +337,7 @@ export class EditRunner {
     // A failure to reveal the new row is not a failure of the edit.
     if (reveal)
       void this.findView(reveal)
-        ?.reveal(reveal, new AbortController().signal)
+        ?.revealWritten(reveal, new AbortController().signal)
         .catch(() => {});
   }
 

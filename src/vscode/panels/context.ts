@@ -2,7 +2,7 @@ import type { ExtensionContext, WebviewPanel } from "vscode";
 import type { Address } from "../../core/address";
 import type { System } from "../../core/contract/system";
 import type { PanelId } from "../../features/features";
-import type { Command } from "../command-kit/command";
+import type { Command, WatchItem } from "../command-kit/command";
 import type { EditRunner } from "../edits/edit-runner";
 import type { Services } from "../services";
 import type { Overlay } from "../tree/rows";
@@ -22,6 +22,8 @@ export type RestorePanel = (panel: WebviewPanel, state: unknown) => void;
 /** What a feature gets when it is activated. */
 export interface FeatureContext extends FeatureHost {
   readonly preview: Preview;
+  /** Each feature with watches adds the function that lists them. */
+  readonly watchLists: (() => WatchItem[])[];
   report(error: unknown): void;
   /** Implements commands that src/features/features.ts declares. */
   addCommands(commands: Readonly<Record<string, Command>>): void;

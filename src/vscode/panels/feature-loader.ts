@@ -36,6 +36,7 @@ export class FeatureLoader {
     const { log } = host.services;
     this.context = {
       ...host,
+      watchLists: [],
       report: (error) => void report(error, log),
       addCommands: (commands) => Object.assign(this.commands, commands),
       addRestorer: (feature, restore) => this.restorers.set(feature, restore),

@@ -15,7 +15,6 @@ import {
   pickProfile,
   stopWatching,
   type Target,
-  type WatchWords,
 } from "../command-kit/command";
 import { askInConnection } from "../command-kit/go-to";
 import { escapeMarkup } from "../escape-markup";
@@ -146,7 +145,12 @@ export function addTreeRows<S, R>(
 interface WatchOptions<S, R, T> {
   readonly service: Service<S>;
   readonly kind: WatchKind<R, T>;
-  readonly words: WatchWords & { watching(name: Text): Text };
+  readonly words: {
+    /** The feature's name, which tells its watches from the others in a list. */
+    readonly title: Text;
+    getName(id: string, connection: Address): string;
+    watching(name: Text): Text;
+  };
   /** the items of a snapshot by their ids in the panel */
   rowsOf(snapshot: S): ReadonlyMap<string, R>;
   /** the id of the item that a row of the tree stands for */
@@ -190,8 +194,15 @@ export function addWatches<S extends { readonly takenAt: number }, R, T>(
       confirmDone(localize(words.watching(verbatim(words.getName(id, address)))));
     }),
     [feature.watches.unwatch]: onItem((address, id) => watches.stop(address, id)),
-    [feature.watches.stop]: () => stopWatching(watches, words),
+    [feature.watches.stop]: () => stopWatching(context.watchLists.flatMap((list) => list())),
   });
+  context.watchLists.push(() =>
+    watches.all.map(({ connection, id }) => ({
+      label: escapeMarkup(words.getName(id, connection)),
+      description: escapeMarkup(`${localize(words.title)} · ${connection.profile} › ${connection.connection}`),
+      stop: () => watches.stop(connection, id),
+    })),
+  );
   const setContext = () =>
     void commands.executeCommand("setContext", `${SECTION}.watching.${feature.id}`, watches.all.length > 0);
   watches.onDidChange(setContext);

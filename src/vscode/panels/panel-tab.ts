@@ -1,5 +1,6 @@
 import { commands, type Disposable, l10n, Uri, type WebviewPanel } from "vscode";
 import type { ToPage, ToPanel } from "../../webview/panel/protocol/messages";
+import { listenToPage } from "../command-kit/open-pages";
 import { SECTION } from "../settings";
 import { WEBVIEW_OPTIONS, webviewHtml } from "../webview-html";
 import { readMessage, readVisit } from "./messages";
@@ -47,7 +48,7 @@ export class PanelTab implements Disposable {
     const { webview } = panel;
     webview.options = WEBVIEW_OPTIONS;
     this.subscriptions = [
-      webview.onDidReceiveMessage((message: unknown) => this.receive(message)),
+      listenToPage(panel, (message) => this.receive(message)),
       panel.onDidChangeViewState(() => this.viewChanged()),
       panel.onDidDispose(() => this.dispose()),
     ];

@@ -270,6 +270,26 @@ export class ClusterTree implements TreeDataProvider<Row>, Disposable {
     return parent;
   }
 
+  /** Whether the row of an address can be shown without expanding another one. */
+  async isInExpandedLevel(address: Address, signal: AbortSignal): Promise<boolean> {
+    let parent = this.connectionRow(address);
+    if (!this.isVisiblyExpanded(parent)) return false;
+    const above = await this.sessions.ancestors(address, signal);
+    const ids = [...above, address].filter(({ path }) => path.length > 0).map(formatAddress);
+    for (const [index, id] of ids.entries()) {
+      // A joined row stands for several steps.
+      if (ids.indexOf(rowId(parent)) >= index) continue;
+      if (!this.isVisiblyExpanded(parent)) return false;
+      if (index === ids.length - 1) break;
+      const branch = this.branch(parent);
+      await branch.rows();
+      const row = branch.level.findInPlace(id);
+      if (!row || !ids.includes(rowId(row))) return false;
+      parent = row;
+    }
+    return true;
+  }
+
   /** Delays the repaints that the user has not asked for. VS Code loses a row that it is revealing if a row above it changes meanwhile. */
   async withoutRepaint(reveal: () => PromiseLike<void>): Promise<void> {
     this.revealing++;

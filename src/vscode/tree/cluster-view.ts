@@ -33,6 +33,8 @@ export class ClusterView implements Disposable {
   private readonly hosts: Host[] = [];
   private readonly subscriptions: Disposable[];
   private selections: { readonly previous: readonly Row[]; readonly last: readonly Row[] } = { previous: [], last: [] };
+  /** When a row was last selected, expanded or collapsed, or the filter was set, by `performance.now()`. */
+  usedAt = 0;
 
   constructor(
     readonly system: System,
@@ -60,6 +62,7 @@ export class ClusterView implements Disposable {
       this.view,
       this.tree,
       { dispose: this.tree.onDidChangeAge(() => this.updateTitle()) },
+      { dispose: services.maximized.onDidChange(() => this.updateTitle()) },
       ...this.showIn(this.view),
       { dispose: profiles.onDidChange(() => this.tree.reload()) },
       { dispose: overlay.onDidChange(() => this.setBadge(settings.singleTree() ? undefined : overlay.badge())) },
@@ -74,8 +77,11 @@ export class ClusterView implements Disposable {
       host.onDidChangeVisibility(() => this.tree.setVisible(this.hosts.some(({ visible }) => visible))),
       host.onDidExpandElement(({ element }) => this.owns(element) && this.tree.expanded(element)),
       host.onDidCollapseElement(({ element }) => this.owns(element) && this.tree.collapsed(element)),
+      host.onDidExpandElement(({ element }) => this.noteUse(element)),
+      host.onDidCollapseElement(({ element }) => this.noteUse(element)),
       host.onDidChangeSelection(({ selection }) => {
         if (this.services.menuRows.isToggling) return;
+        if (selection[0]) this.noteUse(selection[0]);
         this.selections = { previous: this.selections.last, last: selection.filter(this.owns) };
         this.tree.selectionChanged(this.selections.last);
         this.readAgain(this.selections.last);
@@ -84,6 +90,14 @@ export class ClusterView implements Disposable {
   }
 
   private readonly owns = (row: HostedRow): row is Row => isRow(row) && connectionOf(row).system === this.system.id;
+
+  private noteUse(row: HostedRow): void {
+    this.usedAt = this.owns(row) ? performance.now() : 0;
+  }
+
+  get isVisible(): boolean {
+    return this.host.visible;
+  }
 
   private get host(): Host {
     return this.hosts[settings.singleTree() ? 1 : 0] ?? this.view;
@@ -146,6 +160,7 @@ export class ClusterView implements Disposable {
 
   async setFilter(filter: string | undefined): Promise<void> {
     this.tree.filter = filter;
+    this.usedAt = performance.now();
     this.updateTitle();
     await commands.executeCommand(
       "setContext",
@@ -157,12 +172,19 @@ export class ClusterView implements Disposable {
   /** Reveals the row of an address and expands its parents. Rejects with a `Failure` if nothing is there. */
   async reveal(address: Address, signal: AbortSignal): Promise<Row> {
     const row = await this.tree.locate(address, signal);
+    await this.services.maximized.passTo(this.system.id);
     await this.tree.withoutRepaint(() => this.host.reveal(row, { select: true, focus: true, expand: false }));
     return row;
   }
 
+  /** Reveals what an edit has written, unless that would open the view or expand a row. */
+  async revealWritten(address: Address, signal: AbortSignal): Promise<void> {
+    if (this.isVisible && (await this.tree.isInExpandedLevel(address, signal))) await this.reveal(address, signal);
+  }
+
   /** Reveals a connection that the user has just added, and expands it where that is allowed. */
   async revealNew(connection: Connection): Promise<void> {
+    await this.services.maximized.set(undefined);
     const row = this.tree.roots().find((root) => root.connection === connection);
     const expand = this.tree.mayExpandUnasked(connection);
     if (row) await this.tree.withoutRepaint(() => this.host.reveal(row, { select: false, expand }));
@@ -170,7 +192,10 @@ export class ClusterView implements Disposable {
 
   private updateTitle(): void {
     const { filter, stale } = this.tree;
-    this.view.description = [filter && l10n.t("filter: {0}", filter), formatAge(stale)].filter(Boolean).join(" · ");
+    const size = this.services.maximized.system === this.system.id && l10n.t("maximized");
+    this.view.description = [filter && l10n.t("filter: {0}", filter), formatAge(stale), size]
+      .filter(Boolean)
+      .join(" · ");
   }
 
   private setBadge(badge: ReturnType<Overlay["badge"]>): void {

@@ -23,33 +23,36 @@ import { PRESERVE_FOCUS, SHOW_SERVER } from "../uris";
 import type { ClusterView } from "./cluster-view";
 import { guardFirstLoad } from "./first-load";
 import { connectionIcon, connectionVerdict, failureTooltip, stateWords } from "./items";
+import { buildOverviewCommand, buildOverviewItem } from "./overview-row";
 import { type Extra, toNode } from "./rows";
 import type { TreeServices } from "./tree-services";
-import { buildTroubleItem, type TroubleRow, type TroubleRows } from "./trouble-rows";
+import { buildTroubleItem, type SummaryRow, type TroubleRow, type TroubleRows } from "./trouble-rows";
 
 export type ProfileRow =
   | { readonly type: "profile"; readonly profile: Profile }
   | { readonly type: "profileConnection"; readonly connection: Connection; readonly profile: Profile }
   | { readonly type: "problem"; readonly problem: Problem };
 
-type ViewRow = ProfileRow | TroubleRow;
+type ViewRow = ProfileRow | SummaryRow;
 
 /** milliseconds between checks of the open connections while the view is visible */
 const CHECK_INTERVAL = 15_000;
 
 /** The profiles, the live state of each connection, and what is wrong in the settings. */
 export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
-  private readonly changed = new EventEmitter<TroubleRow[] | undefined>();
+  private readonly changed = new EventEmitter<SummaryRow[] | undefined>();
   readonly onDidChangeTreeData = this.changed.event;
   private readonly subscriptions: readonly Disposable[];
   private readonly listTrouble: (profile: Profile) => readonly TroubleRow[];
   private shownExtras: readonly (Extra | undefined)[] = [];
   private checkTimer: NodeJS.Timeout | undefined;
+  /** When a row was last selected, by `performance.now()`. */
+  usedAt = 0;
 
   constructor(
     private readonly services: TreeServices,
     private readonly views: readonly ClusterView[],
-    trouble: TroubleRows,
+    private readonly trouble: TroubleRows,
   ) {
     const { observer, profiles } = services;
     const view = window.createTreeView(`${SECTION}.profilesView`, { treeDataProvider: guardFirstLoad(this) });
@@ -62,6 +65,10 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
       ...views.map(({ overlay }) => ({ dispose: overlay.onDidChange(() => this.repaint()) })),
       { dispose: profiles.onDidChange(refresh) },
       view.onDidChangeVisibility(({ visible }) => this.setVisible(visible)),
+      view.onDidChangeSelection(({ selection: [row] }) => {
+        if (row) this.usedAt = performance.now();
+        if (row?.type === "profileConnection") void services.maximized.passTo(row.connection.system);
+      }),
       // It never has a row, so it shows its welcome text.
       window.registerTreeDataProvider<TreeItem>(`${SECTION}.welcomeView`, {
         getChildren: () => [],
@@ -72,7 +79,7 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
   }
 
   getChildren(row?: ViewRow): ViewRow[] {
-    if (!row) return profileRows(this.services.profiles);
+    if (!row) return [...this.trouble.listOverviews(), ...profileRows(this.services.profiles)];
     if (row.type !== "profile") return [];
     const { profile } = row;
     // Trouble comes first, since this view is often too short for all rows.
@@ -83,6 +90,7 @@ export class ProfilesView implements TreeDataProvider<ViewRow>, Disposable {
   }
 
   getTreeItem(row: ViewRow): TreeItem {
+    if (row.type === "overview") return buildOverviewItem(row, this.services.profiles.all);
     if (row.type === "trouble") return buildTroubleItem(row);
     return profileTreeItem(
       row,
@@ -172,6 +180,8 @@ function connectionItem(connection: Connection, profile: Profile, state: Connect
 function profileItem(profile: Profile): TreeItem {
   const item = new TreeItem(profile.name, TreeItemCollapsibleState.Expanded);
   item.id = profile.id;
+  // Without a command, a click would collapse the row, which also stops its checks.
+  item.command = buildOverviewCommand(profile);
   item.iconPath = new ThemeIcon(
     profile.production ? "lock" : "circle-filled",
     profile.color && new ThemeColor(`charts.${profile.color}`),

@@ -17,12 +17,13 @@ import type { ClusterView } from "./cluster-view";
 import { guardFirstLoad } from "./first-load";
 import { formatAge } from "./items";
 import { combinedBadge } from "./overlays";
+import { buildOverviewItem } from "./overview-row";
 import { type ProfileRow, profileRows, profileTreeItem } from "./profiles-view";
 import { connectionOf, isRow, type Row } from "./rows";
 import type { TreeServices } from "./tree-services";
-import { buildTroubleItem, type TroubleRow, type TroubleRows } from "./trouble-rows";
+import { buildTroubleItem, type SummaryRow, type TroubleRow, type TroubleRows } from "./trouble-rows";
 
-type AnyRow = ProfileRow | TroubleRow | Row;
+type AnyRow = ProfileRow | SummaryRow | Row;
 
 /** The view of the setting `singleTree`: profile › system › data. The rows below a profile are those of the systems' trees. */
 export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
@@ -34,7 +35,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   constructor(
     private readonly views: readonly ClusterView[],
     private readonly services: TreeServices,
-    trouble: TroubleRows,
+    private readonly trouble: TroubleRows,
   ) {
     const view = window.createTreeView(`${SECTION}.tree`, {
       treeDataProvider: guardFirstLoad(this),
@@ -76,7 +77,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   }
 
   getChildren(row?: AnyRow): AnyRow[] | Promise<AnyRow[]> {
-    if (!row) return profileRows(this.services.profiles);
+    if (!row) return [...this.trouble.listOverviews(), ...profileRows(this.services.profiles)];
     if (isRow(row)) return this.findView(row)?.tree.getChildren(row) ?? [];
     if (row.type !== "profile") return [];
     const roots = this.views.flatMap(({ tree }) => tree.roots());
@@ -95,6 +96,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
   }
 
   getTreeItem(row: AnyRow): TreeItem {
+    if (row.type === "overview") return buildOverviewItem(row, this.services.profiles.all);
     if (row.type === "trouble") return buildTroubleItem(row);
     if (!isRow(row)) return profileTreeItem(row, this.services.observer);
     const view = this.findView(row);
@@ -113,7 +115,7 @@ export class SingleTree implements TreeDataProvider<AnyRow>, Disposable {
     return (isRow(row) && this.findView(row)?.tree.resolveTreeItem(item, row, token)) || item;
   }
 
-  private async repaint(rows: TroubleRow[] | undefined): Promise<void> {
+  private async repaint(rows: SummaryRow[] | undefined): Promise<void> {
     await Promise.all(this.views.map(({ tree }) => tree.waitForReveal()));
     this.changed.fire(rows);
   }

@@ -1,13 +1,4 @@
-import {
-  type Disposable,
-  l10n,
-  MarkdownString,
-  ThemeColor,
-  ThemeIcon,
-  TreeItem,
-  type TreeView,
-  workspace,
-} from "vscode";
+import { type Disposable, l10n, MarkdownString, TreeItem, type TreeView, workspace } from "vscode";
 import type { Profile } from "../../connections/profile";
 import { connectionAddress } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
@@ -21,7 +12,8 @@ import { localize, localizeAll } from "../localize";
 import { report } from "../notifications";
 import { LIVE_TREES, SECTION, settings } from "../settings";
 import type { ClusterView } from "./cluster-view";
-import { TONES, wrappable } from "./items";
+import { stateWords, wrappable } from "./items";
+import { buildLevelIcon, type OverviewRow, type ProfileTrouble, selectTroubles } from "./overview-row";
 import type { TreeServices } from "./tree-services";
 
 /** A row such as "Locks · 2 leaked". It stays the same object while it is shown, so that it can be repainted alone. */
@@ -31,24 +23,28 @@ export interface TroubleRow {
   summary: TroubleSummary;
 }
 
+export type SummaryRow = TroubleRow | OverviewRow;
+
 const TOPICS: Readonly<Record<TroubleTopic, { readonly label: Text; readonly icon: string }>> = {
   lag: { label: text("Consumer Lag"), icon: "graph-line" },
   jobs: { label: text("Jobs"), icon: "checklist" },
   locks: { label: text("Locks"), icon: "lock" },
 };
 
-/** The rows on lag, jobs and locks below each connected profile, in the Profiles view and in the single tree. */
+/** The Overview rows, and those on lag, jobs and locks below each connected profile, in the Profiles view and in the single tree. */
 export class TroubleRows implements Disposable {
   private board?: TroubleBoard;
   private isLoading = false;
   private readonly rows = new Map<string, readonly TroubleRow[]>();
+  /** By the ID of their profile. A row stays, so that a connection that comes and goes does not move the others. */
+  private readonly overviews = new Map<string, OverviewRow>();
   /** the IDs of the expanded profiles in each view */
   private readonly expanded = new Map<{ readonly visible: boolean }, Set<string>>();
   /** The IDs of the profiles whose rows the user has collapsed. */
   private readonly collapsed = new Set<string>();
   /** The connections that have been opened once. After a failure or “Disconnect”, only the user opens them again. */
   private readonly opened = new WeakSet<Connection>();
-  private readonly listeners = new Listeners<[rows: TroubleRow[] | undefined]>();
+  private readonly listeners = new Listeners<[rows: SummaryRow[] | undefined]>();
   /** Gets the rows that look different, or undefined if some have come or gone. */
   readonly onDidChange = this.listeners.add;
   private readonly subscriptions: Disposable[];
@@ -65,6 +61,7 @@ export class TroubleRows implements Disposable {
         dispose: services.observer.onDidChangeState((connection) => {
           this.opened.add(connection);
           this.update();
+          this.repaint();
         }),
       },
       { dispose: services.profiles.onDidChange(() => this.update()) },
@@ -98,6 +95,31 @@ export class TroubleRows implements Disposable {
       setExpanded(profile, true);
       return this.rows.get(profile.id) ?? [];
     };
+  }
+
+  /** The Overview rows of the first profile, and of those that have been checked or have failed. */
+  listOverviews(): OverviewRow[] {
+    return this.services.profiles.all.flatMap((profile, index) => {
+      const known = this.overviews.get(profile.id);
+      const row: OverviewRow = { type: "overview", profile, troubles: this.listTroubles(profile) };
+      if (known) return Object.assign(known, row);
+      if (index > 0 && !this.rows.get(profile.id)?.length && !row.troubles.length) return [];
+      this.overviews.set(profile.id, row);
+      return row;
+    });
+  }
+
+  private listTroubles({ id, connections }: Profile): ProfileTrouble[] {
+    const failures = connections.flatMap((connection): ProfileTrouble[] => {
+      const state = this.services.observer.state(connection);
+      return state.state === "failed" ? [{ level: "error", subject: connection.name, words: stateWords(state) }] : [];
+    });
+    const found = (this.rows.get(id) ?? []).map(({ summary: { level, topic, words } }) => ({
+      level,
+      subject: localize(TOPICS[topic].label),
+      words: localizeAll(words) ?? "",
+    }));
+    return selectTroubles([...failures, ...found]);
   }
 
   private update(): void {
@@ -136,7 +158,7 @@ export class TroubleRows implements Disposable {
   }
 
   private repaint(): void {
-    const changed: TroubleRow[] = [];
+    const changed: SummaryRow[] = [];
     let hasOtherRows = false;
     for (const profile of this.services.profiles.all) {
       const summaries = (settings.followsServer(false) && this.board?.summarize(profile.id, mayPoll(profile))) || [];
@@ -149,6 +171,9 @@ export class TroubleRows implements Disposable {
       });
       hasOtherRows ||= rows.length !== before.length || rows.some((row) => !before.includes(row));
       this.rows.set(profile.id, rows);
+      const [overview, troubles] = [this.overviews.get(profile.id), this.listTroubles(profile)];
+      if (!overview) hasOtherRows ||= troubles.length > 0;
+      else if (!same(overview.troubles, troubles)) changed.push(Object.assign(overview, { troubles }));
     }
     if (hasOtherRows || changed.length) this.listeners.fire(hasOtherRows ? undefined : changed);
   }
@@ -168,10 +193,7 @@ export function buildTroubleItem({ summary }: TroubleRow): TreeItem {
   const { topic, level, words, gaps, target } = summary;
   const item = new TreeItem(localize(TOPICS[topic].label));
   item.description = localizeAll(words);
-  item.iconPath =
-    level === "ok" || level === "unknown"
-      ? new ThemeIcon(TOPICS[topic].icon, level === "unknown" ? new ThemeColor(TONES.muted) : undefined)
-      : new ThemeIcon(level, new ThemeColor(level === "info" ? "editorInfo.foreground" : TONES[level]));
+  item.iconPath = buildLevelIcon(level, TOPICS[topic].icon);
   const lines = [`${item.label} · ${item.description}`, ...gaps.slice(0, MAX_GAPS).map((gap) => localize(gap))];
   item.tooltip = new MarkdownString(lines.map(wrappable).join("\n\n"));
   item.contextValue = "trouble";

@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { answerCommands } from "../shared/answer-commands";
 import { KeptContext, type KeptWidths } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { type CountChoices, openGroup } from "../shared/count";
@@ -184,6 +185,17 @@ const kept = vscode.getState();
 if (kept?.row) model.goTo(kept.row, kept.column);
 limitSelectAll();
 ignoreLateFocus();
+answerCommands(vscode, {
+  refresh() {
+    model.send({ type: "retry" });
+    return true;
+  },
+  clearFilter() {
+    if (!model.state.search?.text) return false;
+    model.filter({ text: "", conditions: [] });
+    return true;
+  },
+});
 const container = document.getElementById("panel");
 if (container)
   render(

@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { answerCommands } from "../shared/answer-commands";
 import { KeptContext, type KeptWidths } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
@@ -225,5 +226,6 @@ document.addEventListener("input", ({ target }) => target instanceof HTMLInputEl
 
 limitSelectAll();
 ignoreLateFocus();
+answerCommands(vscode, pageModel.commands);
 
 pageModel.start(Intl.DateTimeFormat().resolvedOptions().timeZone);

@@ -1,4 +1,6 @@
+import type { PageCommands } from "../shared/page-commands";
 import { PanelModel, type SavedState } from "./model";
+import { clearPanelFilter, refreshPanel } from "./panel-commands";
 import type { FromPanel, ToPage } from "./protocol/messages";
 
 /** The part of VS Code's webview API that the page uses. */
@@ -11,6 +13,10 @@ export interface PageHost {
 /** The state of a page whose tab may show one place after another. Each gets a new `PanelModel`. */
 export class PageModel {
   private model: PanelModel;
+  readonly commands: PageCommands = {
+    refresh: () => refreshPanel(this.model),
+    clearFilter: () => clearPanelFilter(this.model),
+  };
 
   /** @param draw replaces all that the page shows */
   constructor(

@@ -38,7 +38,7 @@ export const WORDS = {
   close: translate("Close"),
   details: translate("Details"),
   resize: translate("Resize Details"),
-  openRow: translate("Open"),
+  openRow: translate("Show Details"),
   sortBy: translate("Sort by {0}"),
   chart: translate("Show as Chart"),
   chartTable: translate("Show as Table"),

@@ -41,8 +41,7 @@ export function activateHealth(context: FeatureContext, service: HealthService):
     },
     words: {
       getName: (id) => id,
-      noWatches: text("No connections are being watched."),
-      selectWatches: text("Select what to stop watching"),
+      title: text("Cluster Health"),
       watching: (name) => text("You will be notified when the health of “{0}” changes.", name),
     },
   });

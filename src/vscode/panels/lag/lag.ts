@@ -92,8 +92,7 @@ export function activateLag(context: FeatureContext, service: LagService, linked
               ? "jobs"
               : (service.offer(connection)?.kinds[0] ?? "group"),
         }),
-      noWatches: text("No groups or queues are being watched."),
-      selectWatches: text("Select what to stop watching"),
+      title: text("Consumer Lag"),
       watching: (name) => text("You will be notified when “{0}” becomes unhealthy or recovers.", name),
     },
   });

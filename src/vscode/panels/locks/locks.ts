@@ -53,8 +53,7 @@ export function activateLocks(context: FeatureContext, service: LockService, eve
     },
     words: {
       getName: (id) => shown(lockOfId(id).name),
-      noWatches: text("No locks are being watched."),
-      selectWatches: text("Select the locks to stop watching"),
+      title: text("Lock Status"),
       watching: (name) => text("You will be notified when “{0}” is released, is held long or leaks.", name),
     },
   });

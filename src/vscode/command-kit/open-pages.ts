@@ -1,0 +1,46 @@
+import { Disposable, l10n, type WebviewPanel } from "vscode";
+import type { CommandEvent, CommandRequest, PageCommand } from "../../webview/shared/page-commands";
+
+/** A webview that is still loading loses its messages, so a command waits no longer than this for its result. */
+const MAX_WAIT_MS = 15_000;
+
+/** The webview of a page or a data file, as the palette's commands see it. */
+interface OpenPage {
+  readonly panel: WebviewPanel;
+  /** When it last got the focus, by `performance.now()`. */
+  focusedAt: number;
+  /** Resolves with false if the page had nothing to do. */
+  run(command: PageCommand): Promise<boolean>;
+}
+
+const pages = new Set<OpenPage>();
+
+export const findActivePage = (): OpenPage | undefined => [...pages].find(({ panel }) => panel.active);
+
+/** Lets the palette's commands reach a webview, and passes its other messages to `receive`. */
+export function listenToPage(panel: WebviewPanel, receive: (message: unknown) => void): Disposable {
+  const waiting: ((isDone: boolean) => void)[] = [];
+  const page: OpenPage = {
+    panel,
+    focusedAt: 0,
+    run: (command) =>
+      new Promise((resolve, reject) => {
+        const late = new Error(l10n.t("The page did not respond. Run the command again when it has loaded."));
+        const timer = setTimeout(reject, MAX_WAIT_MS, late);
+        waiting.push((isDone) => {
+          clearTimeout(timer);
+          resolve(isDone);
+        });
+        void panel.webview.postMessage({ type: "command", command } satisfies CommandRequest);
+      }),
+  };
+  pages.add(page);
+  return Disposable.from(
+    { dispose: () => pages.delete(page) },
+    panel.webview.onDidReceiveMessage((message: CommandEvent | undefined) => {
+      if (message?.type === "focused") page.focusedAt = performance.now();
+      else if (message?.type === "commandResult") for (const end of waiting.splice(0)) end(message.isDone === true);
+      else receive(message);
+    }),
+  );
+}

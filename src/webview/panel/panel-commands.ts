@@ -1,0 +1,24 @@
+import type { PanelModel } from "./model";
+import { ALL_TIME, EVERYTHING } from "./search/choices";
+
+/** Does what “Refresh Now” does. Returns false for a live search and a profiler, which lack that button. */
+export function refreshPanel(model: PanelModel): boolean {
+  const { frame, choices } = model.state;
+  if (frame?.filtering !== "search") model.post({ type: "now" });
+  else if (frame.profiler || choices.search?.live) return false;
+  else model.search();
+  return true;
+}
+
+/** Removes all that narrows the rows, and keeps their order, columns and count. Returns false if nothing did. */
+export function clearPanelFilter(model: PanelModel): boolean {
+  const { filter, facets, search = EVERYTHING } = model.state.choices;
+  const isFiltered = filter !== "" || Object.values(facets).some((values) => values.length > 0);
+  if (isFiltered) model.choose({ filter: "", facets: {} });
+  const { text, key, partitions, conditions, from, to } = search;
+  const isNarrowed = text || key || partitions || conditions.length || from.kind !== "open" || to.kind !== "open";
+  if (model.state.frame?.filtering !== "search" || !isNarrowed) return isFiltered;
+  const { isCondition: _condition, isStatement: _statement, ...kept } = search;
+  model.search({ ...kept, ...ALL_TIME, text: "", key: "", partitions: "", conditions: [] });
+  return true;
+}
