@@ -84,10 +84,10 @@ describe("every kind of table", () => {
     await tools.cleanUp();
   });
 
-  async function runWith(command: string, answer: string): Promise<void> {
-    await workbench.runCommand(command);
-    await workbench.quickInput.asks(`${command.replace(/.*: |…/g, "")}: `);
-    await workbench.quickInput.answer(answer);
+  async function browse(): Promise<void> {
+    await workbench.runCommand("Kafka: Browse Records…");
+    await workbench.quickInput.asks("Browse Records: city › kafka");
+    await workbench.quickInput.answer(TOPIC);
   }
 
   async function clickInTree(name: string): Promise<void> {
@@ -97,7 +97,7 @@ describe("every kind of table", () => {
   }
 
   const TABLES: Readonly<Record<string, TableCase>> = {
-    topic: { ...ofRides(RIDES), open: () => runWith("Kafka: Browse Records…", TOPIC) },
+    topic: { ...ofRides(RIDES), open: browse },
     key: { ...ofRides(RIDES), open: () => clickInTree("rides") },
     prefix: { ...ofRides(RIDES), open: () => clickInTree("ride:") },
     file: {
@@ -202,11 +202,7 @@ describe("every kind of table", () => {
 
       await withText("td", value).click({ button: "right" });
       await choose("Find Everywhere");
-      await eventually(
-        "the search",
-        () => workbench.activeTab(),
-        (tab) => tab.startsWith("Find Everywhere"),
-      );
+      await workbench.page.locator(".tab.active", { hasText: "Find Everywhere" }).waitFor();
       await eventually(
         "its text",
         () => frame().locator(".toolbar input").first().inputValue(),

@@ -56,7 +56,11 @@ export interface Draft {
   readonly typed: string;
 }
 
+/** What the user has typed into a cell or a new row, and has not saved yet. */
+export type Unsaved = Pick<PanelState, "editing" | "adding"> & Pick<Choices, "panel">;
+
 export interface SavedState {
+  readonly unsaved?: Unsaved;
   readonly draft?: Draft;
   readonly choices?: Choices;
   readonly tab?: SavedTab;
@@ -74,6 +78,8 @@ export interface Host {
   /** The page's draft, which outlasts a hidden tab too. */
   readDraft?(): Draft | undefined;
   keepDraft?(draft: Draft | undefined): void;
+  readUnsaved?(): Unsaved | undefined;
+  keepUnsaved?(unsaved: Unsaved): void;
 }
 
 /** milliseconds without typing after which a filter is sent */
@@ -114,8 +120,10 @@ export class PanelModel {
         const skew = sentAt === undefined ? this.state.skew : sentAt - now;
         // A row that comes back, such as a job that has failed again, is not checked any longer.
         const checked = new Set([...(this.state.checked ?? [])].filter((id) => store.byId.has(id)));
+        const isFirst = !this.state.taken;
         this.set({ store, taken: { at, ...content }, skew, checked });
         if (frame) this.changeFrame(frame);
+        if (isFirst) this.restoreUnsaved();
         break;
       }
       case "edited": {
@@ -179,6 +187,7 @@ export class PanelModel {
   /** Begins, changes or ends the edit of a cell. */
   edit(editing: Editing | undefined): void {
     this.set({ editing });
+    this.keepUnsaved();
   }
 
   /** Sends the typed text. It stays in its cell until the host has saved it. */
@@ -193,6 +202,20 @@ export class PanelModel {
   /** Begins, changes or discards the new row. */
   add(adding: Adding | undefined): void {
     this.set({ adding });
+    this.keepUnsaved();
+  }
+
+  /** A hidden tab loses its page, as when the user fetches a value from another tab. */
+  private keepUnsaved(): void {
+    const { editing, adding, choices } = this.state;
+    // What was sent may be written while the page is gone, so it must not come back.
+    this.host.keepUnsaved?.(this.isSaving ? {} : { editing, adding, panel: choices.panel });
+  }
+
+  private restoreUnsaved(): void {
+    const { editing, adding, panel } = this.host.readUnsaved?.() ?? {};
+    if (panel === undefined || panel !== this.state.choices.panel) return;
+    this.set({ adding, editing: editing && this.state.store.byId.has(editing.row) ? editing : undefined });
   }
 
   /** Sends the new row. It stays until the host has saved it. */

@@ -52,6 +52,8 @@ export class PageModel {
       keep: (choices) => model === this.model && this.save({ choices }),
       readDraft: () => this.host.getState()?.draft,
       keepDraft: (draft) => this.save({ draft }),
+      readUnsaved: () => this.host.getState()?.unsaved,
+      keepUnsaved: (unsaved) => this.save({ unsaved }),
     });
     return model;
   }

@@ -125,11 +125,11 @@ export function Table(props: TableProps) {
   /** Returns what starts the edit of a cell, by default the row's first. Nothing replaces a text that was typed. */
   const findEdit = (row: Row, column?: string) => {
     if (editing?.text !== editing?.before) return undefined;
-    const edits = listEdits(row, listRowColumns(widened, row, props.valueColumn));
+    const own = listRowColumns(widened, row, props.valueColumn);
+    const edits = listEdits(row, own);
     const edit = edits.find((one) => column === undefined || one.column === column);
     if (edit) return () => editor?.onChange(edit);
-    const cell = column === undefined ? undefined : row.cells[column];
-    const instead = typeof cell === "object" && "instead" in cell ? cell.instead : row.instead;
+    const { instead } = own.find(({ id }) => id === column) ?? {};
     return (
       instead &&
       (() => ("action" in instead ? props.onAction?.(instead.action, row.id) : props.onWhyNot?.(instead.whyNot)))

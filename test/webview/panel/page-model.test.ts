@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { startsWork } from "../../../src/vscode/panels/starts-work";
-import type { PanelModel, SavedState } from "../../../src/webview/panel/model";
+import { PanelModel, type SavedState } from "../../../src/webview/panel/model";
 import { PageModel } from "../../../src/webview/panel/page-model";
 import type { Choices, FromPanel, ToPage } from "../../../src/webview/panel/protocol/messages";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
@@ -55,6 +55,38 @@ describe("a page that shows one place after another", () => {
     assert.deepEqual([show("payments").typed, show("orders").typed], ["", "O-7"]);
     show("orders").search({ ...EVERYTHING, text: "O-8" });
     assert.equal(show("orders").typed, "");
+  });
+
+  it("keeps the text of a cell while its page is hidden, unless it was sent or its row is gone", () => {
+    let saved: SavedState = {};
+    const show = (panel: string, id = "a") => {
+      const model = new PanelModel({
+        post: () => {},
+        keep: () => {},
+        readUnsaved: () => saved.unsaved,
+        keepUnsaved: (unsaved) => {
+          saved = { unsaved };
+        },
+      });
+      model.choose({ panel });
+      model.receive({
+        type: "rows",
+        whole: true,
+        rows: [{ id, cells: {} }],
+        gone: [],
+        facets: [],
+        summary: "",
+        missing: [],
+      });
+      return model;
+    };
+    show("cart").edit({ row: "a", column: "value", before: "1", text: "2" });
+    assert.deepEqual(
+      [show("users"), show("cart", "b"), show("cart")].map(({ state }) => state.editing?.text),
+      [undefined, undefined, "2"],
+    );
+    show("cart").saveEdit();
+    assert.equal(show("cart").state.editing, undefined);
   });
 });
 

@@ -161,11 +161,13 @@ describe("tables", () => {
   }
 
   it("runs what replaces the edit of a cell, or says why there is none", async () => {
-    await openPanel();
-    const cells = {
-      group: { text: "long", instead: { action: "reveal" } },
-      verdict: { text: "fixed", instead: { whyNot: "An ID cannot be changed." } },
-    };
+    await openPanel({
+      columns: [
+        { id: "group", label: "Group", instead: { action: "reveal" } },
+        { id: "verdict", label: "Verdict", instead: { whyNot: "An ID cannot be changed." } },
+      ],
+    });
+    const cells = { group: "long" };
     await panel.receive(rowsMessage([{ id: "a", cells }]));
     await press("F2", "ArrowRight", "F2");
     assert.equal(await panel.page.getByRole("alert").textContent(), "An ID cannot be changed.");

@@ -12,6 +12,7 @@ import type { FrameParts } from "../kind";
 import { TableWriter } from "../table-writer";
 import { buildNewRow, buildSelection, describeLastEdit } from "./edit-controls";
 import { buildHeading } from "./entry-heading";
+import { withInstead } from "./entry-rows";
 
 type Named = readonly [id: string, label: Text];
 
@@ -121,7 +122,7 @@ export function entryFrame(
     readsOnce: obstacle !== undefined,
     filterLabel: write.say(find),
     filterMode: describeMode(query, write),
-    columns: buildColumns(snapshot, write),
+    columns: withInstead(buildColumns(snapshot, write), snapshot, write),
     ...(views.length ? { views: views.map(([id, label]) => ({ id, label: write.say(label) })) } : {}),
     actions: [
       ...action("copy", text("Copy Value"), { icon: "copy" }),

@@ -1,5 +1,4 @@
 import { clip } from "../../../core/bytes";
-import { getOrCreate } from "../../../core/collections/group-by";
 import type { Entry, EntryContent } from "../../../core/contract/entries";
 import { TimeSlice } from "../../../core/deadline";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
@@ -9,7 +8,7 @@ import type { EntriesSnapshot } from "../../../features/entries/entry-list";
 import type { ListedEntry } from "../../../features/entries/row-identities";
 import { findTimes } from "../../../observer/decoding/find-times";
 import type { Sentence } from "../../../webview/panel/protocol/sections";
-import { type Cell, FIELD, type Fields, type Row } from "../../../webview/panel/protocol/table";
+import { type Cell, type Column, FIELD, type Fields, type Row } from "../../../webview/panel/protocol/table";
 import { buildFieldCells, FieldColumns, MAX_CELL_LENGTH, markWhitespace, type RowFields } from "../field-columns";
 import type { RowView, Table } from "../kind";
 import { TableWriter, writeRows } from "../table-writer";
@@ -26,11 +25,11 @@ export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Prom
   // Most hashes are one record, whose few JSON values have nothing in common.
   const isRecord = type === "hash" && !snapshot.query.find && !haveCommonField(values);
   const selected = isRecord ? undefined : (view.fieldColumns ?? new FieldColumns()).select(values, view.choices.fields);
-  const fields = selected?.offered.length ? selected : undefined;
-  const insteads = new Map<string, Instead>();
-  const instead = (column: string) => getOrCreate(insteads, column, () => findInstead(snapshot, column, write));
+  const fields = selected?.offered.length
+    ? { ...selected, columns: withInstead(selected.columns, snapshot, write) }
+    : undefined;
   return {
-    rows: await writeRows(parsed, ([entry, own]) => buildRow(entry, own, fields, snapshot, write, instead)),
+    rows: await writeRows(parsed, ([entry, own]) => buildRow(entry, own, fields, snapshot, write)),
     facets: [],
     fields,
     takenAt,
@@ -41,12 +40,12 @@ export async function entryTable(snapshot: EntriesSnapshot, view: RowView): Prom
   };
 }
 
-type Instead = Extract<Cell, { text: string }>["instead"];
-
-function findInstead({ type }: EntriesSnapshot, column: string, write: TableWriter): Instead {
-  const whyNot = explainFixedColumn(type, column);
-  return whyNot ? { whyNot: write.say(whyNot) } : { action: "change" };
-}
+/** Adds what F2 does in the cells that cannot be typed in. */
+export const withInstead = (columns: readonly Column[], { type }: EntriesSnapshot, write: TableWriter): Column[] =>
+  columns.map((column) => {
+    const whyNot = explainFixedColumn(type, column.id);
+    return { ...column, instead: whyNot ? { whyNot: write.say(whyNot) } : { action: "change" } };
+  });
 
 async function parseEntries(entries: readonly ListedEntry[]): Promise<(readonly [ListedEntry, RowFields])[]> {
   const parsed: (readonly [ListedEntry, RowFields])[] = [];
@@ -148,7 +147,6 @@ function buildRow(
   columns: Fields | undefined,
   snapshot: EntriesSnapshot,
   write: TableWriter,
-  instead: (column: string) => Instead,
 ): Row {
   const cells = buildCells(entry, own, columns, write);
   for (const [column, cell] of Object.entries(cells)) {
@@ -156,11 +154,7 @@ function buildRow(
     const shown = typeof cell === "string" ? { text: cell } : cell;
     if (!("text" in shown)) continue;
     const title = column.startsWith(FIELD) ? readAsDate(shown.text, write)?.text : undefined;
-    cells[column] = {
-      ...shown,
-      ...(edit === undefined ? { instead: instead(column) } : { edit }),
-      ...(title && { title }),
-    };
+    cells[column] = { ...shown, ...(edit !== undefined && { edit }), ...(title && { title }) };
   }
   return { id: entry.rowId, changedAt: entry.changedAt, cells, actions: listActions(entry, snapshot) };
 }

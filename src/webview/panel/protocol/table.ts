@@ -33,6 +33,8 @@ export interface Column {
   readonly field?: string;
   /** True: it has the whole value, and gives way to `Fields`. A row without any of them shows this cell across them. */
   readonly holdsFields?: boolean;
+  /** For its cells without `edit`: the ID of the row's action that a double click or F2 runs, or why nothing edits them. */
+  readonly instead?: { readonly action: string } | { readonly whyNot: string };
   /** ids of the views that have it; absent: all */
   readonly views?: readonly string[];
 }
@@ -61,8 +63,6 @@ export type Cell =
       readonly link?: string;
       /** Present if a double click or F2 edits the cell: its exact text, which must be one line. */
       readonly edit?: string;
-      /** For a cell without `edit`: the ID of the row's action that a double click or F2 runs, or why nothing edits it. */
-      readonly instead?: { readonly action: string } | { readonly whyNot: string };
       readonly title?: string;
       /** the sort key, if it is not the text; decimal strings are compared as numbers of any size */
       readonly sort?: string | number;
@@ -135,8 +135,6 @@ export interface Row {
   readonly tone?: Tone;
   /** When the row was seen to appear or change, in milliseconds since 1970. It is highlighted for a moment. */
   readonly changedAt?: number;
-  /** Like that of a cell, for the cells that are empty or have no text. */
-  readonly instead?: { readonly whyNot: string };
   /** ids of the row's actions; absent: none */
   readonly actions?: readonly string[];
   /** the id of an action that a click or Enter runs, instead of opening the details */

@@ -195,15 +195,12 @@ describe("the page of a collection", () => {
     const snapshot = (await open()).shown();
     const choices = { filter: "", facets: {}, intervalMs: 1_000, paused: false, utc: true };
     const { rows } = await entryTable(snapshot, { reader, connection: keyAt(0, "k"), choices });
-    for (const [
-      at,
-      {
-        cells: { value, ...others },
-      },
-    ] of rows.entries()) {
-      assert.match(JSON.stringify(value), at ? /"instead":{"action":"change"}/ : /"edit":"short"/);
-      for (const cell of Object.values(others)) assert.match(JSON.stringify(cell), /"whyNot":"\w/);
-    }
+    assert.deepEqual(
+      rows.map(({ cells }) => JSON.stringify(cells.value).includes('"edit"')),
+      [true, false, false, false, false],
+    );
+    for (const { id, instead } of entryFrame(reader, [], snapshot).columns)
+      assert.match(JSON.stringify(instead), id === "value" ? /"action":"change"/ : /"whyNot":"\w/);
     assert.deepEqual(
       snapshot.entries.map((entry) => !explainUnsaved(entry, 1 << 20)),
       [true, true, true, false, false],
