@@ -60,9 +60,7 @@ describe("the page of a collection, in the single tree", () => {
   const click = async (key: string) => (await view.row(...at(key))).locator(".monaco-icon-label").click();
   const find = (label: string, text: string) => panel.frame.getByRole("textbox", { name: label }).fill(text);
   const firstRow = () => panel.frame.locator("main .list tbody tr").first();
-  /** The first cell of a row has its check box. */
-  const starts = (...cells: string[]) =>
-    panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n + 1] === cell));
+  const starts = (...cells: string[]) => panel.has(`${cells}`, ([row]) => cells.every((cell, n) => row?.[n] === cell));
   const press = async (action: string) => {
     await firstRow().locator("[data-cell]").first().click({ button: "right" });
     await panel.frame.getByRole("menuitem", { name: action }).click();
@@ -77,7 +75,7 @@ describe("the page of a collection, in the single tree", () => {
     assert.equal(await panel.frame.locator(":focus").count(), 0, "the tree keeps the focus");
     await panel.frame.getByText("moka-pot").first().click();
     await client.rpush("cart", item(11));
-    await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[2] === "<b>cups</b>");
+    await panel.has("the new element", (rows) => rows.length === 12 && rows[4]?.[1] === "<b>cups</b>");
     await workbench.picture("key");
     await assertAccessible(panel.frame);
   });
@@ -252,7 +250,7 @@ describe("the page of a collection, in the single tree", () => {
     await view.action(at("places"), "Open as Table");
     await starts("0", "3684363709426071", "oslo");
     await panel.frame.getByRole("combobox", { name: "View" }).selectOption("Decode as Coordinates");
-    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(2, 4)}`));
+    await panel.has("Oslo", ([row]) => /^10\.7(5000|4999)\d,59\.9(1000|0999)\d$/.test(`${row?.slice(1, 3)}`));
   });
 
   it("goes to a hash by its name, and shows the time to live and the date of its fields", async () => {
@@ -260,7 +258,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.quickInput.asks("Redis: Go to Key…");
     await workbench.quickInput.answer("tokens");
     await panel.has("a date", ([, row]) => /,\d{4}-\d\d-\d\d /.test(`${row}`));
-    await panel.has("ten days", ([row]) => `${row}`.startsWith(",phone,a1,,10 d"));
+    await panel.has("ten days", ([row]) => `${row}`.startsWith("phone,a1,,10 d"));
     await panel.frame.locator(".list table:focus").waitFor();
     await firstRow().locator("[data-cell]").first().click();
     await panel.frame.locator(".details").getByText("Expires").waitFor();

@@ -177,10 +177,10 @@ export class RunningSearch {
     };
   }
 
-  /** Finds another `PAGE` hits, or reads what was left out. */
-  more(): void {
+  /** Finds further hits, or reads what was left out. */
+  more(hits = PAGE): void {
     if (!this.snapshot.canContinue) return;
-    this.wanted = Math.min(MAX_HITS, this.hits.size + PAGE);
+    this.wanted = Math.min(MAX_HITS, this.hits.size + hits);
     this.failure = undefined;
     this.isFull = false;
     if (this.past.state === "paused") this.past = { ...this.past, state: "searching", why: undefined };

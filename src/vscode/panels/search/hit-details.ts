@@ -61,7 +61,9 @@ export function hitDetails(
     [text("Value"), hit.unread && UNREAD_VALUES[hit.unread]],
     [
       text("Found"),
-      (isRecord && !form) || !hit.found ? undefined : verbatim(matchedLine(hit, compileHighlight(wanted))),
+      (isRecord && !form) || (ofKey.type && !wanted?.text) || !hit.found
+        ? undefined
+        : verbatim(matchedLine(hit, compileHighlight(wanted))),
     ],
     [text("Stored As"), form?.title],
     [text("Row"), file?.row === undefined ? undefined : count(file.row + 1)],

@@ -18,7 +18,7 @@ import { narrowToGroup } from "../../../features/count/counter";
 import { parseExpression } from "../../../features/search/expression";
 import { compileFilter, compileQuery } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
-import { inOrder } from "../../../features/search/kept-hits";
+import { inOrder, MAX_HITS } from "../../../features/search/kept-hits";
 import { explainKeyTtl } from "../../../features/search/key-ttl-hint";
 import {
   RunningSearch,
@@ -107,6 +107,8 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** those of them whose trace the user has allowed, also for the places that are still listing names */
   private readonly traceAllowed = new Set<string>();
   private filter: SearchFilter | undefined;
+  /** Whether the user has sorted by any column. */
+  private isSorted = false;
   private sort: FieldSort | undefined;
   private range: Pick<SearchPlan, "from" | "to"> = {};
   private selectMatches: PlacesSnapshot["selectMatches"];
@@ -171,6 +173,11 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       const cleared = this.isTable && { snapshot: { takenAt: 0, hits: [], places: [], hidden: 0, isTable: true } };
       this.tell({ ...cleared, status: "failed", failure: asFailure(error) });
     }
+  }
+
+  /** Keys come in no order, so sorting only their first page would not find the largest ones. */
+  private get loadsAll(): boolean {
+    return this.isSorted && this.isKeyTable;
   }
 
   private get isKeyTable(): boolean {
@@ -281,6 +288,13 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   choose({ notifies = false, sort: chosen }: Pick<Choices, "notifies" | "sort">): void {
     this.notifies = notifies;
+    const loadedAll = this.loadsAll;
+    this.isSorted = chosen !== undefined;
+    const search = this.places[0]?.search;
+    if (this.loadsAll && !loadedAll && search?.snapshot.state === "enough") {
+      search.more(MAX_HITS);
+      this.changed();
+    }
     const sort = toFieldSort(chosen);
     if (same(sort, this.sort)) return;
     this.sort = sort;
@@ -375,7 +389,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       address,
       search: this.begin(address, createPlan(), {
         share: this.profiler ? PROFILER_SHARE : 1 / addresses.length,
-        firstPage: findHitsAt(loaded, address)?.length,
+        firstPage: this.loadsAll ? MAX_HITS : findHitsAt(loaded, address)?.length,
       }),
     }));
   }

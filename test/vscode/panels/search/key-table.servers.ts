@@ -6,9 +6,12 @@ import type { SessionPool } from "../../../../src/connections/session-pool";
 import { formatAddress } from "../../../../src/core/address";
 import type { Values } from "../../../../src/core/contract/system";
 import { english } from "../../../../src/core/text";
+import type { Observer } from "../../../../src/observer/observer";
 import { Sessions } from "../../../../src/observer/sessions";
 import { searchTable } from "../../../../src/vscode/panels/search/hit-rows";
+import { listHitMatches } from "../../../../src/vscode/panels/search/hit-values";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
+import { ShownExport } from "../../../../src/vscode/panels/values/shown-export";
 import { cellText, sortRows } from "../../../../src/webview/panel/lines";
 import { type SearchChoices, SHOW_VALUES } from "../../../../src/webview/panel/protocol/search";
 import type { Row } from "../../../../src/webview/panel/protocol/table";
@@ -70,6 +73,19 @@ describe("the table of a key prefix", () => {
       session,
       search: (more: Partial<SearchChoices> = {}) =>
         show(() => panel.search(buildQuery({ ...EVERYTHING, ...more }, true))),
+      sort: () => show(() => panel.choose({ sort: { column: "size", descending: true } })),
+      async exportAll() {
+        const snapshot = panel.state.snapshot ?? assert.fail();
+        const matches = listHitMatches(
+          sessions as Observer,
+          snapshot,
+          { reader: english(), connection: BIKES, choices },
+          String,
+        );
+        const columns = ["key", "ttl", "value"].map((id) => ({ id, label: id }));
+        const table = new ShownExport(matches ?? assert.fail(), { columns }, { format: "csv", locale: "en" });
+        return { lines: (await table.toText()).trim().split("\r\n").slice(1), gaps: table.gaps };
+      },
       more: (place = formatAddress(BIKES)) => show(() => panel.more(place)),
     };
   }
@@ -123,6 +139,27 @@ describe("the table of a key prefix", () => {
       assert.ok(names.length, expression);
       assert.deepEqual(column(await page.search({ conditions: [expression] }), "key"), names);
     }
+  });
+
+  it("loads beyond its first page once it is sorted, also for the next search", async () => {
+    await fill("bike:0", 500);
+    const page = await open();
+    const tables = [await page.search(), await page.sort(), await page.search({ conditions: ["key.type = string"] })];
+    assert.deepEqual(
+      tables.map(({ rows }) => rows.length),
+      [200, 503, 500],
+    );
+  });
+
+  it("exports all keys without reading a value that the page may not read, and says so", async () => {
+    await fill("bike:0", 500);
+    const [page, uses] = [await open(), await countUses()];
+    await page.search();
+    const { lines, gaps } = await page.exportAll();
+    assert.deepEqual([lines.length, lines.includes("bike:1,never,"), gaps.length], [503, true, 1]);
+    await page.search({ conditions: ["battery = 7"] });
+    const asking = await page.exportAll();
+    assert.deepEqual([asking.lines, asking.gaps.length, await countUses()], [[], 1, uses]);
   });
 
   it("lists the keys of a counted type", async () => {
