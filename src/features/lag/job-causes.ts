@@ -43,6 +43,9 @@ const TOKEN = new RegExp(`(${VALUES.map(({ source }) => source).join("|")})|[\\w
 /** The text between the parts of one value, as in 1,200.5 or 10.0.0.7:25, and between the values of a list. */
 const JOINT = /^[.,:/+]? ?$/;
 
+/** A status code is the cause itself: a retry helps after 503, but not after 404. */
+const STATUS_CODE = /\b(?:HTTP ?(?:Error)?|status|code)[ :=]+[1-5]\d\d$/i;
+
 const isVariable = (word: string): boolean => generalizePart(word) !== word && !/(?:Error|Exception)$/.test(word);
 
 function parseError(error: string): ErrorTemplate {
@@ -52,6 +55,7 @@ function parseError(error: string): ErrorTemplate {
   for (const { 0: token, 1: value, index } of line.matchAll(TOKEN)) {
     if (value === undefined && !isVariable(token)) continue;
     const before = line.slice(end, index);
+    if (STATUS_CODE.test(before + token)) continue;
     if (parts.length && JOINT.test(before)) parts.push(`${parts.pop()}${before}${token}`);
     else parts.push(before, token);
     end = index + token.length;

@@ -171,12 +171,15 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
   }
 
   private async load(): Promise<void> {
-    const { id, limit, list: before } = this;
+    const { id, list: before } = this;
     this.cancel();
     if (id === undefined || !this.lag || this.isHidden || this.isDisposed) return;
     // The first tab stays selected, also after its last job has been retried.
     const tab = this.source.chooseTab(this.tab, this.group);
     this.tab = tab;
+    // Failed jobs are counted by cause, and the newest hundred may all have the rarest one.
+    if (tab === "failed") this.limit = Math.max(this.limit, MAX_FOLLOWED_ROWS);
+    const { limit } = this;
     this.reading = new AbortController();
     const { signal } = this.reading;
     try {

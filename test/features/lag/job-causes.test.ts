@@ -25,6 +25,16 @@ const CAUSES: Readonly<Record<string, readonly string[]>> = {
 };
 
 describe("the causes of failed jobs", () => {
+  it("keeps status codes apart", () => {
+    const errors = [
+      "HTTP 404",
+      "HTTP 500",
+      "Request failed with status code 429",
+      "Request failed with status code 503",
+    ];
+    assert.deepEqual(listLabels(errors), errors);
+  });
+
   it("join errors that differ only in values, and keep the values that all share", () => {
     const errors = Object.entries(CAUSES).flatMap(([cause, values]) => values.map((one) => cause.replace("…", one)));
     assert.deepEqual(listLabels(errors).sort(), Object.keys(CAUSES).sort());

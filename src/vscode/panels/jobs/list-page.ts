@@ -71,7 +71,8 @@ export function describeWholeTab(
 /** The words of a button for the rows that match the filter, which sees only the loaded ones. */
 export function describeMatching(label: Text, snapshot: AnyList | undefined, write: TableWriter) {
   const title = text("Rows that are not loaded stay as they are, even if they would match.");
-  return { label: write.say(label), ...(snapshot?.list?.hasMore && { title: write.say(title) }) };
+  if (!snapshot?.list?.hasMore) return { label: write.say(label) };
+  return { label: write.say(text("{0} (Loaded Only)", label)), title: write.say(title) };
 }
 
 /** The verdict, if it is or may be trouble. */

@@ -122,28 +122,32 @@ describe("the pages of jobs and pending entries", () => {
     });
 
   it("count the loaded jobs by cause, and retry exactly those of one", async () => {
-    const failed = Array.from({ length: 120 }, (_, n) => ({ n, body: "x".repeat(1_000) }));
+    const failed = Array.from({ length: 1_020 }, (_, n) => ({ n, body: "x".repeat(1_000) }));
     let n = 0;
     const charge = () => assert.fail(++n % 10 ? `SMTP timeout after ${n * 37} ms` : `Invalid address user${n}@`);
     await fillBullQueue(server.port, { failed, charge });
     const { hasRows } = followJobs();
-    const first = await hasRows(100);
-    assert.equal((await buildJobTable(first, VIEW)).facets[0]?.label, "Causes among the 100 loaded jobs");
-    assert.equal(buildJobFrame(english(), REDIS, first).toolbar?.at(-1)?.label, "Retry All (120)…");
+    const first = await hasRows(1_000);
+    assert.equal((await buildJobTable(first, VIEW)).facets[0]?.label, "Causes among the 1,000 loaded jobs");
+    assert.equal(buildJobFrame(english(), REDIS, first).toolbar?.at(-1)?.label, "Retry All (1,020)…");
+    assert.equal(
+      buildJobFrame(english(), REDIS, first).selection?.at(-1)?.matching?.label,
+      "Retry {0} Matching… (Loaded Only)",
+    );
     first.loadMore?.();
-    const all = await hasRows(120);
+    const all = await hasRows(1_020);
     const { rows, facets } = await buildJobTable(all, VIEW);
     const { label, options } = facets[0] ?? assert.fail();
     assert.deepEqual(
       [label, ...options.map((one) => `${one.count} ${one.label}`)],
-      ["Causes", "108 SMTP timeout after … ms", "12 Invalid address …"],
+      ["Causes", "918 SMTP timeout after … ms", "102 Invalid address …"],
     );
     const jobs = filterRows(rows, { filter: "", facets: { cause: [options[1]?.value ?? ""] } }).flatMap(
       ({ id }) => all.list?.items.get(id) ?? [],
     );
     assert.deepEqual(
       new Set(toChange(all, "retry", jobs)?.jobs?.map(({ id }) => id)),
-      new Set(Array.from({ length: 12 }, (_, at) => `${at + 1}0`)),
+      new Set(Array.from({ length: 102 }, (_, at) => `${at + 1}0`)),
     );
     assert.equal(readJobCell(jobs[0] ?? assert.fail(), "field:body"), failed[0]?.body);
   });
