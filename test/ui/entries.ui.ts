@@ -337,6 +337,18 @@ describe("the page of a collection, in the single tree", () => {
     await panel.frame.getByRole("menuitem", { name: "Ask Before Changing a Cell" }).click();
   });
 
+  it("keeps a typed cell and the rows while another tab is in front", async () => {
+    await cell("red").dblclick();
+    const input = panel.frame.locator("input.cell-editor");
+    await input.fill("crimson");
+    await workbench.runCommand("File: New Untitled Text File");
+    await workbench.page.locator(".tab.active", { hasText: "Untitled" }).waitFor();
+    await workbench.runCommand("View: Close Editor");
+    await cell("large").waitFor();
+    assert.equal(await input.inputValue(), "crimson");
+    await input.press("Escape");
+  });
+
   it("keeps a new row that is refused, and deletes the checked rows", async () => {
     await panel.button("Add Field…").click();
     const field = panel.frame.getByPlaceholder("Field", { exact: true });
@@ -359,9 +371,9 @@ describe("the page of a collection, in the single tree", () => {
   });
 
   it("opens a long element of a moving list in the editor, and saves it", async () => {
-    const job = (note: string) => `{"note":"${note}"}`;
+    const job = (note: string) => JSON.stringify({ ...(note.includes("\n") && { pad: "x".repeat(2_001) }), note });
     // A list of this length is not followed, so its row keeps the old index.
-    await client.rpush("moving", job("first\\nsecond"), ...Array.from({ length: 1_001 }, (_, n) => job(`${n}`)));
+    await client.rpush("moving", job("first\nsecond"), ...Array.from({ length: 1_001 }, (_, n) => job(`${n}`)));
     await goTo("moving");
     await cell("second").click();
     await client.lpush("moving", "a");
@@ -374,7 +386,7 @@ describe("the page of a collection, in the single tree", () => {
     await workbench.page.keyboard.press("ControlOrMeta+S");
     await workbench.dialog("Save");
     await workbench.page.locator(".tab.active.dirty").waitFor({ state: "detached" });
-    assert.deepEqual(await client.lrange("moving", 0, 3), ["b", "a", job("first\\nsecondx"), job("0")]);
+    assert.deepEqual(await client.lrange("moving", 0, 3), ["b", "a", job("first\nsecondx"), job("0")]);
     await workbench.picture("key-element");
     await workbench.editorText("secondx");
   });

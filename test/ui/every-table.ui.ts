@@ -134,9 +134,10 @@ describe("every kind of table", () => {
       .first();
   const choose = (name: string) => frame().getByRole("menuitem", { name, exact: true }).click();
 
-  async function widen(label: string): Promise<void> {
-    const measure = async () => (await withText("th", label).boundingBox())?.width ?? assert.fail();
-    const before = await measure();
+  const measure = async (label: string) => (await withText("th", label).boundingBox())?.width ?? assert.fail();
+
+  async function widen(label: string): Promise<number> {
+    const before = await measure(label);
     const { x, y, width, height } =
       (await withText("th", label).locator(".column-edge").boundingBox()) ?? assert.fail();
     const { mouse } = workbench.page;
@@ -144,7 +145,11 @@ describe("every kind of table", () => {
     await mouse.down();
     await mouse.move(x + width / 2 + 60, y + height / 2);
     await mouse.up();
-    await eventually("a wider column", measure, (after) => Math.abs(after - before - 60) <= 2);
+    return eventually(
+      "a wider column",
+      () => measure(label),
+      (after) => Math.abs(after - before - 60) <= 2,
+    );
   }
 
   /** Exports with the first choice, and returns one column of the file. No value before it has a comma. */
@@ -174,7 +179,7 @@ describe("every kind of table", () => {
       const [[label, value], [sortedLabel, ascending]] = [cell, sorted];
       await open();
       await withText("td", value).waitFor();
-      await widen(label);
+      const width = await widen(label);
       await withText("td", value).click();
       await workbench.page.evaluate("navigator.clipboard.writeText('')");
       await workbench.page.keyboard.press("Control+C");
@@ -207,6 +212,12 @@ describe("every kind of table", () => {
         "its text",
         () => frame().locator(".toolbar input").first().inputValue(),
         (text) => text === value,
+      );
+      await workbench.runCommand("View: Close Editor");
+      await eventually(
+        "the kept width",
+        () => measure(label),
+        (kept) => kept === width,
       );
     });
   }

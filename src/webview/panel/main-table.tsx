@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { classifyInput } from "../../core/expression/classify-input";
 import { Note, Skeleton } from "../shared/controls";
 import { buildCountItems } from "../shared/count-controls";
 import { Icon } from "../shared/icons";
@@ -34,7 +35,7 @@ export function MainTable({
   useEffect(() => () => reporter.dispose(), [reporter]);
   // The rows stand still during an edit, since a row that moves away would take the typed text with it.
   const shown = useRef({ columns, lines });
-  if (!editing) shown.current = { columns, lines };
+  if (!editing || !shown.current.lines.some(({ row }) => row.id === editing.row)) shown.current = { columns, lines };
 
   const isSelected = frame.filtering === "select" || frame.filtering === "group";
   const isFiltered = store.rows.length > 0 || (isSelected && isNarrowed(choices));
@@ -120,7 +121,7 @@ function NoMatch({ model }: { readonly model: PanelModel }) {
   const { words } = usePanel();
   return (
     <p class="empty">
-      {words.noMatch}{" "}
+      {classifyInput(model.state.choices.filter).isCondition ? words.onlyText : words.noMatch}{" "}
       <button type="button" class="link" onClick={() => model.choose({ filter: "", facets: {} })}>
         {words.clearFilter}
       </button>

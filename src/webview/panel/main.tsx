@@ -1,7 +1,7 @@
 import { render } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { answerCommands } from "../shared/answer-commands";
-import { KeptContext, type KeptWidths } from "../shared/column-sizes";
+import { KeptContext } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
@@ -40,7 +40,7 @@ import "./flow.css";
 import "./tiles.css";
 import "./search/search.css";
 
-const vscode = acquireVsCodeApi<FromPanel, SavedState & KeptWidths>();
+const vscode = acquireVsCodeApi<FromPanel, SavedState>();
 
 /** A table with at most so many rows leaves most of the page to long details. */
 const FEW_ROWS = 6;
@@ -218,10 +218,7 @@ const pageModel = new PageModel(vscode, (model) => {
   render(<App model={model} />, top);
 });
 
-window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => {
-  if (data.type === "clear") vscode.setState({ ...vscode.getState(), widths: undefined });
-  pageModel.receive(data);
-});
+window.addEventListener("message", ({ data }: MessageEvent<ToPage>) => pageModel.receive(data));
 document.addEventListener("input", ({ target }) => target instanceof HTMLInputElement && pageModel.noteTyping());
 
 limitSelectAll();

@@ -1,3 +1,4 @@
+import type { KeptWidths } from "../shared/column-sizes";
 import type { CountChoices } from "../shared/count";
 import type { Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
@@ -59,7 +60,7 @@ export interface Draft {
 /** What the user has typed into a cell or a new row, and has not saved yet. */
 export type Unsaved = Pick<PanelState, "editing" | "adding"> & Pick<Choices, "panel">;
 
-export interface SavedState {
+export interface SavedState extends KeptWidths {
   readonly unsaved?: Unsaved;
   readonly draft?: Draft;
   readonly choices?: Choices;

@@ -1,7 +1,7 @@
 import type { PageCommands } from "../shared/page-commands";
 import { PanelModel, type SavedState } from "./model";
 import { clearPanelFilter, refreshPanel } from "./panel-commands";
-import type { FromPanel, ToPage } from "./protocol/messages";
+import type { Choices, FromPanel, ToPage } from "./protocol/messages";
 
 /** The part of VS Code's webview API that the page uses. */
 export interface PageHost {
@@ -49,13 +49,19 @@ export class PageModel {
   private createModel(visit?: number): PanelModel {
     const model: PanelModel = new PanelModel({
       post: (message) => this.host.postMessage(visit === undefined ? message : { ...message, visit }),
-      keep: (choices) => model === this.model && this.save({ choices }),
+      keep: (choices) => model === this.model && this.keep(choices),
       readDraft: () => this.host.getState()?.draft,
       keepDraft: (draft) => this.save({ draft }),
       readUnsaved: () => this.host.getState()?.unsaved,
       keepUnsaved: (unsaved) => this.save({ unsaved }),
     });
     return model;
+  }
+
+  /** The widths of columns stay for as long as the tab shows the same place. */
+  private keep(choices: Choices): void {
+    const isOther = choices.panel !== this.host.getState()?.choices?.panel;
+    this.save({ choices, ...(isOther && { widths: undefined }) });
   }
 
   private save(change: SavedState): void {

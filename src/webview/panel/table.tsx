@@ -135,7 +135,7 @@ export function Table(props: TableProps) {
       (() => ("action" in instead ? props.onAction?.(instead.action, row.id) : props.onWhyNot?.(instead.whyNot)))
     );
   };
-  useLayoutEffect(() => editing && setActive(editing), [editing?.row, editing?.column]);
+  useLayoutEffect(() => editing && setActive(editing), [editing?.row, editing?.column, editing?.isSaving]);
   const tree = lines.some((line) => line.open !== undefined);
   const hasActions = lines.some(({ row }) => row.actions?.length);
 
@@ -198,7 +198,9 @@ export function Table(props: TableProps) {
   };
 
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.target !== grid.current) return;
+    // The user moves on while a cell is saved. If that key were dropped, the next edit would overwrite the same cell.
+    const movesOn = editing?.isSaving && isInEditor(event) && /^(Arrow|Page|Home|End)/.test(event.key);
+    if (event.target !== grid.current && !movesOn) return;
     if (gridActions.handleKey(event, activeColumn, activeRow && getCellActions(activeRow, activeColumn))) return;
     if (event.altKey || event.ctrlKey || event.metaKey) return;
     const line = lines[activeIndex];

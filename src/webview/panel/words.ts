@@ -15,6 +15,9 @@ export const WORDS = {
   rowsOfOne: translate("{0} of 1 row"),
   rowsOf: translate("{0} of {1} rows"),
   noMatch: translate("Nothing matches the filter."),
+  onlyText: translate(
+    "No row has this text. This filter takes no conditions: sort by a column, or choose “Filter by This Value” on a cell.",
+  ),
   waiting: translate("Loading…"),
   live: translate("Live"),
   paused: translate("Paused"),

@@ -59,7 +59,8 @@ describe("the Data view", () => {
       post: (message) => void panel.page.evaluate(`receive(${JSON.stringify(message)})`).catch(() => {}),
       open: async () => table,
       copy: async (written) => void copied.push(written),
-      chooseForm: async (question) => void copied.push(JSON.stringify(question)),
+      chooseForm: async (question) =>
+        question.to === "copy" ? { format: "csv" } : void copied.push(JSON.stringify(question)),
       exportRows: async () => {},
       deliver: async (rows) => void copied.push(csv(rows).text),
       chooseOption: async () => undefined,

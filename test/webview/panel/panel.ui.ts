@@ -239,7 +239,7 @@ describe("a panel", () => {
     await find(".filter input").fill("-1??");
     await find(".filter input").fill("*-199?");
     await find(`[aria-label="${words.more}"]`).first().click();
-    await find(".menu button").nth(2).click();
+    await panel.page.getByRole("menuitem", { name: "Export…" }).click();
     const { rows: exported } = await panel.said("export");
     assert.deepEqual(
       exported,
@@ -429,7 +429,7 @@ describe("a panel", () => {
     await panel.receive(detailsMessage("group-0"));
     const strokes = await ask(
       "body",
-      '[...new Set([...element.querySelectorAll(".spark path, .list .icon")].map((one) => getComputedStyle(one).stroke))]',
+      '[...new Set([...element.querySelectorAll(".spark path, .list .icon")].map((one) => getComputedStyle(one)[one.matches(".icon") ? "fill" : "stroke"]))]',
     );
     assert.deepEqual(strokes, ["rgb(0, 0, 0)"]);
     await panel.picture("panel-forced-colors");

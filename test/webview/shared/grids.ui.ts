@@ -160,6 +160,24 @@ describe("tables", () => {
     await panel.receive(rowsMessage(groupRows(3)));
   }
 
+  const editable = rowsMessage(["a", "b"].map((id) => ({ id, cells: { group: { text: id, edit: id } } })));
+
+  it("moves on while a cell is being saved, so that the next edit is of another cell", async () => {
+    await openPanel();
+    await panel.receive(editable);
+    await press("F2", "x", "Enter", "ArrowDown");
+    await panel.receive({ type: "edited", isSaved: true });
+    await find("table:focus").waitFor();
+    await press("F2");
+    assert.equal(await find("input.cell-editor").inputValue(), "b");
+  });
+
+  it("says that a plain filter takes no conditions", async () => {
+    await openPanel();
+    await find(".filter input").fill("Lag > 100");
+    await panel.page.getByText("takes no conditions").waitFor();
+  });
+
   it("runs what replaces the edit of a cell, or says why there is none", async () => {
     await openPanel({
       columns: [
