@@ -114,7 +114,7 @@ describe("the Keys panel", () => {
     await panel.frame.getByRole("tab", { name: "Patterns" }).click();
     await panel.frame.getByText("never for 300").click();
     await workbench.page.locator(".tab.active", { hasText: "user:" }).waitFor();
-    await panel.button("Delete All Matches…").waitFor();
+    await panel.button("Delete 299 Keys…").waitFor();
     const boxes = panel.frame.locator("main .list tbody").getByRole("checkbox");
     await boxes.first().click();
     await boxes.nth(2).click({ modifiers: ["Shift"] });
@@ -123,9 +123,24 @@ describe("the Keys panel", () => {
     await panel.button("Set Time to Live of 3 Keys…").click();
     await workbench.quickInput.answer("1h");
     await workbench.dialog("Set Time to Live");
-    await panel.button("Delete All Matches…").click();
+    await panel.button("Delete 296 Keys…").click();
     assert.match(await workbench.dialog("Delete"), /Delete 296 keys\?/);
     await panel.frame.getByText("No key matches.").waitFor();
     assert.equal((await client.keys("user:*")).length, 3);
+  });
+
+  it("leaves a checked key alone that no longer passes the filter, and measures again", async () => {
+    await client.pipeline().flushdb().mset("a", 1, "b", 2).setex("c", 3_600, 3).exec();
+    await workbench.runCommand("View: Close All Editors");
+    await workbench.runCommand("Redis: Analyze Keys and Memory…");
+    await panel.frame.locator("td", { hasText: "never" }).first().click({ button: "right" });
+    await panel.frame.getByRole("menuitem", { name: "Filter by This Value" }).click();
+    await panel.has("the lasting keys", (rows) => rows.length === 2);
+    await panel.frame.getByRole("checkbox", { name: "Select All Listed Rows" }).click();
+    await client.expire("b", 3_600);
+    await panel.button("Delete 2 Keys…").click();
+    await workbench.dialog("Delete");
+    await panel.frame.getByText("Nothing matches the filter.").waitFor();
+    assert.deepEqual((await client.keys("*")).sort(), ["b", "c"]);
   });
 });

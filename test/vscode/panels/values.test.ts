@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { count, english, size, text } from "../../../src/core/text";
 import type { Decoded } from "../../../src/core/values/decoded";
+import { buildAgeCell } from "../../../src/vscode/panels/jobs/list-page";
 import type { CellValue, Matches } from "../../../src/vscode/panels/kind";
 import { TableWriter } from "../../../src/vscode/panels/table-writer";
 import { filterByCell } from "../../../src/vscode/panels/values/cell-filter";
@@ -21,10 +22,11 @@ describe("the value of a cell", () => {
       write.figure(text("≥ {0}", count(345)), 345),
       write.figure(text("never"), 9e15),
       write.muted(),
+      buildAgeCell(0, write),
     ];
     assert.deepEqual(
       cells.map((cell) => readShownCell(cell, reader)?.value),
-      [2n ** 60n + 1n, 1_234_567, "2026-03-04T10:30:00.000Z", "≥ 345", "never", undefined],
+      [2n ** 60n + 1n, 1_234_567, "2026-03-04T10:30:00.000Z", "≥ 345", "never", undefined, "1970-01-01T00:00:00.000Z"],
     );
   });
 

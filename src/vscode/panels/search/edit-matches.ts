@@ -25,6 +25,8 @@ export interface EditedMatches extends Pick<MatchEdit, "accepts"> {
   readonly takesAll: boolean;
   /** Names the search in the confirmation. */
   readonly summary?: Text;
+  /** Called after the edit has run, whatever its outcome. */
+  readonly readAgain?: () => void;
 }
 
 /**
@@ -46,7 +48,12 @@ export function editMatches(observer: Observer, matches: EditedMatches): EditSou
       if (!targets.length) throw new Failure({ code: "notFound", what: text("Nothing matches."), why: reasons[0] });
       const plan = await (await openSource(signal)).plan(id, targets, answers, signal);
       const incomplete = gaps.length ? [text("The search is incomplete, so other matches may remain.")] : [];
-      return { ...plan, summary, warnings: [...incomplete, ...reasons, ...(plan.warnings ?? [])] };
+      return {
+        ...plan,
+        apply: (...run) => plan.apply(...run).finally(matches.readAgain),
+        summary,
+        warnings: [...incomplete, ...reasons, ...(plan.warnings ?? [])],
+      };
     },
   };
 }

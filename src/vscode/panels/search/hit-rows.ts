@@ -27,6 +27,9 @@ const RECORD_ACTIONS = ["open", "copyValue", "compare", "send", "resend", "hide"
 export const listActions = ({ item, channel }: SearchHit): readonly string[] =>
   item.facts.has("offset") ? RECORD_ACTIONS : channel ? MESSAGE_ACTIONS : ACTIONS;
 
+/** A value in the table of keys is edited on the page of its key, so F2 leads there. */
+const OPENS_KEY = { instead: { action: "open" } };
+
 export const PUBLISH: Edit = { id: "publish", title: text("Publish to Channel…"), on: [], group: "create" };
 
 export const ENTRY_TITLES: Readonly<Record<string, Text>> = {
@@ -95,6 +98,7 @@ export function searchFrame(
       write.column("value", text("Value"), {
         field: "value",
         holdsFields: true,
+        ...(snapshot?.isKeyTable && OPENS_KEY),
         grow: 8,
         minWidth: hasSeveralPlaces ? 160 : 200,
         narrow: { minWidth: 130 },
@@ -201,7 +205,7 @@ export async function searchTable(
       places.length > 1 && !snapshot.count
         ? [write.facet("place", text("Place"), { rows: hits, getValues: (hit) => [formatPlace(hit)] })]
         : [],
-    fields,
+    fields: isKeyTable ? { ...fields, columns: fields.columns.map((column) => ({ ...column, ...OPENS_KEY })) } : fields,
     isPartial: hasMoreHits(snapshot),
     takenAt,
     summary: search.groups?.summary ?? write.say(summarizeHits(snapshot)),

@@ -85,7 +85,7 @@ export function openMatchEdits(
   const where = shownPath(labelPath(observer.connection(place), place.path).filter(Boolean)) || place.connection;
   const wanted = describeSearch(snapshot);
   const withoutCondition = checked ? text("In {0}.", where) : text("There is no condition: this is all of {0}.", where);
-  const source = editMatches(observer, {
+  return editMatches(observer, {
     place,
     test: search && { filter: search.filter, readsValues: snapshot.readsValues !== false },
     isKeyTable: snapshot.isKeyTable,
@@ -94,15 +94,9 @@ export function openMatchEdits(
     rows: (checked ?? hits).map(({ address }) => address),
     takesAll: !checked,
     summary: wanted ? text("Found in {0} by: {1}", where, wanted) : withoutCondition,
+    // A table's page reads again after every edit.
+    readAgain: snapshot.isTable ? undefined : snapshot.searchAgain,
   });
-  return {
-    ...source,
-    async plan(...request) {
-      const plan = await source.plan(...request);
-      // A table's page reads again after every edit.
-      return snapshot.isTable ? plan : { ...plan, apply: (...run) => plan.apply(...run).finally(snapshot.searchAgain) };
-    },
-  };
 }
 
 function describeSearch({ wanted }: PlacesSnapshot): string {

@@ -75,6 +75,9 @@ export interface PlacesSnapshot {
   readonly searchAgain?: () => void;
 }
 
+/** The keys that a condition loads at once, so that the buttons for all matches can usually say how many there are. */
+const COUNTED_KEYS = 1_000;
+
 interface SearchPlace {
   readonly address: Address;
   readonly search: RunningSearch;
@@ -178,6 +181,12 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** Keys come in no order, so sorting only their first page would not find the largest ones. */
   private get loadsAll(): boolean {
     return this.isSorted && this.isKeyTable;
+  }
+
+  /** The first page of a table of keys, if it is larger than usual. */
+  private get firstKeys(): number | undefined {
+    if (this.loadsAll) return MAX_HITS;
+    return this.isKeyTable && this.query?.conditions.length ? COUNTED_KEYS : undefined;
   }
 
   private get isKeyTable(): boolean {
@@ -389,7 +398,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       address,
       search: this.begin(address, createPlan(), {
         share: this.profiler ? PROFILER_SHARE : 1 / addresses.length,
-        firstPage: this.loadsAll ? MAX_HITS : findHitsAt(loaded, address)?.length,
+        firstPage: this.firstKeys ?? findHitsAt(loaded, address)?.length,
       }),
     }));
   }

@@ -89,13 +89,15 @@ function usagePanel(
       const edit = findEdit(action, snapshot.top);
       if (!edit?.onMatches || !keys.length) return;
       // The analysis may be old, so a key whose type or expiry no longer passes the filter is left alone.
-      const expression = describeFacets(getPanels().active?.chosen.facets ?? {});
+      const page = getPanels().active;
+      const expression = describeFacets(page?.chosen.facets ?? {});
       const source = editMatches(observer, {
         place: snapshot.top,
         test: expression ? { filter: compileFilter({ expression }), readsValues: false } : undefined,
         accepts: edit.onMatches.accepts,
         rows: keys,
         takesAll: false,
+        readAgain: () => page?.refresh(),
       });
       await editor.run(edit, [snapshot.top], {}, source);
     },

@@ -51,6 +51,8 @@ export function readShownCell(cell: Cell | undefined, reader: LocaleContext): Ce
     case "countdown":
       return { value: toIsoTime(cell.to) };
     case "countup":
+      // “4 min ago” stands for a moment, and would be wrong by the time that the file is read.
+      if (cell.isRough) return { value: toIsoTime(cell.from) };
       return { value: (cell.template ?? "{0}").replace("{0}", render(duration(reader.now - cell.from), reader)) };
     default:
       return readFigure(cell.text, cell.sort, reader) ?? readText(cell.text);

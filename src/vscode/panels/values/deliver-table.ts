@@ -31,14 +31,12 @@ const FORMATS: readonly (readonly [TableFormat, string])[] = [
  * @returns the ID of the one among `others` that the user has chosen, which the caller runs
  */
 export async function deliverTable(
-  { count, isPartial, shown, fixed }: Delivery,
+  { extent, shown, fixed }: Delivery,
   to: "copy" | "export",
   others: readonly Action[],
   title: string,
 ): Promise<string | undefined> {
-  const listed = localize(
-    isPartial ? plural(count, "1 loaded row", "{0} loaded rows") : plural(count, "1 row", "{0} rows"),
-  );
+  const listed = localize(extent);
   const name = fileName(`${fixed.prefix ?? ""} ${title}`);
   const offerShown = (columns: ShownColumns, matches: Matches, description: string): Choice[] =>
     FORMATS.map(([format, label]) => {

@@ -1,6 +1,6 @@
 import { chosenBy } from "../../../core/collections/group-by";
 import { Failure } from "../../../core/failure";
-import { text } from "../../../core/text";
+import { plural, type Text, text } from "../../../core/text";
 import type { ExportedRows } from "../../../observer/exports/exported-rows";
 import type { Frame } from "../../../webview/panel/protocol/messages";
 import type { Row } from "../../../webview/panel/protocol/table";
@@ -11,10 +11,8 @@ import { readShownCell } from "./cell-value";
 
 /** What “Copy…” and “Export…” can write. */
 export interface Delivery {
-  /** The number of rows that the user has listed or checked. */
-  readonly count: number;
-  /** True: there are more matches than these rows. */
-  readonly isPartial: boolean;
+  /** Says which rows the user has listed or checked: “200 loaded rows”. */
+  readonly extent: Text;
   /** Absent if the rows are groups, whose lines are no table. */
   readonly shown?: ShownColumns & { readonly listed: Matches; readonly all?: Matches };
   /** The rows with the fixed columns of their kind, which programs rely on. */
@@ -42,7 +40,7 @@ export class ShownTable<S> {
     const { kind, snapshot, table, frame, view } = this;
     const fixed = await kind.exported(snapshot, ids, view.choices);
     if (frame.filtering === "group" || table.search?.groups || !table.rows.length)
-      return { count: ids.length, isPartial: false, fixed };
+      return { extent: describeRows(ids.length, isSelection, false), fixed };
     const rows = chosenBy(ids, table.rows, ({ id }) => id);
     const all = isSelection ? undefined : kind.listMatches?.(snapshot, view);
     const { columns, valueColumn } = listShownColumns(frame, view.choices, table.fields, table.rows);
@@ -53,8 +51,7 @@ export class ShownTable<S> {
       },
     };
     return {
-      count: rows.length,
-      isPartial: !isSelection && (table.isPartial === true || all !== undefined),
+      extent: describeRows(rows.length, isSelection, table.isPartial === true || all !== undefined),
       shown: {
         columns: columns.filter(({ id }) => !table.rows.some((row) => isDrawing(row, id))),
         valueColumn,
@@ -73,4 +70,9 @@ export class ShownTable<S> {
 function isDrawing({ cells }: Row, column: string): boolean {
   const cell = cells[column];
   return typeof cell === "object" && (cell.kind === "spark" || cell.kind === "bar");
+}
+
+function describeRows(rows: number, isSelection: boolean, isPartial: boolean): Text {
+  if (isSelection) return plural(rows, "Only the selected row", "Only the {0} selected rows");
+  return isPartial ? plural(rows, "1 loaded row", "{0} loaded rows") : plural(rows, "1 row", "{0} rows");
 }

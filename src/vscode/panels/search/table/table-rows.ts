@@ -1,12 +1,20 @@
 // The documents of a collection or the rows of a table, with a column for each field.
 
 import { getOrCreate } from "../../../../core/collections/group-by";
+import type { SearchHit } from "../../../../core/contract/search";
 import { TimeSlice } from "../../../../core/deadline";
 import { hitId } from "../../../../features/search/kept-hits";
 import { typeOf } from "../../../../features/search/unwrap";
 import { getParts } from "../../../../observer/search/hit-parts";
 import { FIELD, type Fields } from "../../../../webview/panel/protocol/table";
-import { buildFieldCell, buildFieldCells, FieldColumns, formatCell, type RowFields } from "../../field-columns";
+import {
+  buildFieldCell,
+  buildFieldCells,
+  FieldColumns,
+  formatCell,
+  listFields,
+  type RowFields,
+} from "../../field-columns";
 import type { RowView, Table } from "../../kind";
 import { TableWriter, writeRows } from "../../table-writer";
 import { getChosenFields, listSearchedFields, PREFIX, readFields } from "../hit-fields";
@@ -50,7 +58,8 @@ export async function writeTableRows(
     // A text among numbers is often the bug that is looked for, so it has quotes.
     for (const { id, field = "" } of numeric) {
       const value = values[at]?.get(field)?.value;
-      if (typeof value === "string" && /^-?\d/.test(value)) cells[id] = buildFieldCell(`"${value}"`);
+      if (typeof value === "string" && /^-?\d/.test(value) && isStoredText(hit, field))
+        cells[id] = buildFieldCell(`"${value}"`);
     }
     return {
       id: hitId(hit),
@@ -72,6 +81,10 @@ export async function writeTableRows(
     missing: listProblems(snapshot, write),
   };
 }
+
+/** False for an ObjectId or a date, which a cell shows by its text too. */
+const isStoredText = (hit: SearchHit, field: string): boolean =>
+  typeof listFields(getParts(hit)?.value, PREFIX).get(field)?.value === "string";
 
 function selectColumns(
   snapshot: PlacesSnapshot,
