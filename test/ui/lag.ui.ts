@@ -83,7 +83,7 @@ describe("consumer lag in the workbench", () => {
     await table.focus();
     for (const key of ["Home", "ArrowDown", "Shift+F10"]) await table.press(key);
     await panel.frame.getByRole("menuitem", { name: "Skip Next Record…" }).press("Enter");
-    assert.match(await workbench.dialog("Skip Record"), /from 110 to 111/);
+    assert.match(await workbench.dialog("Skip Record"), /^Skip the record at offset 110 /);
     await workbench.dismiss("lag-ui-checkout continues at offset 111");
 
     const moved = table.getByRole("row").filter({ hasText: /111\s*2,000/ });

@@ -86,6 +86,7 @@ describe("“Copy To…” in the workbench", () => {
     await answer("Copy To: dev › hdfs", `/${TO}`);
     await confirmPlan("transfer-files");
     await workbench.dismiss("test.txt was");
+    await view.expand("dev", TO);
     await view.row("dev", TO, "test.txt");
     assert.equal(await dfs("-cat", `/${TO}/test.txt`), await dfs("-cat", "/user/hadoop/test/test.txt"));
   });
