@@ -424,4 +424,19 @@ describe("the page of a collection, in the single tree", () => {
     assert.deepEqual(await client.lrange("work", 0, -1), ["b", "twin", "c"]);
     await workbench.runCommand("View: Revert and Close Editor");
   });
+
+  it("asks in production, even if the question is turned off", async () => {
+    const connections = [{ system: "redis", url: server.url }];
+    await workbench.setUserSetting("clusterObserver.confirmCellEdits", false);
+    await workbench.setUserSetting("clusterObserver.profiles", [
+      { name: "shop", access: "edit", production: true, connections },
+    ]);
+    await client.hset("limits", "seats", "four");
+    await goTo("limits");
+    await cell("four").dblclick();
+    await panel.frame.locator("input.cell-editor").fill("five");
+    await workbench.page.keyboard.press("Enter");
+    assert.match(await workbench.dialog("Cancel"), /four → five/);
+    assert.equal(await client.hget("limits", "seats"), "four");
+  });
 });

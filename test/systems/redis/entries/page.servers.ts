@@ -10,8 +10,10 @@ import type { EntryQuery } from "../../../../src/features/entries/entry-list";
 import { FollowedEntries, type FollowObstacle } from "../../../../src/features/entries/followed-entries";
 import { saveCell } from "../../../../src/vscode/panels/entries/cell-edit";
 import { explainUnsaved } from "../../../../src/vscode/panels/entries/entry-fields";
-import { entryFrame } from "../../../../src/vscode/panels/entries/entry-frame";
+import { buildQuery, entryFrame } from "../../../../src/vscode/panels/entries/entry-frame";
 import { entryTable } from "../../../../src/vscode/panels/entries/entry-rows";
+import { readEntryCell } from "../../../../src/vscode/panels/entries/entry-values";
+import { filterByCell } from "../../../../src/vscode/panels/values/cell-filter";
 import { eventually } from "../../../support/eventually";
 import { ManualClock } from "../../../support/manual-clock";
 import { NEVER, say } from "../../../support/session";
@@ -206,6 +208,32 @@ describe("the page of a collection", () => {
       [true, true, true, false, false],
     );
   });
+
+  const [WANTED, OTHER] = ['{"id": 7, "name": "a*\\"b"}', '{"id": 77, "name": "ax\\"b"}'];
+  for (const [columns, ...commands] of [
+    ["name value field:id", ["HSET", "a", WANTED, "ab", OTHER]],
+    ["position value field:name", ["RPUSH", WANTED, OTHER]],
+    ["name", ["SADD", "a b", "a b c"]],
+    ["score name", ["ZADD", "524.8", "a", "-inf", "ab"]],
+    ["id time field:id", ["XADD", "1700000000000-0", "id", "77"], ["XADD", "1700000000250-0", "id", "7"]],
+  ] as const) {
+    it(`filters by the value of each cell after ${commands[0][0]}`, async () => {
+      for (const [name, ...values] of commands) await client.call(name, "k", ...values);
+      const all = (await open()).shown();
+      assert.equal(all.entries.length, 2);
+      for (const { rowId, id } of all.entries)
+        for (const column of columns.split(" ")) {
+          const cell = { row: { id: rowId, cells: {} }, column, value: await readEntryCell(all, rowId, column) };
+          const { filter = "" } = filterByCell(cell, { filtering: "find", columns: [] }, { filter: "" });
+          const query = buildQuery({ filter, facets: {}, intervalMs: 0, paused: false, utc: true }, "UTC");
+          assert.deepEqual(
+            (await open(query)).shown().entries.map((one) => one.id),
+            [id],
+            filter,
+          );
+        }
+    });
+  }
 
   it("offers to delete the matches only if it has all of them", async () => {
     await client.rpush("k", ...numbers(5_000).map((n) => `job${n}`));
