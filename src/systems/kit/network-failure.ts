@@ -128,7 +128,14 @@ export function requestFailure(
   const hasResponded = dialled.hasResponded || (!!dialled.fields.host && error instanceof Error && outages.has(error));
   if (fault === "refused" && hasResponded) {
     const what = text("{0} seems to have stopped: it refused the connection.", dialled.server);
-    return new Failure({ code: "refused", what, fix: WORKED_BEFORE });
+    const { host, map = "hostMap" } = dialled.fields;
+    // A mapped address is often a forwarded port, which can close while the server runs.
+    const forwarded = text(
+      "{0} The field “{1}” leads to this address, so check its port forward too.",
+      WORKED_BEFORE,
+      map,
+    );
+    return new Failure({ code: "refused", what, fix: host === map ? forwarded : WORKED_BEFORE });
   }
   const general = fault
     ? explainFault(fault, { ...dialled, hasResponded })
