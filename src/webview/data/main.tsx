@@ -1,12 +1,13 @@
 import { render } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { answerCommands } from "../shared/answer-commands";
-import { KeptContext, type KeptWidths } from "../shared/column-sizes";
+import { KeptContext } from "../shared/column-sizes";
 import { Skeleton } from "../shared/controls";
 import { type CountChoices, openGroup } from "../shared/count";
 import { GroupTable } from "../shared/group-table";
 import { useDetailsSide, useModelState } from "../shared/hooks";
 import { Icon } from "../shared/icons";
+import type { KeptWidths } from "../shared/kept-widths";
 import { ignoreLateFocus } from "../shared/late-focus";
 import { Menu, MenuContext, type MenuRequest } from "../shared/menu";
 import { Sash, type SashPositions } from "../shared/sash";

@@ -1,4 +1,4 @@
-import { toHeldKey } from "../shared/held-width";
+import { toHeldKey } from "../shared/kept-widths";
 import { cellText, type Line } from "./lines";
 import { type Cell, type Column, FIELD, type Row } from "./protocol/table";
 

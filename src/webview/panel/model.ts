@@ -1,5 +1,5 @@
-import type { KeptWidths } from "../shared/column-sizes";
 import type { CountChoices } from "../shared/count";
+import type { KeptWidths } from "../shared/kept-widths";
 import type { Line } from "./lines";
 import type { Choices, Content, Frame, FromPanel, SavedTab, Status, ToPanel } from "./protocol/messages";
 import type { SearchChoices } from "./protocol/search";

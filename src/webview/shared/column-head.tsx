@@ -1,7 +1,7 @@
 import { useRef } from "preact/hooks";
 import type { GridActions } from "./grid-actions";
-import { toHeldKey } from "./held-width";
 import { Icon } from "./icons";
+import { toHeldKey } from "./kept-widths";
 import { fill, visibleText } from "./text";
 
 interface ColumnHeadProps {

@@ -1,12 +1,6 @@
 import { createContext } from "preact";
 import { useContext, useState } from "preact/hooks";
-
-type Widths = readonly (readonly [column: string, pixels: number])[];
-
-/** The part of a page's state that has the widths that the user has set, by table. */
-export interface KeptWidths {
-  readonly widths?: Readonly<Record<string, Widths>>;
-}
+import type { KeptWidths, Widths } from "./kept-widths";
 
 /** The page's state, which survives a hidden tab and a reload. */
 export const KeptContext = createContext<
