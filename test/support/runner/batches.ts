@@ -1,6 +1,6 @@
 import type { SharedServer } from "../../../dev/servers/shared";
 import { OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
-import { type Need, sharedServersOf } from "./declaration";
+import { type Need, runsInGate, sharedServersOf, TEST_SETS, type TestSet } from "./declaration";
 import type { Job } from "./scheduler";
 import { type Stage, type TestFile, usesWorkbench } from "./selection";
 
@@ -15,7 +15,8 @@ export interface Batch extends Job {
   readonly cluster: ClusterName;
   readonly servers: readonly SharedServer[];
   readonly alone: boolean;
-  readonly core: boolean;
+  /** The smallest set that has one of the files. */
+  readonly set: TestSet;
   /** The estimated duration. */
   readonly seconds: number;
   /** The version of Node, if it is not that of the runner. */
@@ -64,6 +65,15 @@ export const FILE_SECONDS: Readonly<Record<string, number>> = {
   "test/host/logins.host.ts": 45,
   "test/package.test.ts": 20,
 };
+/**
+ * Long files of the gate, in the order of their start. The first two mostly wait, which costs nothing while other tests
+ * keep the cores busy. The last needs the shared servers for itself.
+ */
+export const EARLY_FILES: readonly string[] = [
+  "test/systems/kafka/edits/cut.servers.ts",
+  "test/features/lag/protocols.servers.ts",
+  "test/losses/losses.servers.ts",
+];
 /** A unit test is outside the core because it is slow. */
 const SLOW_UNIT_SECONDS = 7;
 const CHECK_SECONDS = 20;
@@ -71,28 +81,41 @@ const CHECK_SECONDS = 20;
 const MAX_BATCH_SECONDS = 100;
 
 /**
- * Groups files with the same servers, and returns the batches in the order in which they should start. The core comes
- * first, so that it finds the shared servers as it does in `npm test`.
+ * Groups files with the same servers, and returns the batches in the order in which they should start.
+ * @param first the paths of the files that start before all others, together with the checks
  */
 export function planBatches(
   files: readonly TestFile[],
   checks: readonly string[] = [],
   oldest: readonly TestFile[] = [],
+  first: ReadonlySet<string> = new Set(),
 ): Batch[] {
-  const onOldest = groupFiles(oldest).map((batch) => ({ ...batch, node: OLDEST_EDITOR_NODE }));
-  const batches = [...checks.map(checkBatch), ...onOldest, ...groupFiles(files)];
-  return batches.sort((a, b) => Number(b.core) - Number(a.core) || rank(a) - rank(b) || b.seconds - a.seconds);
+  const onOldest = groupFiles(oldest, first).map((batch) => ({ ...batch, node: OLDEST_EDITOR_NODE }));
+  const batches = [...checks.map(checkBatch), ...onOldest, ...groupFiles(files, first)];
+  const isFirst = ({ stage, paths }: Batch) =>
+    stage === "check" ? first.size > 0 : paths.some((path) => first.has(path));
+  return batches.sort(
+    (a, b) =>
+      Number(isFirst(b)) - Number(isFirst(a)) ||
+      rankEarly(a) - rankEarly(b) ||
+      TEST_SETS.indexOf(a.set) - TEST_SETS.indexOf(b.set) ||
+      rank(a) - rank(b) ||
+      b.seconds - a.seconds,
+  );
 }
 
 /** The name of a file's result. A file that runs on two versions of Node has two. */
-export const resultName = ({ node }: Batch, path: string): string => (node ? `${path} on Node ${node}` : path);
+export const resultName = ({ node }: Pick<Batch, "node">, path: string): string =>
+  node ? `${path} on Node ${node}` : path;
 
-function groupFiles(files: readonly TestFile[]): Batch[] {
+function groupFiles(files: readonly TestFile[], first: ReadonlySet<string>): Batch[] {
   const groups: { key: string; stage: Stage; members: TestFile[] }[] = [];
   for (const file of files) {
-    const key = `${file.core} ${batchKey(file)}`;
+    // Splitting these files would cost another window or other servers.
+    const sharesStart = usesWorkbench(file.stage) || file.reuse;
+    const key = [batchKey(file), ...(sharesStart ? [runsInGate(file)] : [file.set, first.has(file.path)])].join(" ");
     const fits = (members: readonly TestFile[]) =>
-      usesWorkbench(file.stage) || file.reuse || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
+      sharesStart || estimateSeconds([...members, file]) <= MAX_BATCH_SECONDS;
     const open = groups.find((group) => group.key === key && fits(group.members));
     if (open) open.members.push(file);
     else groups.push({ key, stage: file.stage, members: [file] });
@@ -113,7 +136,7 @@ function testBatch(stage: Stage, members: readonly TestFile[]): Batch {
     exclusive: usesWorkbench(stage) || members.some(({ exclusive }) => exclusive),
     weight: stage === "servers" ? CORE_WEIGHT / 2 : CORE_WEIGHT,
     alone: members.some(({ alone }) => alone),
-    core: members.every(({ core }) => core),
+    set: TEST_SETS.find((name) => members.some(({ set }) => set === name)) ?? "core",
     seconds: estimateSeconds(members),
   };
 }
@@ -123,14 +146,15 @@ function checkBatch(name: string): Batch {
 }
 
 function estimateSeconds(files: readonly TestFile[]): number {
-  const parts = files.flatMap(({ path, stage, needs, core }) => [
-    FILE_SECONDS[path] ?? (stage === "unit" && !core ? SLOW_UNIT_SECONDS : STAGE_SECONDS[stage]),
+  const parts = files.flatMap(({ path, stage, needs, set }) => [
+    FILE_SECONDS[path] ?? (stage === "unit" && set !== "core" ? SLOW_UNIT_SECONDS : STAGE_SECONDS[stage]),
     ...(stage === "servers" ? needs.map((need) => NEED_SECONDS[need] ?? 0) : []),
   ]);
   return parts.reduce((sum, seconds) => sum + seconds, 0);
 }
 
 function batchKey(file: TestFile): string {
+  if (EARLY_FILES.includes(file.path)) return file.path;
   // Starting an extension host takes longer than most of its suites.
   if (file.stage === "host") return file.stage;
   if (usesWorkbench(file.stage)) return `${file.stage} ${file.window ?? file.path}`;
@@ -139,8 +163,19 @@ function batchKey(file: TestFile): string {
   return [file.stage, file.alone, file.exclusive, ...sharedServersOf([file]), ...own].join(" ");
 }
 
+/**
+ * `EARLY_FILES` start before all else, except for the gate's few short files that compare a whole server. Those would
+ * otherwise see what the long files leave behind, which in `npm test` they never do.
+ */
+function rankEarly(batch: Batch): number {
+  const index = EARLY_FILES.findIndex((path) => batch.paths.includes(path));
+  if (index >= 0) return index;
+  return runsInGate(batch) && rank(batch) === 0 ? -1 : EARLY_FILES.length;
+}
+
 /** Exclusive batches form queues, which are the longest paths of a run. The others fill the time beside and after them. */
 function rank({ stage, locks, exclusive }: Batch): number {
-  if (!exclusive || locks.length === 0) return 2;
-  return stage === "servers" ? 0 : 1;
+  if (!exclusive || locks.length === 0) return 3;
+  // A window shows whole servers, so it comes before the host tests that write to them.
+  return stage === "servers" ? 0 : stage === "ui" ? 1 : 2;
 }

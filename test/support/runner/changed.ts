@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { posix, sep } from "node:path";
 import { filesEnding } from "../files";
+import type { TestSet } from "./declaration";
 
 /** The environment variable with the commit to compare with. */
 const BASE_VARIABLE = "CLUSTER_OBSERVER_TEST_BASE";
@@ -24,7 +25,7 @@ const SUITES: Readonly<Record<string, RegExp>> = {
 
 interface TestPath {
   readonly path: string;
-  readonly core: boolean;
+  readonly set: TestSet;
 }
 
 /** The paths that each file of `test/` and `dev/` imports, without their extensions. */
@@ -70,8 +71,8 @@ export function selectChanged<T extends TestPath>(
     ...(/^src\/(vscode|webview)\//.test(path) ? path.split("/").map((name) => `test/ui/${name}`) : []),
   ]);
   return all.filter(
-    ({ path, core }) =>
-      (core && posix.dirname(path) === "test") ||
+    ({ path, set }) =>
+      (set === "core" && posix.dirname(path) === "test") ||
       importers.has(removeExtension(path)) ||
       prefixes.some((prefix) => path.startsWith(prefix)),
   );

@@ -27,13 +27,17 @@ export const NEEDS = {
 } satisfies Record<string, readonly string[]>;
 export type Need = keyof typeof NEEDS;
 
+/** From the smallest run to the largest: `npm test` runs the core, `.ci/run` adds the gate, and `test:all` the rest. */
+export const TEST_SETS = ["core", "gate", "rest"] as const;
+export type TestSet = (typeof TEST_SETS)[number];
+
 /** The first line of a test file: `// @needs redis own:kafka conda? @core` */
 export interface Declaration {
   readonly needs: readonly Need[];
   /** Needs with a question mark: the file itself skips the tests that use them. */
   readonly optional: readonly Need[];
-  /** Whether `npm test` runs the file. */
-  readonly core: boolean;
+  /** From `@core` or `@gate`. A file with neither is in the rest. */
+  readonly set: TestSet;
   /** Whether nothing else may run at the same time. */
   readonly alone: boolean;
   /** Whether the file needs its shared servers for itself, because it compares or changes a whole server. */
@@ -44,7 +48,7 @@ export interface Declaration {
   readonly window?: string;
 }
 
-const KEYWORDS = ["nothing", "@core", "@alone", "@exclusive"];
+const KEYWORDS = ["nothing", "@core", "@gate", "@alone", "@exclusive"];
 const GROUP = /^@(window|reuse):[\w-]+$/;
 
 /** Returns undefined if the source has no declaration. Throws on an unknown word. */
@@ -58,17 +62,22 @@ export function parseDeclaration(path: string, source: string): Declaration | un
       `${path}: unknown word "${word}" after @needs. Use ${[...Object.keys(NEEDS), ...KEYWORDS, "@window:<name>", "@reuse:<name>"].join(", ")}.`,
     );
   };
+  const [set = "rest", other] = TEST_SETS.filter((name) => words.includes(`@${name}`));
+  if (other) throw new Error(`${path}: @${set} and @${other} exclude each other. The gate also runs the core.`);
   const findName = (prefix: string) => words.find((word) => word.startsWith(prefix))?.slice(prefix.length);
   return {
     needs: words.filter((word) => !KEYWORDS.includes(word) && !GROUP.test(word)).map(requireNeed),
     optional: words.filter((word) => word.endsWith("?")).map(requireNeed),
-    core: words.includes("@core"),
+    set,
     alone: words.includes("@alone"),
     exclusive: words.includes("@exclusive"),
     reuse: findName("@reuse:"),
     window: findName("@window:"),
   };
 }
+
+/** Whether `.ci/run` runs the file, which it also does with those of the core. */
+export const runsInGate = ({ set }: Pick<Declaration, "set">): boolean => set !== "rest";
 
 /** The shared servers that any of the files declares. */
 export const sharedServersOf = (files: readonly Declaration[]): SharedServer[] =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { setImmediate as tick } from "node:timers/promises";
-import { FILE_SECONDS, planBatches } from "./batches";
+import { EARLY_FILES, FILE_SECONDS, planBatches } from "./batches";
 import { type Problems, unmetResult } from "./requirements";
 import { failed, PASSED, skipped, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
@@ -15,6 +15,7 @@ describe("the test runner", () => {
   it("rejects a missing or misspelled declaration", () => {
     assert.throws(() => parseTestFile("ui", "a.ui.ts", "import 'a';"), /a\.ui\.ts does not declare its servers/);
     assert.throws(() => file("a", "reddis"), /a: unknown word "reddis"/);
+    assert.throws(() => file("a", "redis @gate @core"), /a: @core and @gate exclude each other/);
   });
 
   it("puts every file except the load test and the trials in exactly one of core and rest", () => {
@@ -33,10 +34,23 @@ describe("the test runner", () => {
     assert.throws(() => select(["server"], all), /Unknown stage server/);
   });
 
-  it("runs only the core's unit tests on the oldest Node, unless others are named", () => {
-    const all = [file("x/quick", "nothing @core", "unit"), file("x/slow", "nothing", "unit")];
-    assert.deepEqual(select(["all", "oldest"], all).oldest, [all[0]]);
-    assert.deepEqual(select(["oldest", "x/slow"], all).oldest, [all[1]]);
+  it("adds the gate to the core, and selects as the rest all that the core leaves out", () => {
+    const all = [file("a", "redis @core"), file("b", "redis @gate"), file("c", "redis")];
+    assert.deepEqual(select(["core"], all), { check: true, audit: false, files: [all[0]], oldest: [] });
+    assert.deepEqual(select(["gate"], all), { check: true, audit: false, files: all.slice(0, 2), oldest: [] });
+    assert.deepEqual(select(["rest"], all), { check: false, audit: true, files: all.slice(1), oldest: [] });
+  });
+
+  it("runs the unit tests of the core and the gate on the oldest Node, and others only if they are named", () => {
+    const all = ["@core", "@gate", ""].map((set, index) => file(`x/${index}`, `nothing ${set}`, "unit"));
+    assert.deepEqual(select(["gate", "oldest"], all), {
+      check: true,
+      audit: false,
+      files: [],
+      oldest: all.slice(0, 2),
+    });
+    assert.deepEqual(select(["all", "oldest"], all).oldest, all.slice(0, 2));
+    assert.deepEqual(select(["oldest", "x/2"], all).oldest, [all[2]]);
   });
 
   it("runs each file of a set once, on one Node or the other", () => {
@@ -57,8 +71,9 @@ describe("the test runner", () => {
   it("selects host tests for desktop VS Code, with servers only on Linux, and never none", () => {
     const all = [
       file("a", "redis @core", "host"),
-      file("b", "nothing @core", "host"),
+      file("b", "nothing @gate", "host"),
       file("c", "nothing @core", "ui"),
+      file("d", "nothing", "host"),
     ];
     assert.deepEqual(select(["desktop"], all, "linux").files, all.slice(0, 2));
     assert.deepEqual(select(["desktop"], all, "win32").files, [all[1]]);
@@ -68,7 +83,7 @@ describe("the test runner", () => {
   it("names only existing files in its estimates", () => {
     const paths = findTestFiles().map(({ path }) => path);
     assert.deepEqual(
-      Object.keys(FILE_SECONDS).filter((path) => !paths.includes(path)),
+      [...Object.keys(FILE_SECONDS), ...EARLY_FILES].filter((path) => !paths.includes(path)),
       [],
     );
   });
@@ -162,6 +177,50 @@ describe("the test runner", () => {
     assert.deepEqual(
       planBatches(files).map(({ paths }) => paths),
       [["core"], ["shares"], ["rest"]],
+    );
+  });
+
+  it("opens no second window, host or reused server for the gate's part of a group", () => {
+    const files = [
+      ...["@core", "@gate"].map((set) => file(`ui${set}`, `redis @window:core ${set}`, "ui")),
+      ...["@core", "@gate"].map((set) => file(`host${set}`, `redis ${set}`, "host")),
+      ...["@core", "@gate"].map((set) => file(`reuse${set}`, `own:mongodb @reuse:mongodb ${set}`)),
+    ];
+    assert.deepEqual(
+      planBatches(files).map(({ paths }) => `${paths}`),
+      ["ui@core,ui@gate", "host@core,host@gate", "reuse@core,reuse@gate"],
+    );
+  });
+
+  it("starts the long waiting files before the core, but after the files that compare a whole server", () => {
+    const cut = "test/systems/kafka/edits/cut.servers.ts";
+    const protocols = "test/features/lag/protocols.servers.ts";
+    const losses = "test/losses/losses.servers.ts";
+    const files = [
+      file("gate", "kafka @gate"),
+      file("core", "kafka @core"),
+      file(losses, "kafka @gate @exclusive"),
+      file(protocols, "kafka @gate"),
+      file(cut, "kafka @gate"),
+      file("whole", "kafka @gate @exclusive"),
+    ];
+    assert.deepEqual(
+      planBatches(files).map(({ paths }) => `${paths}`),
+      ["whole", cut, protocols, losses, "core", "gate"],
+    );
+  });
+
+  it("starts the checks and the changed files first, without splitting a window", () => {
+    const files = [
+      file("core", "redis @core"),
+      file("same", "redis"),
+      file("changed", "redis"),
+      file("same window", "redis @window:redis", "ui"),
+      file("changed window", "redis @window:redis", "ui"),
+    ];
+    assert.deepEqual(
+      planBatches(files, ["types"], [], new Set(["changed", "changed window"])).map(({ paths }) => `${paths}`),
+      ["types", "same window,changed window", "changed", "core", "same"],
     );
   });
 

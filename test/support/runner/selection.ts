@@ -2,13 +2,20 @@ import { readFileSync } from "node:fs";
 import { sep } from "node:path";
 import { filesEnding } from "../files";
 import { listChangedPaths, readImports, selectChanged } from "./changed";
-import { type Declaration, parseDeclaration } from "./declaration";
+import { type Declaration, parseDeclaration, runsInGate, type TestSet } from "./declaration";
 
 const STAGES = ["unit", "servers", "host", "ui", "faults", "load", "trial"] as const;
 export type Stage = (typeof STAGES)[number];
 /** Stages that take too long for CI. */
 const RUN_WHEN_NAMED: readonly Stage[] = ["load", "trial"];
-const NAMES: readonly string[] = ["core", "rest", "all", "changed", "check", "audit", "oldest", "desktop", ...STAGES];
+/** The sets that an argument selects. `rest` is all that `npm test` leaves out, so the two together are `all`. */
+const SETS_BY_NAME: Readonly<Record<string, readonly TestSet[]>> = {
+  core: ["core"],
+  gate: ["core", "gate"],
+  rest: ["gate", "rest"],
+  all: ["core", "gate", "rest"],
+};
+const NAMES = [...Object.keys(SETS_BY_NAME), "changed", "check", "audit", "oldest", "desktop", ...STAGES];
 
 export interface TestFile extends Declaration {
   /** Relative to the repository, with forward slashes. */
@@ -19,17 +26,17 @@ export interface TestFile extends Declaration {
 export interface Selection {
   /** Whether types and lint run. */
   readonly check: boolean;
-  /** Whether `npm audit` runs. A new advisory can fail it without any change, so it is not part of the core. */
+  /** Whether `npm audit` runs. A new advisory can fail it without any change, so it is not part of the gate. */
   readonly audit: boolean;
   readonly files: readonly TestFile[];
   /**
-   * The unit tests that run on the Node of the oldest supported VS Code: those of the core, or the named ones.
+   * The unit tests that run on the Node of the oldest supported VS Code: those of the core and the gate, or the named ones.
    * They are also in `files` only if the stage `unit` is named.
    */
   readonly oldest: readonly TestFile[];
 }
 
-const UNIT_DEFAULT: Declaration = { needs: [], optional: [], core: true, alone: false, exclusive: false };
+const UNIT_DEFAULT: Declaration = { needs: [], optional: [], set: "core", alone: false, exclusive: false };
 
 export const usesWorkbench = (stage: Stage | "check"): boolean =>
   stage === "host" || stage === "ui" || stage === "load";
@@ -70,13 +77,13 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   const unknown = names.find((name) => !NAMES.includes(name));
   if (unknown) throw new Error(`Unknown stage ${unknown}: there are ${NAMES.join(", ")}.`);
   if (names.length === 0) names.push(parts.length ? "all" : "core");
-  if (names.includes("all")) names.push("core", "rest");
+  const sets = names.flatMap((name) => SETS_BY_NAME[name] ?? []);
   const matching = all.filter(({ path }) => parts.length === 0 || parts.some((part) => path.includes(part)));
   const changed = names.includes("changed") ? selectChanged(listChangedPaths(), all, readImports()) : [];
   const oldest = matching.filter(
-    ({ stage, core }) => names.includes("oldest") && stage === "unit" && (core || parts.length > 0),
+    (file) => names.includes("oldest") && file.stage === "unit" && (runsInGate(file) || parts.length > 0),
   );
-  const isInSet = (file: TestFile) => names.includes(file.core ? "core" : "rest") || changed.includes(file);
+  const isInSet = (file: TestFile) => sets.includes(file.set) || changed.includes(file);
   const files = matching.filter(
     (file) =>
       names.includes(file.stage) ||
@@ -88,12 +95,13 @@ export function select(args: readonly string[], all: readonly TestFile[], platfo
   if (names.includes("desktop") && !files.some(({ stage }) => stage === "host")) {
     throw new Error("No test file runs in desktop VS Code on this system.");
   }
-  const hasWhole = (name: string) => names.includes(name) && parts.length === 0;
-  const check = names.includes("check") || hasWhole("core") || hasWhole("changed");
-  return { check, audit: names.includes("audit") || hasWhole("rest"), files, oldest };
+  const isWhole = parts.length === 0;
+  const check = names.includes("check") || (isWhole && (sets.includes("core") || names.includes("changed")));
+  return { check, audit: names.includes("audit") || (isWhole && sets.includes("rest")), files, oldest };
 }
 
-/** The host tests of the core. The server launchers are proven only on Linux, so elsewhere a file must need nothing. */
-function runsOnDesktop({ stage, core, needs }: TestFile, platform: string): boolean {
-  return stage === "host" && core && (platform === "linux" || needs.every((need) => need === "chromium"));
+/** The host tests of the core and the gate. The server launchers are proven only on Linux, so elsewhere a file must need nothing. */
+function runsOnDesktop(file: TestFile, platform: string): boolean {
+  const canRun = platform === "linux" || file.needs.every((need) => need === "chromium");
+  return file.stage === "host" && runsInGate(file) && canRun;
 }
