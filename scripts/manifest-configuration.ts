@@ -215,6 +215,8 @@ export function configuration(): Entry {
       "confirmCellEdits",
       { type: "boolean", scope: "application", default: true, markdownDescription: "%setting.confirmCellEdits%" },
     ],
+    // All workspaces share the copies, and none may delete those of the others.
+    ["undo.maxSize", { ...number("undo.maxSize", 512, 0, 65_536), scope: "application" }],
     ["hover", { type: "boolean", default: true, markdownDescription: "%setting.hover%" }],
     ["previewSize", number("previewSize", 1024, 16, 16_384)],
     [

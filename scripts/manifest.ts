@@ -98,6 +98,8 @@ const COMMANDS: Readonly<Record<string, string | undefined>> = {
   restoreCheckpoint: undefined,
   restoreAndRunAgain: undefined,
   deleteCheckpoints: undefined,
+  undoEdit: undefined,
+  deleteUndoCopies: undefined,
   compare: undefined,
   ...Object.fromEntries(SEARCH_JOB_IDS.map((id) => [id, undefined])),
   ...CONSOLE_COMMANDS,

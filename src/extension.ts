@@ -16,6 +16,7 @@ import { keyCommands } from "./vscode/commands/key-commands";
 import { openManual } from "./vscode/commands/open-manual";
 import { profileCommands } from "./vscode/commands/profile-commands";
 import { troubleCommands } from "./vscode/commands/show-trouble";
+import { undoCommands } from "./vscode/commands/undo-commands";
 import { rowCommands, setProfileContexts, titleCommands } from "./vscode/commands/view-commands";
 import { registerConsole } from "./vscode/console/console-loader";
 import { DataEditor } from "./vscode/data/data-editor";
@@ -23,6 +24,7 @@ import { DraftLoader } from "./vscode/drafts/draft-loader";
 import { EditRunner } from "./vscode/edits/edit-runner";
 import { Reports } from "./vscode/edits/reports";
 import { RunningEdits } from "./vscode/edits/running-edits";
+import { UndoCopies } from "./vscode/edits/undo-copies";
 import { createExports } from "./vscode/extension-api";
 import { favoriteCommands } from "./vscode/favorites/favorite-commands";
 import { Favorites } from "./vscode/favorites/favorites";
@@ -30,6 +32,7 @@ import { FavoritesView } from "./vscode/favorites/favorites-view";
 import { codeLinkCommands, registerNameHover } from "./vscode/links/code-links";
 import { linkCommands, registerLinks } from "./vscode/links/links";
 import { ClusterUriHandler } from "./vscode/links/uri-handler";
+import type { FeatureHost } from "./vscode/panels/context";
 import { FeatureLoader } from "./vscode/panels/feature-loader";
 import { registerDocuments } from "./vscode/register-documents";
 import { ChangesLoader } from "./vscode/runs/changes-loader";
@@ -62,17 +65,20 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
   };
   const reports = new Reports();
   const runningEdits = new RunningEdits(context.workspaceState, log);
+  const undoCopies = new UndoCopies(context, services);
   const editor = new EditRunner(
     services,
     reports,
     runningEdits,
+    undoCopies,
     (address) => viewAt(views, address, observer),
     (...draft) => drafts.open(...draft),
     async (queue): Promise<void> => (await features.load()).queues.showMessages(queue),
   );
   const drafts: DraftLoader = new DraftLoader(context, services, editor);
-  const features: FeatureLoader = new FeatureLoader({ extension: context, services, reveal, editor });
-  const changes = new ChangesLoader({ extension: context, services, reveal, editor }, reports, (places) => {
+  const host: FeatureHost = { extension: context, services, reveal, editor };
+  const features: FeatureLoader = new FeatureLoader(host);
+  const changes = new ChangesLoader(host, reports, (places) => {
     for (const view of views) view.tree.update(places);
   });
   const search = async (address: Address, wanted: string) => (await features.load()).search.open(address, wanted);
@@ -99,6 +105,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
     sent,
     reports,
     runningEdits,
+    ...undoCopies.start(),
     ...drafts.start(),
     ...views,
     registerBadges(services.badges),
@@ -133,6 +140,7 @@ export function activate(context: ExtensionContext): ClusterObserverApi {
       ...linkCommands(services, showAddress),
       ...codeLinkCommands(services, openAddress),
       ...editCommands(views, services, editor),
+      ...undoCommands(host, undoCopies, changes),
       ...transferCommands(views, { services, editor }),
       ...keyCommands(views, editor),
       ...drafts.commands(),

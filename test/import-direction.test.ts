@@ -91,6 +91,7 @@ const ORDERS: Record<string, FolderOrder> = {
       ["operations", "runs"],
       ["create-api.ts", "plain-host.ts", "transfer"],
       ["checkpoints", "exports"],
+      ["undo"],
     ],
   },
   "systems/redis": {

@@ -150,6 +150,9 @@ export const CONSOLES_FOLDER = "consoles";
 /** In the global storage folder: a folder for each checkpoint, as `observer/checkpoints/checkpoint.ts` declares it. */
 export const CHECKPOINTS_FOLDER = "checkpoints";
 
+/** In the global storage folder: a folder for each edit that can be undone, as `observer/undo/` writes it. */
+export const UNDO_FOLDER = "undo";
+
 /** In the global storage folder: starts the MCP server. Users have its path in the configuration of their agents. */
 export const LAUNCHER_FILES = { posix: "cluster-observer", windows: "cluster-observer.cjs" } as const;
 

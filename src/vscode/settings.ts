@@ -4,6 +4,7 @@ import { type FeatureWith, type Interval, MAX_SECONDS } from "../features/featur
 export const SECTION = "clusterObserver";
 export const LIVE_TREES = "liveTrees";
 const CONFIRM_CELL_EDITS = "confirmCellEdits";
+export const UNDO_SIZE = "undo.maxSize";
 export const MARK_ON_DEBUG = "changes.markOnDebug";
 export const CHECKPOINT_BEFORE_FIRST_RUN = "changes.checkpointBeforeFirstRun";
 export const EXCLUDED_PLACES = "changes.exclude";
@@ -27,6 +28,8 @@ export const settings = {
   /** False: a routine edit of one cell is not confirmed. Only the user's own settings can say so. */
   confirmsCellEdits: (): boolean =>
     workspace.getConfiguration(SECTION).inspect(CONFIRM_CELL_EDITS)?.globalValue !== false,
+  /** The bytes that the copies for Undo may take together. */
+  undoSize: (): number => clamp(read(UNDO_SIZE, 512), 0, 65_536) * 1024 * 1024,
   /** true: strings in code that are known names have a hover */
   hover: (): boolean => read<boolean>("hover", true),
   /** bytes of one part of a document */
@@ -46,6 +49,10 @@ export const settings = {
   of: <T extends string | number | boolean>(system: string, name: string, fallback: T): T =>
     read(`${system}.${name}`, fallback),
 };
+
+/** Tells this workspace's files in the global storage from those of others. All windows without a folder share one ID. */
+export const getWorkspaceId = (): string =>
+  (workspace.workspaceFile ?? workspace.workspaceFolders?.[0]?.uri)?.toString() ?? "";
 
 /** Writes a setting of the workspace, or without one the user's. */
 export async function saveProjectSetting(name: string, value: unknown): Promise<void> {

@@ -4,6 +4,7 @@ import type { Text } from "../text";
 import type { MatchEdit, MatchTest } from "./match-edits";
 import type { RestoreComparison, RestoreInput } from "./restore";
 import type { ImportInput, ImportOptions } from "./transfer";
+import type { SavedEdit, UndoCopy, UndoNeed } from "./undo";
 
 /**
  * The declaration of an edit, which is known before a session is open. Its palette command, its entry in the rows' menu
@@ -63,6 +64,13 @@ export interface EditSource {
   import?(target: Address, input: ImportInput, options: ImportOptions, signal: AbortSignal): Promise<EditPlan>;
   /** The edits with `onMatches`, such that testing an item and changing it are one atomic step. */
   ifMatching?(test: MatchTest): EditSource;
+  /**
+   * Plans to take back the edit that has written a copy. It never overwrites what was written since. Its outcome warns of
+   * each part that it left, and it notes what it has done, so that another attempt repeats nothing. Rejects with "changed"
+   * if nothing can be taken back.
+   * @param at the first target of that edit
+   */
+  planUndo?(at: Address, saved: SavedEdit, signal: AbortSignal): Promise<EditPlan>;
   /** Present in a system that has checkpoints. */
   readonly restore?: RestoreSource;
   /** The JSON with comments that an edit with `inEditor` starts from. */
@@ -140,6 +148,8 @@ export type Loss =
       readonly what: readonly [Text, ...Text[]];
       /** True: only the old value of what is written is lost, so a line such as “a → b” says it all. */
       readonly isOldValue?: boolean;
+      /** True: the question says all of this, so the confirmation does not repeat it. */
+      readonly isObvious?: boolean;
     }
   | { readonly kind: "unknown"; readonly what: Text; readonly why: Text };
 
@@ -177,8 +187,13 @@ export interface EditPlan {
   readonly button: Text;
   /** true: an edit that only reads needs confirmation nevertheless, because it would replace a local file */
   readonly asks?: boolean;
-  /** True: its outcome will have an `undo`. */
-  readonly hasUndo?: boolean;
+  /** Absent if the edit destroys nothing, or its system has no Undo. */
+  readonly undo?: UndoNeed;
+  /**
+   * The identity of the server that the plan was made for, if the server tells one. If another one responds to `apply`,
+   * that rejects with a `ServerChanged`.
+   */
+  readonly server?: string;
   /** true: an import skips items that `replace` would overwrite */
   readonly skipsExisting?: boolean;
   /** a list that “Show Details” opens as a document: the matching keys, the new offsets */
@@ -193,20 +208,20 @@ export interface EditPlan {
   /**
    * Runs the edit, at most once. Each server call has a deadline, but the edit as a whole has none: it ends when it is
    * done or when `signal` is aborted. Rejects only if the server confirmed no change; a failure half-way is part of the
-   * outcome.
+   * outcome. With a `copy`, the edit saves there what its undo needs.
    */
-  readonly apply: (progress: (step: EditStep) => void, signal: AbortSignal) => Promise<AppliedEdit>;
+  readonly apply: (progress: (step: EditStep) => void, signal: AbortSignal, copy?: UndoCopy) => Promise<AppliedEdit>;
 }
 
 export interface AppliedEdit extends EditOutcome {
   /** a plan for the remaining work, which repeats nothing that is done */
   readonly rest?: EditPlan;
-  /**
-   * A plan that takes the edit back. It rejects with "changed" if the data is no longer as the edit left it, and may
-   * therefore be applied again after a failure.
-   */
-  readonly undo?: EditPlan;
+  /** The observer adds it if the edit has kept a copy. */
+  readonly undo?: PlanUndo;
 }
+
+/** Plans to take one edit back: see `EditSource.planUndo`. */
+export type PlanUndo = (signal: AbortSignal) => Promise<EditPlan>;
 
 export interface EditStep {
   readonly text: Text;

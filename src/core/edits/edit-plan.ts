@@ -1,7 +1,7 @@
 import { clip } from "../bytes";
 import type { EditOutcome, EditPlan, Loss, ValuePreview } from "../contract/edit";
 import type { RestoreWarning } from "../contract/restore";
-import { count, inEnglish, plural, type Text, text } from "../text";
+import { count, inEnglish, joinSentences, plural, type Text, text } from "../text";
 import type { MessageLayout } from "../wording/message-layout";
 
 export const NO_LOSS: Loss = { kind: "nothing" };
@@ -15,6 +15,9 @@ export function knownLoss(...what: readonly Text[]): Loss {
 }
 
 export const oldValueLoss = (what: Text): Loss => ({ kind: "known", what: [what], isOldValue: true });
+
+/** For an edit whose question already says what is lost. */
+export const obviousLoss = (what: Text): Loss => ({ kind: "known", what: [what], isObvious: true });
 
 const losesOnlyOldValue = (loss: Loss): boolean => loss.kind === "known" && loss.isOldValue === true;
 
@@ -44,14 +47,18 @@ const MAX_PREVIEW_CHARACTERS = 300;
 const MAX_PREVIEWS = 5;
 const MAX_NAME_CHARACTERS = 80;
 
-type PlanEffects = Pick<EditPlan, "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail" | "review">;
+type PlanEffects = Pick<
+  EditPlan,
+  "undo" | "summary" | "destroys" | "sideEffects" | "writes" | "warnings" | "detail" | "review"
+>;
 
-/** The lines of a confirmation below its question: what the action does, and then the most serious first. */
+/** The lines of a confirmation below its question: that there is no undo, what the action does, and then the most serious first. */
 export function layOutPlan(plan: PlanEffects): Required<MessageLayout> {
-  const { summary, destroys, sideEffects, writes, warnings = [], detail, review } = plan;
+  const { undo, summary, destroys, sideEffects, writes, warnings = [], detail, review } = plan;
   const previews = writes.flatMap((value) => previewLines(value, MAX_PREVIEW_CHARACTERS, writes.length === 1));
   const isLossShown = losesOnlyOldValue(destroys) && writes.some(({ changes }) => changes?.length);
   const lines = [
+    ...(undo?.kind === "none" ? [joinSentences(text("This cannot be undone."), undo.why)] : []),
     ...(summary ? [summary] : []),
     // That nothing is lost must not precede a side effect, which may be just as permanent.
     ...(destroys.kind === "nothing"
@@ -111,7 +118,7 @@ function lossLines(loss: Loss): readonly Text[] {
     case "nothing":
       return loss.isObvious ? [] : [text("Nothing is deleted or overwritten.")];
     case "known":
-      return loss.what;
+      return loss.isObvious ? [] : loss.what;
     case "unknown":
       return [loss.what, text("The amount of data lost is unknown. {0}", loss.why)];
   }

@@ -1,9 +1,15 @@
-import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
+import type { AppliedEdit, PlanUndo } from "../../core/contract/edit";
 import { asFailure, hasCode } from "../../core/failure";
 import type { Text } from "../../core/text";
 
-/** Each holds an old and a new value in memory. */
+/** In a production profile, each holds an old and a new value in memory. */
 const MAX_UNDOS = 20;
+
+interface UndoableEdit {
+  /** What the edit did. */
+  readonly done: Text | undefined;
+  readonly undo: PlanUndo;
+}
 
 /** The edits of one page that can be undone, newest first. */
 export class EditHistory {
@@ -11,10 +17,10 @@ export class EditHistory {
   last: Text | undefined;
   /** True if `last` is about the edit that `undo` takes back, and not about a later one. */
   undoesLast = false;
-  private undos: readonly EditPlan[] = [];
+  private undos: readonly UndoableEdit[] = [];
   private isUndoing = false;
 
-  get next(): EditPlan | undefined {
+  get next(): UndoableEdit | undefined {
     return this.undos[0];
   }
 
@@ -22,21 +28,21 @@ export class EditHistory {
   add({ done, undo }: AppliedEdit): void {
     this.last = done[0];
     this.undoesLast = true;
-    this.undos = undo ? [undo, ...this.undos].slice(0, MAX_UNDOS) : [];
+    this.undos = undo ? [{ done: done[0], undo }, ...this.undos].slice(0, MAX_UNDOS) : [];
   }
 
   /** An undo stays for another attempt unless it was applied, or the data has changed. */
-  async undo(apply: (plan: EditPlan) => Promise<AppliedEdit | undefined>): Promise<void> {
-    const plan = this.next;
-    if (!plan || this.isUndoing) return;
+  async undo(apply: (undo: PlanUndo) => Promise<AppliedEdit | undefined>): Promise<void> {
+    const edit = this.next;
+    if (!edit || this.isUndoing) return;
     const drop = (last: Text | undefined) => {
-      this.undos = this.undos.filter((one) => one !== plan);
+      this.undos = this.undos.filter((one) => one !== edit);
       this.last = last;
       this.undoesLast = false;
     };
     this.isUndoing = true;
     try {
-      const outcome = await apply(plan);
+      const outcome = await apply(edit.undo);
       if (outcome) drop(outcome.done[0]);
     } catch (error) {
       if (hasCode(error, "changed")) drop(asFailure(error).what);

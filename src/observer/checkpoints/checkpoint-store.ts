@@ -154,7 +154,8 @@ export class CheckpointStore {
       if (id !== getRestoreId(kept)) for (const { folder } of copies) await this.delete(folder);
   }
 
-  private async listUndoCopies(): Promise<readonly Checkpoint[]> {
+  /** Those of this workspace, the newest first. */
+  async listUndoCopies(): Promise<readonly Checkpoint[]> {
     return (await this.list()).checkpoints.filter((one) => one.isUndo && this.isOwn(one));
   }
 

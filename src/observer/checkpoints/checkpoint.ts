@@ -104,7 +104,11 @@ function listEntries(value: unknown): readonly string[] {
   return value ? [String(value)] : [];
 }
 
-export function hasSameServer(observer: Observer, { places, server, mapping }: CheckpointPart): boolean {
+/** Whether the connection of a place still has the route that `digestRoute` has recorded. */
+export function hasSameServer(
+  observer: Observer,
+  { places, server, mapping }: Pick<CheckpointPart, "places" | "server" | "mapping">,
+): boolean {
   const now = digestRoute(observer, places[0]);
   return server === now.server && (mapping ?? now.mapping) === now.mapping;
 }

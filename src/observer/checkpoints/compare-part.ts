@@ -2,9 +2,9 @@ import type { RestorePlan } from "../../core/contract/edit";
 import type { RestoreComparison, RestoreInput } from "../../core/contract/restore";
 import type { ImportInput } from "../../core/contract/transfer";
 import type { RestoreGroups } from "../../core/edits/restore-groups";
+import { ServerChanged } from "../../core/edits/server-changed";
 import { Failure, formatReason, hasCode, isFailure } from "../../core/failure";
 import { text } from "../../core/text";
-import { serverChanged } from "../../systems/kit/edits";
 import { guardApply, requireEditable } from "../edits/plan-edit";
 import { openImportFile } from "../transfer/import-file";
 import type { CheckpointPart } from "./checkpoint";
@@ -30,7 +30,7 @@ export type CompareOptions = Pick<RestoreInput, "skipsNewRecords" | "restoredAt"
 /** Exports the present state of a part. Rejects if another server than the accepted one responds. */
 export async function exportCurrent(call: CheckpointCall, part: RestorePart, file: string): Promise<CheckpointPart> {
   const current = await exportPart(call, part.places, file);
-  if (current.identity !== part.identity) throw serverChanged();
+  if (current.identity !== part.identity) throw new ServerChanged();
   return current;
 }
 

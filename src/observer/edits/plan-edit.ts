@@ -40,17 +40,16 @@ export function guardApply(
   planned: Connection,
   apply: EditPlan["apply"],
 ): EditPlan["apply"] {
-  return async (progress, signal) => {
+  return async (progress, signal, copy) => {
     if (requireEditable(sessions, at) !== planned) throw profileChanged(planned.profile.name);
-    const outcome = await apply(progress, signal).catch((error: unknown) => {
+    const outcome = await apply(progress, signal, copy).catch((error: unknown) => {
       // A changed profile closes its session, which an edit that waits takes for a fault of the server.
       const wasClosed = isUnanswered(error) && !(isFailure(error) && error.unconfirmed);
       if (wasClosed && sessions.connection(at) !== planned) throw profileChanged(planned.profile.name);
       return unconfirmedOutcome(error, at);
     });
-    const { rest, undo } = outcome;
-    const guard = (plan: EditPlan) => guardPlan(sessions, at, planned, plan);
-    return { ...outcome, ...(rest && { rest: guard(rest) }), ...(undo && { undo: guard(undo) }) };
+    const { rest } = outcome;
+    return { ...outcome, ...(rest && { rest: guardPlan(sessions, at, planned, rest) }) };
   };
 }
 

@@ -21,15 +21,23 @@ export async function exportToFile(
       why: verbatim(errorMessage(error)),
     });
   };
+  return writePrivateFile(path, (write) => exportItems(observer, selection, { write, progress }, signal), unwritable);
+}
+
+/** The file appears only when `fill` has resolved and all is on disk. @param unwritable throws for an error of the file */
+export async function writePrivateFile<T>(
+  path: string,
+  fill: (write: ExportOutput["write"]) => Promise<T>,
+  unwritable: (error: unknown) => never,
+): Promise<T> {
   const draft = `${path}.${randomUUID().slice(0, 8)}.part`;
   const file = await open(draft, "wx", 0o600).catch(unwritable);
   try {
-    const write = (bytes: Uint8Array) => file.appendFile(bytes).catch(unwritable);
-    const coverage = await exportItems(observer, selection, { write, progress }, signal);
+    const result = await fill((bytes) => file.appendFile(bytes).catch(unwritable));
     await file.sync().catch(unwritable);
     await file.close();
     await rename(draft, path).catch(unwritable);
-    return coverage;
+    return result;
   } finally {
     await file.close();
     await rm(draft, { force: true });

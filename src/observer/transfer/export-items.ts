@@ -2,7 +2,7 @@ import type { Address } from "../../core/address";
 import type { Coverage, Gap } from "../../core/contract/coverage";
 import type { EditStep } from "../../core/contract/edit";
 import type { SearchHit, SearchRequest } from "../../core/contract/search";
-import type { ExportRequest } from "../../core/contract/transfer";
+import type { ExportPage, ExportRequest, ExportSummary } from "../../core/contract/transfer";
 import { addCoverage, coverageOf, gapText, mergeGaps } from "../../core/coverage";
 import { throwIfAborted } from "../../core/deadline";
 import { Failure } from "../../core/failure";
@@ -41,7 +41,7 @@ export async function findTrace(observer: Observer, place: Address, signal: Abor
 export async function exportItems(
   observer: Observer,
   selection: Selection,
-  { write, progress }: ExportOutput,
+  output: ExportOutput,
   signal: AbortSignal,
 ): Promise<Coverage> {
   const { places, search, isCheckpoint, allowTrace } = selection;
@@ -50,11 +50,26 @@ export async function exportItems(
   if (why) throw new Failure({ code: "forbidden", what: text("Nothing was exported."), why });
   const searchGaps: Gap[] = [];
   const hits = search ? findHits(observer, places, search, searchGaps, signal) : selection.hits;
+  async function* readPages(): AsyncGenerator<ExportPage> {
+    yield* source.read({ places, hits, isCheckpoint }, signal);
+    if (searchGaps.length) yield { lines: [], items: 0, gaps: searchGaps };
+  }
+  const system = observer.connection(places[0])?.system ?? "";
+  return writeExport({ system, isCheckpoint }, readPages(), output, signal);
+}
+
+/** Writes pages between the first and the last line of an export. */
+export async function writeExport(
+  { system, isCheckpoint }: Pick<ExportSummary, "system"> & Pick<ExportRequest, "isCheckpoint">,
+  pages: AsyncIterable<ExportPage>,
+  { write, progress }: ExportOutput,
+  signal: AbortSignal,
+): Promise<Coverage> {
   const writer = new JsonWriter();
-  writer.writeLine(buildHeader(observer.connection(places[0])?.system ?? "", isCheckpoint));
+  writer.writeLine(buildHeader(system, isCheckpoint));
   let coverage: Coverage | undefined;
   try {
-    for await (const { lines, items, of, gaps = [] } of source.read({ places, hits, isCheckpoint }, signal)) {
+    for await (const { lines, items, of, gaps = [] } of pages) {
       for (const line of lines)
         if (typeof line === "string") writer.writeText(`${line}\n`);
         else if (line instanceof Uint8Array) writer.writeRaw(line);
@@ -73,7 +88,7 @@ export async function exportItems(
     if (coverage) await write(writer.take()).catch(() => {});
     throw error;
   }
-  const all = { read: coverage?.read ?? 0, gaps: mergeGaps([...(coverage?.gaps ?? []), ...searchGaps]) };
+  const all = { read: coverage?.read ?? 0, gaps: mergeGaps(coverage?.gaps ?? []) };
   writer.writeLine(buildTrailer(all.read, all.gaps.slice(0, MAX_LISTED_GAPS).map(gapText).map(inEnglish)));
   await write(writer.take());
   return all;

@@ -15,8 +15,11 @@ import type {
 import type { RestoreComparison, RestoreInput } from "../../core/contract/restore";
 import type { Access } from "../../core/contract/system";
 import type { ImportInput, ImportOptions } from "../../core/contract/transfer";
+import type { SavedEdit, UndoCopy } from "../../core/contract/undo";
 import { TimeSlice } from "../../core/deadline";
 import { reviewChanges } from "../../core/edits/edit-plan";
+import { ServerChanged } from "../../core/edits/server-changed";
+import { CopyFailure, noUndo } from "../../core/edits/undo";
 import { Failure, type FailureCode, isFailure, isOutcomeUnknown, isUnanswered } from "../../core/failure";
 import { type Argument, count, type Text, text } from "../../core/text";
 import { UNDECODED } from "./decoded-value";
@@ -33,7 +36,7 @@ export interface EditKind<Context> {
 }
 
 /** A plan that holds no connection: `run` gets a new context when the plan is applied. */
-export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes"> {
+export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes" | "server"> {
   /**
    * The values to write. Bytes are read back before the plan is shown; a ready preview is for a value that no rule or
    * schema applies to.
@@ -41,8 +44,11 @@ export interface EditDraft<Context> extends Omit<EditPlan, "apply" | "writes"> {
   readonly writes: readonly (WrittenBytes | ValuePreview)[];
   /** further bytes whose format is compared like that of `writes`, without a preview: names of fields, for example */
   readonly compared?: readonly ComparedBytes[];
-  /** Applies the edit. Rejects only if no change was confirmed by the server. */
-  run(context: Context, progress: (step: EditStep) => void): Promise<DraftOutcome<Context>>;
+  /**
+   * Applies the edit. Rejects only if no change was confirmed by the server.
+   * @param copy gets what `undo` has announced; absent if the edit goes without Undo
+   */
+  run(context: Context, progress: (step: EditStep) => void, copy?: UndoCopy): Promise<DraftOutcome<Context>>;
 }
 
 /** A draft whose values have been read back. */
@@ -51,8 +57,6 @@ export type CheckedDraft<Context> = Omit<EditDraft<Context>, "writes" | "compare
 export interface DraftOutcome<Context> extends EditOutcome {
   /** The plan for the remaining work. It holds only previews, so that a failed read-back cannot hide what was done. */
   readonly rest?: CheckedDraft<Context>;
-  /** See `AppliedEdit.undo`. */
-  readonly undo?: CheckedDraft<Context>;
 }
 
 /** The list behind “Show Details”, one line per item; undefined if there is only one line. */
@@ -83,6 +87,10 @@ export interface EditSourceOptions<Context> {
   readonly kinds: Readonly<Record<string, EditKind<Context>>>;
   /** Opens a context, runs the edit, and closes the context. Only `apply` may change something. */
   withContext<T>(use: EditUse, signal: AbortSignal, run: (context: Context) => Promise<T>): Promise<T>;
+  /** What the server calls itself, for `EditPlan.server`. Undefined if it does not tell this user. */
+  identify?(context: Context): Promise<string | undefined>;
+  /** See `EditSource.planUndo`. The `run` of its draft gets the same copy, to note what it has done. */
+  readonly undo?: (context: Context, at: Address, saved: SavedEdit) => Promise<EditDraft<Context>>;
   /** Discards cached information about changed nodes. */
   forget?(changed: readonly Address[]): void;
   /** Plans the saving of a document, if the system supports that. */
@@ -123,9 +131,14 @@ export interface EditUse {
   readonly reads: boolean;
 }
 
+/** Where a plan may be applied. */
+interface PlannedFor<Context> extends Pick<EditUse, "reads">, Pick<EditSourceOptions<Context>, "identify"> {
+  readonly server: string | undefined;
+}
+
 export function editSource<Context>(options: EditSourceOptions<Context>): EditSource {
   const { system, access, decoder = UNDECODED, edits, kinds, withContext, forget, save, editor } = options;
-  const { import: draftImport, restore } = options;
+  const { import: draftImport, restore, identify, undo } = options;
 
   const find = (id: string) => {
     const reads = edits.some((edit) => edit.id === id && edit.reads === true);
@@ -135,35 +148,43 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     throw new Failure({ code: "unsupported", what: text("{0} has no edit “{1}”.", system, id) });
   };
 
-  const toApply = (run: EditDraft<Context>["run"], reads = false, mayRetry = false): EditPlan["apply"] => {
+  const toApply = (run: EditDraft<Context>["run"], target: PlannedFor<Context>): EditPlan["apply"] => {
+    const { reads, server } = target;
     let begun = false;
-    return async (progress, signal) => {
+    return async (progress, signal, copy) => {
       if (begun) throw new Failure({ code: "invalid", what: text("This has already been done.") });
       begun = true;
-      const { rest, undo, ...outcome } = await withContext({ step: "apply", reads }, signal, (context) =>
-        run(context, progress),
+      const applied = await withContext({ step: "apply", reads }, signal, async (context) =>
+        // The connection that writes may be a new one, which a tunnel may have led elsewhere.
+        (await target.identify?.(context)) === server ? run(context, progress, copy) : undefined,
       ).catch((error: unknown) => {
-        begun = !mayRetry;
+        // The user may go on without the copy.
+        begun = !(error instanceof CopyFailure);
         throw error;
       });
+      if (!applied) throw new ServerChanged();
+      const { rest, ...outcome } = applied;
       forget?.(outcome.changed);
-      return {
-        ...outcome,
-        ...(rest && { rest: toPlan(rest, reads) }),
-        ...(undo && { undo: toPlan(undo, reads, true) }),
-      };
+      return { ...outcome, ...(rest && { rest: toPlan(rest, target) }) };
     };
   };
 
-  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, reads: boolean, mayRetry = false): EditPlan => ({
+  const toPlan = ({ run, ...plan }: CheckedDraft<Context>, target: PlannedFor<Context>): EditPlan => ({
     ...plan,
-    apply: toApply(run, reads, mayRetry),
+    ...(target.server !== undefined && { server: target.server }),
+    apply: toApply(run, target),
   });
 
   type Planner = (context: Context) => Promise<EditDraft<Context>>;
 
   const checkedPlan = async (reads: boolean, signal: AbortSignal, plan: Planner): Promise<EditPlan> => {
-    const { compared = [], ...draft } = await withContext({ step: "plan", reads }, signal, plan);
+    const check = reads ? undefined : identify;
+    // The identity comes first. If the server changes during the plan, `apply` then notices that.
+    const [server, { compared = [], ...draft }] = await withContext(
+      { step: "plan", reads },
+      signal,
+      async (context) => [await check?.(context), await plan(context)] as const,
+    );
     const writes: ValuePreview[] = [];
     const slice = new TimeSlice();
     for (const value of draft.writes) {
@@ -175,14 +196,20 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     const review = draft.review ?? reviewChanges(writes);
     return toPlan(
       { ...draft, ...(review && { review }), writes, sideEffects: [...warnings, ...draft.sideEffects] },
-      reads,
+      { reads, server, identify: check },
     );
   };
+
+  /** Where most edits can be undone, a user expects that of all, unless the plan says otherwise. */
+  const declareUndo = (draft: EditDraft<Context>): EditDraft<Context> =>
+    undo && !draft.undo && draft.destroys.kind !== "nothing"
+      ? { ...draft, undo: noUndo(text("No copy is kept for this kind of edit.")) }
+      : draft;
 
   /** Plans a change that has no form, such as saving a document. */
   const planChange = async (signal: AbortSignal, plan: Planner) => {
     assertMayEdit(access, system);
-    return checkedPlan(false, signal, plan);
+    return checkedPlan(false, signal, (context) => plan(context).then(declareUndo));
   };
 
   const prepare = async <T>(signal: AbortSignal, run: (context: Context) => Promise<T>): Promise<T> => {
@@ -198,7 +225,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
 
     async plan(id, targets, answers, signal) {
       const { kind, reads } = find(id);
-      return checkedPlan(reads, signal, (context) => kind.draft(context, targets, answers));
+      return checkedPlan(reads, signal, (context) => kind.draft(context, targets, answers).then(declareUndo));
     },
 
     ...(save && {
@@ -209,6 +236,12 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
       import: (target, input, chosen, signal) =>
         planChange(signal, (context) => draftImport(context, target, input, chosen)),
     }),
+    ...(undo && {
+      async planUndo(at, saved, signal) {
+        assertMayEdit(access, system);
+        return checkedPlan(false, signal, (context) => undo(context, at, saved));
+      },
+    }),
     ...(restore && {
       restore: {
         // A read-only profile can save checkpoints, which record the identity.
@@ -217,12 +250,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
         async plan(input, signal) {
           const { identifyServer, draftRestore } = await restore();
           const { run, ...plan } = await prepare(signal, (context) => draftRestore(context, input));
-          const apply = toApply(async (context, progress) => {
-            // The connection that writes is a new one, which a tunnel may have led elsewhere.
-            if ((await identifyServer(context)) !== input.identity) throw serverChanged();
-            return run(context, progress);
-          });
-          return { ...plan, apply };
+          return { ...plan, apply: toApply(run, { reads: false, server: input.identity, identify: identifyServer }) };
         },
       },
     }),
@@ -232,13 +260,6 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     }),
   };
 }
-
-export const serverChanged = (): Failure =>
-  new Failure({
-    code: "changed",
-    what: text("Another server now responds at this address, or it was restarted, so nothing was written to it."),
-    fix: text("Start again to see a new plan."),
-  });
 
 function assertMayEdit(access: Access, system: string): void {
   if (access === "edit") return;

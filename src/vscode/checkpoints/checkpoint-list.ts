@@ -1,13 +1,21 @@
-import { l10n, type QuickPickItem, window } from "vscode";
+import { join } from "node:path";
+import { type ExtensionContext, l10n, type QuickPickItem, window, workspace } from "vscode";
+import { CHECKPOINTS_FOLDER } from "../../connections/stored";
 import { age, plural, size, text, time, verbatim } from "../../core/text";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isPartial, listPlaces } from "../../observer/checkpoints/checkpoint";
-import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
+import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
 import { pickOne } from "../command-kit/command";
 import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import { confirm, inform } from "../notifications";
-import { CHECKPOINT_BEFORE_FIRST_RUN, saveProjectSetting, settings } from "../settings";
+import { CHECKPOINT_BEFORE_FIRST_RUN, getWorkspaceId, saveProjectSetting, settings } from "../settings";
+
+export const openCheckpointStore = ({ globalStorageUri }: ExtensionContext): CheckpointStore =>
+  new CheckpointStore(join(globalStorageUri.fsPath, CHECKPOINTS_FOLDER), {
+    id: getWorkspaceId(),
+    name: workspace.name ?? "",
+  });
 
 /** Says that there is none, and offers the setting that saves one. */
 async function offerFirstCheckpoint(): Promise<void> {

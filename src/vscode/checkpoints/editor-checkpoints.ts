@@ -1,13 +1,11 @@
-import { join } from "node:path";
-import { l10n, workspace } from "vscode";
-import { CHECKPOINTS_FOLDER } from "../../connections/stored";
+import { l10n } from "vscode";
 import { type Address, root } from "../../core/address";
 import { Failure } from "../../core/failure";
 import { type Text, text, verbatim } from "../../core/text";
 import { listMarkedPlaces } from "../../observer/changes/marked-places";
 import { formatPlaces } from "../../observer/changes/place-names";
 import { type Checkpoint, isCovered, listPlaces, refuseProduction } from "../../observer/checkpoints/checkpoint";
-import { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
+import type { CheckpointStore } from "../../observer/checkpoints/checkpoint-store";
 import { hasCheckpoints, noCheckpoints } from "../../observer/checkpoints/offers";
 import { describeGaps } from "../../observer/checkpoints/restore-texts";
 import { findCheckpoint, saveCheckpoint } from "../../observer/checkpoints/save-checkpoint";
@@ -18,7 +16,7 @@ import { confirm, confirmDone, inform } from "../notifications";
 import { pickMarkedPlaces } from "../panels/changes/place-choices";
 import { listRunPlaces } from "../panels/changes/setting-places";
 import type { FeatureHost } from "../panels/context";
-import { deleteCheckpoints, formatAmount, pickCheckpoint } from "./checkpoint-list";
+import { deleteCheckpoints, formatAmount, openCheckpointStore, pickCheckpoint } from "./checkpoint-list";
 import { EditorRestore } from "./editor-restore";
 
 /** The program that the window's mark was taken for. */
@@ -56,9 +54,7 @@ export class EditorCheckpoints {
     private readonly host: FeatureHost,
     private readonly mark: MarkedRun,
   ) {
-    const id = (workspace.workspaceFile ?? workspace.workspaceFolders?.[0]?.uri)?.toString() ?? "";
-    const folder = join(host.extension.globalStorageUri.fsPath, CHECKPOINTS_FOLDER);
-    this.store = new CheckpointStore(folder, { id, name: workspace.name ?? "" });
+    this.store = openCheckpointStore(host.extension);
     this.restores = new EditorRestore(host, this.store, (work) => this.runAlone(work));
   }
 
@@ -81,8 +77,9 @@ export class EditorCheckpoints {
     return this.savingFirst;
   }
 
-  async restore(): Promise<void> {
-    const checkpoint = await this.pick(l10n.t("Select the state to return to"));
+  /** @param chosen absent: the user selects one */
+  async restore(chosen?: Checkpoint): Promise<void> {
+    const checkpoint = chosen ?? (await this.pick(l10n.t("Select the state to return to")));
     if (checkpoint) await this.restores.startAlone(checkpoint);
   }
 

@@ -33,7 +33,7 @@ export async function allowEditing(profile: Profile): Promise<void> {
       text("You can then change data and save values. Each change asks for confirmation."),
       text("You can undo this with “Edit Profile…”."),
     ],
-    button: l10n.t("Allow Editing"),
+    buttons: [l10n.t("Allow Editing")],
   });
   const raw = readRawProfile(profile);
   if (confirmed && raw) await saveProfile({ ...raw, access: "edit" }, profile.origin, String(raw.name));
@@ -55,7 +55,7 @@ async function offerCopy(profile: Profile): Promise<void> {
     profile: copy.profile,
     question: text("Copy the profile “{0}” to your user settings, and allow editing?", verbatim(profile.name)),
     lines: copy.detail,
-    button: l10n.t("Copy and Allow Editing"),
+    buttons: [l10n.t("Copy and Allow Editing")],
   });
   // This saves what the question has shown, even if the settings have changed since.
   if (confirmed) await saveProfile(copy.entry, "user");

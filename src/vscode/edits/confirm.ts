@@ -5,26 +5,27 @@ import { escapeMarkup } from "../escape-markup";
 import { localize } from "../localize";
 import type { Action } from "../notifications";
 
-interface Confirmation extends Omit<Question, "buttons"> {
+interface Confirmation extends Question {
   readonly profile: { readonly name: string; readonly production: boolean };
-  /** the button's word: what is done */
-  readonly button: string;
-  /** a second button, which leads to another plan */
+  /** a further button, which leads to another plan */
   readonly other?: Action;
 }
 
-/** Asks for confirmation before a server is changed. In a production profile, its name must be typed as well. */
-export async function confirmEdit({ profile, button, other, ...asked }: Confirmation): Promise<boolean> {
-  const { question, footer = [] } = asked;
+/**
+ * Asks for confirmation before a server is changed. In a production profile, its name must be typed as well.
+ * @returns the one of `buttons` that was confirmed
+ */
+export async function confirmEdit({ profile, other, ...asked }: Confirmation): Promise<string | undefined> {
+  const { question, buttons, footer = [] } = asked;
   const mark = profile.production ? [text("This profile is marked as production.")] : [];
   const chosen = await ask({
     ...asked,
     footer: [...footer, ...mark],
-    buttons: other ? [button, other.title] : [button],
+    buttons: other ? [...buttons, other.title] : buttons,
   });
   if (other && chosen === other.title) await other.run();
-  if (chosen !== button) return false;
-  if (!profile.production) return true;
+  if (chosen === undefined || !buttons.includes(chosen)) return undefined;
+  if (!profile.production) return chosen;
   const name = profile.name.trim();
   const typed = await window.showInputBox({
     title: escapeMarkup(localize(question)),
@@ -32,5 +33,5 @@ export async function confirmEdit({ profile, button, other, ...asked }: Confirma
     ignoreFocusOut: true,
     validateInput: (value) => (value.trim() === name ? undefined : l10n.t("The profile name does not match.")),
   });
-  return typed?.trim() === name;
+  return typed?.trim() === name ? chosen : undefined;
 }

@@ -10,12 +10,13 @@ import type {
   EditOutcome,
   EditPlan,
   EditSource,
+  PlanUndo,
 } from "../../core/contract/edit";
 import { isRoutine, layOutPlan } from "../../core/edits/edit-plan";
-import { Failure } from "../../core/failure";
 import { inEnglish, type Text, text, verbatim } from "../../core/text";
 import { type Answer, askAll } from "../../observer/edits/ask";
 import { formatReport, summarizeOutcome } from "../../observer/edits/outcome";
+import { planAgain } from "../../observer/edits/plan-again";
 import {
   guardPlan,
   type LongTask,
@@ -23,6 +24,7 @@ import {
   profileChanged,
   requireEditable,
 } from "../../observer/edits/plan-edit";
+import type { OfferedEdit } from "../../observer/undo/offer-undo";
 import { connectionLabel } from "../../systems/index";
 import { RecentCache } from "../../systems/kit/recent-cache";
 import { notify } from "../dialogs";
@@ -37,6 +39,7 @@ import { confirmEdit } from "./confirm";
 import type { Reports } from "./reports";
 import type { RunningEdits } from "./running-edits";
 import { withSteps, withStepsIfSlow } from "./step-progress";
+import type { UndoCopies } from "./undo-copies";
 import { WindowAsker } from "./window-asker";
 
 const MAX_KEPT_FORMS = 10;
@@ -45,6 +48,15 @@ const MAX_KEPT_FORMS = 10;
 export interface EditAction extends Pick<Edit, "id" | "title" | "reads"> {
   /** Where a copy comes from. The confirmation then names both ends. */
   readonly source?: string;
+}
+
+/** How an edit is confirmed and shown. */
+interface EditStyle {
+  /** Resolves with the one of the offered plans that is to be applied. @param isFirst false after `planAgain` */
+  choose(offered: OfferedEdit, isFirst: boolean): Promise<EditPlan | undefined>;
+  readonly showSteps?: typeof withSteps;
+  /** See `offerUndo`. */
+  readonly size?: "cell";
 }
 
 /** Runs every edit: asks for its inputs, plans, confirms, applies, reports the outcome and refreshes the views. */
@@ -59,6 +71,7 @@ export class EditRunner {
     private readonly services: Services,
     private readonly reports: Reports,
     private readonly running: RunningEdits,
+    private readonly copies: UndoCopies,
     private readonly findView: (address: Address) => ClusterView | undefined,
     private readonly openDraft: (edit: Edit, target: Address) => Promise<void>,
     private readonly showPeek: (queue: Address) => Promise<void>,
@@ -84,56 +97,66 @@ export class EditRunner {
   /**
    * Runs an edit for a page that waits for the result, such as that of a cell. A read-only profile is therefore asked
    * about in a dialog, which always gets an answer.
-   * @returns whether the edit was confirmed and applied completely
+   * @returns undefined if the edit was not confirmed, or not applied completely
    */
-  async submit(edit: Edit, targets: readonly Address[], given: Answers = {}): Promise<boolean> {
+  async submit(edit: Edit, targets: readonly Address[], given: Answers = {}): Promise<AppliedEdit | undefined> {
     const [first] = targets;
-    if (!first || !(edit.reads || (await this.askToAllow(first)))) return false;
+    if (!first || !(edit.reads || (await this.askToAllow(first)))) return undefined;
     return this.runForm(edit, targets, given);
   }
 
   /**
    * Like `submit`, for what was typed into one cell. The page shows a success and its Undo, so only trouble is reported.
-   * @returns undefined if the edit was not confirmed, or not applied completely
    */
   async submitCell(edit: Edit, at: Address, answers: Answers): Promise<AppliedEdit | undefined> {
     if (!(await this.askToAllow(at))) return undefined;
-    const plan = await this.plan(edit, at, async (_progress, signal) =>
-      (await this.ask(at, async (edits) => edits)).plan(edit.id, [at], answers, signal),
-    );
-    const maySkip = plan.hasUndo === true && !this.mustConfirm(at, plan);
-    let isSkipped = maySkip && !settings.confirmsCellEdits();
-    const stopAsking = {
-      title: l10n.t("Always Change Cells Without Asking"),
-      async run() {
-        await setConfirmsCellEdits(false);
-        isSkipped = true;
-      },
-    };
-    const isConfirmed = !isSkipped && (await this.confirm(edit, at, plan, maySkip ? stopAsking : undefined));
-    return isConfirmed || isSkipped ? this.applyQuietly(edit, at, plan) : undefined;
+    return this.applyQuietly(edit, at, this.createPlanner(edit, at, [at], answers), async (offered, isFirst) => {
+      const { plan } = offered;
+      const maySkip = isFirst && plan.undo !== undefined && plan.undo.kind !== "none" && !this.mustConfirm(at, plan);
+      let isSkipped = maySkip && !settings.confirmsCellEdits();
+      const stopAsking = {
+        title: l10n.t("Always Change Cells Without Asking"),
+        async run() {
+          await setConfirmsCellEdits(false);
+          isSkipped = true;
+        },
+      };
+      const chosen = isSkipped ? plan : await this.choose(edit, at, offered, maySkip ? stopAsking : undefined);
+      return isSkipped ? plan : chosen;
+    });
   }
 
-  /** Applies the `undo` of an outcome. Reports and resolves like `submitCell`. */
-  async undo(at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
-    requireEditable(this.services.observer, at);
-    if (this.mustConfirm(at, plan) && !(await this.confirm(UNDOING, at, plan))) return undefined;
-    return this.applyQuietly(UNDOING, at, plan);
+  /**
+   * Plans and applies the `undo` of an outcome. It asks only in production, or if the plan has something to say.
+   * @param shownIn "page" if a page shows the success, so that only trouble is reported
+   * @returns undefined if it was not confirmed, or not applied completely
+   */
+  async undo(at: Address, undo: PlanUndo, shownIn: "page" | "report" = "page"): Promise<AppliedEdit | undefined> {
+    const choose: EditStyle["choose"] = async (offered) =>
+      this.mustConfirm(at, offered.plan) ? this.choose(UNDOING, at, offered) : offered.plan;
+    const outcome = await this.applyQuietly(UNDOING, at, (_progress, signal) => undo(signal), choose);
+    if (outcome && !outcome.warnings?.length && shownIn === "report") void this.followUp(UNDOING, at, outcome);
+    return outcome;
   }
 
   private mustConfirm(at: Address, plan: EditPlan): boolean {
     return this.services.profiles.byId(at.profile)?.production !== false || !isRoutine(plan);
   }
 
-  private async applyQuietly(edit: EditAction, at: Address, plan: EditPlan): Promise<AppliedEdit | undefined> {
-    const outcome = await this.execute(edit, at, plan.apply, withStepsIfSlow);
-    const isComplete = outcome.failed.length === 0 && outcome.left.length === 0;
-    if (!isComplete || outcome.warnings?.length) void this.followUp(edit, at, outcome);
-    return isComplete ? outcome : undefined;
+  private async applyQuietly(
+    edit: EditAction,
+    at: Address,
+    planner: Planner,
+    choose: EditStyle["choose"],
+  ): Promise<AppliedEdit | undefined> {
+    const outcome = await this.apply(edit, at, planner, { choose, showSteps: withStepsIfSlow, size: "cell" });
+    if (!outcome) return undefined;
+    if (!isComplete(outcome) || outcome.warnings?.length) void this.followUp(edit, at, outcome);
+    return isComplete(outcome) ? outcome : undefined;
   }
 
   /** Resolves with false if the profile stays read-only. */
-  private async askToAllow(at: Address): Promise<boolean> {
+  async askToAllow(at: Address): Promise<boolean> {
     const profile = this.services.profiles.byId(at.profile);
     if (profile?.access !== "observe") return true;
     await allowEditing(profile);
@@ -147,13 +170,13 @@ export class EditRunner {
     given: Answers,
     ownSource?: EditSource,
     asksAll = false,
-  ): Promise<boolean> {
+  ): Promise<AppliedEdit | undefined> {
     const [first] = targets;
-    if (!first) return false;
+    if (!first) return undefined;
     if (!edit.reads) requireEditable(this.services.observer, first);
     if (edit.inEditor && given.document === undefined) {
       await this.openDraft(edit, first);
-      return false;
+      return undefined;
     }
     const title = formatTitle(edit);
     const inputs = ownSource
@@ -163,20 +186,17 @@ export class EditRunner {
     const kept = this.keptInput.get(formId) ?? new Map<string, Answer>();
     this.keptInput.set(formId, kept);
     const correct = { title: l10n.t("Correct Input…"), run: () => this.runForm(edit, targets, given, ownSource, true) };
-    let isApplied = false;
+    let applied: AppliedEdit | undefined;
     const attempt = async (asked: readonly EditInput[], known: Answers): Promise<void> => {
       const answers = await askAll(asked, new WindowAsker(title, this.services.documents), known, kept);
       if (!answers) return;
-      const plan = await this.plan(edit, first, async (_progress, signal) => {
-        const source = ownSource ?? (await this.ask(first, async (edits) => edits));
-        return source.plan(edit.id, targets, answers, signal);
-      });
+      const planner = this.createPlanner(edit, first, targets, answers, ownSource);
       const options = inputs.some((input) => !asked.includes(input) && !(input.name in given))
         ? { title: l10n.t("Options…"), run: () => attempt(inputs, answers) }
         : undefined;
-      const outcome = await this.perform(edit, first, plan, kept.size ? correct : undefined, options);
-      isApplied ||= outcome?.failed.length === 0 && outcome.left.length === 0;
-      if (isApplied) kept.clear();
+      const outcome = await this.perform(edit, first, planner, kept.size ? correct : undefined, options);
+      if (outcome && isComplete(outcome)) applied = outcome;
+      if (applied) kept.clear();
     };
     try {
       await attempt(
@@ -187,15 +207,27 @@ export class EditRunner {
       if (kept.size === 0) throw error;
       void report(error, this.services.log, correct);
     }
-    return isApplied;
+    return applied;
+  }
+
+  private createPlanner(
+    { id }: Edit,
+    at: Address,
+    targets: readonly Address[],
+    answers: Answers,
+    ownSource?: EditSource,
+  ): Planner {
+    return async (_progress, signal) =>
+      (ownSource ?? (await this.ask(at, async (edits) => edits))).plan(id, targets, answers, signal);
   }
 
   /** Saves a document. Rejects with a `Failure`, also if it was saved only in part. @returns false if it was not confirmed */
   async write(address: Address, content: Uint8Array, loaded: Uint8Array): Promise<boolean> {
-    const connection = requireEditable(this.services.observer, address);
-    const plan = await this.ask(address, async (source, signal) => source.write?.(address, content, loaded, signal));
-    if (!plan) throw new Failure({ code: "unsupported", what: text("This connection cannot be edited.") });
-    const outcome = await this.perform(SAVING, address, guardPlan(this.services.observer, address, connection, plan));
+    const outcome = await this.perform(SAVING, address, (_progress, signal) =>
+      this.services.observer.withEdits(address, signal, (source, inner) =>
+        source.write?.(address, content, loaded, inner),
+      ),
+    );
     const [failure] = outcome?.failed ?? [];
     if (failure) throw failure;
     return outcome !== undefined;
@@ -205,7 +237,7 @@ export class EditRunner {
    * Plans, confirms, applies and reports any change. It does not end while “Continue…” is offered, so the caller can
    * afterwards remove the files that the plan reads.
    * @param at the connection that is changed, or a profile if the plan changes several and guards each itself
-   * @param offer a second button for the confirmation of the first plan
+   * @param offer a further button for the confirmation
    * @returns the last outcome; undefined if the plan was not confirmed
    */
   async runPlan(
@@ -214,8 +246,9 @@ export class EditRunner {
     planner: Planner,
     offer?: (plan: EditPlan) => Action | undefined,
   ): Promise<EditOutcome | undefined> {
-    const plan = await this.plan(edit, at, planner);
-    const outcome = await this.apply(edit, at, plan, offer?.(plan));
+    const outcome = await this.apply(edit, at, planner, {
+      choose: (offered) => this.choose(edit, at, offered, offer?.(offered.plan)),
+    });
     if (!outcome) return undefined;
     const following = this.followUp(edit, at, outcome);
     return outcome.rest ? following : outcome;
@@ -237,19 +270,36 @@ export class EditRunner {
   private async perform(
     edit: EditAction,
     at: Address,
-    plan: EditPlan,
+    planner: Planner,
     correct?: Action,
     other?: Action,
-  ): Promise<EditOutcome | undefined> {
-    const outcome = await this.apply(edit, at, plan, other);
+  ): Promise<AppliedEdit | undefined> {
+    const outcome = await this.apply(edit, at, planner, { choose: (offered) => this.choose(edit, at, offered, other) });
     if (outcome) void this.followUp(edit, at, outcome, correct);
     return outcome;
   }
 
-  /** @returns undefined if the plan was not confirmed */
-  private async apply(edit: EditAction, at: Address, plan: EditPlan, other?: Action): Promise<AppliedEdit | undefined> {
-    if ((plan.asks || !edit.reads) && !(await this.confirm(edit, at, plan, other))) return undefined;
-    return this.execute(edit, at, plan.apply);
+  /**
+   * Plans, asks and applies. If another server responds, or the copy for Undo cannot be written, it plans and asks again.
+   * @returns undefined if the plan was not confirmed
+   */
+  private async apply(
+    edit: EditAction,
+    at: Address,
+    planner: Planner,
+    { choose, showSteps, size }: EditStyle,
+  ): Promise<AppliedEdit | undefined> {
+    const makePlan = () => this.plan(edit, at, planner);
+    let plan = await makePlan();
+    for (let isFirst = true; ; isFirst = false) {
+      const chosen = await choose(await this.copies.offer(at, plan, size), isFirst);
+      if (!chosen) return undefined;
+      try {
+        return await this.execute(edit, at, chosen.apply, showSteps);
+      } catch (error) {
+        plan = await planAgain(this.services.observer, at, { plan, error }, makePlan);
+      }
+    }
   }
 
   /** Applies a plan that is guarded and confirmed, and refreshes the views. The caller reports the outcome. */
@@ -288,27 +338,40 @@ export class EditRunner {
     };
     const next = resume ?? (isUntouched ? correct : undefined);
     const actions = next && (failed.length || left.length) ? [next] : [];
-    if (undo) actions.push({ title: l10n.t("Undo"), run: async () => void (await this.undo(at, undo)) });
+    if (undo) actions.push({ title: l10n.t("Undo"), run: () => this.undo(at, undo, "report") });
     await this.tell(edit, outcome, actions);
     return last;
   }
 
-  async confirm(edit: EditAction, at: Address, plan: EditPlan, other?: Action): Promise<boolean> {
+  async confirm(edit: EditAction, at: Address, plan: EditPlan): Promise<boolean> {
+    return (await this.choose(edit, at, { plan })) !== undefined;
+  }
+
+  /** Asks for confirmation, unless the edit only reads. Resolves with the plan of the button that was pressed. */
+  private async choose(
+    edit: EditAction,
+    at: Address,
+    { plan, withUndo }: OfferedEdit,
+    other?: Action,
+  ): Promise<EditPlan | undefined> {
+    if (edit.reads && !plan.asks) return plan;
     const connection = this.services.observer.connection(at);
     const profile = this.services.profiles.byId(at.profile);
     if (!profile) throw profileChanged(at.profile);
     const where = verbatim(connection ? `${profile.name} › ${connectionLabel(connection)}` : profile.name);
     const { review } = plan;
-    return confirmEdit({
+    const button = localize(plan.button);
+    const chosen = await confirmEdit({
       // Reading changes nothing, so it needs no production warning.
       profile: { name: profile.name, production: profile.production && !edit.reads },
       question: plan.question,
       ...layOutPlan(plan),
       footer: edit.source ? [text("Source: {0}", edit.source), text("Target: {0}", where)] : [where],
       openDetails: review && ((lines) => this.showReview(lines, review)),
-      button: localize(plan.button),
+      buttons: withUndo ? [button, l10n.t("{0} with Undo", button)] : [button],
       other,
     });
+    return chosen === undefined ? undefined : chosen === button ? plan : withUndo;
   }
 
   private showReview(lines: readonly Text[], review: NonNullable<EditPlan["review"]>): Promise<void> {
@@ -354,7 +417,9 @@ export const formatTitle = ({ title }: EditAction): string => localize(title).re
 
 /** The edit behind the editor's own “Save”, which no system lists. */
 const SAVING: EditAction = { id: "save", title: text("Save") };
-const UNDOING: EditAction = { id: "undo", title: text("Undo") };
+export const UNDOING: EditAction = { id: "undo", title: text("Undo") };
+
+const isComplete = ({ failed, left }: EditOutcome): boolean => failed.length === 0 && left.length === 0;
 
 /** Edits do not run in the session pool, which records the connection of other failures. */
 const rethrowAt =

@@ -16,7 +16,7 @@ export interface FeatureHost {
   /** changes servers, after a plan was confirmed */
   readonly editor: Pick<
     EditRunner,
-    "run" | "submit" | "submitCell" | "undo" | "runPlan" | "applyConfirmed" | "onDidEdit"
+    "askToAllow" | "run" | "submit" | "submitCell" | "undo" | "runPlan" | "applyConfirmed" | "onDidEdit"
   >;
 }
 

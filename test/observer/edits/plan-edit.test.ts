@@ -9,27 +9,26 @@ import { guardApply } from "../../../src/observer/edits/plan-edit";
 import type { Sessions } from "../../../src/observer/sessions";
 import { NEVER } from "../../support/session";
 
-for (const next of ["rest", "undo"] as const)
-  describe(`the ${next} of an edit`, () => {
-    for (const [change, access, code] of [
-      ["become read-only", "observe", "forbidden"],
-      ["changed", "edit", "changed"],
-    ])
-      it(`is refused once the profile has ${change}`, async () => {
-        let connection = { profile: { name: "dev", access: "edit" } } as Connection;
-        const sessions = { connection: () => connection } as unknown as Sessions;
-        let writes = 0;
-        const apply: EditPlan["apply"] = async () => {
-          writes++;
-          return { ...NO_OUTCOME, [next]: { apply } as EditPlan };
-        };
-        const first = await guardApply(sessions, root("dev", "kafka"), connection, apply)(() => {}, NEVER);
-        const second = await first[next]?.apply(() => {}, NEVER);
-        connection = { profile: { name: "dev", access } } as Connection;
-        await assert.rejects(async () => second?.[next]?.apply(() => {}, NEVER), { code });
-        assert.equal(writes, 2);
-      });
-  });
+describe("the rest of an edit", () => {
+  for (const [change, access, code] of [
+    ["become read-only", "observe", "forbidden"],
+    ["changed", "edit", "changed"],
+  ])
+    it(`is refused once the profile has ${change}`, async () => {
+      let connection = { profile: { name: "dev", access: "edit" } } as Connection;
+      const sessions = { connection: () => connection } as unknown as Sessions;
+      let writes = 0;
+      const apply: EditPlan["apply"] = async () => {
+        writes++;
+        return { ...NO_OUTCOME, rest: { apply } as EditPlan };
+      };
+      const first = await guardApply(sessions, root("dev", "kafka"), connection, apply)(() => {}, NEVER);
+      const second = await first.rest?.apply(() => {}, NEVER);
+      connection = { profile: { name: "dev", access } } as Connection;
+      await assert.rejects(async () => second?.rest?.apply(() => {}, NEVER), { code });
+      assert.equal(writes, 2);
+    });
+});
 
 describe("an edit whose connection is closed while it runs", () => {
   function apply({ changesProfile = false, unconfirmed = false }) {

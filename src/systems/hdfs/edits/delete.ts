@@ -16,7 +16,7 @@ import {
 import { assertMayTrash } from "./delete-permission";
 import { assertNotGrown, deletionLoss, readTotals } from "./delete-totals";
 import { removalEffects } from "./dependents";
-import { draftRestore, type Restoration, withPath } from "./restore-deleted";
+import { type Restoration, withPath } from "./restore-deleted";
 import { findTrashPath, moveToTrash, readTrashSettings, type Trash } from "./trash";
 
 /** Deletes to the trash or permanently. Both are always offered: if the server's interval is 0, that of a client applies. */
@@ -56,7 +56,6 @@ export const deletion: HdfsEditKind = {
       destroys: deletionLoss(totals),
       sideEffects: await removalEffects(context, targets),
       writes: [],
-      hasUndo: how === "trash",
       warnings: [how === "trash" ? keptWords(trash) : text("This cannot be undone.")],
       detail: first?.trashPath && !other ? [text("It will be moved to {0}.", showPath(first.trashPath))] : [],
       button: how === "trash" ? text("Move to Trash") : text("Delete Permanently"),
@@ -82,7 +81,7 @@ export const deletion: HdfsEditKind = {
           ...(tally.succeeded ? [doneWords(name, tally.succeeded, targets.length, how)] : []),
           ...movedWords(moved),
         ]);
-        return trashed.length ? { ...outcome, undo: draftRestore(trashed) } : outcome;
+        return outcome;
       },
     };
   },

@@ -62,5 +62,6 @@ export function buildNewRow({ type }: EntriesSnapshot, write: TableWriter): NewR
 
 export function describeLastEdit({ last, next, undoesLast }: EditHistory, write: TableWriter): Frame["lastEdit"] {
   const label = write.say(undoesLast ? text("Undo") : text("Undo the Edit Before"));
-  return last && { text: write.say(last), undo: next && { id: "undo", label, title: write.say(next.question) } };
+  const title = next?.done && write.say(text("Undo: {0}", next.done));
+  return last && { text: write.say(last), undo: next && { id: "undo", label, title } };
 }

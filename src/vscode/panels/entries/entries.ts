@@ -191,7 +191,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
       else if (action === "change" && snapshot && entry) await changeEntry(address, snapshot, entry);
       else if (action === "delete" && remove && entry) await submit(address, remove, [entry.target()]);
       else if (action === "open" && entry) await openEntry(entry);
-      else if (action === "undo") await page?.history.undo((plan) => editor.undo(address, plan)).finally(redraw);
+      else if (action === "undo") await page?.history.undo((undo) => editor.undo(address, undo)).finally(redraw);
       else if (action === "askAgain") await setConfirmsCellEdits(true).then(redraw);
       else if (action === "document" && snapshot)
         await Promise.all([form.remember(snapshot.type, "json"), openCurrent(address)]);
@@ -210,11 +210,11 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
     },
   };
 
-  /** Runs an edit that the page of `key` cannot undo. */
+  /** Runs an edit with its usual confirmation and report. Ctrl+Z in the page of `key` then takes it back, if anything can. */
   async function submit(key: Address, edit: Edit, targets: readonly Address[], answers?: Answers): Promise<boolean> {
-    const isApplied = await editor.submit(edit, targets, answers);
-    if (isApplied) open.get(formatAddress(key))?.history.add(NO_OUTCOME);
-    return isApplied;
+    const outcome = await editor.submit(edit, targets, answers);
+    if (outcome) open.get(formatAddress(key))?.history.add(outcome.undo ? outcome : NO_OUTCOME);
+    return outcome !== undefined;
   }
 
   /** Asks for a value of one line in a box. Any other opens in the editor, with the reason if that cannot save it. */

@@ -1,0 +1,121 @@
+// Decides whether an edit keeps a copy, and gives its outcome the way back.
+import { type Address, formatAddress } from "../../core/address";
+import type { AppliedEdit, EditPlan } from "../../core/contract/edit";
+import type { UndoCopy } from "../../core/contract/undo";
+import { CopyFailure, noUndo } from "../../core/edits/undo";
+import { plural, type RenderText, type Text, text } from "../../core/text";
+import { digestRoute } from "../checkpoints/checkpoint";
+import type { Observer } from "../observer";
+import { type EditHead, type EditRecord, MemoryRecord } from "./edit-record";
+import { describeLimit, FolderRecord } from "./folder-record";
+import { planUndo } from "./plan-undo";
+import type { UndoStore } from "./undo-store";
+
+export interface UndoHost {
+  readonly observer: Observer;
+  readonly store: UndoStore;
+  /** Renders the titles in the list of edits. */
+  readonly say: RenderText;
+}
+
+/** The plans among which the user chooses. Their `apply` takes care of the copy. */
+export interface OfferedEdit {
+  readonly plan: EditPlan;
+  /** In production, the same edit with a copy of its values. */
+  readonly withUndo?: EditPlan;
+}
+
+/**
+ * @param size "cell" if the edit only notes one small value. Where that must not be written to disk, it stays in memory,
+ * like a copy without values.
+ */
+export function offerUndo(host: UndoHost, at: Address, plan: EditPlan, size: "cell" | "any" = "any"): OfferedEdit {
+  const { undo } = plan;
+  if (!undo || undo.kind === "none") return { plan };
+  const maxBytes = host.store.readMaxBytes();
+  const isSmall = undo.kind === "state" || size === "cell";
+  const without = (why: Text): EditPlan => ({ ...plan, undo: noUndo(why) });
+  const inMemory = keepCopy(host, at, plan, (head) => new MemoryRecord(head));
+  const onDisk = keepCopy(host, at, plan, (head) => host.store.begin(head));
+  if (maxBytes === 0)
+    return { plan: isSmall ? inMemory : without(text("The setting {0} is 0.", "clusterObserver.undo.maxSize")) };
+  if (undo.kind === "state") return { plan: onDisk };
+  if (undo.bytes > maxBytes) return { plan: isSmall ? inMemory : without(describeLimit(maxBytes)) };
+  if (host.observer.profiles.byId(at.profile)?.production === false) return { plan: onDisk };
+  return isSmall ? { plan: inMemory } : { plan: without(ONLY_ON_REQUEST), withUndo: onDisk };
+}
+
+const ONLY_ON_REQUEST = text("Values from production are saved on this machine only if you choose “with Undo”.");
+
+function keepCopy(host: UndoHost, at: Address, plan: EditPlan, begin: (head: EditHead) => EditRecord): EditPlan {
+  const { observer, say } = host;
+  return {
+    ...plan,
+    async apply(progress, signal) {
+      const record = begin({
+        version: 1,
+        editedAt: Date.now(),
+        title: say(plan.question),
+        address: formatAddress(at),
+        system: observer.connection(at)?.system ?? "",
+        route: digestRoute(observer, at),
+        identity: plan.server,
+        state: "unfinished",
+      });
+      const copy = new WatchedCopy(record);
+      const outcome = await plan.apply(progress, signal, copy).catch(async (error: unknown) => {
+        await record.delete().catch(() => {});
+        throw copy.failure ?? error;
+      });
+      const isUnconfirmed = outcome.failed.some(({ unconfirmed }) => unconfirmed);
+      if (copy.hasChanges && (outcome.done.length > 0 || isUnconfirmed))
+        return finishRecord(host, record, outcome, isUnconfirmed);
+      await record.delete().catch(() => {});
+      if (copy.failure) throw copy.failure;
+      return outcome;
+    },
+  };
+}
+
+/** A failure to tidy up must not hide what was written. */
+async function finishRecord(
+  { observer, store, say }: UndoHost,
+  record: EditRecord,
+  outcome: AppliedEdit,
+  isUnconfirmed: boolean,
+): Promise<AppliedEdit> {
+  const [done] = outcome.done;
+  if (done && !isUnconfirmed) await record.update({ title: say(done), state: "finished" }).catch(() => {});
+  const displaced = record instanceof FolderRecord ? await store.prune(record).catch(() => 0) : 0;
+  const lost = plural(
+    displaced,
+    "To make room for its copy, 1 earlier edit can no longer be undone.",
+    "To make room for its copy, {0} earlier edits can no longer be undone.",
+  );
+  return {
+    ...outcome,
+    ...(displaced > 0 && { warnings: [...(outcome.warnings ?? []), lost] }),
+    undo: (signal) => planUndo(observer, record, signal),
+  };
+}
+
+/** Remembers what an edit has done with its copy, since a system may wrap or only count a failure. */
+class WatchedCopy implements UndoCopy {
+  hasChanges = false;
+  /** Set if the copy failed before any change was noted, so that nothing has been changed. */
+  failure: CopyFailure | undefined;
+
+  constructor(private readonly record: EditRecord) {}
+
+  readonly saveItems: UndoCopy["saveItems"] = (pages) => this.record.saveItems(pages).catch(this.remember);
+
+  async note(changes: readonly object[]): Promise<void> {
+    await this.record.note(changes).catch(this.remember);
+    this.hasChanges = true;
+  }
+
+  private readonly remember = (error: unknown): never => {
+    if (error instanceof CopyFailure && !this.hasChanges) this.failure = error;
+    throw error;
+  };
+}

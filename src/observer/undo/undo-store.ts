@@ -1,0 +1,103 @@
+import { hash, randomUUID } from "node:crypto";
+import { readdir, readFile, stat } from "node:fs/promises";
+import { basename, join } from "node:path";
+import * as v from "valibot";
+import { tryParse } from "../../systems/kit/transfer/lines";
+import { type EditHead, headSchema } from "./edit-record";
+import { FolderRecord, HEAD_FILE, removeFolder } from "./folder-record";
+
+/** How long a copy is kept, in milliseconds. */
+export const MAX_COPY_AGE = 24 * 3_600_000;
+
+/** The time of the edit, the digest of its workspace, and a UUID. A damaged copy thus expires like any other. */
+const FOLDER_NAME = /^(\d{1,15})-([\da-f]{16})-[\da-f-]{36}$/;
+
+interface CopyFolder {
+  readonly path: string;
+  readonly editedAt: number;
+  readonly isOwn: boolean;
+}
+
+/** The copies of the edits of all windows, in a folder each. They share one limit of size. */
+export class UndoStore {
+  private readonly workspace: string;
+
+  /** @param readMaxBytes gives the limit of all copies together; 0 turns them off */
+  constructor(
+    private readonly root: string,
+    workspaceId: string,
+    readonly readMaxBytes: () => number,
+  ) {
+    this.workspace = hash("sha256", workspaceId).slice(0, 16);
+  }
+
+  /** Writes nothing until the edit does. */
+  begin(head: EditHead): FolderRecord {
+    const folder = join(this.root, `${head.editedAt}-${this.workspace}-${randomUUID()}`);
+    return new FolderRecord(folder, head, this.readMaxBytes());
+  }
+
+  /** This workspace's edits of the last day, the newest first. */
+  async list(): Promise<readonly FolderRecord[]> {
+    await this.prune();
+    const records: FolderRecord[] = [];
+    for (const { path, isOwn } of await this.listFolders()) {
+      const json = isOwn ? await readFile(join(path, HEAD_FILE), "utf8").catch(() => "") : "";
+      const { success, output } = v.safeParse(headSchema, tryParse(json));
+      const record = success ? new FolderRecord(path, output) : undefined;
+      if (record && (await record.hasChanges())) records.push(record);
+    }
+    return records;
+  }
+
+  /** The number and size of the copies of all workspaces. */
+  async measure(): Promise<{ readonly copies: number; readonly bytes: number }> {
+    const sizes = await Promise.all((await this.listFolders()).map(({ path }) => measureFolder(path)));
+    return { copies: sizes.length, bytes: sizes.reduce((sum, bytes) => sum + bytes, 0) };
+  }
+
+  /**
+   * Deletes the copies that have expired, and then the oldest until the others fit the limit.
+   * @param kept the copy of an edit that has just ended
+   * @returns the number of copies that were deleted for their size
+   */
+  async prune(kept?: FolderRecord): Promise<number> {
+    const maxBytes = this.readMaxBytes();
+    let total = kept ? await measureFolder(kept.folder) : 0;
+    let displaced = 0;
+    for (const { path, editedAt } of await this.listFolders()) {
+      if (path === kept?.folder) continue;
+      const hasExpired = Date.now() - editedAt > MAX_COPY_AGE;
+      const bytes = hasExpired ? 0 : await measureFolder(path);
+      if (!hasExpired && maxBytes > 0 && total + bytes <= maxBytes) total += bytes;
+      else {
+        await removeFolder(path);
+        if (!hasExpired) displaced++;
+      }
+    }
+    return displaced;
+  }
+
+  async clear(): Promise<void> {
+    for (const { path } of await this.listFolders()) await removeFolder(path);
+  }
+
+  /** The newest first. */
+  private async listFolders(): Promise<readonly CopyFolder[]> {
+    const paths = (await readdir(this.root).catch(() => [])).map((name) => join(this.root, name));
+    return paths
+      .flatMap((path) => {
+        const [, time, workspace] = FOLDER_NAME.exec(basename(path)) ?? [];
+        return time ? [{ path, editedAt: Number(time), isOwn: workspace === this.workspace }] : [];
+      })
+      .sort((one, other) => other.editedAt - one.editedAt);
+  }
+}
+
+/** Another window may delete the folder meanwhile. */
+async function measureFolder(folder: string): Promise<number> {
+  let bytes = 0;
+  for (const name of await readdir(folder).catch(() => []))
+    bytes += (await stat(join(folder, name)).catch(() => undefined))?.size ?? 0;
+  return bytes;
+}

@@ -1,0 +1,98 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Address } from "../../src/core/address";
+import type { AppliedEdit, EditPlan, EditSource } from "../../src/core/contract/edit";
+import { inEnglish } from "../../src/core/text";
+import type { Observer } from "../../src/observer/observer";
+import { offerUndo } from "../../src/observer/undo/offer-undo";
+import { planUndo } from "../../src/observer/undo/plan-undo";
+import { UndoStore } from "../../src/observer/undo/undo-store";
+import { NEVER } from "./session";
+
+/** Applies and undoes edits as the editor does, with a store of its own. */
+export class Undos {
+  maxBytes = 512 * 1024 * 1024;
+  readonly store: UndoStore;
+
+  constructor(
+    private readonly observer: Observer,
+    readonly folder = mkdtempSync(join(tmpdir(), "co-undo-")),
+  ) {
+    this.store = new UndoStore(folder, "w", () => this.maxBytes);
+  }
+
+  source(at: Address): Promise<EditSource> {
+    return this.observer.withEdits(at, NEVER, async (edits) => edits);
+  }
+
+  offer(at: Address, plan: EditPlan, size?: "cell") {
+    return offerUndo({ observer: this.observer, store: this.store, say: inEnglish }, at, plan, size);
+  }
+
+  apply(at: Address, plan: EditPlan, signal = NEVER): Promise<AppliedEdit> {
+    return this.offer(at, plan).plan.apply(() => {}, signal);
+  }
+
+  /** Plans to undo the newest edit from its files alone, as “Undo an Edit…” does after a reload. */
+  async planLast(): Promise<EditPlan> {
+    const [record] = await this.store.list();
+    return planUndo(this.observer, record ?? assert.fail("No edit is listed."), NEVER);
+  }
+
+  async undoLast(): Promise<AppliedEdit> {
+    return (await this.planLast()).apply(() => {}, NEVER);
+  }
+
+  close(): void {
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+let folder: string | undefined;
+
+/**
+ * Applies a plan with a copy on disk, for a test that has a session but no observer. Unlike in the editor, the copy stays
+ * after an undo, so that a test can see what a second one would do.
+ */
+export async function applyWithCopy(
+  source: EditSource,
+  at: Address,
+  plan: EditPlan,
+  signal = NEVER,
+): Promise<AppliedEdit> {
+  if (!folder) {
+    const made = mkdtempSync(join(tmpdir(), "co-undo-"));
+    process.once("exit", () => rmSync(made, { recursive: true, force: true }));
+    folder = made;
+  }
+  const route = { server: "", mapping: "" };
+  const head = {
+    version: 1,
+    editedAt: Date.now(),
+    title: "",
+    address: "",
+    system: "",
+    route,
+    state: "finished",
+  } as const;
+  const record = new UndoStore(folder, "w", () => Number.POSITIVE_INFINITY).begin(head);
+  const canUndo = plan.undo !== undefined && plan.undo.kind !== "none";
+  const outcome = await plan.apply(() => {}, signal, canUndo ? record : undefined);
+  if (!(await record.hasChanges())) return outcome;
+  return {
+    ...outcome,
+    async undo(inner) {
+      const saved = (await record.read(inner)) ?? assert.fail("Nothing was noted.");
+      const undo = (await source.planUndo?.(at, saved, inner)) ?? assert.fail("The system has no Undo.");
+      return { ...undo, apply: (progress, applying) => undo.apply(progress, applying, record) };
+    },
+  };
+}
+
+export const planUndoOf = ({ undo }: AppliedEdit): Promise<EditPlan> =>
+  (undo ?? assert.fail("There is no undo."))(NEVER);
+
+export const applyUndoOf = async (outcome: AppliedEdit): Promise<AppliedEdit> =>
+  (await planUndoOf(outcome)).apply(() => {}, NEVER);
