@@ -10,7 +10,9 @@ import type { Connection, Session, SessionContext, System } from "../core/contra
 import { endable, timedOut } from "../core/deadline";
 import { errorMessage, Failure, hasCode, isBroken, isFailure, unexpected } from "../core/failure";
 import { LOCK_MASTERS } from "../core/input/lock-settings";
+import { endsPolling, explainStop } from "../core/polling";
 import { remembered, withoutSecrets } from "../core/secrets/known-secrets";
+import { RejectedLogins } from "../core/secrets/rejected-logins";
 import { advise, type Text, text, type Verbatim, verbatim } from "../core/text";
 import type { ConnectionAccess } from "./access";
 import { blamePasswordCommand } from "./credentials/blame-command";
@@ -23,6 +25,10 @@ export type ConnectionState =
   /** `latency`: milliseconds that opening took */
   | { readonly state: "connected"; readonly latency: number }
   | { readonly state: "failed"; readonly failure: Failure };
+
+/** The failure that keeps all pollers of a connection waiting for the user, such as a rejected login. */
+export const findPollStop = (state: ConnectionState): Failure | undefined =>
+  state.state === "failed" && endsPolling(state.failure) ? explainStop(state.failure) : undefined;
 
 /** What the pool needs from its surroundings: settings, secrets and a log. */
 export interface SessionHost extends RouteHost, Pick<SessionContext, "rememberLock"> {
@@ -44,6 +50,7 @@ class Entry {
   /** as failures name it: "Redis at localhost:6379" */
   readonly server: Text;
   readonly closing = new AbortController();
+  readonly rejectedLogins = new RejectedLogins();
   access?: Promise<ConnectionAccess>;
   tunnelReady?: Promise<void>;
   session?: Promise<Session>;
@@ -99,6 +106,11 @@ export class SessionPool {
       this.entries.delete(key);
       this.entries.set(key, entry);
     }
+    for (const [key, { state }] of earlier) {
+      const entry = this.entries.get(key);
+      // The changed profile may have corrected what stopped the pollers.
+      if (entry && entry !== earlier.get(key) && findPollStop(state)) this.listeners.fire(entry.connection, state);
+    }
   }
 
   connections(): readonly Connection[] {
@@ -150,13 +162,25 @@ export class SessionPool {
     return this.getAccess(this.allowedEntry(address));
   }
 
-  /** Lets the next calls repeat rejected or canceled logins to routes. For actions of the user, never for polls. */
+  /** Lets the next calls repeat rejected or canceled logins, also to routes. For actions of the user, never for polls. */
   allowRetry(): void {
-    for (const { access } of this.entries.values())
+    for (const { access, rejectedLogins } of this.entries.values()) {
+      rejectedLogins.allowRetry();
       void access?.then(
         ({ dialer }) => dialer.allowRetry(),
         () => {},
       );
+    }
+  }
+
+  /**
+   * Lets the next calls repeat rejected logins to servers, but not to routes, which may ask the user.
+   * @param scope a connection, a profile if its connection is empty, or all profiles if both are
+   */
+  allowLogin(scope: Pick<Address, "profile" | "connection">): void {
+    for (const { connection, rejectedLogins } of this.entries.values())
+      if ([connection.profile.id, ""].includes(scope.profile) && [connection.name, ""].includes(scope.connection))
+        rejectedLogins.allowRetry();
   }
 
   /** Closes the session; the next call opens a new one. */
@@ -211,16 +235,19 @@ export class SessionPool {
 
   /** All callers share one attempt to open. If a caller gives up, the attempt continues for the others. */
   private async open(entry: Entry, signal: AbortSignal): Promise<Session> {
-    return this.within(2, entry, signal, () => {
-      entry.session ??= this.connect(entry);
-      return entry.session;
+    return this.within(2, entry, signal, async () => {
+      if (entry.session) return entry.session;
+      entry.rejectedLogins.assertAllowed(SESSION_LOGIN);
+      // A listener may call at once, and must then find this attempt.
+      const session = this.connect(entry, requireSystem(entry));
+      entry.session = session;
+      this.setState(entry, { state: "connecting" });
+      return session;
     });
   }
 
-  private async connect(entry: Entry): Promise<Session> {
+  private async connect(entry: Entry, system: System): Promise<Session> {
     const { connection } = entry;
-    const system = requireSystem(entry);
-    this.setState(entry, { state: "connecting" });
     const begin = performance.now();
     try {
       const context = this.context(entry, system, await this.getAccess(entry));
@@ -237,7 +264,7 @@ export class SessionPool {
       this.setState(entry, { state: "connected", latency: performance.now() - begin });
       return session;
     } catch (error) {
-      const failure = this.asFailure(error, connection);
+      const failure = entry.rejectedLogins.record(SESSION_LOGIN, this.asFailure(error, connection));
       entry.session = undefined;
       this.setState(entry, { state: "failed", failure });
       throw failure;
@@ -262,6 +289,7 @@ export class SessionPool {
     return {
       dial: dialer.dial,
       credentials,
+      rejectedLogins: entry.rejectedLogins,
       secret: async (field) => remembered(await credentials.secret(field)),
       timeout: () => host.timeout(),
       setting: (setting, fallback) => host.setting(system.id, setting, fallback),
@@ -279,14 +307,18 @@ export class SessionPool {
   }
 
   private async guarded<T>(entry: Entry, signal: AbortSignal, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const { connection } = entry;
+    const { connection, state: before } = entry;
+    // A call that began before a login was rejected says nothing about that login.
+    const mayChangeState = () => entry.state === before || !findPollStop(entry.state);
     try {
       const result = await this.within(1, entry, signal, call);
-      if (entry.state.state === "failed" && entry.session) this.setState(entry, { state: "connected", latency: 0 });
+      if (entry.state.state === "failed" && entry.session && mayChangeState())
+        this.setState(entry, { state: "connected", latency: 0 });
       return result;
     } catch (error) {
       const failure = this.asFailure(error, connection);
-      if (isBroken(failure) && !signal.aborted) this.setState(entry, { state: "failed", failure });
+      const isOfConnection = isBroken(failure) && failure.login !== "service";
+      if (isOfConnection && !signal.aborted && mayChangeState()) this.setState(entry, { state: "failed", failure });
       throw failure;
     }
   }
@@ -320,7 +352,7 @@ export class SessionPool {
     const { session } = entry;
     if (!session) return;
     entry.session = undefined;
-    this.setState(entry, { state: "failed", failure });
+    if (!findPollStop(entry.state)) this.setState(entry, { state: "failed", failure });
     void session.then((open) => open.close()).catch(() => {});
   }
 
@@ -362,6 +394,9 @@ const SERVER_FIELDS = [
 /** Whether two connections lead to the same data. They may differ in access, login, TLS and display. */
 const hasSameServers = (system: System, { values: one }: Connection, { values: other }: Connection): boolean =>
   system.endpoint(one) === system.endpoint(other) && SERVER_FIELDS.every((name) => same(one[name], other[name]));
+
+/** The name of all logins that opening a session takes, among `RejectedLogins`. */
+const SESSION_LOGIN = "session";
 
 const LONGER = 1.05;
 /** A session starts its own timer later than the pool, after its code has loaded. That delay does not scale with the timeout. */

@@ -57,6 +57,12 @@ export interface FailureParts {
   readonly outage?: boolean;
   /** true: it is "unsupported" because an option or the address does not fit the call, and not because of the server */
   readonly misuse?: boolean;
+  /**
+   * What an "authentication" failure means for further attempts. Absent: a server has rejected the connection's login.
+   * - "renewable": the secret could not be fetched or has expired, and the next attempt fetches a new one.
+   * - "service": only an additional service, such as a schema registry, has rejected its own login.
+   */
+  readonly login?: "renewable" | "service";
   /** the field of the connection to correct, which Test Connection offers to edit */
   readonly field?: string;
   readonly link?: FailureLink;
@@ -74,6 +80,7 @@ export class Failure extends Error implements FailureParts {
   readonly unconfirmed: boolean;
   readonly outage: boolean;
   readonly misuse: boolean;
+  readonly login?: FailureParts["login"];
   readonly field?: string;
   readonly link?: FailureLink;
   readonly mapping?: AddressMapping;
@@ -83,6 +90,7 @@ export class Failure extends Error implements FailureParts {
     cause,
     field,
     link,
+    login,
     unconfirmed = false,
     outage = false,
     misuse = false,
@@ -104,6 +112,7 @@ export class Failure extends Error implements FailureParts {
     this.fix = fix;
     this.field = field;
     this.link = link;
+    this.login = login;
     this.mapping = mapping;
     this.unconfirmed = unconfirmed;
     this.outage = outage;
@@ -181,9 +190,9 @@ export function paragraph(
 /** The same failure, with its `message` in the words of a renderer. */
 export function renderFailure(failure: Failure, renderText: RenderText): Failure {
   const finish = (part: Text) => verbatim(renderText(part));
-  const { code, what, why, fix, unconfirmed, outage, misuse, field, cause } = failure;
+  const { code, what, why, fix, unconfirmed, outage, misuse, login, field, cause } = failure;
   const parts = { what: finish(what), why: why && finish(why), fix: fix && finish(fix) };
-  return new Failure({ code, unconfirmed, outage, misuse, field, cause, ...parts });
+  return new Failure({ code, unconfirmed, outage, misuse, login, field, cause, ...parts });
 }
 
 /** What happened and why, without the fix. */

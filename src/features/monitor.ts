@@ -1,5 +1,6 @@
 import { type Clock, systemClock } from "../core/deadline";
 import { Failure, isFailure, unexpected } from "../core/failure";
+import { choosePause, endsPolling, explainStop } from "../core/polling";
 import { text } from "../core/text";
 import type { MonitorState, SubscribeOptions, Subscription } from "./subscription";
 
@@ -11,10 +12,12 @@ export interface MonitorParts<S> {
   readonly report?: (error: unknown) => void;
   /** called soon after `current` may have changed */
   readonly changed?: () => void;
+  /** Called before the read of a refresh, which may repeat a rejected login. */
+  readonly allowLogin?: () => void;
 }
 
-/** longest delay in milliseconds between reads that keep failing or are very slow */
-export const LONGEST_PAUSE = 300_000;
+/** Two reads begin at least this many times as far apart as the first one took. */
+const REST_FACTOR = 2;
 /** shortest interval in milliseconds between two reads, whatever the settings ask for, to spare the server */
 const SHORTEST_INTERVAL = 200;
 
@@ -51,6 +54,8 @@ export class Monitor<S> {
   private failure?: Failure;
   /** set while the user has disconnected: nothing is read for subscribers */
   private disconnected?: Failure;
+  /** True: `failure` has ended the polling, and nothing is read for subscribers until `resume` or a refresh. */
+  private isStopped = false;
   /** since when there is a subscriber that has not paused */
   private watchedSince?: number;
   /** failures in a row */
@@ -98,7 +103,7 @@ export class Monitor<S> {
       state: { status: "waiting" },
     };
     const read = () => {
-      if (!this.subscribers.has(subscriber) || this.disconnected) return;
+      if (!this.subscribers.has(subscriber) || this.isHeld) return;
       subscriber.asked = true;
       this.demand();
     };
@@ -156,7 +161,28 @@ export class Monitor<S> {
   refresh(): void {
     const active = [...this.subscribers].filter(({ paused }) => !paused);
     if (active.length) this.refreshFor(active);
-    else this.setDisconnected(undefined);
+    else {
+      this.setDisconnected(undefined);
+      this.resume();
+    }
+  }
+
+  /** Ends the polling for a failure of the whole connection, which another poller may have met. */
+  stop(failure: Failure): void {
+    this.failure = explainStop(failure);
+    this.isStopped = true;
+    this.disconnected = undefined;
+    this.plan();
+    for (const subscriber of this.subscribers) this.tell(subscriber);
+    this.change();
+  }
+
+  /** Reads again if a failure had ended the polling. Subscribers keep that failure until the read has ended. */
+  resume(): void {
+    if (!this.isStopped) return;
+    this.isStopped = false;
+    this.wanted ||= !this.reading;
+    this.plan();
   }
 
   /**
@@ -185,6 +211,7 @@ export class Monitor<S> {
     this.cancelWaiters();
     this.reading = this.begunAt = this.failure = this.disconnected = undefined;
     this.failures = this.endedAt = 0;
+    this.isStopped = false;
     this.plan();
     for (const subscriber of this.subscribers) this.tell(subscriber);
     this.change();
@@ -197,6 +224,10 @@ export class Monitor<S> {
     this.plan();
   }
 
+  private get isHeld(): boolean {
+    return this.isStopped || this.disconnected !== undefined;
+  }
+
   private cancelWaiters(): void {
     for (const { reject } of [...this.queued, ...this.served]) reject(cancelled());
     this.queued.clear();
@@ -205,11 +236,13 @@ export class Monitor<S> {
 
   private refreshFor(subscribers: readonly Subscriber<S>[]): void {
     this.searchAgain();
+    this.parts.allowLogin?.();
     for (const subscriber of subscribers) subscriber.asked = true;
     this.wanted = true;
-    // This starts the read.
+    this.isStopped = false;
+    // Both start the read.
     if (this.disconnected) this.setDisconnected(undefined);
-    else this.demand();
+    else this.plan();
   }
 
   /** Called before a full refresh: the next read must search everywhere for new rows, not just in one part. */
@@ -224,7 +257,7 @@ export class Monitor<S> {
   protected repeatAfter(work: Promise<void> | undefined): void {
     const askers = [...this.subscribers].filter(({ asked }) => asked);
     void Promise.resolve(work).then(() => {
-      const waiting = this.disconnected ? [] : askers.filter((subscriber) => this.subscribers.has(subscriber));
+      const waiting = this.isHeld ? [] : askers.filter((subscriber) => this.subscribers.has(subscriber));
       for (const subscriber of waiting) subscriber.asked = true;
       if (waiting.length) this.demand();
       else this.readAgain();
@@ -249,7 +282,7 @@ export class Monitor<S> {
 
   /** The shortest interval that a subscriber wants; undefined while nothing is polled. */
   protected interval(): number | undefined {
-    if (this.disconnected) return undefined;
+    if (this.isHeld) return undefined;
     const wanted = [...this.subscribers].filter(({ paused }) => !paused).map(({ intervalMs }) => intervalMs);
     return wanted.length ? Math.max(SHORTEST_INTERVAL, Math.min(...wanted)) : undefined;
   }
@@ -263,7 +296,7 @@ export class Monitor<S> {
       this.watchedSince = interval === undefined ? undefined : this.clock.now();
       this.change();
     }
-    const asked = !this.disconnected && [...this.subscribers].some((subscriber) => subscriber.asked);
+    const asked = !this.isHeld && [...this.subscribers].some((subscriber) => subscriber.asked);
     if (interval === undefined && !asked && !this.queued.size && !this.served.size) {
       this.wanted = false;
       this.reading?.abort(cancelled());
@@ -288,14 +321,9 @@ export class Monitor<S> {
     return (this.failures ? this.endedAt : this.begunAt) + this.pause(interval);
   }
 
-  /**
-   * milliseconds from one read to the next: twice as long after each failure, and at least twice the duration of a read
-   */
-  private pause(interval: number): number {
-    const longest = Math.max(interval, LONGEST_PAUSE);
-    let pause = Math.min(interval * 2 ** Math.min(this.failures, 30), longest);
-    while (!this.failures && this.lastReadMs > pause / 2 && pause < longest) pause *= 2;
-    return Math.min(pause, longest);
+  /** The milliseconds from one read to the next. After a failure they count from its end, so its duration is left out. */
+  private pause(intervalMs: number): number {
+    return choosePause({ intervalMs, restFactor: REST_FACTOR }, this.failures ? 0 : this.lastReadMs, this.failures);
   }
 
   private begin(): void {
@@ -326,11 +354,13 @@ export class Monitor<S> {
     this.snapshot = snapshot;
     this.failure = undefined;
     this.failures = 0;
+    this.isStopped = false;
     this.finish((waiter) => waiter.resolve(snapshot));
   }
 
   private fail(failure: Failure): void {
-    this.failure = failure;
+    this.isStopped = endsPolling(failure);
+    this.failure = this.isStopped ? explainStop(failure) : failure;
     this.failures++;
     this.finish((waiter) => waiter.reject(failure));
   }

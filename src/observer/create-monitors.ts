@@ -63,7 +63,9 @@ export function createMonitors({ host, pool, profiles, consent, report }: Monito
       for (const service of Object.values(services)) service.configured();
       trouble.update();
     }),
-    consent.onDidAllow((connection) => services.health.refresh(connectionAddress(connection))),
+    consent.onDidAllow((connection) => {
+      for (const service of Object.values(services)) service.refresh(connectionAddress(connection));
+    }),
     consent.onDidAllow(() => trouble.update()),
   ];
   return {

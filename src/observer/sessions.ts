@@ -1,5 +1,5 @@
-import type { ConnectionState, SessionPool } from "../connections/session-pool";
-import { type Address, toParentAddress } from "../core/address";
+import { type ConnectionState, findPollStop, type SessionPool } from "../connections/session-pool";
+import { type Address, connectionAddress, toParentAddress } from "../core/address";
 import type { ChangeSource } from "../core/contract/changes";
 import type { ConsoleResult, ConsoleSource } from "../core/contract/console";
 import type { ValueDecoder } from "../core/contract/decoding";
@@ -63,9 +63,29 @@ export class Sessions {
     return this.pool.sent(connection);
   }
 
-  /** Lets the next calls repeat rejected or canceled logins to routes. For actions of the user, never for polls. */
+  /** The failure that keeps all pollers of a connection waiting for the user, such as a rejected login. */
+  findPollStop(address: Address): Failure | undefined {
+    const connection = this.connection(address);
+    return connection && findPollStop(this.state(connection));
+  }
+
+  /** See `SessionPool.allowRetry`. */
   allowRetry(): void {
     this.pool.allowRetry();
+  }
+
+  /** See `SessionPool.allowLogin`. */
+  allowLogin(scope: Address): void {
+    this.pool.allowLogin(scope);
+  }
+
+  /** Call it after storing a secret. A failed connection is opened again, and its state then shows the outcome. */
+  async useNewSecret(connection: Connection): Promise<void> {
+    const address = connectionAddress(connection);
+    this.allowLogin(address);
+    if (this.state(connection).state !== "failed") return;
+    await this.disconnect(connection);
+    this.pool.run(address, new AbortController().signal, async () => {}).catch(() => {});
   }
 
   /** Closes the session; the next call opens a new one. */

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { Failure } from "../../src/core/failure";
+import { MAX_PAUSE_MS } from "../../src/core/polling";
 import { text } from "../../src/core/text";
-import { LONGEST_PAUSE, Monitor } from "../../src/features/monitor";
+import { Monitor } from "../../src/features/monitor";
 import type { MonitorState } from "../../src/features/subscription";
 import { ManualClock } from "../support/manual-clock";
 
@@ -143,7 +144,7 @@ describe("Monitor", () => {
     const subscription = monitor.subscribe({ intervalMs: 60_000, listener });
     await clock.pass(60 * 60_000);
     const [before = 0, last = 0] = at().slice(-2);
-    assert.equal(last - before, LONGEST_PAUSE);
+    assert.equal(last - before, MAX_PAUSE_MS);
     const count = at().length;
     subscription.read();
     assert.equal(at().length, count + 1);
@@ -157,11 +158,11 @@ describe("Monitor", () => {
     readings[0]?.answer(1);
     await clock.pass(0);
     assert.equal(states.at(-1)?.status, "backingOff");
-    await clock.pass(5_000);
-    assert.deepEqual(at(), [0, 8_000]);
+    await clock.pass(3_000);
+    assert.deepEqual(at(), [0, 6_000]);
     readings[1]?.answer(2);
     await clock.pass(1_000);
-    assert.deepEqual(at(), [0, 8_000, 9_000]);
+    assert.deepEqual(at(), [0, 6_000, 7_000]);
     assert.equal(states.at(-1)?.status, "live");
   });
 

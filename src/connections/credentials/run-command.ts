@@ -29,6 +29,7 @@ export function runCommand(field: string, command: readonly string[], signal: Ab
   const failure = (why: Text, fix: Text = text("Run it in a terminal to see why. You may have to log in again.")) =>
     new Failure({
       code: "authentication",
+      login: "renewable",
       what: text("The command {0} for “{1}” failed.", name, field),
       why,
       fix,

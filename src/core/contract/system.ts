@@ -1,4 +1,5 @@
 import type { Address } from "../address";
+import type { RejectedLogins } from "../secrets/rejected-logins";
 import type { Text } from "../text";
 import type { ChangeSource } from "./changes";
 import type { ConsoleLanguage, ConsoleSource } from "./console";
@@ -187,6 +188,8 @@ export interface SessionContext {
    */
   secret(field: string): Promise<string | undefined>;
   readonly credentials: MachineCredentials;
+  /** A client that logs in again within its session asks this first. Absent: every login is sent. */
+  readonly rejectedLogins?: Omit<RejectedLogins, "allowRetry">;
   /** milliseconds that one call to the server may take */
   readonly timeout: () => number;
   /** A setting of the system, without the prefix `clusterObserver.<system>.`, read when it is needed. */

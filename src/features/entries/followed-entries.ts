@@ -1,6 +1,7 @@
 import type { EntryPage, EntryRequest } from "../../core/contract/entries";
 import type { Clock } from "../../core/deadline";
-import type { FailureCode } from "../../core/failure";
+import type { Failure } from "../../core/failure";
+import { choosePause, endsPolling, explainStop, isRejectedLogin } from "../../core/polling";
 import type { MonitorState, SubscribeOptions, Subscription } from "../subscription";
 import { type EntriesSnapshot, EntryList } from "./entry-list";
 
@@ -17,10 +18,10 @@ export interface FollowHost {
   readPage(request: EntryRequest, signal: AbortSignal): Promise<EntryPage>;
   /** Asked before each poll, since consent and settings may change at any time. */
   findObstacle(snapshot: EntriesSnapshot): FollowObstacle | undefined;
+  /** See `Sessions.findPollStop`. */
+  findPollStop(): Failure | undefined;
 }
 
-/** Another attempt would ask for consent again, lock the account, fill the server's log, or fail in the same way. */
-const FINAL: readonly FailureCode[] = ["denied", "forbidden", "authentication", "unsupported", "invalid"];
 /** The pause after a poll is at least this many times as long as the poll, which bounds the load of a large search. */
 const REST_FACTOR = 5;
 
@@ -31,6 +32,8 @@ export class FollowedEntries implements Subscription<FollowedSnapshot> {
   private intervalMs: number;
   private paused = true;
   private isRequested = false;
+  /** The number of polls in a row that have failed. */
+  private failures = 0;
   private cancelTick: (() => void) | undefined;
   /** What `state.snapshot` was made from. */
   private shown: { readonly snapshot?: EntriesSnapshot; readonly isDue?: boolean } = {};
@@ -84,14 +87,25 @@ export class FollowedEntries implements Subscription<FollowedSnapshot> {
   private async tick(): Promise<void> {
     const { clock } = this.host;
     const start = clock.now();
-    if (!this.findObstacle()) await this.list.poll();
+    const polls = !this.findObstacle();
+    if (polls) await this.list.poll();
     else if (this.isOutdated) this.publish();
-    this.schedule(Math.max(this.intervalMs, REST_FACTOR * (clock.now() - start)));
+    const { failure } = this.list.state;
+    this.failures = polls && failure && failure.code !== "notFound" && !this.findStop() ? this.failures + 1 : 0;
+    const pace = { intervalMs: this.intervalMs, restFactor: REST_FACTOR };
+    this.schedule(choosePause(pace, clock.now() - start, this.failures));
+  }
+
+  /** A rejected login is the connection's, and stops the page only until that has logged in again. */
+  private findStop(): Failure | undefined {
+    const { failure } = this.list.state;
+    const isOwn = failure && endsPolling(failure) && !isRejectedLogin(failure);
+    return this.host.findPollStop() ?? (isOwn ? explainStop(failure) : undefined);
   }
 
   private findObstacle(): FollowObstacle | undefined {
-    const { snapshot, failure } = this.list.state;
-    if (!snapshot || (failure && FINAL.includes(failure.code))) return "stopped";
+    const { snapshot } = this.list.state;
+    if (!snapshot || this.findStop()) return "stopped";
     const obstacle = this.host.findObstacle(snapshot);
     return this.isRequested && obstacle !== "stopped" ? undefined : obstacle;
   }
@@ -119,9 +133,10 @@ export class FollowedEntries implements Subscription<FollowedSnapshot> {
     this.shown = { snapshot: read, isDue: this.isDue };
     // A queue vanishes whenever it is empty, so the page says that without an error, and waits for its return.
     const isSettled = status === "done" || (read !== undefined && failure?.code === "notFound");
-    this.state = isSettled
-      ? { snapshot, status: obstacle ? "done" : this.paused ? "paused" : "live" }
-      : { snapshot, status, failure };
+    const stop = read && (isSettled || status === "failed") ? this.findStop() : undefined;
+    if (stop) this.state = { snapshot, status: "failed", failure: stop };
+    else if (isSettled) this.state = { snapshot, status: obstacle ? "done" : this.paused ? "paused" : "live" };
+    else this.state = { snapshot, status, failure };
     this.options.listener(this.state);
   }
 }

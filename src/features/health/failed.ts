@@ -38,7 +38,7 @@ export function healthAfter(failure: Failure, takenAt: number): Health {
   };
 }
 
-/** Whether the failure may end by itself, and asking again does no harm. A repeated wrong login can lock an account. */
+/** Whether the failure is an outage that may end by itself, and so a verdict on the cluster. */
 export const isTransient = (failure: Failure): boolean => isUnreachable(failure) || failure.code === "unavailable";
 
 const isUnreachable = (failure: Failure): boolean => isUnanswered(failure) && failure.code !== "tls";

@@ -1,6 +1,8 @@
 // Follows the list behind one row of Consumer Lag: the jobs of a queue, or the pending entries of a stream's group.
 // The lag monitor supplies the counts, the verdict and the pace. After each of its snapshots, the list is read again.
+
 import { asFailure, type Failure } from "../../core/failure";
+import { endsPolling, explainStop } from "../../core/polling";
 import type { Text } from "../../core/text";
 import type { MonitorState, SubscribeOptions, Subscription } from "../subscription";
 import type { GroupLag, LagSnapshot } from "./snapshot";
@@ -109,7 +111,7 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
     this.isHidden = options.isHidden ?? false;
     if (this.isHidden) this.cancel();
     this.subscription.set(options);
-    if (resumes && !this.reading && !this.subscription.state.failure) void this.load();
+    if (resumes && !this.reading && !this.subscription.state.failure && !endsPolling(this.failure)) void this.load();
   }
 
   /** All rows have their details already. */
@@ -146,11 +148,13 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
   private take({ snapshot, failure }: MonitorState<LagSnapshot>): void {
     const isNew = snapshot !== this.lag;
     this.lag = snapshot;
+    // Whatever resumes the monitor also resumes the list.
+    if (endsPolling(failure)) this.failure = undefined;
     if (snapshot) {
       if (this.id === undefined) this.adoptSubject(snapshot);
       const isDue = this.list ? isNew && !this.isPaused && !this.heldBy : isNew || !this.failure;
       // A read would connect again after the user has disconnected, which the monitor reports as a failure.
-      if (isDue && !failure && !this.reading) void this.load();
+      if (isDue && !failure && !this.reading && !endsPolling(this.failure)) void this.load();
     } else {
       // The connection may now have other servers.
       this.cancel();
@@ -192,7 +196,7 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
       this.failure = undefined;
     } catch (error) {
       if (signal.aborted) return;
-      this.failure = asFailure(error);
+      this.failure = endsPolling(error) ? explainStop(asFailure(error)) : asFailure(error);
     }
     this.reading = undefined;
     this.publish();
@@ -226,7 +230,8 @@ export class ListFeed<T, Tab extends string> implements Subscription<ListSnapsho
       refresh: () => this.refresh(),
     };
     const hasFailed = failure && status !== "paused";
-    this.state = { status: hasFailed ? "failed" : status, nextAt, failure: lagFailure ?? failure, snapshot };
+    const next = endsPolling(failure) ? undefined : nextAt;
+    this.state = { status: hasFailed ? "failed" : status, nextAt: next, failure: lagFailure ?? failure, snapshot };
     this.options.listener(this.state);
   }
 }

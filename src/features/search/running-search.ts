@@ -2,6 +2,7 @@ import { same } from "../../core/collections/same";
 import type { SearchedRange, SearchHit, SearchRequest, SearchStep, TimeSpan } from "../../core/contract/search";
 import { type Clock, systemClock, TimeSlice } from "../../core/deadline";
 import { asFailure, type Failure } from "../../core/failure";
+import { endsPolling } from "../../core/polling";
 import { count, joinSentences, type Text, text } from "../../core/text";
 import { addTimes, findHoles, type ReadPart } from "./holes";
 import { hitId, KeptHits, MAX_HITS } from "./kept-hits";
@@ -191,7 +192,7 @@ export class RunningSearch {
     if (paused === this.paused) return;
     this.paused = paused;
     if (paused) this.dispose();
-    else this.begin();
+    else if (!endsPolling(this.failure)) this.begin();
   }
 
   dispose(): void {

@@ -1,6 +1,7 @@
 import type { LevelSignal, ProbeLevels, ShownLevel } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
-import { isFailure, isUnanswered } from "../../core/failure";
+import { asFailure, isUnanswered } from "../../core/failure";
+import { choosePause, endsPolling, isRejectedLogin, type PollPace } from "../../core/polling";
 import { isExpiry } from "../../core/text";
 
 /** Milliseconds between two rounds. With `ROUND_BUDGET_MS` and `PAUSE_FACTOR`, a change is shown within 10 seconds. */
@@ -16,6 +17,12 @@ const PAUSE_FACTOR = 3;
 const SLOW_LEVEL_FACTOR = 30;
 /** Milliseconds until a failed listing is repeated, and the longest pause after a failed round. */
 const RETRY_MS = 30_000;
+const PACE: PollPace = {
+  intervalMs: MIN_PAUSE_MS,
+  restFactor: PAUSE_FACTOR,
+  maxRestMs: MAX_PAUSE_MS,
+  maxRetryMs: RETRY_MS,
+};
 
 /** What is known about the age of a level. A tree replaces it whenever it loads the level by itself. */
 export interface Freshness {
@@ -59,7 +66,7 @@ export class Follower {
     this.nextRoundAt = context.clock.now() + MIN_PAUSE_MS;
   }
 
-  /** Repeats rounds until `stop`. The first one starts when the last pause ends. */
+  /** Repeats rounds until `stop`, or a failure that ends polling. The first one starts when the last pause ends. */
   start(): void {
     this.isFollowing = true;
     if (this.round) return;
@@ -84,19 +91,15 @@ export class Follower {
     const [round, startedAt] = [new AbortController(), clock.now()];
     this.round = round;
     // The connection's row shows a failure, and the levels show their age.
-    const hasFailed = await this.update(startedAt, round.signal).then(
-      () => false,
-      () => true,
-    );
+    const failure = await this.update(startedAt, round.signal).catch(asFailure);
     if (round.signal.aborted) return;
     this.round = undefined;
-    this.failures = hasFailed ? this.failures + 1 : 0;
-    const pause = Math.max(
-      Math.min(MIN_PAUSE_MS * 2 ** this.failures, RETRY_MS),
-      Math.min((clock.now() - startedAt) * PAUSE_FACTOR, MAX_PAUSE_MS),
-      this.context.endRound(),
-    );
+    this.failures = failure ? this.failures + 1 : 0;
+    // Each attempt to fetch a secret may ask the user, so the tree does not hurry it.
+    const pace = failure?.login === "renewable" ? { ...PACE, maxRetryMs: undefined } : PACE;
+    const pause = Math.max(choosePause(pace, clock.now() - startedAt, this.failures), this.context.endRound());
     this.nextRoundAt = clock.now() + pause;
+    if (endsPolling(failure)) return;
     if (this.needsRound) await this.runRound();
     else if (this.isFollowing) this.start();
   }
@@ -106,7 +109,7 @@ export class Follower {
     this.cancelPause = undefined;
   }
 
-  private async update(startedAt: number, signal: AbortSignal): Promise<void> {
+  private async update(startedAt: number, signal: AbortSignal): Promise<undefined> {
     const { clock, probe, listLevels } = this.context;
     const levels = listLevels();
     const signals = levels.length ? await probe(levels, signal) : [];
@@ -144,7 +147,7 @@ export class Follower {
       if (signal.aborted) return;
       freshness.revision = undefined;
       freshness.waitsUntil = clock.now() + RETRY_MS;
-      if (isFailure(error) && isUnanswered(error)) throw error;
+      if (isUnanswered(error) || (isRejectedLogin(error) && asFailure(error).login !== "service")) throw error;
       return;
     }
     const elapsed = clock.now() - startedAt;

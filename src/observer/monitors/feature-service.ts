@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { type ConnectionState, connectionKey, type SessionPool } from "../../connections/session-pool";
+import { type ConnectionState, connectionKey, findPollStop, type SessionPool } from "../../connections/session-pool";
 import { type Address, root } from "../../core/address";
 import { Listeners } from "../../core/collections/listeners";
 import type { Connection, FeatureId, FeatureRows, Offers, Session } from "../../core/contract/system";
@@ -167,6 +167,7 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
         run: (signal, call) => this.run(address, signal, call),
         report,
         changed: () => this.listeners.fire(address),
+        allowLogin: () => pool.allowLogin(address),
       },
       address,
     );
@@ -174,19 +175,27 @@ export class FeatureService<K extends SourceId, S, M extends Monitor<S>> {
     const entry: Entry<K, M> = { address, monitor, connection, historyKey: pool.historyKey(address) };
     entry.monitor.adjust = (snapshot) => this.adjust(snapshot, address);
     this.entries.set(key, entry);
+    if (connection) followConnection(monitor, connection, pool.state(connection));
     return entry;
   }
 }
 
-/** Stops a monitor after “Disconnect”, and resumes it with the next session. Closing a failed connection is a retry. */
+/**
+ * Stops a monitor after “Disconnect” or a rejected login, and resumes it with the next session. Closing a failed
+ * connection is a retry.
+ */
 export function followConnection<S>(
   monitor: Monitor<S>,
   connection: Connection,
-  { state }: ConnectionState,
+  state: ConnectionState,
   closedFrom?: ConnectionState,
 ): void {
-  if (state !== "closed") monitor.setDisconnected(undefined);
-  else if (closedFrom?.state === "connected") monitor.setDisconnected(disconnected(connection));
+  const stop = findPollStop(state);
+  if (stop) monitor.stop(stop);
+  else if (state.state !== "closed") {
+    monitor.setDisconnected(undefined);
+    monitor.resume();
+  } else if (closedFrom?.state === "connected") monitor.setDisconnected(disconnected(connection));
   else if (closedFrom?.state === "failed") monitor.refresh();
 }
 

@@ -48,7 +48,7 @@ const pollKey = (feature: MonitoredFeature, connection: Connection): string =>
 
 /**
  * Sums up the lag, jobs and locks of profiles, from the monitors of the panels. It polls only connections that are open,
- * so it never connects or repeats a rejected login, and only where that leaves no trace that they have not allowed.
+ * so it never connects, and only where that leaves no trace that they have not allowed.
  */
 export class TroubleBoard {
   private readonly polls = new Map<string, Poll>();

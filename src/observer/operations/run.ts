@@ -69,6 +69,8 @@ async function checkAndRun<Name extends OperationName, Link>(
     const address = resolveLink(link, target, frontEnd);
     const mask = frontEnd.isAgent ? await findMask(observer, name, address, options) : undefined;
     assertNotDropped(observer, address);
+    // Unlike a poll, a call is an explicit request, and its program may have corrected the login meanwhile.
+    observer.allowLogin(address);
     const given = { observer, frontEnd, render, signal, address };
     const result = await runInScope(name, given, isRecord(options) && Boolean(options.cursor), async (scope) => {
       const runAt = (call: Call<Link>) =>

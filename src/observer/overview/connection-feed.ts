@@ -33,8 +33,8 @@ export interface FeedParts {
 }
 
 /**
- * The monitors of one connection on a page. Only that of health runs while the connection is not open, so that a
- * rejected login is not repeated four times.
+ * The monitors of one connection on a page. Only that of health runs while the connection is not open. It opens the
+ * session, which knows the traces of the others, and reports a failure for all of them.
  */
 export class ConnectionFeed {
   private readonly address: Address;
@@ -139,10 +139,10 @@ export class ConnectionFeed {
     return this.table?.snapshot?.isCostly ? { ...this.pace, paused: true } : this.pace;
   }
 
-  /** A hidden page samples only over an open connection, so that it repeats no rejected login. */
+  /** A hidden page may go on sampling, so that its charts have no gap. */
   private get metricsPace(): Pace {
-    const { pace, parts, connection } = this;
-    if (!pace.keepsSampling?.() || parts.pool.state(connection).state !== "connected") return pace;
+    const { pace } = this;
+    if (!pace.keepsSampling?.()) return pace;
     return { paused: false, intervalMs: Math.max(pace.intervalMs, HIDDEN_INTERVAL_MS) };
   }
 

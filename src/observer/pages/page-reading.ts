@@ -1,5 +1,6 @@
 // Reads what a page shows around its search. The facts, each tab and the consumers are read apart from each other, so
 // that a slow schema registry or coordinator delays only its own tab.
+
 import type { Address } from "../../core/address";
 import { getOrCreate } from "../../core/collections/group-by";
 import { same } from "../../core/collections/same";
@@ -7,6 +8,7 @@ import type { Histogram, HistogramScope } from "../../core/contract/histogram";
 import type { PageOffer, PageSummary, TabContent } from "../../core/contract/place-page";
 import { type Clock, systemClock } from "../../core/deadline";
 import type { Failure } from "../../core/failure";
+import { endsPolling } from "../../core/polling";
 import type { LagSnapshot } from "../../features/lag/snapshot";
 import { selectReaders, type TopicReaders } from "../../features/lag/topic-readers";
 import { Monitor } from "../../features/monitor";
@@ -58,7 +60,7 @@ export interface PageReadingParts {
 
 type Timed<T> = NonNullable<PagePart<T>["snapshot"]>;
 
-/** It polls only while its connection is open, so it never reconnects or repeats a rejected login by itself. */
+/** It polls only while its connection is open, so a restored page connects to nothing. */
 export class PageReading {
   /** Undefined while the page is hidden. */
   private tab: string | undefined;
@@ -80,7 +82,9 @@ export class PageReading {
   constructor(private readonly parts: PageReadingParts) {
     this.clock = parts.clock ?? systemClock;
     this.stopListening = parts.sessions.onDidChangeState((connection) => {
-      if (connection === parts.sessions.connection(parts.address)) this.update();
+      if (connection !== parts.sessions.connection(parts.address)) return;
+      this.update();
+      if (this.isConnected) this.resume();
     });
   }
 
@@ -139,11 +143,11 @@ export class PageReading {
   /** Reads what is shown, at the user's request or after an edit. */
   refresh(): void {
     if (this.tab === undefined) return;
-    this.summary?.read();
+    this.summary?.refresh();
     for (const { id, isOptional } of this.parts.offer.tabs)
-      if (isOptional || id === this.tab) this.tabs.get(id)?.read();
+      if (isOptional || id === this.tab) this.tabs.get(id)?.refresh();
     if (this.tab === CONSUMERS_TAB) this.lag?.refresh();
-    if (this.tab === SEARCH_TAB) this.histogram?.read();
+    if (this.tab === SEARCH_TAB) this.histogram?.refresh();
   }
 
   dispose(): void {
@@ -192,6 +196,12 @@ export class PageReading {
         : { paused: !polls, intervalMs: chooseInterval(lag.monitor(address).lastReadMs) },
     );
     if (this.tab !== CONSUMERS_TAB) this.lag?.setVisibleRows([]);
+  }
+
+  /** Reads the parts again that a failure has stopped, since the connection works again. */
+  private resume(): void {
+    for (const part of [this.summary, this.histogram, ...this.tabs.values()])
+      if (endsPolling(part?.state.failure)) part?.refresh();
   }
 
   /** Begins to read a tab, unless that was done before. */

@@ -1,6 +1,7 @@
 import type { Address } from "../../core/address";
 import { getTable, LIST_TAB, type TabTable } from "../../core/contract/place-page";
 import type { QueuePage } from "../../core/contract/queues";
+import type { Clock } from "../../core/deadline";
 import { Monitor } from "../../features/monitor";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import { followConnection } from "../monitors/feature-service";
@@ -15,13 +16,18 @@ export function subscribeToQueues(
   isList: boolean,
   options: SubscribeOptions<QueueSnapshot>,
   onDispose: () => void,
+  clock?: Clock,
 ): Subscription<QueueSnapshot> {
   const monitor = new Monitor<QueueSnapshot>({
     read: async (signal) =>
       isList
         ? { list: getTable(await sessions.readPageTab(address, LIST_TAB, signal)), takenAt: Date.now() }
         : { page: await sessions.readQueue(address, signal), takenAt: Date.now() },
+    allowLogin: () => sessions.allowLogin(address),
+    clock,
   });
+  const stop = sessions.findPollStop(address);
+  if (stop) monitor.stop(stop);
   const stopListening = sessions.onDidChangeState((connection, closedFrom) => {
     if (connection === sessions.connection(address))
       followConnection(monitor, connection, sessions.state(connection), closedFrom);

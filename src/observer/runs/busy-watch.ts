@@ -1,9 +1,11 @@
 // No server says who wrote what. But what still changes when the program has ended is not written by it, and reading
 // then delays no launch. So the marked places are read a few more times after a run.
+
 import { containsAddress } from "../../core/address";
 import { Listeners } from "../../core/collections/listeners";
 import { inSlices } from "../../core/deadline";
 import { isFailure } from "../../core/failure";
+import { endsPolling } from "../../core/polling";
 import { type BusyPlace, findBusyPlaces } from "../../features/changes/busy-places";
 import type { Change } from "../../features/changes/change";
 import type { Mark } from "../changes/mark";
@@ -59,7 +61,12 @@ export class BusyWatch {
       marks = await keepSuccesses(marks.flatMap((mark) => mark.markAgain?.(read()) ?? []));
       if (!signal.aborted) await this.wait(ms, signal);
       if (signal.aborted) return;
-      const later = (await keepSuccesses(marks.map((mark) => mark.compare(read())))).flatMap(({ changes }) => changes);
+      const compare = (mark: PlaceMark) =>
+        mark.compare(read()).catch((error: unknown) => {
+          if (endsPolling(error)) marks = marks.filter((other) => other !== mark);
+          throw error;
+        });
+      const later = (await keepSuccesses(marks.map(compare))).flatMap(({ changes }) => changes);
       const [found] = await keepSuccesses(earlier ? [inSlices(findBusyPlaces(earlier, later, run), signal)] : []);
       if (signal.aborted) return;
       earlier = later;

@@ -11,7 +11,7 @@ import {
 } from "vscode";
 import { SCHEME } from "../../core/address";
 import type { DocumentPart } from "../../core/contract/document";
-import { hasCode } from "../../core/failure";
+import { choosePause, endsPolling, type PollPace } from "../../core/polling";
 import { chooseFollowMode, type FollowMode } from "../../observer/decoding/follow-mode";
 import type { Observer } from "../../observer/observer";
 import { settings } from "../settings";
@@ -21,6 +21,7 @@ import { Cursors } from "./cursors";
 import type { DocumentCache } from "./document-cache";
 
 const INTERVAL_MS = 2_000;
+const PACE: PollPace = { intervalMs: INTERVAL_MS, restFactor: 1, maxRetryMs: 30_000 };
 
 interface Followed {
   /** why the last read failed */
@@ -43,6 +44,8 @@ export class Following implements Disposable {
   private readonly reading = new Set<string>();
   /** the open documents that were stopped, and must not start again by themselves */
   private readonly stopped = new Set<string>();
+  /** The documents whose last read has failed, with the number of such reads in a row, and the time of the next one. */
+  private readonly retries = new Map<string, { readonly failures: number; readonly at: number }>();
   private readonly marks = new ChangeMarks();
   private readonly cursors = new Cursors();
   private readonly closing = new AbortController();
@@ -70,6 +73,7 @@ export class Following implements Disposable {
           if (input instanceof TabInputText && !findTabs(input.uri).length) {
             this.remove(input.uri);
             this.stopped.delete(input.uri.toString());
+            this.retries.delete(input.uri.toString());
           }
       }),
     ];
@@ -93,6 +97,7 @@ export class Following implements Disposable {
     const { document } = editor;
     const isAtEnd = isFile(document.uri, this.documents.part(document.uri));
     this.add(document, isAtEnd);
+    this.observer.allowRetry();
     return this.poll(editor, isAtEnd);
   }
 
@@ -112,8 +117,36 @@ export class Following implements Disposable {
       if (!followed && mode === "follow") this.followed.set(uri.toString(), { isAtEnd: false, isAutomatic: true });
       else if (followed?.isAutomatic && mode !== "follow") this.remove(uri);
       if (this.getState(uri)?.isAutomatic && this.cursors.isBusy(editor)) continue;
+      if (this.isWaiting(uri)) continue;
       void (mode === "watch" && !this.getState(uri) ? this.watch(editor.document) : this.poll(editor));
     }
+  }
+
+  /** Whether a document pauses after a failure, or waits until its connection has logged in again. */
+  private isWaiting(uri: Uri): boolean {
+    const [source, followed] = [sourceUri(uri), this.followed.get(uri.toString())];
+    const stop = source && this.observer.findPollStop(addressOfUri(source));
+    if (stop && followed && followed.error !== stop) {
+      followed.error = stop;
+      this.changed.fire();
+    }
+    return stop !== undefined || Date.now() < (this.retries.get(uri.toString())?.at ?? 0);
+  }
+
+  /** Plans what follows a failed read. A document stops for good only if the failure is not its whole connection's. */
+  private noteFailure(uri: Uri, source: Uri, error: unknown, earlierFailures: number): void {
+    const failures = earlierFailures + 1;
+    if (!endsPolling(error))
+      this.retries.set(uri.toString(), { failures, at: Date.now() + choosePause(PACE, 0, failures) });
+    else if (!this.observer.findPollStop(addressOfUri(source))) this.stop(uri);
+  }
+
+  /** Marks a document as being read. Returns the number of its reads in a row that have failed. */
+  private beginRead(key: string): number {
+    const failures = this.retries.get(key)?.failures ?? 0;
+    this.retries.delete(key);
+    this.reading.add(key);
+    return failures;
   }
 
   /** A document keeps up with the server by itself where trees do. */
@@ -136,12 +169,12 @@ export class Following implements Disposable {
   private async watch({ uri, isDirty }: TextDocument): Promise<void> {
     const [key, source] = [uri.toString(), sourceUri(uri)];
     if (!source || isDirty || this.reading.has(key) || this.documents.isOutdated(source)) return;
-    this.reading.add(key);
+    const failures = this.beginRead(key);
     try {
       await this.documents.confirm(source, this.closing.signal);
     } catch (error) {
       // The status bar goes on showing the age of the document.
-      if (isFinal(error, true)) this.stop(uri);
+      this.noteFailure(uri, source, error, failures);
     } finally {
       this.reading.delete(key);
     }
@@ -158,7 +191,7 @@ export class Following implements Disposable {
     const key = uri.toString();
     const [followed, source] = [this.followed.get(key), sourceUri(uri)];
     if (!followed || !source || isDirty || this.reading.has(key)) return;
-    this.reading.add(key);
+    const failures = this.beginRead(key);
     try {
       // A request to follow always reads, since the status of a file misses what was flushed to its last block.
       if (followed.isAutomatic && (await this.documents.confirm(source, this.closing.signal))) {
@@ -174,10 +207,8 @@ export class Following implements Disposable {
         await this.moveTo(partUri(uri, last), editor);
     } catch (error) {
       followed.error = error;
-      if (isFinal(error, followed.isAutomatic)) {
-        this.stop(uri);
-        this.report(error);
-      }
+      this.noteFailure(uri, source, error, failures);
+      if (endsPolling(error)) this.report(error);
     } finally {
       this.reading.delete(key);
       this.changed.fire();
@@ -197,10 +228,6 @@ export class Following implements Disposable {
     for (const one of [...this.subscriptions, this.marks, this.cursors, this.changed]) one.dispose();
   }
 }
-
-/** Another attempt would ask for consent again, or could lock the account. A server also logs each denied request. */
-const isFinal = (error: unknown, isAutomatic = false): boolean =>
-  (isAutomatic && hasCode(error, "denied")) || hasCode(error, "forbidden") || hasCode(error, "authentication");
 
 /** Keys and formatted documents have no modification time, or a language of their own. */
 const isFile = ({ scheme }: Uri, part: DocumentPart | undefined): boolean =>

@@ -4,7 +4,9 @@ import { type StoredWatch, upgradeWatchId } from "../../connections/stored";
 import { type Address, formatAddress, parseAddress, root } from "../../core/address";
 import { groupBy } from "../../core/collections/group-by";
 import { Listeners } from "../../core/collections/listeners";
-import type { Text } from "../../core/text";
+import type { Failure } from "../../core/failure";
+import { endsPolling } from "../../core/polling";
+import { joinSentences, type Text, text } from "../../core/text";
 import type { MonitorState, SubscribeOptions, Subscription } from "../../features/subscription";
 
 /** A row that the user wants to be notified about: a consumer group or a lock. */
@@ -44,6 +46,8 @@ interface WatchParts<S, R, T> {
 /** The rows that the user of a workspace watches. They are refreshed slowly in the background. */
 export class Watches<S extends { readonly takenAt: number }, R, T> {
   private watches: readonly Watch<T>[];
+  /** The keys of the connections whose watches have stopped, and have said so. */
+  private readonly stopped = new Set<string>();
   private readonly subscriptions = new Map<string, Subscription<S>>();
   private readonly listeners = new Listeners();
   /** Returns a function that removes the listener. */
@@ -113,6 +117,7 @@ export class Watches<S extends { readonly takenAt: number }, R, T> {
     for (const [key, subscription] of this.subscriptions) {
       if (byConnection.has(key)) continue;
       this.subscriptions.delete(key);
+      this.stopped.delete(key);
       subscription.dispose();
     }
     for (const [key, watches] of byConnection) {
@@ -126,7 +131,21 @@ export class Watches<S extends { readonly takenAt: number }, R, T> {
     }
   }
 
-  private stateChanged(key: string, { status, snapshot }: MonitorState<S>): void {
+  /** A watch has no page that could say that it has stopped, and its silence would pass for good news. */
+  private tellStop(key: string, failure: Failure | undefined): void {
+    if (!failure) this.stopped.delete(key);
+    if (!failure || !endsPolling(failure) || this.stopped.has(key)) return;
+    this.stopped.add(key);
+    const watch = this.watches.find(({ connection }) => connectionKey(connection) === key);
+    if (!watch) return;
+    const { profile, connection } = watch.connection;
+    const paused = text("The watches on {0} are paused.", `${profile} › ${connection}`);
+    const sentences = [paused, failure.what, ...(failure.fix ? [failure.fix] : [])];
+    this.parts.notify(watch, { text: sentences.reduce(joinSentences), isWarning: true });
+  }
+
+  private stateChanged(key: string, { status, snapshot, failure }: MonitorState<S>): void {
+    this.tellStop(key, failure);
     if (!snapshot || (status !== "live" && status !== "backingOff")) return;
     // The first snapshot may be old, from before the subscription.
     if (Date.now() - snapshot.takenAt > 2 * this.parts.intervalMs()) return;

@@ -27,7 +27,8 @@ export async function setPassword({ secrets, observer }: Services, connection: C
   });
   if (secret === undefined) return;
   await secrets.set(system, connection, field.name, secret);
-  await observer.disconnect(connection);
+  if (observer.state(connection).state === "failed") await observer.useNewSecret(connection);
+  else await observer.disconnect(connection);
 }
 
 async function pickField(fields: readonly Field[], title: string): Promise<Field | undefined> {

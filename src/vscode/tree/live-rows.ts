@@ -1,8 +1,8 @@
+import { findPollStop } from "../../connections/session-pool";
 import { type Address, containsAddress } from "../../core/address";
 import { getOrCreate, groupBy } from "../../core/collections/group-by";
 import type { Connection } from "../../core/contract/system";
 import type { Clock } from "../../core/deadline";
-import { isUnanswered } from "../../core/failure";
 import { Follower } from "../../observer/live/follower";
 import type { Sessions } from "../../observer/sessions";
 import type { Badges } from "./badges";
@@ -122,14 +122,12 @@ export class LiveRows {
   private follow(row: ConnectionRow): void {
     const { connection } = row;
     const follower = getOrCreate(this.followers, row, () => this.createFollower(row));
-    const state = this.context.sessions.state(connection);
-    // Repeating a rejected login could lock the account.
-    const isRejected = state.state === "failed" && !isUnanswered(state.failure) && state.failure.code !== "unavailable";
-    if (this.context.mayFollow(connection) && !isRejected) {
+    const isStopped = findPollStop(this.context.sessions.state(connection)) !== undefined;
+    if (this.context.mayFollow(connection) && !isStopped) {
       this.following.add(connection);
       follower.start();
     } else if (this.following.delete(connection)) follower.stop();
-    if (this.outdated.delete(row) && !isRejected) void follower.runRound();
+    if (this.outdated.delete(row) && !isStopped) void follower.runRound();
   }
 
   private createFollower(row: ConnectionRow): Follower {

@@ -7,7 +7,7 @@ describe("FollowedEntries", () => {
   it("has no snapshot while its query is refused", async () => {
     const readPage = async () => ({ type: "list", total: 0, entries: [], edits: {} }) as const;
     const entries = new FollowedEntries(
-      { clock: systemClock, readPage, findObstacle: () => undefined },
+      { clock: systemClock, readPage, findObstacle: () => undefined, findPollStop: () => undefined },
       { intervalMs: 1_000, listener: () => {} },
     );
     entries.read();

@@ -130,13 +130,13 @@ describe("the health monitor", () => {
     assert.deepEqual(summaries.map(say), ["Unavailable: No quorum.", "Unknown: It is unavailable."]);
   });
 
-  it("keeps polling an unreachable cluster, but backs off after a rejected login", async () => {
+  it("keeps polling an unreachable cluster, but stops after a rejected login", async () => {
     const { clock, reads, subscribe } = profileOf({ away: failure("refused"), login: failure("authentication") });
     subscribe();
     await clock.pass(8_500);
     assert.deepEqual(
       ["away", "login"].map((name) => reads.filter((read) => read === name).length),
-      [9, 3],
+      [9, 1],
     );
   });
 });

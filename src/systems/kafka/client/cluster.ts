@@ -21,7 +21,7 @@ export interface ClusterOptions {
   readonly bootstrap: readonly HostPort[];
   readonly hostMap: HostMap;
   readonly security: { readonly tls?: TlsSettings; readonly sasl?: Mechanism };
-  readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent">;
+  readonly context: Pick<SessionContext, "dial" | "timeout" | "log" | "sent" | "rejectedLogins">;
   /** the requests that one edit may send in addition; they are never sent twice */
   readonly permit?: Permit;
 }
@@ -50,6 +50,7 @@ function createConnections(options: ClusterOptions, origin?: Router): Connection
       sasl: security.sasl,
       timeout: context.timeout(),
       sent: context.sent,
+      rejectedLogins: context.rejectedLogins,
       permit,
     });
   };

@@ -4,7 +4,7 @@ import { type DialledServer, explainFault, protocolIn, requestFailure, serverWor
 import { MECHANISMS } from "../connection/login-fields";
 import { ANNOUNCED_FIELDS, BROKERS_FIELDS } from "../fields";
 import type { Mechanism } from "./mechanism";
-import { FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
+import { ExpiredTokenError, FrameError, LoginError, MechanismError, SocketClosedError } from "./protocol/errors";
 import { MalformedError } from "./protocol/schema";
 
 export type DialledBroker = DialledServer & { readonly server: Message };
@@ -65,6 +65,7 @@ export function connectionFailure(
   }
   const login = {
     code: "authentication",
+    login: cause instanceof ExpiredTokenError ? "renewable" : undefined,
     what: sasl ? text("{0} rejected the login.", server) : text("{0} requires authentication.", server),
     fix: advise(text("Correct “sasl” and “user” in the profile, or re-enter the secret with “Edit Profile”."), {
       outside: "Check “sasl”, “user” and the secret of the connection.",

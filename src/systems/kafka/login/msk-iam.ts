@@ -71,6 +71,7 @@ async function fromCli(profile: string | undefined, machine: MachineCredentials,
   const failure = (cause?: unknown) =>
     new Failure({
       code: "authentication",
+      login: "renewable",
       what: text("“aws configure export-credentials” returned no AWS credentials."),
       why: isFailure(cause) ? cause.why : undefined,
       fix: text(

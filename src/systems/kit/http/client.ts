@@ -104,10 +104,14 @@ export class HttpClient<Request extends string> {
     const target = this.buildPath(request, params, options);
     const prepared = { operation: request, method: parseMethod(request), target, body: options.body };
     return withDeadline(service.name, context.timeout(), signal, async (inner) => {
+      // Every request is a login.
+      context.rejectedLogins?.assertAllowed(service.fields.password);
       try {
         return await this.withRetries(prepared, inner);
       } catch (error) {
-        throw this.toFailure(error);
+        const failure = this.toFailure(error);
+        context.rejectedLogins?.record(service.fields.password, failure);
+        throw failure;
       }
     });
   }
@@ -211,6 +215,7 @@ export class HttpClient<Request extends string> {
     if (status === 401)
       return {
         code: "authentication",
+        login: fields.password === "password" ? undefined : "service",
         what: text("{0} rejected the login.", name),
         fix: advise(text("Correct “{0}” and “{1}” in the profile.", fields.user, field), {
           connectionString:

@@ -50,14 +50,16 @@ export function loginFailure(error: unknown, principal: string): Failure {
 }
 
 function explain(message: string, principal: string): Partial<FailureParts> & Pick<FailureParts, "what"> {
-  if (EXPIRED.test(message)) return { what: text("Your Kerberos ticket has expired."), fix: getAdvice().noTicket };
+  if (EXPIRED.test(message))
+    return { login: "renewable", what: text("Your Kerberos ticket has expired."), fix: getAdvice().noTicket };
   if (UNKNOWN_SERVICE.test(message))
     return {
       what: text("Kerberos does not know the service {0}.", principal),
       fix: getAdvice().unknownService,
     };
   if (NO_KDC.test(message)) return kdcUnreachable(principal);
-  if (NO_TICKET.test(message)) return { what: text("You have no Kerberos ticket."), fix: getAdvice().noTicket };
+  if (NO_TICKET.test(message))
+    return { login: "renewable", what: text("You have no Kerberos ticket."), fix: getAdvice().noTicket };
   return {
     what: text("The Kerberos login to {0} failed.", principal),
     fix: getAdvice().other(principal),

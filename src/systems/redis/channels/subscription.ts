@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { shown } from "../../../core/bytes";
 import type { SessionContext, Values } from "../../../core/contract/system";
-import { Failure, hasCode, isFailure, unexpected } from "../../../core/failure";
+import { Failure, isFailure, unexpected } from "../../../core/failure";
+import { isRejectedLogin } from "../../../core/polling";
 import { text } from "../../../core/text";
 import type { Command } from "../allowed";
 import type { Outcome } from "../client/client";
@@ -121,7 +122,7 @@ async function senderFor(
 
 /** Whether another attempt would fail in the same way. */
 const isFinal = (failure: Failure): boolean =>
-  hasCode(failure, "authentication") || (isRefusal(failure) && !redirection(failure));
+  isRejectedLogin(failure) || (isRefusal(failure) && !redirection(failure));
 
 function cannotSubscribe({ kind, name }: Channel, failure: Failure): Failure {
   if (!isRefusal(failure)) return failure;

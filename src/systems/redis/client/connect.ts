@@ -81,6 +81,8 @@ class Connector {
       const server = text("Redis at {0}", hostPort);
       const { noTouch, readOnly, context, hear } = this;
       const permit = this.permits?.();
+      const loginName = `${login.password} ${hostPort}`;
+      context.rejectedLogins?.assertAllowed(loginName);
       context.log(`connect to ${hostPort}, database ${db}`);
       try {
         const { sent } = context;
@@ -105,7 +107,9 @@ class Connector {
           signal,
         );
       } catch (error) {
-        throw toFailure(error, server);
+        const failure = toFailure(error, server);
+        context.rejectedLogins?.record(loginName, failure);
+        throw failure;
       }
     };
     const connect = (db: number, signal: AbortSignal, own: OwnOptions) =>

@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { withDeadline } from "../../../core/deadline";
 import { type Failure, hasCode, isFailure, isUnanswered } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { HostPort } from "../../kit/fields";
-import { SharedTask } from "../../kit/recent-cache";
+import { joined, SharedTask } from "../../kit/recent-cache";
 import type { Command } from "../allowed";
 import type { Announcement } from "./announcement";
 import type { Client, Outcome } from "./client";
@@ -28,6 +29,8 @@ export class ServerNode {
   /** number of running calls by database */
   private readonly calls = new Map<number, number>();
   private readonly opening = new SharedTask<Client>();
+  /** The first of the logins that are under way. */
+  private firstLogin?: Promise<Client>;
   private closed = false;
   private unanswered = false;
 
@@ -177,12 +180,25 @@ export class ServerNode {
     const ready = this.clients.get(db);
     if (ready && !ready.closed) return ready;
     const open = async () => {
-      const client = await this.open(db, signal);
+      const client = await this.logIn(db, signal);
       if (this.closed) client.close();
       this.clients.set(db, client);
       return client;
     };
     return this.opening.run(signal, open, db);
+  }
+
+  /** Waits briefly for a login to another database. If the server rejects that one, no further one is sent. */
+  private async logIn(db: number, signal: AbortSignal): Promise<Client> {
+    if (this.firstLogin) {
+      const patience = sleep(this.timeout() * SHARE_AWAY, undefined, { ref: false });
+      await joined(Promise.race([this.firstLogin, patience]), signal);
+      return this.open(db, signal);
+    }
+    this.firstLogin = this.open(db, signal).finally(() => {
+      this.firstLogin = undefined;
+    });
+    return this.firstLogin;
   }
 }
 

@@ -120,6 +120,7 @@ function entriesPanel(context: FeatureContext, open: OpenPages, form: PreferredF
           clock: systemClock,
           readPage: (request, signal) => observer.entries(address, request, signal),
           findObstacle: (snapshot) => findObstacle(observer, address, snapshot),
+          findPollStop: () => observer.findPollStop(address),
         },
         options,
       );

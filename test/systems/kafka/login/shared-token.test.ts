@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { endsPolling } from "../../../../src/core/polling";
+import { brokerAt, connectionFailure } from "../../../../src/systems/kafka/client/failures";
 import { bearer } from "../../../../src/systems/kafka/login/bearer";
 import { sharedToken } from "../../../../src/systems/kafka/login/shared-token";
 import { NEVER } from "../../../support/session";
@@ -36,5 +38,16 @@ describe("a shared token", () => {
     await assert.rejects(mechanism.authenticate({ host: "b", signal: NEVER, exchange }), /invalid_token/);
     assert.deepEqual(sent, ["n,,|auth=Bearer tk#1|logicalCluster=lkc-1||"]);
     assert.equal(await source.get(), "tk#2");
+  });
+
+  it("ends polling only if a broker rejects a new one, and not one that has expired early", async () => {
+    const mechanism = bearer(counting().source, {});
+    const logIn = (response: string) =>
+      mechanism.authenticate({ host: "b", signal: NEVER, exchange: async () => Buffer.from(response) });
+    const at = { stage: "secured", ssl: false, sasl: true } as const;
+    const isFinal = () =>
+      logIn("invalid_token").catch((error) => endsPolling(connectionFailure(error, brokerAt("b:1"), at)));
+    await logIn("");
+    assert.deepEqual([await isFinal(), await isFinal()], [false, true]);
   });
 });

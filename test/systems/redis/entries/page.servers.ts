@@ -48,6 +48,7 @@ describe("the page of a collection", () => {
     const page = new FollowedEntries(
       {
         clock,
+        findPollStop: () => undefined,
         readPage(request) {
           seen.reads++;
           return firstPageOf(editor.session, "k", request);

@@ -113,6 +113,9 @@ export class LoginError extends Error {
   }
 }
 
+/** The broker refused a token that it had accepted before. */
+export class ExpiredTokenError extends LoginError {}
+
 /** The listener does not offer the requested SASL mechanism. */
 export class MechanismError extends LoginError {
   /** @param offered empty if the listener does not use SASL */

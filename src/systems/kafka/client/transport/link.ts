@@ -1,3 +1,4 @@
+import type { SessionContext } from "../../../../core/contract/system";
 import { abortFailure } from "../../../../core/deadline";
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
@@ -11,6 +12,7 @@ import { type BrokerTransport, type BrokerTransportOptions, type Message, openTr
 
 export interface LinkOptions extends Omit<BrokerTransportOptions, "largest" | "onSecured" | "onHeard" | "onClosed"> {
   readonly broker: DialledBroker;
+  readonly rejectedLogins?: SessionContext["rejectedLogins"];
 }
 
 /** One of the two sockets of a link. */
@@ -91,7 +93,13 @@ export class Link {
     this.wire.destroy(reason instanceof Error ? reason : new SocketClosedError(true));
   }
 
-  private ready(): Promise<void> {
+  private get loginName(): string {
+    const { host, port } = this.options.destination;
+    return `${host}:${port}`;
+  }
+
+  private async ready(): Promise<void> {
+    if (!this.connecting) this.options.rejectedLogins?.assertAllowed(this.loginName);
     this.connecting ??= this.wire.connect().then(() => {
       this.stage = "established";
       this.readySince = Date.now();
@@ -180,6 +188,7 @@ export class Link {
     );
     // A link that never became ready, or whose peer does not speak Kafka, must not be reused.
     if (this.readySince === undefined || failure.code === "protocol") this.close(error);
+    options.rejectedLogins?.record(this.loginName, failure);
     return failure;
   }
 }
