@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { promisify, stripVTControlCharacters } from "node:util";
 import { encodeTrustStore, readTrustedCertificates, TRUST_STORE_PASSWORD } from "../../scripts/setup/trust-store.mjs";
 import { oneAtATime } from "./start-lock";
 
@@ -94,7 +94,7 @@ async function maven(cwd: string, args: readonly string[]): Promise<void> {
       `Maven does not trust the certificate of its repository: a proxy or mirror probably uses a private certificate authority. ${fix}`,
     );
   }
-  const errors = failure.split("\n").filter((line) => /^\[(ERROR\]|WARNING\].*transfer)/.test(line));
+  const errors = failure.split("\n").filter((line) => /^\[(ERROR\] *\S|WARNING\].*transfer)/.test(line));
   throw new Error(`Maven could not fetch the jars:\n${errors.slice(0, 5).join("\n") || failure}`);
 }
 
@@ -116,7 +116,8 @@ async function runMaven(cwd: string, args: readonly string[], options: string): 
         "Maven is missing: it fetches Kafka and HDFS. Install it (Debian: apt install maven, macOS: brew install maven) and run this again.",
       );
     }
-    return `${error.stdout ?? ""}\n${error.message}`;
+    // Debian's Maven begins its output with a color code, even in batch mode.
+    return stripVTControlCharacters(`${error.stdout ?? ""}\n${error.message}`);
   } finally {
     process.off("exit", end);
   }
