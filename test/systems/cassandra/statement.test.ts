@@ -65,8 +65,12 @@ describe("a CQL statement", () => {
   it("is refused with advice that fits its mistake", () => {
     for (const [typed, advice] of Object.entries({
       "SELCT * FROM orders": /Begin the query with SELECT/,
-      "USE shop; SELECT * FROM orders": /around the SELECT/,
-      "CONSISTENCY QUORUM; SELECT * FROM orders": /around the SELECT/,
+      "USE shop; SELECT * FROM orders": /not USE\..*Remove it.* FROM shop\.orders/,
+      "use shop;": /not USE\..* FROM shop\.orders/,
+      "CONSISTENCY QUORUM; SELECT * FROM orders": /not CONSISTENCY\..*command of cqlsh/,
+      "TRACING ON; SELECT * FROM orders": /not TRACING\..*command of cqlsh/,
+      "DESC orders; SELECT * FROM orders": /not DESC\..*Definition tab/,
+      "TRUNCATE orders; SELECT * FROM orders": /not TRUNCATE\..*read-only/,
       '"SELECT * FROM orders"': /around the SELECT/,
       "Executing CQL statement [SELECT * FROM orders]": /around the SELECT/,
       "COPY orders FROM 'orders.csv'": /read-only/,

@@ -12,7 +12,7 @@ const STATEMENTS = [
   /(?:--|\/\/).*\sselect\s/,
   // A SELECT with a typo, in quotes, or after other text, as in a driver's log.
   /s\w{3,6}\s+\*\s+from\s/,
-  /(?:["'`]|(?:tracing|consistency|expand|paging)\s[\w\s]+;\s*|.{0,300}?(?:\bcql\b[\w ]*:? \[?|\d (?:bound )?values\] ))select\s.*\sfrom\s/,
+  /(?:["'`]|(?:tracing|(?:serial\s+)?consistency|expand|paging)\s[\w\s]+;\s*|.{0,300}?(?:\bcql\b[\w ]*:? \[?|\d (?:bound )?values\] ))select\s.*\sfrom\s/,
   /insert\s+into\s/,
   /update\s+[\w."]+\s+(?:set|using)\s/,
   /delete\s+(?:from\s|\S[^;]*\sfrom\s+[\w."]+\s+(?:where|using)\s)/,

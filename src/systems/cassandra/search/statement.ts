@@ -24,14 +24,14 @@ const refuse = (what: Text, fix?: Text): Failure => new Failure({ code: "invalid
  * @param pinned the columns that are restricted to a bound value each, to keep the query within a partition
  */
 export function parseStatement(typed: string, { keyspace, table }: InTable, pinned: readonly string[] = []): Statement {
-  const tokens = requireOneSelect(typed);
+  const own = `${formatName(keyspace)}.${formatName(table)}`;
+  const tokens = requireOneSelect(typed, own);
   checkPlaceholders(tokens);
   // FROM is reserved, so no column has this name without quotes.
   const from = tokens.findIndex((token) => isKeyword(token, "FROM"));
   const isQualified = tokens[from + 2]?.written === ".";
   const end = from + (isQualified ? 4 : 2);
   const named = [isQualified ? readName(tokens[from + 1]) : keyspace, readName(tokens[end - 1])];
-  const own = `${formatName(keyspace)}.${formatName(table)}`;
   const isOther = named[0] !== keyspace || named[1] !== table;
   if (from < 0 || (isOther && /^(?:where|limit|order|allow|)$/i.test(tokens[end - 1]?.written ?? "")))
     throw refuse(text("The query names no table."), text("Write {0}.", `FROM ${own}`));
@@ -58,8 +58,8 @@ export function parseStatement(typed: string, { keyspace, table }: InTable, pinn
   };
 }
 
-/** The tokens without comments and final semicolons. */
-function requireOneSelect(typed: string): readonly CqlToken[] {
+/** The tokens without comments and final semicolons. @param table its name with the keyspace */
+function requireOneSelect(typed: string, table: string): readonly CqlToken[] {
   const all = splitCql(typed.replace(PROMPT, ""));
   const tokens = all.filter(({ is }) => is !== "comment");
   // An input box joins pasted lines. A comment would then swallow the WHERE, and the query would return other rows.
@@ -69,7 +69,7 @@ function requireOneSelect(typed: string): readonly CqlToken[] {
       text("Remove the comment, or write it as /* … */."),
     );
   while (tokens.at(-1)?.written === ";") tokens.pop();
-  if (!isKeyword(tokens[0], "SELECT")) throw refuse(text("Only a SELECT can be run here."), suggestAlternative(tokens));
+  if (!isKeyword(tokens[0], "SELECT")) throw refuseOtherStatement(tokens, table);
   if (tokens.at(-1)?.is === "unclosed")
     throw refuse(
       text("A quote or a comment in the query is not closed."),
@@ -85,15 +85,37 @@ function requireOneSelect(typed: string): readonly CqlToken[] {
 
 const WRITES = ["INSERT", "UPDATE", "DELETE", "TRUNCATE", "BEGIN", "CREATE", "ALTER", "DROP", "GRANT", "REVOKE"];
 
-function suggestAlternative(tokens: readonly CqlToken[]): Text {
+/** The commands that cqlsh runs itself. A copied session often has one before its query. */
+const SHELL_COMMANDS = [
+  ...["CAPTURE", "CLEAR", "CLS", "CONSISTENCY", "ELAPSED", "EXIT", "EXPAND", "HELP", "HISTORY"],
+  ...["LOGIN", "PAGING", "QUIT", "SERIAL", "SHOW", "SOURCE", "TRACING"],
+];
+
+function refuseOtherStatement(tokens: readonly CqlToken[], table: string): Failure {
+  const fix = suggestAlternative(tokens, table);
+  if (fix) return refuse(text("Only a SELECT can be run here, not {0}.", tokens[0]?.written.toUpperCase() ?? ""), fix);
+  return refuse(
+    text("Only a SELECT can be run here."),
+    tokens.some(({ written }) => /^["']?\s*select\b/i.test(written))
+      ? text("Remove the text or the quotes around the SELECT.")
+      : text("Begin the query with SELECT."),
+  );
+}
+
+/** Undefined unless the first word begins a statement of CQL or cqlsh. */
+function suggestAlternative(tokens: readonly CqlToken[], table: string): Text | undefined {
   const begins = (...keywords: readonly string[]) => keywords.some((keyword) => isKeyword(tokens[0], keyword));
+  if (begins("USE"))
+    return text(
+      "Remove it, since the query runs in the keyspace of this table. Write only {0}.",
+      `SELECT … FROM ${table}`,
+    );
+  if (begins(...SHELL_COMMANDS)) return text("It is a command of cqlsh. Remove it, and write only the SELECT.");
   if (begins(...WRITES) || (begins("COPY") && tokens.some((token) => isKeyword(token, "FROM"))))
     return text("Cassandra connections are read-only.");
   if (begins("COPY")) return text("To get a CSV file, run a SELECT and export its result.");
-  if (tokens.some(({ written }) => /^["']?\s*select\b/i.test(written)))
-    return text("Remove the text or the quotes around the SELECT.");
   if (begins("DESCRIBE", "DESC")) return text("The Definition tab of the table shows its CQL.");
-  return text("Begin the query with SELECT.");
+  return begins("LIST") ? text("Run it in cqlsh.") : undefined;
 }
 
 /** Code and logs have a query with its bind markers. The server would only say that the number of values is wrong. */
