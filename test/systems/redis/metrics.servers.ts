@@ -93,7 +93,7 @@ describe("the figures of a Redis", () => {
     }
   });
 
-  it("name the fullest node of a cluster, and say that reads on replicas are left out", async () => {
+  it("name the fullest primary of a cluster, and say that replicas are left out", async () => {
     const startNode = () => start("--cluster-enabled", "yes", "--maxmemory", "100mb");
     const nodes = await Promise.all([startNode(), startNode(), startNode()]);
     const [first, full] = nodes;
@@ -101,9 +101,23 @@ describe("the figures of a Redis", () => {
     await start("--replicaof", "127.0.0.1", `${first.port}`);
     await eventually(async () => assert.match(await redisCli(first, ["INFO"]), /connected_slaves:1/));
     await redisCli(full, ["CONFIG", "SET", "maxmemory", "500000"]);
-    const { memory, commands, hitRate } = await withSession({ url: first.url }, PATIENT, measureMetrics);
-    assert.deepEqual([memory?.max, say(memory?.caveat)], [500_000n, `on the fullest node, 127.0.0.1:${full.port}`]);
+    const { memory, commands, hitRate, clients, keys } = await withSession({ url: first.url }, PATIENT, measureMetrics);
+    assert.deepEqual([memory?.max, say(memory?.caveat)], [500_000n, `on the fullest primary, 127.0.0.1:${full.port}`]);
     assert.ok(Number(memory?.value) > 500_000);
-    for (const metric of [commands, hitRate]) assert.match(say(metric?.caveat), /without reads on replicas/);
+    for (const metric of [commands, hitRate, clients]) assert.match(say(metric?.caveat), /without replicas/);
+    assert.equal(keys?.caveat, undefined);
+  });
+
+  it("say what they cover, for a primary with a replica and for that replica", async () => {
+    const primary = await start();
+    const listCaveats = async ({ url }: OwnServer) => {
+      const { commands, memory, clients } = await withSession({ url }, PATIENT, measureMetrics);
+      return [commands, memory, clients].map((metric) => say(metric?.caveat));
+    };
+    assert.deepEqual(await listCaveats(primary), ["", "", ""]);
+    const replica = await start("--replicaof", "127.0.0.1", `${primary.port}`);
+    await eventually(async () => assert.match(await redisCli(primary, ["INFO"]), /connected_slaves:1/));
+    assert.deepEqual(await listCaveats(primary), Array(3).fill("without replicas"));
+    assert.deepEqual(await listCaveats(replica), Array(3).fill("only this replica"));
   });
 });

@@ -1,7 +1,7 @@
 import { shown } from "../../../core/bytes";
 import type { Gauge, MetricsSample } from "../../../core/contract/overview";
 import { isFailure, isUnanswered, orFailure } from "../../../core/failure";
-import { count, joinWithComma, text, verbatim } from "../../../core/text";
+import { count, joinWithComma, type Text, text, verbatim } from "../../../core/text";
 import { buildCounter, buildGauge, buildHitRate, listRefusals, parseTotal, sumAll } from "../../kit/metrics";
 import type { Opened } from "../client/connect";
 import { infoIn, textIn } from "../client/replies";
@@ -18,9 +18,8 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
   const sum = (name: string) => sumField(infos, name);
   const totals = (name: string) =>
     new Map(infos.map((info, at) => [`${nodes[at]?.hostPort} ${info.get("run_id")}`, parseTotal(info.get(name))]));
-  const hasReplicas = infos.some((info) => parseTotal(info.get("connected_slaves")));
+  const scope = describeScope(infos);
   const ownReads = text("includes Cluster Observer's reads");
-  const replicaReads = hasReplicas ? text("without reads on replicas") : undefined;
   const keys = sumAll(replies.map((reply) => (isFailure(reply) ? undefined : countKeys(textIn(reply)))));
   const valkey = infos[0]?.get("valkey_version");
   const version = valkey ? `Valkey ${valkey}` : infos[0]?.get("redis_version");
@@ -40,7 +39,7 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
           totals("total_commands_processed"),
           "INFO: total_commands_processed",
         ),
-        caveat: replicaReads,
+        caveat: scope,
       },
       buildMemory(
         infos,
@@ -49,21 +48,30 @@ export async function readMetrics({ deployment, home }: Opened, signal: AbortSig
       buildGauge("keys", text("Keys"), keys, "INFO: keyspace"),
       {
         ...buildHitRate(totals("keyspace_hits"), totals("keyspace_misses"), "INFO: keyspace_hits, keyspace_misses"),
-        caveat: replicaReads ? joinWithComma(ownReads, replicaReads) : ownReads,
+        caveat: scope ? joinWithComma(ownReads, scope) : ownReads,
       },
-      buildGauge("clients", text("Clients"), sum("connected_clients"), "INFO: connected_clients"),
+      { ...buildGauge("clients", text("Clients"), sum("connected_clients"), "INFO: connected_clients"), caveat: scope },
     ],
     missing: listRefusals(...replies),
   };
 }
 
-/** The memory of the fullest node, or the sum if none has a limit. */
+/** Says which servers a figure leaves out. Only the number of keys needs no such note, since replicas have the same. */
+function describeScope(infos: readonly Info[]): Text | undefined {
+  if (infos.length === 1 && infos[0]?.get("role") === "slave") return text("only this replica");
+  return infos.some((info) => parseTotal(info.get("connected_slaves"))) ? text("without replicas") : undefined;
+}
+
+/** The memory of the fullest primary, or the sum if none has a limit. */
 function buildMemory(infos: readonly Info[], hosts: readonly string[]): Gauge {
   const total = sumField(infos, "used_memory");
-  const gauge = buildGauge("memory", text("Memory"), total, "INFO: used_memory, maxmemory", "bytes");
+  const gauge = {
+    ...buildGauge("memory", text("Memory"), total, "INFO: used_memory, maxmemory", "bytes"),
+    caveat: describeScope(infos),
+  };
   const fullest = findFullest(infos);
   if (!fullest || total === undefined) return gauge;
-  const caveat = hosts.length > 1 ? text("on the fullest node, {0}", hosts[fullest.index] ?? "") : undefined;
+  const caveat = hosts.length > 1 ? text("on the fullest primary, {0}", hosts[fullest.index] ?? "") : gauge.caveat;
   return { ...gauge, value: fullest.used, max: fullest.limit, caveat };
 }
 
