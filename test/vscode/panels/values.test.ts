@@ -1,14 +1,17 @@
 import assert from "node:assert/strict";
-import { count, english, size, text } from "../../../src/core/text";
+import { count, english, size, text, time } from "../../../src/core/text";
 import type { Decoded } from "../../../src/core/values/decoded";
+import { buildDueCell } from "../../../src/vscode/panels/jobs/job-table";
 import { buildAgeCell } from "../../../src/vscode/panels/jobs/list-page";
 import type { CellValue, Matches } from "../../../src/vscode/panels/kind";
+import { lockRow } from "../../../src/vscode/panels/locks/lock-rows";
 import { TableWriter } from "../../../src/vscode/panels/table-writer";
 import { filterByCell } from "../../../src/vscode/panels/values/cell-filter";
 import { readShownCell, requireText } from "../../../src/vscode/panels/values/cell-value";
 import { ShownExport } from "../../../src/vscode/panels/values/shown-export";
 import { filterRows } from "../../../src/webview/panel/lines";
 import { EVERYTHING } from "../../../src/webview/panel/search/choices";
+import { held, TAKEN_AT } from "./locks/snapshot";
 
 describe("the value of a cell", () => {
   const reader = { ...english(), locale: "de", timeZone: "Asia/Shanghai" };
@@ -28,6 +31,15 @@ describe("the value of a cell", () => {
       cells.map((cell) => readShownCell(cell, reader)?.value),
       [2n ** 60n + 1n, 1_234_567, "2026-03-04T10:30:00.000Z", "≥ 345", "never", undefined, "1970-01-01T00:00:00.000Z"],
     );
+  });
+
+  it("is the seconds that are left under “Time to Live”, and a moment under “Due” and “Time”", () => {
+    const at = Date.UTC(2099, 2, 4, 10, 30);
+    const { cells } = lockRow(held("report", "worker", 56 * 60_000), { database: "0" }, reader);
+    const readTtl = (now: number) => readShownCell(cells.ttl, { ...reader, now })?.value;
+    assert.deepEqual([readTtl(TAKEN_AT), readTtl(TAKEN_AT + 500), readTtl(at)], [3_360, 3_359.5, 0]);
+    for (const cell of [buildDueCell(at, write), write.figure(time(at), at)])
+      assert.equal(readShownCell(cell, reader)?.value, "2099-03-04T10:30:00.000Z");
   });
 
   it("is not copied if the table has only its beginning", () => {

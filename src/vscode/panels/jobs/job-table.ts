@@ -164,7 +164,7 @@ function buildCells(job: Job, write: TableWriter): Row["cells"] {
   };
 }
 
-function buildDueCell(at: number | undefined, write: TableWriter): Cell {
+export function buildDueCell(at: number | undefined, write: TableWriter): Cell {
   if (at === undefined || at <= write.reader.now) return buildAgeCell(at, write);
   return write.figure(text("in {0}", duration(at - write.reader.now)), at, timestamp(at));
 }

@@ -1,7 +1,7 @@
 // The value behind a cell, which is copied, exported and searched for in place of its text.
 import { getOrCreate } from "../../../core/collections/group-by";
 import { Failure } from "../../../core/failure";
-import { count, duration, type LocaleContext, render, size, text, timestamp } from "../../../core/text";
+import { count, duration, type LocaleContext, render, size, text, time, timestamp } from "../../../core/text";
 import { Decimal, type Decoded, exactInteger, MAX_ISO_TIME_MS } from "../../../core/values/decoded";
 import { decodedLine } from "../../../core/values/decoded-json";
 import type { Cell, Row } from "../../../webview/panel/protocol/table";
@@ -38,8 +38,8 @@ export function requireText(cell: CellValue | undefined): string {
 }
 
 /**
- * What a cell itself says; undefined if it is empty or a drawing. A count or a size gives its exact number, and a time
- * its ISO 8601 form. Other figures, such as “≥ 345” and “never”, keep their words, since a bare number would be untrue.
+ * What a cell itself says; undefined if it is empty or a drawing. A count or a size gives its exact number, a time
+ * its ISO 8601 form, and a countdown its seconds. Other figures, such as “≥ 345” and “never”, keep their words, since a bare number would be untrue.
  */
 export function readShownCell(cell: Cell | undefined, reader: LocaleContext): CellValue | undefined {
   if (cell === undefined) return undefined;
@@ -49,13 +49,14 @@ export function readShownCell(cell: Cell | undefined, reader: LocaleContext): Ce
     case "bar":
       return undefined;
     case "countdown":
-      return { value: toIsoTime(cell.to) };
+      // Its column is a time to live. The seconds are those at the moment of the click.
+      return { value: Math.max(0, cell.to - reader.now) / 1_000 };
     case "countup":
       // “4 min ago” stands for a moment, and would be wrong by the time that the file is read.
       if (cell.isRough) return { value: toIsoTime(cell.from) };
       return { value: (cell.template ?? "{0}").replace("{0}", render(duration(reader.now - cell.from), reader)) };
     default:
-      return readFigure(cell.text, cell.sort, reader) ?? readText(cell.text);
+      return readFigure(cell, reader) ?? readText(cell.text);
   }
 }
 
@@ -68,11 +69,17 @@ function readText(shown: string): CellValue | undefined {
   return { value: shown, ...(shown.length >= MAX_CELL_LENGTH && shown.endsWith("…") && { isPart: true }) };
 }
 
-/** The sort key, if the text is only that number in the user's notation. */
-function readFigure(shown: string, sort: string | number | undefined, reader: LocaleContext): CellValue | undefined {
+/** The sort key, if the text is only that number in the user's notation, or stands for that moment, as “in 5 min” does. */
+function readFigure(
+  { text: shown, title, sort }: Extract<Cell, { readonly text: string }>,
+  reader: LocaleContext,
+): CellValue | undefined {
   const value = typeof sort === "string" && /^-?\d+$/.test(sort) ? exactInteger(BigInt(sort)) : sort;
   if (value === undefined || typeof value === "string") return undefined;
   if (shown === render(count(value), reader) || shown === render(size(value), reader)) return { value };
-  const isTime = typeof value === "number" && shown.includes(":") && shown === render(timestamp(value), reader);
+  if (typeof value !== "number" || Math.abs(value) > MAX_ISO_TIME_MS) return undefined;
+  const isTime = [shown, title].some(
+    (words) => words?.includes(":") && [timestamp, time].some((format) => words === render(format(value), reader)),
+  );
   return isTime ? { value: toIsoTime(value) } : undefined;
 }
