@@ -4,6 +4,10 @@ import { compileVectorFinder } from "./literal-kernel";
 
 /** Max bytes of a pattern that are compared: each position takes one bit of a 32-bit mask. */
 const MAX_LENGTH = 31;
+/** Max bytes of a pattern. It only finds candidates, for which a beginning is enough, and each byte costs a set. */
+const MAX_PATTERN_LENGTH = 64;
+/** The characters of a text from which its piece is chosen. */
+const MAX_SAMPLE_LENGTH = 1_000;
 /** Min length of patterns that are skipped over by pairs of bytes. Pairs are rarer, but shorten each step by one. */
 const MIN_PAIRED_LENGTH = 6;
 /** Min length of patterns for the vector filter, which shorter ones pass too often, and min bytes that are worth a call. */
@@ -20,9 +24,15 @@ export type Pattern = readonly ReadonlySet<number>[];
  * spaces. Empty if there is none. Only a `\u…` escape can hide it.
  */
 export function choosePiece(text: string, matchCase: boolean): string {
-  const pieces = text.split(CHANGEABLE).flatMap((piece) => (matchCase ? piece : splitAtUnevenCase(piece)));
+  // The spaces at the cut may precede punctuation.
+  const sample = text.length > MAX_SAMPLE_LENGTH ? takeSample(text).trimEnd() : text;
+  const pieces = sample.split(CHANGEABLE).flatMap((piece) => (matchCase ? piece : splitAtUnevenCase(piece)));
   return pieces.sort((one, other) => rarity(other) - rarity(one))[0] ?? "";
 }
+
+/** As much of a text's beginning as its patterns need, without half a character at the end. */
+export const takeSample = (text: string): string =>
+  text.length > MAX_SAMPLE_LENGTH ? text.slice(0, MAX_SAMPLE_LENGTH).replace(/\p{Cs}$/u, "") : text;
 
 /** Splits a text at each letter whose other case takes another number of bytes. */
 function splitAtUnevenCase(text: string): readonly string[] {
@@ -48,11 +58,14 @@ export function listCases(text: string, matchCase: boolean): readonly string[] {
   return [text, letters.map((one) => one.toLowerCase()).join(""), letters.map((one) => one.toUpperCase()).join("")];
 }
 
-/** The pattern that allows, at each position, the byte of any variant that is as long as the first. */
+/** The pattern that allows, at each of its first positions, the byte of any variant that is as long as the first. */
 export function toPattern(variants: readonly (Uint8Array | string)[]): Pattern {
   const all = variants.map((variant) => (typeof variant === "string" ? encodeUtf8(variant) : variant));
   const even = all.filter(({ length }) => length === all[0]?.length);
-  return Array.from(even[0] ?? [], (_, at) => new Set(even.map((bytes) => bytes[at] ?? 0)));
+  return Array.from(
+    even[0]?.subarray(0, MAX_PATTERN_LENGTH) ?? [],
+    (_, at) => new Set(even.map((bytes) => bytes[at] ?? 0)),
+  );
 }
 
 /** Compiles a finder for the first occurrence of any of the patterns. Undefined if one is empty, and so occurs anywhere. */

@@ -5,7 +5,7 @@ import { isReadable } from "../../../src/core/bytes";
 import type { SearchQuery } from "../../../src/core/contract/search";
 import { compileFilter } from "../../../src/features/search/filter";
 import { readForm } from "../../../src/features/search/forms/mark";
-import { compilePatterns, toPattern } from "../../../src/features/search/literal";
+import { choosePiece, compilePatterns, toPattern } from "../../../src/features/search/literal";
 import { compileVectorFinder } from "../../../src/features/search/literal-kernel";
 import { itemOf } from "./items";
 
@@ -39,6 +39,30 @@ async function assertForms(cases: readonly (readonly [SearchQuery, Item, string 
 }
 
 describe("a search for what is stored in another form", () => {
+  it("compiles only the beginning of a long text, and still compares all of it", async () => {
+    assert.equal(toPattern(["x".repeat(100_000)]).length, 64);
+    assert.ok(choosePiece("x".repeat(100_000), false).length <= 1_000);
+    const long = Array.from({ length: 400 }, (_, at) => `Grüße ${at}`).join(" ");
+    const encoders = [
+      [(text: string) => text, true],
+      [(text: string) => Buffer.from(text).toString("base64"), "base64"],
+      [encodeURIComponent, "percent-encoded"],
+      [(text: string) => Buffer.concat([hex("ff0001"), wide(text)]), "utf-16"],
+    ] as const;
+    for (const [encode, form] of encoders)
+      await assertForms([
+        [{ text: long }, { value: encode(long) }, form],
+        [{ text: `${long} 1` }, { value: encode(`${long} 2`) }, false],
+      ]);
+    await assertForms([
+      [{ key: long }, { key: encodeURIComponent(long) }, "percent-encoded"],
+      [{ key: `${long}1` }, { key: `${long}2` }, false],
+      // The beginning ends within spaces that only lay out JSON, and within a character.
+      [{ text: `${"a".repeat(998)}    :1` }, { value: `${"a".repeat(998)}:1` }, true],
+      [{ text: `${"a".repeat(999)}😀b`, matchCase: true }, { value: `${"a".repeat(999)}😀b` }, true],
+    ]);
+  });
+
   it("finds text whose JSON escapes are in Base64 or escaped again", async () => {
     // Python's json.dumps({"n": "Jörg Müller 张三"})
     const json = String.raw`{"n": "J\u00f6rg M\u00fcller \u5f20\u4e09"}`;

@@ -2,8 +2,6 @@ import { type Pattern, toPattern } from "../literal";
 
 /** Min bytes that are looked for in Base64. Fewer occur by chance in encoded images and tokens. */
 export const MIN_BASE64_BYTES = 6;
-/** Max characters of a pattern; the decoded bytes decide about the rest. */
-const MAX_PATTERN_LENGTH = 64;
 /** characters around a match that are decoded for its excerpt */
 const AROUND = 56;
 /** A character of either alphabet. */
@@ -29,7 +27,7 @@ export const listBase64Patterns = (variants: readonly Uint8Array[]): readonly Ba
       const end = Math.floor((shifted.length * 4) / 3);
       return (["base64", "base64url"] as const).map((alphabet) => shifted.toString(alphabet).slice(skipped, end));
     });
-    return { pattern: toPattern(encoded).slice(0, MAX_PATTERN_LENGTH), skipped };
+    return { pattern: toPattern(encoded), skipped };
   });
 
 /** Whether the Base64 at an index is in `{ "base64": … }`, which is how documents write bytes. */

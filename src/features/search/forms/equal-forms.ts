@@ -10,7 +10,7 @@ import {
   splitAtUuid,
 } from "../../../core/names/stored-forms";
 import type { Decoded } from "../../../core/values/decoded";
-import { choosePiece, compilePatterns, listCases, toPattern } from "../literal";
+import { choosePiece, compilePatterns, listCases, takeSample, toPattern } from "../literal";
 import { unescaped } from "../words";
 import { listEscapedPatterns, listReadablePatterns } from "./text-forms";
 
@@ -88,6 +88,6 @@ export function compileEqualForms(wanted: string): EqualForms {
         ...listPatterns((text) => choosePiece(text, !uuid), isName),
         ...spellings.map((spelling) => toPattern(listCases(spelling, false))),
       ]),
-    compileNameLiteral: () => compilePatterns(listPatterns((text) => text, true)),
+    compileNameLiteral: () => compilePatterns(listPatterns(takeSample, true)),
   };
 }

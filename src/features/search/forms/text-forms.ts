@@ -14,7 +14,7 @@ import {
   toBuffer,
 } from "../../../core/names/stored-forms";
 import { withIsoDates } from "../../../core/values/extended-dates";
-import { choosePiece, compilePatterns, listCases, type Pattern, toPattern } from "../literal";
+import { choosePiece, compilePatterns, listCases, type Pattern, takeSample, toPattern } from "../literal";
 import { excerpt, type FindWords, looseText } from "../words";
 import { compileBase64Finder, isBytesField, listBase64Patterns, MIN_BASE64_BYTES } from "./base64";
 import { markForm } from "./mark";
@@ -55,16 +55,20 @@ export function compileTextForms(
   const spellings = listUuidSpellings(wanted);
   const spellingFinders = spellings.map(compileFind);
   const [ids, wholes] = [listIdEncodings(wanted), listWholeEncodings(wanted)];
-  const cases = listCases(wanted, matchCase);
+  const cases = listCases(takeSample(wanted), matchCase);
   const mayBeEscaped = size >= MIN_ESCAPED_BYTES && /[^\w.-]/.test(wanted);
   const base64 = [cases.map(encodeUtf8), ...ids.map(({ bytes }) => [bytes])]
     .filter(([bytes = []]) => bytes.length >= MIN_BASE64_BYTES)
     .flatMap(listBase64Patterns);
   const escaped = size >= MIN_BASE64_BYTES ? listAsciiJson(cases) : [];
   if (escaped.length) base64.push(...listBase64Patterns(escaped));
-  const findBase64 = base64.length ? compileBase64Finder(base64, escaped[0]?.length ?? size) : undefined;
+  // An escape in JSON takes six bytes for one code unit.
+  const maxBytes = wanted.length + 5 * wanted.replace(/[\0-\x7f]+/g, "").length;
+  const findBase64 = base64.length ? compileBase64Finder(base64, maxBytes) : undefined;
   const findUtf16 =
-    size >= MIN_UTF16_TEXT && wanted.length >= MIN_EMBEDDED_UNITS ? compileUtf16(cases, find) : undefined;
+    size >= MIN_UTF16_TEXT && wanted.length >= MIN_EMBEDDED_UNITS
+      ? compileUtf16(cases, wanted.length * 2, find)
+      : undefined;
 
   const printed = readPrintedString(wanted);
   // Quotes alone ask for a whole string, and not for a part of one.
@@ -151,8 +155,12 @@ export const listEscapedPatterns = (cases: readonly string[]): readonly Pattern[
 export const listReadablePatterns = (encodings: readonly Encoding[]): readonly Pattern[] =>
   encodings.flatMap(({ bytes }) => (isReadable(bytes) ? [toPattern([bytes])] : []));
 
-function compileUtf16(cases: readonly string[], find: FindWords): (bytes: Uint8Array) => string | undefined {
-  const length = (cases[0]?.length ?? 0) * 2;
+/** @param length the bytes of the whole text, of which `cases` may have only the beginning */
+function compileUtf16(
+  cases: readonly string[],
+  length: number,
+  find: FindWords,
+): (bytes: Uint8Array) => string | undefined {
   const orders = (["utf-16le", "utf-16be"] as const).map((encoding) => {
     const variants = cases.map((text) => Buffer.from(text, "utf16le"));
     const pattern = toPattern(encoding === "utf-16le" ? variants : variants.map((bytes) => bytes.swap16()));
