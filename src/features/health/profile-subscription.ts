@@ -2,6 +2,7 @@ import { type Address, root } from "../../core/address";
 import type { Connection } from "../../core/contract/system";
 import { type Clock, systemClock } from "../../core/deadline";
 import { Failure } from "../../core/failure";
+import { isRejectedLogin } from "../../core/polling";
 import type { MonitorState, SubscribeOptions, Subscription } from "../subscription";
 import { healthAfter } from "./failed";
 import { HEALTH_STATES, type HealthSnapshot } from "./snapshot";
@@ -123,8 +124,13 @@ export class ProfileSubscription implements Subscription<ProfileHealth> {
     const isWaiting = connections.length > 0 && times.length === 0;
     // Rows that are shown must be replaced, also by empty ones.
     const hasRows = !isWaiting || this.state.snapshot !== undefined;
+    // A row does not say that its connection is no longer read.
+    const rejections = states.map(({ failure }) => failure).filter(isRejectedLogin);
+    const hasFailed = rejections.length > 0 && rejections.length === states.length;
+    const pace = isWaiting ? "waiting" : isThrottled ? "backingOff" : "live";
     this.state = {
-      status: this.settings.paused ? "paused" : isWaiting ? "waiting" : isThrottled ? "backingOff" : "live",
+      status: this.settings.paused ? "paused" : hasFailed ? "failed" : pace,
+      failure: rejections[0],
       snapshot: hasRows ? { takenAt: times.length ? Math.max(...times) : this.clock.now(), connections } : undefined,
       nextAt: next.length ? Math.min(...next) : undefined,
     };

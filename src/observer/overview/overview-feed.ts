@@ -1,4 +1,5 @@
 import type { Address } from "../../core/address";
+import { isRejectedLogin } from "../../core/polling";
 import type { MonitorState, SubscribeOptions, Subscription } from "../../features/subscription";
 import { ConnectionFeed, type FeedParts } from "./connection-feed";
 import type { Pace } from "./paced-subscription";
@@ -105,8 +106,11 @@ export class OverviewFeed implements Subscription<OverviewSnapshot> {
     const { paused: isPaused } = this.pace;
     const connections = this.feeds.map(({ overview }) => overview);
     const { failure, snapshot: table } = connections[0]?.table ?? {};
-    const status = isPaused ? "paused" : failure ? "failed" : table?.isCostly ? "done" : "live";
-    this.state = { status, failure, snapshot: { connections, isPaused } };
+    // A card does not say that its connection is no longer read.
+    const rejections = connections.map(({ health }) => health?.failure).filter(isRejectedLogin);
+    const hasFailed = failure || (rejections.length > 0 && rejections.length === connections.length);
+    const status = isPaused ? "paused" : hasFailed ? "failed" : table?.isCostly ? "done" : "live";
+    this.state = { status, failure: failure ?? rejections[0], snapshot: { connections, isPaused } };
     this.options.listener(this.state);
   }
 }

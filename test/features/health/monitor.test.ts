@@ -132,8 +132,10 @@ describe("the health monitor", () => {
 
   it("keeps polling an unreachable cluster, but stops after a rejected login", async () => {
     const { clock, reads, subscribe } = profileOf({ away: failure("refused"), login: failure("authentication") });
-    subscribe();
+    const subscription = subscribe();
     await clock.pass(8_500);
+    assert.equal(subscription.state.status, "live");
+    assert.match(say(subscription.state.failure?.fix), /not tried again/);
     assert.deepEqual(
       ["away", "login"].map((name) => reads.filter((read) => read === name).length),
       [9, 1],

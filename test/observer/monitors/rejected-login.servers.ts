@@ -24,7 +24,6 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
   let stored: string;
   let values: object;
   let pages: Subscription<unknown>[];
-  let closeOverview: () => void;
 
   const setPassword = (password: string) =>
     admin.acl("SETUSER", "app", "on", "resetpass", `>${password}`, "~*", "&*", "+@all");
@@ -50,7 +49,7 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
     pages = [monitors.lag, monitors.locks, monitors.health].map((service) => service.subscribe(REDIS, options));
     const overview = monitors.followOverview(root("dev", ""), options);
     overview.set({ paused: false });
-    closeOverview = () => overview.dispose();
+    pages.push(overview);
     monitors.trouble.setPolled(["dev"]);
   }
 
@@ -83,7 +82,7 @@ describe("a rejected login, with Consumer Lag, Lock Status, Cluster Health and t
   });
 
   afterEach(async () => {
-    closeOverview();
+    for (const page of pages) page.dispose();
     await observer.dispose();
   });
 
