@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { connect as tcp } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { recordProcess } from "./ledger";
 import { pollIntervalMs } from "./polling";
 import { ownedPorts } from "./port-blocks";
 
@@ -40,7 +41,9 @@ export async function launch({ name, dir, command, args, env, cwd }: Launch): Pr
     await started(child, command);
     child.unref();
     const pid = child.pid ?? 0;
-    writeFileSync(join(dir, `${name}.pid`), `${pid}\n${birth(pid)}\n`);
+    const born = birth(pid);
+    recordProcess({ pid, born, dir });
+    writeFileSync(join(dir, `${name}.pid`), `${pid}\n${born}\n`);
     return { name, dir, pid };
   } finally {
     closeSync(log);
@@ -97,10 +100,12 @@ export function birth(pid: number): string {
 
 /** Linux: the fields after the program's name in /proc/<pid>/stat. */
 function processState(pid: number): string[] | undefined {
-  const file = `/proc/${pid}/stat`;
-  if (!existsSync(file)) return undefined;
-  const stat = readFileSync(file, "utf8");
-  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  } catch {
+    return undefined;
+  }
 }
 
 /** Stops the whole process group with SIGTERM, and after `timeoutMs` ms with SIGKILL. */

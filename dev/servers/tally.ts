@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendJsonLine, readJsonLines } from "./json-lines";
 
 /** The environment variable with the file in which the test runner collects the entries of all its processes. */
 export const TALLY_VARIABLE = "CLUSTER_OBSERVER_TEST_TALLY";
@@ -11,10 +11,7 @@ export interface TallyEntry {
 /** Records an expensive start or a repeated action for the test runner's summary. Does nothing outside the runner. */
 export function tally(kind: TallyEntry["kind"], detail?: string): void {
   const file = process.env[TALLY_VARIABLE];
-  if (file) appendFileSync(file, `${JSON.stringify({ kind, detail })}\n`);
+  if (file) appendJsonLine(file, { kind, detail });
 }
 
-export function readTally(file: string): TallyEntry[] {
-  const lines = existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
-  return lines.filter(Boolean).map((line) => JSON.parse(line) as TallyEntry);
-}
+export const readTally = (file: string): TallyEntry[] => readJsonLines(file);

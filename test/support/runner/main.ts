@@ -1,5 +1,5 @@
 // The test runner: selects files, gets what they declare, runs them, and prints the total.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ARCHIVES_VARIABLE } from "../../../dev/servers/class-archive";
@@ -8,11 +8,15 @@ import { readTally, TALLY_VARIABLE } from "../../../dev/servers/tally";
 import { installWorkbench } from "../../../dev/workbench/install";
 import { fetchNode, OLDEST_EDITOR_NODE } from "../../../scripts/setup/node.mjs";
 import { runAudit } from "./audit";
-import { type Batch, planBatches } from "./batches";
+import { type Batch, planBatches, resultName } from "./batches";
 import { CAPACITY, RESERVE } from "./capacity";
+import { listChangedPaths, readImports, selectChanged } from "./changed";
 import { COMPILED_VARIABLE, compileSources } from "./compile";
 import { buildReportArguments, COVERAGE_VARIABLE } from "./coverage";
+import { onInterruption } from "./interruption";
+import { cleanUpAtEnd } from "./leftovers";
 import { runBatch, runScript } from "./processes";
+import { PROGRESS_FOLDER, Progress } from "./progress";
 import { provideFor, unmetResult } from "./requirements";
 import { failed, hasFailures, type Result, type Results, summarize, summarizeCosts } from "./results";
 import { runBatches } from "./run-batches";
@@ -33,14 +37,22 @@ const scratch = mkdtempSync(join(tmpdir(), "cluster-observer-tests-"));
 const tallyFile = join(scratch, "tally.jsonl");
 const compiled = join(scratch, "compiled");
 const results: Record<string, Result> = {};
-const servers = new SharedServers();
+const servers = new SharedServers(scratch);
 const stopping = new AbortController();
 const { signal } = stopping;
+/** Only `all` has one. */
+let progress: Progress | undefined;
 
 async function runTests(args: readonly string[]): Promise<void> {
   if (args.includes("desktop")) process.env.VSCODE_VERSION ||= "stable";
-  const { check, audit, files, oldest } = select(args, findTestFiles());
-  const batches = planBatches(await runnable(files), check ? Object.keys(CHECKS) : [], await runnable(oldest));
+  const all = findTestFiles();
+  const { check, audit, ...selected } = select(args, all);
+  const earlier = progress?.earlier ?? {};
+  const files = selected.files.filter(({ path }) => !earlier[path]);
+  const oldest = selected.oldest.filter(({ path }) => !earlier[resultName({ node: OLDEST_EDITOR_NODE }, path)]);
+  const first = new Set(progress ? listChangedTests(all) : []);
+  const checks = check ? Object.keys(CHECKS) : [];
+  const batches = planBatches(await runnable(files), checks, await runnable(oldest), first);
   // Once, before several batches need it. They report a failure.
   if (oldest.length > 0) await fetchNode(OLDEST_EDITOR_NODE).catch(() => {});
   const withOwnJvms = files.filter(({ needs }) => needs.includes("own:kafka") || needs.includes("own:hdfs"));
@@ -56,7 +68,13 @@ async function runTests(args: readonly string[]): Promise<void> {
     const [name = ""] = batch.paths;
     if (batch.stage === "check") return { [name]: await runScript(name, CHECKS[name] ?? [], signal) };
     if (usesBrowser(batch.stage)) await workbench;
-    return runBatch(batch, await servers.get(batch), signal);
+    let ran: Results | undefined;
+    try {
+      ran = await runBatch(batch, await servers.get(batch), signal, progress?.file);
+      return ran;
+    } finally {
+      progress?.settle(batch, ran);
+    }
   };
   const users = new Set(parallel.filter((batch) => batch.servers.length > 0));
   const runAndRelease = (batch: Batch): Promise<Results> =>
@@ -76,6 +94,35 @@ async function runTests(args: readonly string[]): Promise<void> {
   await servers.stop();
   Object.assign(results, await runBatches(serial, 1, run));
 }
+
+/** Takes over what earlier runs of the same source have passed. Without git, the run remembers nothing. */
+function continueProgress(args: readonly string[]): void {
+  try {
+    progress = new Progress(args, process.env);
+  } catch (error) {
+    console.log(`This run cannot be continued if it is interrupted: ${describeError(error)}`);
+    return;
+  }
+  Object.assign(results, progress.earlier);
+  const count = Object.keys(progress.earlier).length;
+  console.log(
+    count
+      ? `Continuing. Files that have passed for this source, and are skipped: ${count}. To start afresh, delete ${PROGRESS_FOLDER}.`
+      : "Starting afresh. If this run is interrupted, the same command continues it until a source file changes.",
+  );
+}
+
+/** The paths that `changed` selects. They only decide the order, so it is no failure if git cannot tell them. */
+function listChangedTests(all: readonly TestFile[]): string[] {
+  try {
+    return selectChanged(listChangedPaths(), all, readImports()).map(({ path }) => path);
+  } catch (error) {
+    console.log(`The tests of your changes do not run first: ${describeError(error)}`);
+    return [];
+  }
+}
+
+const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Without arguments, it runs the stages whose code runs in Mocha's own process. */
 async function measureCoverage(args: readonly string[]): Promise<void> {
@@ -105,24 +152,30 @@ async function stop(): Promise<void> {
 }
 
 async function main(): Promise<void> {
+  const args = process.argv.slice(2);
+  // The variables below differ in each run. Coverage needs the counts of all files, so it is never continued.
+  if (args.includes("all") && args[0] !== "coverage") continueProgress(args);
+  cleanUpAtEnd(scratch);
+  onInterruption(() => {
+    console.log(`\nInterrupted. Stopping all servers of this run.${progress ? " The same command continues it." : ""}`);
+    // Windows has no table of processes, so only this ends the batches there.
+    if (process.platform === "win32") stopping.abort();
+    process.exit(130);
+  });
   process.env[TALLY_VARIABLE] = tallyFile;
   process.env[COMPILED_VARIABLE] = compiled;
   // Mocha, the command line and VS Code's server each start many times, and can reuse their bytecode.
   process.env.NODE_COMPILE_CACHE = join(scratch, "bytecode");
   // tsc and esbuild are short-lived Go programs, which by default collect their garbage whenever the heap has doubled.
   process.env.GOGC ??= "400";
-  process.on("exit", () => rmSync(scratch, { recursive: true, force: true, maxRetries: 3 }));
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
-    process.on(name, () => void stop().finally(() => process.exit(130)));
-  }
   try {
-    const args = process.argv.slice(2);
     await (args[0] === "coverage" ? measureCoverage(args.slice(1)) : runTests(args)).finally(stop);
   } catch (error) {
-    results["npm test"] = failed(error instanceof Error ? error.message : String(error));
+    results["npm test"] = failed(describeError(error));
   }
+  if (!hasFailures(results)) progress?.forget();
   const costs = summarizeCosts(results, readTally(tallyFile));
-  const summary = `\n${costs}\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(results)}\n`;
+  const summary = `\n${costs}\nFinished in ${Math.round(process.uptime())} s\n\n${summarize(results, progress?.earlier)}\n`;
   // Exiting at once could cut off what is written to a pipe.
   process.stdout.write(summary, () => process.exit(hasFailures(results) ? 1 : 0));
 }

@@ -4,12 +4,15 @@ import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { recordProcess } from "../../../dev/servers/ledger";
+import { birth } from "../../../dev/servers/process";
 import { SERVERS_VARIABLE, type Servers } from "../../../dev/servers/shared";
 import { fetchNode } from "../../../scripts/setup/node.mjs";
 import { buildHostSuites } from "../host-suites";
 import type { Batch } from "./batches";
 import { MOCHA } from "./compile";
 import { COVERAGE_VARIABLE } from "./coverage";
+import { PROGRESS_VARIABLE } from "./progress";
 import { failed, hasFailures, PASSED, type Result, type Results } from "./results";
 
 /** How long all files of one extension host may run. */
@@ -32,11 +35,24 @@ export async function runScript(name: string, args: readonly string[], signal: A
   return code ? failed(`exit code ${code}`) : PASSED;
 }
 
-/** Runs the files of a batch. Rejects if the process fails although no test has failed. */
-export async function runBatch(batch: Batch, servers: Partial<Servers>, signal: AbortSignal): Promise<Results> {
+/**
+ * Runs the files of a batch. Rejects if the process fails although no test has failed.
+ * @param progressFile where the reporter records each file as it finishes
+ */
+export async function runBatch(
+  batch: Batch,
+  servers: Partial<Servers>,
+  signal: AbortSignal,
+  progressFile?: string,
+): Promise<Results> {
   const file = join(tmpdir(), `cluster-observer-results-${randomUUID()}.json`);
   const command = await commandOf(batch);
-  const variables = { [SERVERS_VARIABLE]: JSON.stringify(servers), CLUSTER_OBSERVER_TEST_RESULTS: file };
+  const variables = {
+    [SERVERS_VARIABLE]: JSON.stringify(servers),
+    [PROGRESS_VARIABLE]: progressFile,
+    CLUSTER_OBSERVER_TEST_RESULTS: file,
+    CLUSTER_OBSERVER_TEST_RUNNER: `${process.pid}`,
+  };
   const code = await runNode({ ...command, env: { ...command.env, ...variables } }, signal);
   if (!existsSync(file)) throw new Error(`The process exited with code ${code} before the tests finished.`);
   const results = JSON.parse(readFileSync(file, "utf8")) as Results;
@@ -65,11 +81,15 @@ async function commandOf({ stage, paths, node }: Batch): Promise<Command> {
 
 async function runNode({ node = process.execPath, args, env }: Command, signal: AbortSignal): Promise<number> {
   signal.throwIfAborted();
+  const hasGroups = process.platform !== "win32";
   const child = spawn(node, args, {
     stdio: ["ignore", "inherit", "inherit"],
     env: { ...process.env, ...env },
     signal,
+    // Ctrl-C must reach only the runner. It finds a batch's browsers and programs through their living parents.
+    detached: hasGroups,
   });
+  if (hasGroups && child.pid) recordProcess({ pid: child.pid, born: birth(child.pid) });
   const [code] = (await once(child, "exit")) as [number | null];
   return code ?? 1;
 }

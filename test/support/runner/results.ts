@@ -1,7 +1,7 @@
 import type { TallyEntry } from "../../../dev/servers/tally";
 import { countBy } from "../../../src/core/collections/group-by";
 
-const SLOWEST_FILES = 10;
+const MAX_DEAREST_FILES = 20;
 
 export interface Result {
   readonly passed: number;
@@ -11,6 +11,8 @@ export interface Result {
   readonly failures: readonly string[];
   /** How long the file ran, with its hooks. */
   readonly seconds?: number;
+  /** The CPU time in that span. On Linux, it includes the processes that the file's batch has started. */
+  readonly cpuSeconds?: number;
 }
 
 /** By test file, or by name of a command that counts as one test. */
@@ -25,35 +27,47 @@ export const hasFailures = (results: Results): boolean =>
 
 const section = (title: string, lines: readonly string[]) => (lines.length ? [title, ...lines, ""] : []);
 
-/** Where the time went: the slowest files, the expensive starts, and the actions that the workbench needed twice. */
-export function summarizeCosts(results: Results, entries: readonly TallyEntry[]): string {
-  const slowest = Object.entries(results)
-    .flatMap(([path, { seconds }]) => (seconds === undefined ? [] : [{ path, seconds }]))
-    .sort((a, b) => b.seconds - a.seconds)
-    .slice(0, SLOWEST_FILES)
-    .map(({ path, seconds }) => `${seconds.toFixed(1).padStart(8)} s  ${path}`);
+/** Where the time went: the dearest files, the expensive starts, and the actions that the workbench needed twice. */
+export function summarizeCosts(results: Results, entries: readonly TallyEntry[], platform = process.platform): string {
+  const format = (seconds: number) => `${seconds.toFixed(1).padStart(8)} s`;
+  const dearest = Object.entries(results)
+    .flatMap(([path, { seconds = 0, cpuSeconds }]) => (cpuSeconds === undefined ? [] : [{ path, seconds, cpuSeconds }]))
+    .sort((a, b) => b.cpuSeconds - a.cpuSeconds)
+    .slice(0, MAX_DEAREST_FILES)
+    .map(({ path, seconds, cpuSeconds }) => `${format(cpuSeconds)}${format(seconds)}  ${path}`);
+  const scope =
+    platform === "linux"
+      ? "CPU time includes a file's own servers, programs and browser, but not the shared servers, loading the files, or starting an extension host."
+      : "CPU time is only that of the test's process. On this platform, it includes no server, program or browser.";
   const count = (kind: TallyEntry["kind"]) => entries.filter((entry) => entry.kind === kind).length;
   const repeats = entries.filter(({ kind }) => kind === "repeat").map(({ detail }) => `  ${detail}`);
   const jvms = [...countBy(entries, ({ kind, detail }) => (kind === "jvm" && detail ? [detail] : []))]
     .sort((a, b) => b[1] - a[1])
     .map(([starter, times]) => `${`${times}`.padStart(8)}  ${starter}`);
   return [
-    ...section("Slowest files:", slowest),
+    ...section("Dearest files, with CPU time and duration:", dearest.length ? [...dearest, scope] : []),
     ...section("JVMs, by the file that started them:", jvms),
     ...section("Repeated actions:", repeats),
     `Windows: ${count("window")}, reloads: ${count("reload")}, JVMs: ${count("jvm")}, repeated actions: ${repeats.length}`,
   ].join("\n");
 }
 
-/** Names all that did not simply pass. The last line is `N passed, N failed`. */
-export function summarize(results: Results): string {
+const countPassed = (results: Results): number => Object.values(results).reduce((sum, { passed }) => sum + passed, 0);
+
+/**
+ * Names all that did not simply pass. The last line is `N passed, N failed`.
+ * @param earlier the part of `results` that did not run again
+ */
+export function summarize(results: Results, earlier: Results = {}): string {
   const linesOf = (kind: "skipped" | "failures") =>
     Object.entries(results).flatMap(([name, result]) => result[kind].map((line) => `  ${name}: ${line}`));
   const [skips, failures] = [linesOf("skipped"), linesOf("failures")];
-  const passed = Object.values(results).reduce((count, result) => count + result.passed, 0);
+  const earlierFiles = Object.keys(earlier).length;
+  const carried = `The total includes earlier runs of this source (files: ${earlierFiles}, tests: ${countPassed(earlier)}).`;
   return [
     ...section("Skipped:", skips),
     ...section("Failed:", failures),
-    `${passed} passed, ${failures.length} failed${skips.length ? `, ${skips.length} skipped` : ""}`,
+    ...(earlierFiles ? [carried] : []),
+    `${countPassed(results)} passed, ${failures.length} failed${skips.length ? `, ${skips.length} skipped` : ""}`,
   ].join("\n");
 }

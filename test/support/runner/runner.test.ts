@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
 import { setImmediate as tick } from "node:timers/promises";
+import { systems } from "../../../src/systems/index";
 import { EARLY_FILES, FILE_SECONDS, planBatches } from "./batches";
 import { type Problems, unmetResult } from "./requirements";
 import { failed, PASSED, skipped, summarize, summarizeCosts } from "./results";
@@ -23,6 +24,31 @@ describe("the test runner", () => {
     const batches = [[], ["rest"]].flatMap((args) => planBatches(select(args, all).files));
     const expected = all.filter(({ stage }) => stage !== "load" && stage !== "trial").map(({ path }) => path);
     assert.deepEqual(batches.flatMap(({ paths }) => paths).sort(), expected.sort());
+  });
+
+  it("has a test of reading and writing for each system in the gate", () => {
+    const paths: Readonly<Record<string, string>> = {
+      hdfs: "test/systems/hdfs/edits/changes.servers.ts",
+      redis: "test/systems/redis/edits/keys.servers.ts",
+      kafka: "test/systems/kafka/edits/edits.servers.ts",
+      memcached: "test/systems/memcached/edits.servers.ts",
+      mongodb: "test/systems/mongodb/edits.servers.ts",
+      zookeeper: "test/systems/zookeeper/edits.servers.ts",
+      rabbitmq: "test/scenarios/read-write.servers.ts",
+      cassandra: "test/scenarios/read-write.servers.ts",
+    };
+    const { files } = select(["gate"], findTestFiles());
+    const isTested = (id: string) =>
+      files.some(({ path, needs }) => path === paths[id] && needs.some((need) => need === id || need === `own:${id}`));
+    assert.deepEqual(
+      systems.map(({ id }) => id).filter((id) => !isTested(id)),
+      [],
+    );
+  });
+
+  it("opens one shared window in the gate", () => {
+    const windows = select(["gate"], findTestFiles()).files.flatMap(({ window }) => window ?? []);
+    assert.deepEqual([...new Set(windows)], ["core"]);
   });
 
   it("selects by stage and path, and rejects an argument that selects nothing", () => {
@@ -249,17 +275,32 @@ describe("the test runner", () => {
     assert.equal(summarize(results), "Failed:\n  c: no\n\n3 passed, 1 failed");
   });
 
-  it("lists the slowest files first, counts starts, and names repeated actions", () => {
-    const results = { fast: { ...PASSED, seconds: 9 }, lint: PASSED, slow: { ...PASSED, seconds: 10 } };
-    const costs = summarizeCosts(results, [
-      { kind: "jvm", detail: "kafka" },
-      { kind: "window" },
-      { kind: "jvm", detail: "kafka" },
-      { kind: "repeat", detail: "open the menu" },
-    ]);
+  it("lists the files with the most CPU time first, counts starts, and names repeated actions", () => {
+    const results = {
+      waits: { ...PASSED, seconds: 60, cpuSeconds: 9 },
+      lint: PASSED,
+      works: { ...PASSED, seconds: 7, cpuSeconds: 10 },
+    };
+    const costs = summarizeCosts(
+      results,
+      [
+        { kind: "jvm", detail: "kafka" },
+        { kind: "window" },
+        { kind: "jvm", detail: "kafka" },
+        { kind: "repeat", detail: "open the menu" },
+      ],
+      "linux",
+    );
+    const [title, first, second, scope = "", ...others] = costs.split("\n");
+    assert.deepEqual(
+      [title, first, second],
+      ["Dearest files, with CPU time and duration:", "    10.0 s     7.0 s  works", "     9.0 s    60.0 s  waits"],
+    );
+    assert.match(scope, /own servers.*not the shared servers/);
+    assert.match(summarizeCosts(results, [], "darwin"), /includes no server/);
     assert.equal(
-      costs,
-      "Slowest files:\n    10.0 s  slow\n     9.0 s  fast\n\nJVMs, by the file that started them:\n       2  kafka\n\nRepeated actions:\n  open the menu\n\nWindows: 1, reloads: 0, JVMs: 2, repeated actions: 1",
+      others.join("\n"),
+      "\nJVMs, by the file that started them:\n       2  kafka\n\nRepeated actions:\n  open the menu\n\nWindows: 1, reloads: 0, JVMs: 2, repeated actions: 1",
     );
   });
 });

@@ -1,5 +1,4 @@
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fillExamples } from "../../../dev/demo/examples";
 import { archiveClasses } from "../../../dev/servers/class-archive";
@@ -25,6 +24,9 @@ export class SharedServers {
   private readonly started = new Map<`${ClusterName} ${SharedServer}`, Promise<Partial<Servers>>>();
   private readonly lastStarts = new Map<SharedServer, Promise<unknown>>();
   private readonly folders = new Map<ClusterName, string>();
+
+  /** @param scratch the folder in which the servers keep their data */
+  constructor(private readonly scratch: string) {}
 
   async get({ cluster, servers }: Batch): Promise<Partial<Servers>> {
     return Object.assign({}, ...(await Promise.all(servers.map((name) => this.startOnce(cluster, name)))));
@@ -55,7 +57,7 @@ export class SharedServers {
   }
 
   private async start(cluster: ClusterName, name: SharedServer): Promise<Partial<Servers>> {
-    const folder = getOrCreate(this.folders, cluster, () => mkdtempSync(join(tmpdir(), "cluster-observer-")));
+    const folder = getOrCreate(this.folders, cluster, () => mkdtempSync(join(this.scratch, "cluster-")));
     console.log(`Starting the shared ${name} for ${cluster}`);
     const server = await START[name](join(folder, name));
     const servers = { [name]: server };
