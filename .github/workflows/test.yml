@@ -5,7 +5,7 @@ on:
   schedule: [{ cron: "17 2 * * *" }]
   workflow_dispatch:
 concurrency:
-  # A new commit cancels the run of its pull request. Each push to main tests its own changes, so it has its own group.
+  # A new commit cancels the run of its pull request. Each push to main has its own group, and runs to its end.
   group: ${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 permissions:
@@ -15,19 +15,18 @@ defaults:
     # PowerShell can drop the `--` before the arguments of an npm script.
     shell: bash
 jobs:
-  # A push runs the core and the tests of what it changes. At night, two jobs together run what .ci/run does,
-  # and a third runs the trials of the benchmarks and of RabbitMQ.
+  # A push runs the gate. At night, two jobs together run what test:all does, and the gate's unit tests on the oldest Node.
+  # A third runs the trials of the benchmarks and of RabbitMQ.
   linux:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        tests: >-
+        command: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
-          && '["core changed"]' || '["check audit unit servers faults oldest", "host ui", "trial bench/ rabbitmq/"]') }}
-    env:
-      CLUSTER_OBSERVER_TEST_BASE: ${{ github.event.pull_request.base.sha || (!github.event.created && !github.event.forced && github.event.before) || 'HEAD' }}
+          && '[".ci/run"]'
+          || '["npm test -- check audit unit servers faults oldest", "npm test -- host ui", "npm test -- trial bench/ rabbitmq/"]') }}
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
@@ -39,9 +38,9 @@ jobs:
             .local/lib
             .local/workbench
             .local/node-*
-          key: downloads-${{ matrix.tests }}-${{ hashFiles('dev/servers/**', 'dev/workbench/code-server/**') }}
+          key: downloads-${{ matrix.command }}-${{ hashFiles('dev/servers/**', 'dev/workbench/code-server/**') }}
           restore-keys: downloads-
-      - run: sudo -E env "PATH=$PATH" npm test -- ${{ matrix.tests }}
+      - run: sudo -E env "PATH=$PATH" ${{ matrix.command }}
       # The caches are saved without root.
       - run: sudo chown -R "$USER" .local ~/.npm
   # On the Node of VS Code 1.101, the oldest supported version.
