@@ -4,7 +4,8 @@ import { servers } from "../../dev/servers/shared";
 import type { ClusterObserverApi } from "../../src/api";
 import { isRecord } from "../../src/core/collections/is-record";
 import { CHANGES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
-import { toStable } from "./stable-value";
+import { PAST, RESET, withPastData } from "./past-data";
+import { toStable, toStablePast } from "./stable-value";
 
 /** part of the example data */
 const WAREHOUSE = "hdfs/data/shop/warehouse";
@@ -15,6 +16,19 @@ export const apiCalls = (api: ClusterObserverApi): Promise<Record<string, unknow
     const results: Record<string, unknown> = {};
     for (const [name, call] of Object.entries(listCalls(api, redis))) results[name] = await call();
     return JSON.parse(JSON.stringify(results, stableValue));
+  });
+
+/** The results with `since`. They need a profile `past` whose lag nobody has read, since the past is read at first sight. */
+export const apiPastCalls = (api: ClusterObserverApi): Promise<Record<string, unknown>> =>
+  withPastData(servers().redis.port, RESET, async () => {
+    const [kafka, stream] = [Uri.parse("cluster://past/kafka"), Uri.parse(`cluster://past/redis/0/${PAST}`)];
+    return {
+      "lag since a duration": toStablePast(await api.lag(kafka, { groups: [PAST], since: "1h" })),
+      "lag since a time": toStablePast(await api.lag(stream, { since: Date.now() - 900_000 })),
+      "reject a future since": JSON.parse(
+        JSON.stringify(await rejection(api.lag(kafka, { since: Date.now() + 3_600_000 })), stableValue),
+      ),
+    };
   });
 
 const at = (path: string): Uri => Uri.parse(`cluster://local/${path}`, true);

@@ -21,7 +21,7 @@ const COMMANDS = [
 const KEYS = COMMANDS.map(([, key]) => key);
 
 /** Properties whose values depend on the server or the clock. Only their types are recorded. */
-const VOLATILE = new Set(["bytes", "default", "set", "detail"]);
+const VOLATILE = new Set(["bytes", "default", "set", "detail", "modified"]);
 
 /** Writes fixed data to the servers of the profile `local`, and returns the API's results for it, by call. */
 export async function apiResults(api: ClusterObserverApi): Promise<Record<string, unknown>> {

@@ -1,13 +1,14 @@
 // @needs redis kafka hdfs @core
 
-import { api, localProfile, setProfiles } from "../host/profiles";
-import { apiCalls } from "./api-calls";
+import { api, localProfile, setProfiles, useProfile } from "../host/profiles";
+import { apiCalls, apiPastCalls } from "./api-calls";
 import { apiResults } from "./api-results";
 import { assertExtends } from "./assert-extends";
 import second from "./releases/2d283405/api.json";
 import fourth from "./releases/74dac142/api.json";
 import first from "./releases/163ce28/api.json";
 import sixth from "./releases/5075f3ba/api.json";
+import eighth from "./releases/31376746/api.json";
 import seventh from "./releases/a87cd2b1/api.json";
 import third from "./releases/e4db4f64/api.json";
 import fifth from "./releases/e8ff8c8a/api.json";
@@ -22,6 +23,12 @@ describe("the API after an upgrade", () => {
   before(async () => {
     await setProfiles([localProfile()]);
     results = { ...(await apiResults(await api())), ...(await apiCalls(await api())) };
+    await useProfile({ ...localProfile(), name: "past" });
+    Object.assign(results, await apiPastCalls(await api()));
+  });
+
+  it("returns everything that 31376746 returned", () => {
+    assertExtends(results, eighth, "results");
   });
 
   it("returns everything that a87cd2b1 returned", () => {

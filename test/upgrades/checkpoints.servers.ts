@@ -15,6 +15,7 @@ for (const [release, doubt, leftOut] of [
   // Its parts have the identity of the server that was recorded, and its restore left out `session:*`.
   ["5075f3ba", /another identity/, [LEFT_OUT]],
   ["a87cd2b1", /another identity/, [LEFT_OUT]],
+  ["31376746", /another identity/, [LEFT_OUT]],
 ] as const)
   it(`a checkpoint of ${release} is restored after a yes to its unknown server, and so is its undo copy`, async () => {
     const server = await ownServer();

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { type RedisServer, servers } from "../../dev/servers/shared";
 import { type ParsedAnswer, startMcp } from "../support/mcp";
 import { CHANGES, CITIES, NAME, touchPendingEntry, withFixedData, writeJobQueue } from "./fixed-data";
-import { toStable } from "./stable-value";
+import { PAST, RESET, withPastData } from "./past-data";
+import { toStable, toStablePast, toStableRecording } from "./stable-value";
 
 const LOCAL = "cluster://local";
 const KEY = `${LOCAL}/redis/0/${NAME}`;
@@ -49,8 +50,10 @@ const JSON_LINES = [
   `count ${KEY}:stream --entries --by value.state --allow-trace`,
 ];
 
+const inBothForms = (line: string): string[] => [`${line} --json`, `${line} --jsonl`];
+
 const COMMAND_LINES = [
-  ...JSON_LINES.flatMap((line) => [`${line} --json`, `${line} --jsonl`]),
+  ...JSON_LINES.flatMap(inBothForms),
   `read ${CSV} --raw`,
   `read ${CSV} --raw --offset 3 --length 4 --json`,
   `locks ${KEY}:lock:held --check`,
@@ -67,6 +70,21 @@ const COMMAND_LINES = [
   `changes ${KEY}:run:/ --allow-trace --check --json -- $NODE $SEND ${CHANGES.map((one) => one.join()).join(" ")}`,
   `changes ${KEY}:run:/ --allow-trace --jsonl -- $NODE $SEND SET,${NAME}:run:order,sent`,
   ...["lag", "jobs"].flatMap((name) => ["--json", "--jsonl"].map((flag) => `${name} ${QUEUE} ${flag}`)),
+];
+
+const PAST_STREAM = `${LOCAL}/redis/0/${PAST}`;
+
+const SINCE_LINES = [`lag $KAFKA --groups ${PAST} --since 1h`, `lag ${PAST_STREAM} --since 15m`].flatMap(inBothForms);
+
+const RECORD_LINES = ["punctual", "late"].flatMap((worker) =>
+  ["--json", "--jsonl"].map(
+    (flag) => `locks $REDIS --record --check ${flag} -- $NODE --import tsx $LOCKS $PORT ${worker}`,
+  ),
+);
+
+const SINCE_INPUTS = [
+  { address: `${LOCAL}/kafka`, groups: [PAST], since: "1h" },
+  { address: PAST_STREAM, since: "15m" },
 ];
 
 const TOOL_CALLS: readonly (readonly [tool: string, input: Record<string, unknown>])[] = [
@@ -124,47 +142,76 @@ export async function cliCalls(server: RedisServer, run: RunCli): Promise<Record
     $FILE: write("cities.csv", CITIES),
     $NODE: process.execPath,
     $SEND: write("send.cjs", buildSender(server)),
+    $LOCKS: join(__dirname, "recorded-locks.ts"),
+    $PORT: `${server.port}`,
   };
-  return withFixedData(server, async (redis) => {
-    const results: Record<string, unknown> = {};
-    for (const line of COMMAND_LINES) {
-      if (line.includes(QUEUE)) await writeJobQueue(redis);
-      if (line.startsWith("lag ")) await touchPendingEntry(redis);
-      const args = line.split(" ").map((word) => word.replace(/^\$[A-Z]+/, (name) => words[name] ?? name));
-      const { code, stdout } = await run(args.toSpliced(1, 0, ...flags));
-      const lines = stdout.replaceAll(folder, "$FOLDER").split("\n").slice(0, -1);
-      if (line.includes("--json")) results[line] = { code, lines: lines.map(parseStable) };
-      else results[line] = line.includes("--raw") ? { code, stdout } : { code };
-    }
+  const results: Record<string, unknown> = {};
+  async function record(line: string, parse: Parse): Promise<void> {
+    const args = line.split(" ").map((word) => word.replace(/^\$[A-Z]+/, (name) => words[name] ?? name));
+    const { code, stdout } = await run(args.toSpliced(1, 0, ...flags));
+    const lines = stdout.replaceAll(folder, "$FOLDER").split("\n").slice(0, -1);
+    if (line.includes("--json")) results[line] = { code, lines: lines.map(parse) };
+    else results[line] = line.includes("--raw") ? { code, stdout } : { code };
+  }
+  try {
+    await withFixedData(server, async (redis) => {
+      for (const line of COMMAND_LINES) {
+        if (line.includes(QUEUE)) await writeJobQueue(redis);
+        if (line.startsWith("lag ")) await touchPendingEntry(redis);
+        await record(line, parseStable);
+      }
+    });
+    await withPastData(server.port, RESET, async () => {
+      for (const line of SINCE_LINES) await record(line, parsePast);
+    });
+    for (const line of RECORD_LINES) await record(line, (json) => JSON.parse(json, toStableRecording));
     return results;
-  }).finally(() => rmSync(folder, { recursive: true, force: true }));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 /** The pages of each call of a tool: their status, and their lines by label. */
 export async function toolCalls(server: RedisServer): Promise<Record<string, unknown>> {
   const mcp = await startMcp(buildProfiles(server));
-  return withFixedData(server, async (redis) => {
-    const results: Record<string, unknown> = {};
-    for (const [tool, input] of TOOL_CALLS) {
-      if (tool === "jobs") await writeJobQueue(redis);
-      if (tool === "changes") for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
-      results[`${tool} ${JSON.stringify(input)}`] = (await mcp.readAll(tool, input)).pages.map(describePage);
-    }
+  const results: Record<string, unknown> = {};
+  async function record(tool: string, input: Record<string, unknown>, parse: Parse): Promise<void> {
+    const { pages } = await mcp.readAll(tool, input);
+    results[`${tool} ${JSON.stringify(input)}`] = pages.map((page) => describePage(page, parse));
+  }
+  try {
+    await withFixedData(server, async (redis) => {
+      for (const [tool, input] of TOOL_CALLS) {
+        if (tool === "jobs") await writeJobQueue(redis);
+        if (tool === "changes") for (const [command, ...args] of CHANGES) await redis.call(command, ...args);
+        await record(tool, input, parseStable);
+      }
+    });
+    await withPastData(server.port, RESET, async () => {
+      for (const input of SINCE_INPUTS) await record("lag", input, parsePast);
+    });
     return results;
-  }).finally(mcp.close);
+  } finally {
+    await mcp.close();
+  }
 }
 
-function describePage({ head: [first = ""], data }: ParsedAnswer) {
+type Parse = (json: string) => unknown;
+
+function describePage({ head: [first = ""], data }: ParsedAnswer, parse: Parse) {
   const status = first.split(".")[0];
   if (first.startsWith("Error")) return { status };
   const lines: Record<string, unknown[]> = {};
   for (const [, label = "", json = ""] of data.matchAll(/^(\w+) (.*)$/gm)) {
     // Facts are the words of a tooltip, and the ID in a result is that of a mark.
-    const value = parseStable(label === "result" ? json.replace(/"id":"[^"]+"/, '"id":"string"') : json);
+    const value = parse(label === "result" ? json.replace(/"id":"[^"]+"/, '"id":"string"') : json);
+    if (value === undefined) continue;
     lines[label] = [...(lines[label] ?? []), label === "facts" ? typeof value : value];
   }
   return { status, lines };
 }
+
+const parsePast: Parse = (json) => toStablePast(JSON.parse(json));
 
 /** Parses JSON without ports and volatile values. A long integer keeps its digits, and stays distinct from a string. */
 function parseStable(json: string): unknown {

@@ -9,6 +9,8 @@ import fourthCli from "./releases/74dac142/cli.json";
 import fourthMcp from "./releases/74dac142/mcp.json";
 import sixthCli from "./releases/5075f3ba/cli.json";
 import sixthMcp from "./releases/5075f3ba/mcp.json";
+import eighthCli from "./releases/31376746/cli.json";
+import eighthMcp from "./releases/31376746/mcp.json";
 import seventhCli from "./releases/a87cd2b1/cli.json";
 import seventhMcp from "./releases/a87cd2b1/mcp.json";
 import fifthCli from "./releases/e8ff8c8a/cli.json";
@@ -17,12 +19,12 @@ import fifthMcp from "./releases/e8ff8c8a/mcp.json";
 for (const [program, releases, call] of [
   [
     "the command line",
-    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli, a87cd2b1: seventhCli },
+    { "74dac142": fourthCli, e8ff8c8a: fifthCli, "5075f3ba": sixthCli, a87cd2b1: seventhCli, "31376746": eighthCli },
     (server: OwnServer) => cliCalls(server, runMain),
   ],
   [
     "the MCP server",
-    { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp, a87cd2b1: seventhMcp },
+    { "74dac142": fourthMcp, e8ff8c8a: fifthMcp, "5075f3ba": sixthMcp, a87cd2b1: seventhMcp, "31376746": eighthMcp },
     toolCalls,
   ],
 ] as const) {

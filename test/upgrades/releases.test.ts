@@ -38,6 +38,7 @@ import firstNames from "./releases/163ce28/manifest.json";
 import first from "./releases/163ce28/stored.json";
 import sixthNames from "./releases/5075f3ba/manifest.json";
 import sixth from "./releases/5075f3ba/stored.json";
+import eighthNames from "./releases/31376746/manifest.json";
 import seventhNames from "./releases/a87cd2b1/manifest.json";
 import seventh from "./releases/a87cd2b1/stored.json";
 import thirdNames from "./releases/e4db4f64/manifest.json";
@@ -108,6 +109,7 @@ describe("an upgrade", () => {
     // These store connections as the release before them does.
     ["5075f3ba", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, sixthNames],
     ["a87cd2b1", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, seventhNames],
+    ["31376746", { ...fourth, panel: fourth.panels.lag, connections: fifth.connections }, eighthNames],
   ] as const) {
     describe(`from ${release}`, () => {
       for (const [kind, released] of Object.entries(names)) {

@@ -18,6 +18,7 @@ import { NEVER } from "../support/session";
 import { type OwnServer, ownServer } from "../systems/redis/own-server";
 import { placeOrders, RUN_NAME, RUN_PLACES, type RunServers } from "./recorded-run";
 import sixth from "./releases/5075f3ba/stored.json";
+import eighth from "./releases/31376746/stored.json";
 import seventh from "./releases/a87cd2b1/stored.json";
 import { buildSavedProfile } from "./saved-data";
 
@@ -56,6 +57,8 @@ describe("what releases have stored of a run", () => {
     ["5075f3ba", "edited"],
     ["a87cd2b1", "written"],
     ["a87cd2b1", "merged"],
+    ["31376746", "written"],
+    ["31376746", "merged"],
   ] as const)
     it(`passes the same run, and fails a larger one, in the ${kind} baseline of ${release}`, async () => {
       const file = join(folder, `${kind}.baseline.yaml`);
@@ -76,6 +79,7 @@ describe("what releases have stored of a run", () => {
   for (const [release, stored] of [
     ["5075f3ba", sixth],
     ["a87cd2b1", seventh],
+    ["31376746", eighth],
   ] as const)
     it(`is the previous run of the same launch in ${release}`, async () => {
       const observer = createObserver(

@@ -23,6 +23,7 @@ import { openImportFile } from "../../src/observer/transfer/import-file";
 import { systems } from "../../src/systems/index";
 import { NEVER } from "../support/session";
 import sixth from "./releases/5075f3ba/stored.json";
+import eighth from "./releases/31376746/stored.json";
 import seventh from "./releases/a87cd2b1/stored.json";
 import stored from "./releases/e8ff8c8a/stored.json";
 import { buildSavedProfile, SAVED } from "./saved-data";
@@ -37,6 +38,7 @@ for (const [release, undoKeys, ports] of [
   ["e8ff8c8a", 10, {}],
   ["5075f3ba", 11, sixth.checkpointPorts],
   ["a87cd2b1", 11, seventh.checkpointPorts],
+  ["31376746", 11, eighth.checkpointPorts],
 ] as const)
   describe(`the checkpoints of ${release}`, () => {
     const store = openStore(release);
@@ -83,15 +85,24 @@ for (const [release, undoKeys, ports] of [
     });
   });
 
-describe("a restore that a87cd2b1 did not finish", () => {
-  it("continues with its first undo copy, and leaves out the same places", async () => {
-    const store = openStore("a87cd2b1");
-    const [undoCopy = assert.fail(), checkpoint = assert.fail()] = (await store.list()).checkpoints;
-    assert.equal((await store.findFirstAttempt(checkpoint))?.id, undoCopy.id);
-    const [redis] = await store.findChoices(checkpoint);
-    assert.deepEqual(redis?.excluded?.map(formatAddress), ["cluster://shop/redis/0/session:/"]);
+// One left out `session:*` by the setting, and the other in the table of the plan.
+for (const [release, excluded] of [
+  ["a87cd2b1", ["cluster://shop/redis/0/session:/"]],
+  ["31376746", []],
+] as const)
+  describe(`a restore that ${release} did not finish`, () => {
+    it("continues with its first undo copy, and leaves out the same places", async () => {
+      const store = openStore(release);
+      const [undoCopy = assert.fail(), checkpoint = assert.fail()] = (await store.list()).checkpoints;
+      assert.equal((await store.findFirstAttempt(checkpoint))?.id, undoCopy.id);
+      const [redis] = await store.findChoices(checkpoint);
+      assert.deepEqual(redis?.excluded?.map(formatAddress), excluded);
+      assert.deepEqual(
+        redis?.chosen?.flatMap(({ name, isLeftOut }) => (isLeftOut ? name : [])),
+        ["session:*"],
+      );
+    });
   });
-});
 
 describe("an upgrade from e8ff8c8a", () => {
   const profiles = [buildSavedProfile()];

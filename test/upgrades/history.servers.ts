@@ -1,0 +1,98 @@
+// @needs own:redis kafka @exclusive
+// It is exclusive because the recorded topic has the same name as one of programs.servers.ts.
+
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { servers } from "../../dev/servers/shared";
+import { root } from "../../src/core/address";
+import { computeDigest } from "../../src/observer/monitors/history-store";
+import { createObserver, type Observer } from "../../src/observer/observer";
+import { apiLocks } from "../../src/observer/operations/locks";
+import { testHost } from "../observer/test-host";
+import { NEVER } from "../support/session";
+import { ownServer } from "../systems/redis/own-server";
+import { PAST, PAST_LOCK, withPastData } from "./past-data";
+import { createIdlePool, readHistoryFiles } from "./recorded-history";
+import stored from "./releases/31376746/stored.json";
+import { buildSavedProfile } from "./saved-data";
+
+/** The recorded window has sampled for longer than this. */
+const WATCHED_MS = 40_000;
+/** A time in milliseconds since 1970. Digests and offsets are in quotes. */
+const TIME = /(?<=[:,[])\d{13}(?=[.,\]}])/g;
+
+type Ports = Readonly<Record<string, number>>;
+
+const digestServers = (ports: Ports, system: string): string =>
+  computeDigest(createIdlePool(ports).identifyServers(root("shop", system)) ?? assert.fail());
+
+/** Writes the recorded files as if the window had just been closed, and had used the servers at these ports. */
+function writeHistory(folder: string, ports: Ports, closedAt: number): void {
+  const files = readHistoryFiles("31376746");
+  const shift = closedAt - Math.max(...files.flatMap(({ content }) => content.match(TIME) ?? []).map(Number));
+  for (const { name, content } of files) {
+    const moved = Object.keys(ports).reduce(
+      (own, system) => own.replace(digestServers(stored.historyPorts, system), digestServers(ports, system)),
+      name,
+    );
+    writeFileSync(
+      join(folder, moved),
+      content.replace(TIME, (time) => `${Number(time) + shift}`),
+    );
+  }
+}
+
+describe("the first window after one of 31376746", () => {
+  /** The group has never been reset on this server, and the profile is production, so only the files know a past. */
+  async function inWindow(use: (observer: Observer, closedAt: number) => Promise<void>): Promise<void> {
+    const redis = await ownServer();
+    const historyFolder = mkdtempSync(join(tmpdir(), "cluster-observer-upgrade-"));
+    const ports = { redis: redis.port, kafka: Number(servers().kafka.brokers[0]?.split(":")[1]) };
+    const value = [{ ...buildSavedProfile(ports), production: true }];
+    const observer = createObserver(
+      testHost({ sources: (setting) => (setting === "profiles" ? [{ origin: "user", value }] : []), historyFolder }),
+    );
+    try {
+      await withPastData(redis.port, [1], async () => {
+        await observer.monitors();
+        const closedAt = Date.now();
+        writeHistory(historyFolder, ports, closedAt);
+        await use(observer, closedAt);
+      });
+    } finally {
+      await observer.dispose();
+      await redis.stop();
+      rmSync(historyFolder, { recursive: true, force: true });
+    }
+  }
+
+  it("continues the curves of a Kafka group and a stream's group, and knows the reset", () =>
+    inWindow(async (observer, closedAt) => {
+      const { lag } = await observer.monitors();
+      const readStory = async (system: string, id: string, waiting: number) => {
+        const { groups } = await lag.readOnce(root("shop", system), [id], NEVER);
+        const story = groups[0]?.story?.(0) ?? assert.fail(id);
+        assert.ok(
+          story.points.some((point) => point.at < closedAt - WATCHED_MS && point.lag === waiting),
+          id,
+        );
+        return story;
+      };
+      await readStory("redis", `0/${PAST}/billing`, 3);
+      const { events } = await readStory("kafka", PAST, 2);
+      assert.deepEqual(
+        events.flatMap(({ kind, position }) => (kind === "reset" ? position : [])),
+        [{ topic: PAST, partition: 0, offset: 1n }],
+      );
+    }));
+
+  it("knows for how long a lock has had its holder", () =>
+    inWindow(async (observer) => {
+      const { locks } = await observer.monitors();
+      const [lock] = apiLocks(await locks.readOnce({ address: root("shop", "redis") }, [], NEVER)).locks;
+      assert.equal(lock?.name, PAST_LOCK);
+      assert.ok(Number(lock.heldForMs) >= WATCHED_MS, `${lock.heldForMs}`);
+    }));
+});
