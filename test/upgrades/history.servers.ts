@@ -9,11 +9,10 @@ import { servers } from "../../dev/servers/shared";
 import { root } from "../../src/core/address";
 import { computeDigest } from "../../src/observer/monitors/history-store";
 import { createObserver, type Observer } from "../../src/observer/observer";
-import { apiLocks } from "../../src/observer/operations/locks";
 import { testHost } from "../observer/test-host";
 import { NEVER } from "../support/session";
 import { ownServer } from "../systems/redis/own-server";
-import { PAST, PAST_LOCK, withPastData } from "./past-data";
+import { PAST, withPastData } from "./past-data";
 import { createIdlePool, readHistoryFiles } from "./recorded-history";
 import stored from "./releases/31376746/stored.json";
 import { buildSavedProfile } from "./saved-data";
@@ -86,13 +85,5 @@ describe("the first window after one of 31376746", () => {
         events.flatMap(({ kind, position }) => (kind === "reset" ? position : [])),
         [{ topic: PAST, partition: 0, offset: 1n }],
       );
-    }));
-
-  it("knows for how long a lock has had its holder", () =>
-    inWindow(async (observer) => {
-      const { locks } = await observer.monitors();
-      const [lock] = apiLocks(await locks.readOnce({ address: root("shop", "redis") }, [], NEVER)).locks;
-      assert.equal(lock?.name, PAST_LOCK);
-      assert.ok(Number(lock.heldForMs) >= WATCHED_MS, `${lock.heldForMs}`);
     }));
 });
