@@ -112,16 +112,19 @@ export function compileTextForms(
       return found === undefined ? asId(bytes) : isBytesField(text, at) ? found : markForm("base64", found);
     });
 
+  const pieces = [wanted, ...spellings, ...(printed ? [printed.text] : [])].map((text) => choosePiece(text, matchCase));
+  const listPatterns = () => [
+    ...pieces.flatMap((piece) => {
+      const variants = listCases(piece, matchCase);
+      return [toPattern(variants), ...(mayBeEscaped ? listEscapedPatterns(variants) : [])];
+    }),
+    ...base64.map(({ pattern }) => pattern),
+    ...listReadablePatterns(wholes),
+    ...(mayBeDate ? OLD_DATE_MARKS.map((mark) => toPattern([mark])) : []),
+  ];
+
   return {
-    next: compilePatterns([
-      ...[wanted, ...spellings, ...(printed ? [printed.text] : [])].flatMap((text) => {
-        const piece = listCases(choosePiece(text, matchCase), matchCase);
-        return [toPattern(piece), ...(mayBeEscaped ? listEscapedPatterns(piece) : [])];
-      }),
-      ...base64.map(({ pattern }) => pattern),
-      ...listReadablePatterns(wholes),
-      ...(mayBeDate ? OLD_DATE_MARKS.map((mark) => toPattern([mark])) : []),
-    ]),
+    next: pieces.includes("") ? undefined : compileOnFirstUse(listPatterns),
     inText,
     inBytes,
     asId,
@@ -133,6 +136,15 @@ export function compileTextForms(
         (decoded && markForm(decoded.form, find(decoded.text) ?? inSpelling(decoded.text))) ?? whole ?? inBytes(name)
       );
     },
+  };
+}
+
+/** Of a query's many conditions, few ever use their finder. None of the patterns may be empty. */
+function compileOnFirstUse(listPatterns: () => readonly Pattern[]): SearchLiteral["next"] {
+  let next: SearchLiteral["next"] | undefined;
+  return (bytes, at) => {
+    next ??= compilePatterns(listPatterns());
+    return next?.(bytes, at) ?? -1;
   };
 }
 
@@ -163,12 +175,12 @@ function compileUtf16(
 ): (bytes: Uint8Array) => string | undefined {
   const orders = (["utf-16le", "utf-16be"] as const).map((encoding) => {
     const variants = cases.map((text) => Buffer.from(text, "utf16le"));
-    const pattern = toPattern(encoding === "utf-16le" ? variants : variants.map((bytes) => bytes.swap16()));
-    return { decoder: new TextDecoder(encoding), next: compilePatterns([pattern]) };
+    const ordered = encoding === "utf-16le" ? variants : variants.map((bytes) => bytes.swap16());
+    return { decoder: new TextDecoder(encoding), next: compileOnFirstUse(() => [toPattern(ordered)]) };
   });
   return (bytes) => {
     for (const { decoder, next } of orders)
-      for (let at = next?.(bytes, 0) ?? -1; at >= 0; at = next?.(bytes, at + 1) ?? -1) {
+      for (let at = next(bytes, 0); at >= 0; at = next(bytes, at + 1)) {
         const found = find(decoder.decode(bytes.subarray(Math.max(at % 2, at - AROUND), at + length + AROUND)));
         if (found !== undefined) return markForm("utf-16", found);
       }
