@@ -54,7 +54,7 @@ export class Files {
     await ask("PUT", `${target.origin}/webhdfs/v1${encodePath(path)}${target.search}`, body);
   }
 
-  async append(path: Path, body: Uint8Array): Promise<void> {
+  async append(path: Path, body: Uint8Array | Readable): Promise<void> {
     await ask("POST", JSON.parse(await ask("POST", this.url("APPEND", path, { noredirect: "true" }))).Location, body);
   }
 

@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { SUPERUSER } from "../../../dev/servers/hdfs-configuration";
 import { servers } from "../../../dev/servers/shared";
+import { dfsOf } from "../../../dev/servers/toolbox/toolbox";
 import { child, root } from "../../../src/core/address";
 import { inEnglish, verbatim } from "../../../src/core/text";
 import { describeOutcome } from "../../../src/observer/checkpoints/restore-report";
@@ -122,6 +123,21 @@ describe("checkpoints and copies of a real HDFS", () => {
     assert.deepEqual([undone.state, await names("u")], ["restored", ["late", "old", "only-second", "out", "result"]]);
     assert.deepEqual([await content("u/result"), await content("u/out/part-0")], ["second", "second"]);
     assert.equal(await files.content(...trash, "u", "result"), "third");
+  });
+
+  it("fetches what was deleted before its directory, and warns of what has joined that in the trash", async () => {
+    for (const name of ["w/t/day=1/a", "w/t/day=2/a"]) await write(name);
+    const checkpoint = await saves.save(at("w", "p"));
+    for (const name of ["t/day=1", "t"]) await dfsOf(servers().hdfs, ["-rm", "-r", `/${TOP}/w/${name}`]);
+    const plan = await saves.plan(checkpoint);
+    assert.doesNotMatch(confirmationOf(plan).join(" "), /does not have/);
+    assert.deepEqual([(await saves.apply(plan)).state, await names("w/t")], ["restored", ["day=1", "day=2"]]);
+    await files.remove(...trash, "w");
+    await dfsOf(servers().hdfs, ["-rm", "-r", `/${TOP}/w/t`]);
+    await write("w/t/broken");
+    await dfsOf(servers().hdfs, ["-rm", `/${TOP}/w/t/broken`]);
+    await files.remove(...path("w/t"));
+    assert.match(confirmationOf(await saves.plan(checkpoint)).join(" "), /the checkpoint does not have: \S+\/w\/t/);
   });
 
   it("warns of a move that its user may not make, and reports the refusal before all else", async () => {

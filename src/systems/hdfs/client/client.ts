@@ -107,7 +107,12 @@ export class Client {
    * An attribute from the NameNode's JMX page, such as `SoftwareVersion`. Undefined if JMX is closed to the user, or
    * if a gateway does not pass it on.
    */
-  async nameNodeInfo(attribute: string, call: Call, bean = "NameNodeInfo"): Promise<string | undefined> {
+  nameNodeInfo(attribute: string, call: Call, bean?: string): Promise<string | undefined> {
+    return this.requireNameNodeInfo(attribute, call, bean).catch(orUnknown);
+  }
+
+  /** Like `nameNodeInfo`, but rejects if the request fails. */
+  async requireNameNodeInfo(attribute: string, call: Call, bean = "NameNodeInfo"): Promise<string | undefined> {
     const { server } = this;
     const origin = this.namenodes.current;
     const target = () => `${origin.prefix}/jmx?get=Hadoop:service=NameNode,name=${bean}::${attribute}`;
@@ -115,7 +120,7 @@ export class Client {
     const response = await this.sendWithLogin(request, call, async (message) => {
       if (message.statusCode !== 200) throw await this.explainBadResponse(message, server, "/jmx");
       return jsonBody(message, server);
-    }).catch(orUnknown);
+    });
     const beans = own(response, "beans");
     return Array.isArray(beans) ? string(own(beans[0], attribute)) : undefined;
   }

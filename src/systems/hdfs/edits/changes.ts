@@ -1,6 +1,6 @@
 import { type Address, toParentAddress } from "../../../core/address";
 import { shown } from "../../../core/bytes";
-import type { EditStep } from "../../../core/contract/edit";
+import type { EditStep, Loss } from "../../../core/contract/edit";
 import { Failure, orNothing, orUnknown } from "../../../core/failure";
 import { count, type Text, text, verbatim } from "../../../core/text";
 import { SEE_CURRENT_STATE } from "../../../core/wording/advice";
@@ -31,6 +31,9 @@ export interface HdfsEditContext {
 }
 
 export type HdfsEditKind = EditKind<HdfsEditContext>;
+
+/** For an edit that only moves or sets something, so that its question says all. */
+export const OBVIOUSLY_NO_LOSS: Loss = { kind: "nothing", isObvious: true };
 
 /** A context that cannot be cancelled, for steps that must be completed. */
 export function uncancelled(context: HdfsEditContext): HdfsEditContext {
@@ -157,13 +160,17 @@ export const pathKey = (path: Path): string => path.join("/");
 /** Whether `path` is `above` or lies within it. */
 export const isWithin = (path: Path, above: Path): boolean => above.every((name, index) => path[index] === name);
 
+/** Tells an entry from others that had its path, and outlasts a rename. An old HttpFS reports no file IDs. */
+export const identifyEntry = ({ fileId, type, length, modified }: FileStatus): string =>
+  fileId ? `${fileId}` : `${type} ${length} ${modified}`;
+
 /** Rejects "changed" if the target has changed since the edit was planned. */
 export async function assertSame(
   context: HdfsEditContext,
   { path, status }: Pick<Target, "path" | "status">,
 ): Promise<FileStatus> {
   const now = await statusAt(context, path);
-  if (now && isSame(now, status)) return now;
+  if (now && isSame(now, status) && now.fileId === status.fileId) return now;
   throw changedMeanwhile(path);
 }
 

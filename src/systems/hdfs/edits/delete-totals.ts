@@ -1,17 +1,19 @@
 import type { Loss } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
 import { type Failure, isFailure } from "../../../core/failure";
-import { size, text } from "../../../core/text";
+import { size, type Text, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
 import { type Content, changedMeanwhile, type HdfsEditContext, readContentSummary, type Target } from "./changes";
 
 const FIGURES = ["files", "directories", "bytes"] as const;
 
-/** The content of each target; a failure if a directory may not be read, or counting takes too long. */
-export type Totals = ReadonlyMap<Target, Content> | Failure;
+type Entry = Pick<Target, "path" | "status">;
 
-export async function readTotals(context: HdfsEditContext, targets: readonly Target[]): Promise<Totals> {
-  const totals = new Map<Target, Content>();
+/** The content of each target; a failure if a directory may not be read, or counting takes too long. */
+export type Totals = ReadonlyMap<Entry, Content> | Failure;
+
+export async function readTotals(context: HdfsEditContext, targets: readonly Entry[]): Promise<Totals> {
+  const totals = new Map<Entry, Content>();
   try {
     for (const target of targets) {
       const { type, length: bytes = 0n } = target.status;
@@ -27,19 +29,47 @@ export async function readTotals(context: HdfsEditContext, targets: readonly Tar
   }
 }
 
-export function deletionLoss(totals: Totals): Loss {
-  if (isFailure(totals)) return unknownLoss(text("Deletes the selection and all its contents."), totals.what);
-  const sum = (figure: keyof Content) => [...totals.values()].reduce((all, content) => all + content[figure], 0n);
-  const [files, directories] = [quantity(sum("files"), "files"), quantity(sum("directories"), "directories")];
-  if (sum("files") === 0n) return knownLoss(text("Deletes {0} without any files.", directories));
-  if (sum("directories") === 0n) return knownLoss(text("Deletes {0} ({1}).", files, size(sum("bytes"))));
-  return knownLoss(text("Deletes {1} and {2} ({0}).", size(sum("bytes")), files, directories));
+/** Undefined if the entry is a directory that cannot be counted. */
+export async function countContent(context: HdfsEditContext, entry: Entry): Promise<Content | undefined> {
+  const totals = await readTotals(context, [entry]);
+  return isFailure(totals) ? undefined : totals.get(entry);
 }
 
-/** The status of a directory does not show changes further down, so it is counted again. */
-export async function assertNotGrown(context: HdfsEditContext, target: Target, totals: Totals): Promise<void> {
+export function sumContents(contents: Iterable<Content>): Content {
+  const all = [...contents];
+  const sum = (figure: keyof Content) => all.reduce((total, content) => total + content[figure], 0n);
+  return { files: sum("files"), directories: sum("directories"), bytes: sum("bytes") };
+}
+
+/** "3 files and 1 directory (9 B)" */
+export function describeContent(content: Content): Text {
+  const [files, directories] = [quantity(content.files, "files"), quantity(content.directories, "directories")];
+  if (content.files === 0n) return directories;
+  const bytes = size(content.bytes);
+  return content.directories ? text("{0} and {1} ({2})", files, directories, bytes) : text("{0} ({1})", files, bytes);
+}
+
+export function deletionLoss(totals: Totals): Loss {
+  if (isFailure(totals)) return unknownLoss(text("Deletes the selection and all its contents."), totals.what);
+  const sum = sumContents(totals.values());
+  const [files, directories] = [quantity(sum.files, "files"), quantity(sum.directories, "directories")];
+  if (sum.files === 0n) return knownLoss(text("Deletes {0} without any files.", directories));
+  if (sum.directories === 0n) return knownLoss(text("Deletes {0} ({1}).", files, size(sum.bytes)));
+  return knownLoss(text("Deletes {1} and {2} ({0}).", size(sum.bytes), files, directories));
+}
+
+/**
+ * The status of a directory does not show changes further down, so it is counted again.
+ * @returns the content of a directory that could be counted
+ */
+export async function assertNotGrown(
+  context: HdfsEditContext,
+  target: Target,
+  totals: Totals,
+): Promise<Content | undefined> {
   const planned = isFailure(totals) ? undefined : totals.get(target);
-  if (!planned || target.status.type !== "directory") return;
+  if (!planned || target.status.type !== "directory") return undefined;
   const now = await readContentSummary(context, target.path);
   if (FIGURES.some((figure) => now[figure] > planned[figure])) throw changedMeanwhile(target.path);
+  return now;
 }

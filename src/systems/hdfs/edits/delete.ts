@@ -1,23 +1,26 @@
-import { Failure } from "../../../core/failure";
-import { count, duration, plural, type Text, text, verbatim } from "../../../core/text";
+import { obviousLoss } from "../../../core/edits/edit-plan";
+import { noUndo, UNDO_FROM_STATE } from "../../../core/edits/undo";
+import { Failure, isFailure } from "../../../core/failure";
+import { count, joinWithComma, plural, size, type Text, text, verbatim } from "../../../core/text";
+import { quantity } from "../../../core/wording/quantity";
 import { invalid, reviewNames } from "../../kit/edits";
-import { type Path, showPath } from "../client/path";
+import { joinPath, type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
 import {
   changeEach,
   type EachWords,
-  type HdfsEditContext,
   type HdfsEditKind,
+  identifyEntry,
   pathKey,
   remove,
   resolveTargets,
   type Target,
 } from "./changes";
 import { assertMayTrash } from "./delete-permission";
-import { assertNotGrown, deletionLoss, readTotals } from "./delete-totals";
+import { assertNotGrown, deletionLoss, readTotals, sumContents, type Totals } from "./delete-totals";
 import { removalEffects } from "./dependents";
-import { type Restoration, withPath } from "./restore-deleted";
-import { findTrashPath, moveToTrash, readTrashSettings, type Trash } from "./trash";
+import { keptWords, readTrashSettings, TrashMover, trashPathFor } from "./trash";
+import { ChangeJournal, toRevision } from "./undo/notes";
 
 /** Deletes to the trash or permanently. Both are always offered: if the server's interval is 0, that of a client applies. */
 export const deletion: HdfsEditKind = {
@@ -46,42 +49,62 @@ export const deletion: HdfsEditKind = {
     if (how !== "trash" && how !== "forever") throw invalid(text("Choose the trash or permanent deletion."));
     const deletions: { readonly target: Target; readonly trashPath?: Path }[] = [];
     for (const target of targets)
-      deletions.push(how === "trash" ? { target, trashPath: await trashPathFor(context, target) } : { target });
+      deletions.push(how === "trash" ? { target, trashPath: await trashPathFor(context, target.path) } : { target });
     const totals = await readTotals(context, targets);
     const moved: Path[] = [];
     const [first, other] = deletions;
     const name = first && !other ? showPath(first.target.path) : undefined;
+    const loss = deletionLoss(totals);
+    const counted = how === "trash" && loss.kind === "known" ? loss.what[0] : undefined;
+    // A trash that is never emptied frees no space. Its entries can be brought back all the same.
+    const isKeptForGood = how === "trash" && trash.state === "off";
     return {
-      question: formatQuestion(name, targets.length, how),
-      destroys: deletionLoss(totals),
+      question: formatQuestion(name, targets.length, how, totals),
+      destroys: counted ? obviousLoss(counted) : loss,
+      undo: how === "trash" ? UNDO_FROM_STATE : noUndo(text("Nothing goes to the trash.")),
       sideEffects: await removalEffects(context, targets),
       writes: [],
-      warnings: [how === "trash" ? keptWords(trash) : text("This cannot be undone.")],
-      detail: first?.trashPath && !other ? [text("It will be moved to {0}.", showPath(first.trashPath))] : [],
+      warnings: isKeptForGood ? [keptWords(trash)] : [],
+      detail: [
+        ...(counted ? [counted] : []),
+        ...(first?.trashPath && !other ? [text("It will be moved to {0}.", showPath(first.trashPath))] : []),
+        ...(how === "trash" && !isKeptForGood ? [keptWords(trash)] : []),
+      ],
       button: how === "trash" ? text("Move to Trash") : text("Delete Permanently"),
       review: reviewNames(
         text("Items to delete"),
         targets.map(({ path }) => showPath(path)),
       ),
-      async run(now, progress) {
-        const trashed: Restoration[] = [];
+      async run(now, progress, copy) {
+        const journal = new ChangeJournal(copy);
+        const mover = new TrashMover(now);
         const tally = await changeEach(now, progress, deletions, DELETING, async ({ target, trashPath }, status) => {
           const { path } = target;
           if (trashPath) await assertMayTrash(now, target);
-          await assertNotGrown(now, target, totals);
+          const content = await assertNotGrown(now, target, totals);
           if (trashPath) {
-            const lies = await moveToTrash(now, path, trashPath);
-            if (pathKey(lies) !== pathKey(trashPath)) moved.push(lies);
-            trashed.push({ target: withPath({ ...target, status }, lies), to: path });
+            const free = await mover.prepare(path, trashPath);
+            await journal.note([
+              {
+                kind: "trash",
+                path: joinPath(path),
+                id: identifyEntry(status),
+                to: joinPath(free),
+                revision: toRevision(status),
+                content: content && [`${content.files}`, `${content.directories}`, `${content.bytes}`],
+              },
+            ]);
+            await journal.make(path, () => mover.moveTo(path, free));
+            if (pathKey(free) !== pathKey(trashPath)) moved.push(free);
           } else if (!(await remove(now, path))) {
             throw new Failure({ code: "changed", what: text("{0} had already been deleted.", showPath(path)) });
           }
         });
-        const outcome = tally.outcome([
+        await journal.close();
+        return tally.outcome([
           ...(tally.succeeded ? [doneWords(name, tally.succeeded, targets.length, how)] : []),
           ...movedWords(moved),
         ]);
-        return outcome;
       },
     };
   },
@@ -104,20 +127,12 @@ function movedWords([first, ...others]: readonly Path[]): readonly Text[] {
     : [text("The trash already had an entry with this name, so this one was saved there as {0}.", showPath(first))];
 }
 
-export async function trashPathFor(context: HdfsEditContext, { path }: Target): Promise<Path> {
-  const trashPath = await findTrashPath(context, path);
-  if (trashPath) return trashPath;
-  throw invalid(text("{0} is in the trash or contains it: it can only be deleted permanently.", showPath(path)));
-}
-
-export const keptWords = ({ state, interval }: Trash): Text =>
-  state === "on"
-    ? text("HDFS keeps it there for {0} or longer.", duration(interval * 60_000))
-    : state === "off"
-      ? text("The NameNode does not empty the trash (its fs.trash.interval is 0).")
-      : text("The trash retention period is unknown.");
-
-function formatQuestion(name: string | undefined, many: number, how: "trash" | "forever"): Text {
+function formatQuestion(name: string | undefined, many: number, how: "trash" | "forever", totals: Totals): Text {
+  if (how === "trash" && !isFailure(totals)) {
+    const { files, directories, bytes } = sumContents(totals.values());
+    const amount = directories ? joinWithComma(quantity(files, "files"), size(bytes)) : size(bytes);
+    return text("Move {0} ({1}) to the trash?", name ?? quantity(many, "entries"), amount);
+  }
   if (how === "trash")
     return name === undefined
       ? text("Move {0} entries to the trash?", count(many))

@@ -1,20 +1,24 @@
 import { child, root } from "../../../core/address";
-import { NO_LOSS, ONLY_ADDS } from "../../../core/edits/edit-plan";
-import { Failure } from "../../../core/failure";
+import { NO_OUTCOME, ONLY_ADDS } from "../../../core/edits/edit-plan";
+import { UNDO_FROM_STATE } from "../../../core/edits/undo";
+import { Failure, isFailure } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
 import { allDone, assertUsable, invalid, required, reviewList, unusable } from "../../kit/edits";
-import { encodePath, joinPath, showPath } from "../client/path";
+import { encodePath, type FileStatus, joinPath, type Path, showPath } from "../client/path";
 import { parseTarget } from "../tree/target";
 import {
   alreadyThere,
+  changedMeanwhile,
   changeEach,
   type EachWords,
   type HdfsEditKind,
+  identifyEntry,
   isPath,
   isWithin,
   makeDirectory,
   nameProblem,
+  OBVIOUSLY_NO_LOSS,
   parentAddress,
   pathTyped,
   requireDirectory,
@@ -25,6 +29,7 @@ import {
 } from "./changes";
 import { relocationEffects, tableAdditionEffects } from "./dependents";
 import { rename } from "./rename";
+import { ChangeJournal, type NotedChange, toRevision } from "./undo/notes";
 
 export const MOVING: EachWords = {
   doing: (path) => text("Moving {0}", path),
@@ -36,6 +41,14 @@ export function checkAbsolutePath(typed: string): Text | undefined {
   const path = typedPath(typed, []);
   return isPath(path) ? undefined : path;
 }
+
+const toNote = (path: Path, status: FileStatus, to: Path): NotedChange => ({
+  kind: "move",
+  path: joinPath(path),
+  id: identifyEntry(status),
+  to: joinPath(to),
+  revision: toRevision(status),
+});
 
 /** Moves entries into another directory. They keep their names. */
 export const moving: HdfsEditKind = {
@@ -79,7 +92,8 @@ export const moving: HdfsEditKind = {
         only && !other
           ? text("Move {0} to {1}?", showPath(only.target.path), shown)
           : text("Move {0} entries to {1}?", count(moves.length), shown),
-      destroys: NO_LOSS,
+      destroys: OBVIOUSLY_NO_LOSS,
+      undo: UNDO_FROM_STATE,
       sideEffects: [
         ...(await relocationEffects(context, targets)),
         ...(await tableAdditionEffects(
@@ -88,21 +102,24 @@ export const moving: HdfsEditKind = {
         )),
       ],
       writes: [],
-      warnings: [text("Programs that use the old path will no longer find it.")],
-      detail: [],
+      detail: [text("Programs that use the old path will no longer find it.")],
       button: text("Move"),
       review: reviewList(
         text("Items to move"),
         moves.map(({ target, to }) => `${showPath(target.path)} → ${showPath(to)}`),
       ),
-      async run(now, progress) {
-        const tally = await changeEach(now, progress, moves, MOVING, ({ target, to }) => rename(now, target.path, to));
+      async run(now, progress, copy) {
+        const journal = new ChangeJournal(copy);
+        await journal.note(moves.map(({ target, to }) => toNote(target.path, target.status, to)));
+        const tally = await changeEach(now, progress, moves, MOVING, ({ target, to }) =>
+          journal.make(target.path, () => rename(now, target.path, to)),
+        );
+        await journal.close();
         const first = moves[0]?.target.address;
         const at = first && child(root(first.profile, first.connection), ...directory);
         if (at) tally.change(at);
-        const done = tally.succeeded
-          ? [text("Moved {0} to {1}.", portion(tally.succeeded, moves.length, "entries"), shown)]
-          : [];
+        const moved = only && !other ? showPath(only.target.path) : portion(tally.succeeded, moves.length, "entries");
+        const done = tally.succeeded ? [text("Moved {0} to {1}.", moved, shown)] : [];
         return tally.outcome(done, at && !other ? child(at, only?.to.at(-1) ?? "") : at);
       },
     };
@@ -134,16 +151,27 @@ export const renaming: HdfsEditKind = {
     if (await statusAt(context, to)) throw alreadyThere(to);
     return {
       question: text("Rename {0} to {1}?", showPath(from), name),
-      destroys: NO_LOSS,
+      destroys: OBVIOUSLY_NO_LOSS,
+      undo: UNDO_FROM_STATE,
       sideEffects: await relocationEffects(context, [target]),
       writes: [],
-      warnings: [text("Programs that use the old path will no longer find it.")],
-      detail: [],
+      detail: [text("Programs that use the old path will no longer find it.")],
       button: text("Rename"),
-      async run(now) {
+      async run(now, _progress, copy) {
         // Changed content does not matter for a new name: a log may have grown.
-        await rename(now, from, to);
+        if (copy) {
+          const status = await statusAt(now, from);
+          if (!status) throw changedMeanwhile(from);
+          await copy.note([toNote(from, status, to)]);
+        }
         const parent = parentAddress(target);
+        try {
+          await rename(now, from, to);
+        } catch (error) {
+          // An edit that rejects loses its copy.
+          if (isFailure(error) && error.unconfirmed) return { ...NO_OUTCOME, failed: [error], changed: [parent] };
+          throw error;
+        }
         return allDone(text("Renamed {0} to {1}.", showPath(from), showPath(to)), [parent], child(parent, name));
       },
     };

@@ -1,35 +1,44 @@
-// Moves entries out of the trash, for “Restore…” and for the Undo of a deletion. Neither overwrites anything.
+// Moves entries out of the trash for “Restore…”, which overwrites nothing.
 
-import { child, root } from "../../../core/address";
+import { type Address, child, root } from "../../../core/address";
 import { NO_LOSS } from "../../../core/edits/edit-plan";
-import { Failure } from "../../../core/failure";
+import { Failure, isFailure, orUnknown } from "../../../core/failure";
 import { count, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
-import { assertUsable, type CheckedDraft, invalid, reviewList } from "../../kit/edits";
+import { assertUsable, type CheckedDraft, invalid, reviewList, Tally } from "../../kit/edits";
 import { joinPath, type Path, showPath } from "../client/path";
+import { TrashSearch } from "../transfer/trash-search";
 import {
   changedMeanwhile,
-  changeEach,
   type HdfsEditContext,
   type HdfsEditKind,
+  identifyEntry,
   isWithin,
-  makeDirectory,
   pathKey,
   pathTyped,
   resolveTargets,
   statusAt,
   type Target,
 } from "./changes";
+import { describeContent, readTotals, sumContents } from "./delete-totals";
 import { tableAdditionEffects } from "./dependents";
+import { describeCreated, inspectDestination, moveInto } from "./destination";
 import { checkAbsolutePath, MOVING } from "./move";
-import { rename } from "./rename";
+import { asFailure } from "./problems";
+import { describeDoubts } from "./restore-doubts";
+import { TrashLocator } from "./trash-locator";
 import { findFormerStart, TIME_SUFFIX } from "./trash-names";
+import { toRevision } from "./undo/notes";
 
 /** An entry in the trash, and the path that it gets. */
-export interface Restoration {
+interface Restoration {
   readonly target: Target;
+  readonly former: Path;
   readonly to: Path;
 }
+
+/** The selected directories that are searched for signs of later deletions, each with up to 100 requests. */
+const MAX_CHECKED_DIRECTORIES = 20;
 
 export const restoring: HdfsEditKind = {
   /** Asks for the path only if the former one is taken or uncertain. */
@@ -56,36 +65,46 @@ export const restoring: HdfsEditKind = {
     if (typed !== undefined) assertUsable(typed, checkAbsolutePath(typed));
     const moves: Restoration[] = [];
     const elsewhere: Path[] = [];
-    const created = new Set<string>();
+    const created: Path[] = [];
     for (const target of await resolveTargets(context, addresses)) {
       const former = await findFormerPath(context, target.path);
       const to = typed === undefined ? former : pathTyped(typed, []);
       if (isWithin(to, target.path)) throw invalid(text("{0} cannot be moved into itself.", showPath(target.path)));
       if (moves.some((move) => pathKey(move.to) === pathKey(to)))
         throw invalid(text("Several of the selected entries were at {0}. Restore them one at a time.", showPath(to)));
-      const { obstacle, existing } = await inspectDestination(context, to);
+      const { obstacle, missing } = await inspectDestination(context, to);
       if (obstacle) throw pathTaken(obstacle);
-      if (existing.length < to.length - 1) created.add(showPath(to.slice(0, -1)));
+      if (missing) created.push(missing);
       if (pathKey(to) !== pathKey(former)) elsewhere.push(to);
-      moves.push({ target, to });
+      moves.push({ target, former, to });
     }
     // A directory comes first, or it would be created anew as the parent of another entry.
     moves.sort((one, other) => one.to.length - other.to.length);
-    for (const { to } of moves) created.delete(showPath(to));
+    const restored = new Set(moves.map(({ to }) => pathKey(to)));
+    const targets = moves.map(({ target }) => target);
+    const totals = await readTotals(context, targets);
+    const search = new TrashSearch(context);
+    const warnings = typed === undefined && targets.some(({ path }) => hasTimeSuffix(path)) ? [CHECK_TIMESTAMPS] : [];
+    const directories = moves.filter(({ target }) => target.status.type === "directory");
+    for (const { target, former } of directories.slice(0, MAX_CHECKED_DIRECTORIES))
+      warnings.push(...(await describeDoubts(context, search, target, former)));
     return {
-      ...draftRestore(moves),
+      ...draftMoves(moves),
+      summary: isFailure(totals)
+        ? text("It is unknown how much comes back. {0}", totals.what)
+        : text("Brings back {0}.", describeContent(sumContents(totals.values()))),
       sideEffects: [
-        ...[...created].map((path) => text("Creates the missing directory {0} with default permissions.", path)),
+        ...describeCreated(created.filter((path) => !restored.has(pathKey(path)))),
         ...(await tableAdditionEffects(context, elsewhere)),
       ],
-      warnings: typed === undefined && moves.some(({ target }) => hasTimeSuffix(target.path)) ? [CHECK_TIMESTAMPS] : [],
+      warnings,
     };
   },
 };
 
 const CHECK_TIMESTAMPS: Text = text("The trash appends a timestamp to a name that it already has. Check the new path.");
 
-export function draftRestore(moves: readonly Restoration[]): CheckedDraft<HdfsEditContext> {
+function draftMoves(moves: readonly Restoration[]): CheckedDraft<HdfsEditContext> {
   const only = moves.length === 1 ? moves[0] : undefined;
   return {
     question: only
@@ -101,37 +120,46 @@ export function draftRestore(moves: readonly Restoration[]): CheckedDraft<HdfsEd
       moves.map(({ target, to }) => `${showPath(target.path)} → ${showPath(to)}`),
     ),
     async run(now, progress) {
-      const parents: Target[] = [];
-      const tally = await changeEach(now, progress, moves, MOVING, async ({ target, to }, current) => {
-        // Another entry may have been deleted at the same path since.
-        if (current.fileId !== target.status.fileId) throw changedMeanwhile(target.path);
-        const { obstacle, existing } = await inspectDestination(now, to);
-        if (obstacle) throw pathTaken(obstacle);
-        parents.push(withPath(target, existing));
-        if (existing.length < to.length - 1) await makeDirectory(now, to.slice(0, -1));
-        await rename(now, target.path, to);
-      });
-      tally.change(...parents.map(({ address }) => address));
+      const tally = new Tally();
+      const locator = new TrashLocator(now);
+      let hasBegun = false;
+      await tally.each(
+        moves,
+        now.signal,
+        async ({ target, to }, index) => {
+          progress({ text: MOVING.doing(showPath(target.path)), fraction: index / moves.length });
+          const found = await locator.locate(target.path, identifyEntry(target.status));
+          // The time of a directory changes if a later deletion joins it.
+          if (!found || toRevision(found.status) !== toRevision(target.status)) throw changedMeanwhile(target.path);
+          const destination = await inspectDestination(now, to);
+          if (destination.obstacle) throw pathTaken(destination.obstacle);
+          hasBegun = true;
+          for (const path of [target.path, found.path, destination.topmostNew])
+            tally.change(addressBeside(target, path.slice(0, -1)));
+          await moveInto(now, found.path, to, destination);
+        },
+        (error, { target }) => asFailure(error, target.path),
+        (rest) => MOVING.left(count(rest.length), count(moves.length)),
+      );
       const restored = only ? showPath(only.to) : portion(tally.succeeded, moves.length, "entries");
       const done = tally.succeeded ? [text("Restored {0} from the trash.", restored)] : [];
-      const outcome = tally.outcome(done, only && withPath(only.target, only.to).address);
-      // Only an undo that rejects can be tried again.
-      if (parents.length === 0 && outcome.failed[0]) throw outcome.failed[0];
+      const outcome = tally.outcome(done, only && addressBeside(only.target, only.to));
+      if (!hasBegun && outcome.failed[0]) throw outcome.failed[0];
       return outcome;
     },
   };
 }
 
-/** The same entry after a move. */
-export const withPath = ({ address, status }: Target, path: Path): Target => ({
-  address: child(root(address.profile, address.connection), ...path),
-  path,
-  status,
-});
+/** The address of a path in the connection of a target. */
+const addressBeside = ({ address }: Target, path: Path): Address =>
+  child(root(address.profile, address.connection), ...path);
 
 const hasTimeSuffix = (path: Path): boolean => path.slice(findFormerStart(path)).some((name) => TIME_SUFFIX.test(name));
 
-/** Programs also end names with timestamps. One counts as the trash's only if the name without it is in the trash too. */
+/**
+ * Programs also end names with timestamps. One counts as the trash's only if the name without it is in the trash too, or
+ * may have been restored from there.
+ */
 async function findFormerPath(context: HdfsEditContext, path: Path): Promise<Path> {
   const start = findFormerStart(path);
   if (start === undefined)
@@ -143,30 +171,14 @@ async function findFormerPath(context: HdfsEditContext, path: Path): Promise<Pat
   const former: string[] = [];
   for (const [depth, name] of path.slice(start).entries()) {
     const plain = name.replace(TIME_SUFFIX, "");
-    const wasTaken = plain !== name && (await statusAt(context, [...path.slice(0, start + depth), plain]));
+    const exists = (directory: Path, entry: string) => statusAt(context, [...directory, entry]).catch(orUnknown);
+    const wasTaken =
+      plain !== name &&
+      ((await exists(path.slice(0, start + depth), plain)) ||
+        ((await exists(former, plain))?.type === "directory" && !(await exists(former, name))));
     former.push(wasTaken ? plain : name);
   }
   return former;
-}
-
-interface Destination {
-  /** The deepest directory above it that exists. */
-  readonly existing: Path;
-  /** The destination itself if it exists, or a file in the place of one of its parents. */
-  readonly obstacle?: Path;
-}
-
-/** Goes from the root down, since HDFS denies access to a path below a file. */
-async function inspectDestination(context: HdfsEditContext, to: Path): Promise<Destination> {
-  let existing: Path = [];
-  for (const name of to) {
-    const path = [...existing, name];
-    const status = await statusAt(context, path);
-    if (!status) return { existing };
-    if (status.type !== "directory") return { existing, obstacle: path };
-    existing = path;
-  }
-  return { existing: to.slice(0, -1), obstacle: to };
 }
 
 const pathTaken = (path: Path): Failure =>

@@ -1,16 +1,19 @@
-import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { UNDO_FROM_STATE } from "../../../core/edits/undo";
 import { count, plural, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
 import { invalid, required, reviewList, unusable } from "../../kit/edits";
-import { permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
+import { joinPath, permissionOctal, permissionWords, STICKY_BIT, showPath } from "../client/path";
 import {
   changedMeanwhile,
   changeEach,
   type EachWords,
   type HdfsEditKind,
+  identifyEntry,
+  OBVIOUSLY_NO_LOSS,
   resolveTargets,
   setPermission,
 } from "./changes";
+import { ChangeJournal } from "./undo/notes";
 
 export const CHANGING: EachWords = {
   doing: (path) => text("Changing {0}", path),
@@ -59,9 +62,15 @@ export const permissionSetting: HdfsEditKind = {
     return {
       question:
         changes.length === 1
-          ? text("Set the permission of {0} to {1}?", showPath(first.target.path), permissionWords(first.after))
-          : text("Set the permission of {0} entries?", count(changes.length)),
-      destroys: NO_LOSS,
+          ? text(
+              "Change the permission of {0} from {1} to {2}?",
+              showPath(first.target.path),
+              permissionWords(first.before),
+              permissionWords(first.after),
+            )
+          : text("Set the permission of {0} entries to {1}?", count(changes.length), typed.trim()),
+      destroys: OBVIOUSLY_NO_LOSS,
+      undo: UNDO_FROM_STATE,
       sideEffects: [
         ...(unstuck ? [plural(unstuck, "1 entry loses the sticky bit.", "{0} entries lose the sticky bit.")] : []),
         ...(masked
@@ -75,18 +84,30 @@ export const permissionSetting: HdfsEditKind = {
           : []),
       ],
       writes: [],
-      warnings: changes.length === 1 ? [text("It is currently {0}.", permissionWords(first.before))] : [],
       detail: unchanged
         ? [plural(unchanged, "1 entry already has this permission.", "{0} entries already have this permission.")]
         : [],
       button: text("Set Permission"),
       review: reviewList(text("Permissions"), lines),
-      async run(now, progress) {
+      async run(now, progress, copy) {
+        const journal = new ChangeJournal(copy);
+        await journal.note(
+          changes.map(({ target: { path, status }, before, after }) => ({
+            kind: "permission",
+            path: joinPath(path),
+            id: identifyEntry(status),
+            before,
+            after,
+          })),
+        );
         const tally = await changeEach(now, progress, changes, CHANGING, async ({ target, after }, current) => {
           if (current.permission !== target.status.permission) throw changedMeanwhile(target.path);
-          await setPermission(now, target.path, after);
+          await journal.make(target.path, () => setPermission(now, target.path, after));
         });
-        const done = [text("Set the permission of {0}.", portion(tally.succeeded, changes.length, "entries"))];
+        await journal.close();
+        const changed =
+          changes.length === 1 ? showPath(first.target.path) : portion(tally.succeeded, changes.length, "entries");
+        const done = [text("Set the permission of {0}.", changed)];
         return tally.outcome(tally.succeeded ? done : []);
       },
     };

@@ -1,11 +1,20 @@
-import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
+import { knownLoss } from "../../../core/edits/edit-plan";
+import { UNDO_FROM_STATE } from "../../../core/edits/undo";
 import { count, size, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
 import { assertUsable, invalid, required, reviewNames } from "../../kit/edits";
-import { showPath } from "../client/path";
-import { changedMeanwhile, changeEach, type HdfsEditKind, resolveTargets, setReplication } from "./changes";
-
+import { joinPath, showPath } from "../client/path";
+import {
+  changedMeanwhile,
+  changeEach,
+  type HdfsEditKind,
+  identifyEntry,
+  OBVIOUSLY_NO_LOSS,
+  resolveTargets,
+  setReplication,
+} from "./changes";
 import { CHANGING } from "./set-permission";
+import { ChangeJournal } from "./undo/notes";
 
 /** The largest replication that HDFS accepts; dfs.replication.max may be lower. */
 const MAX_REPLICATION = 512;
@@ -46,28 +55,43 @@ export const replicationSetting: HdfsEditKind = {
     return {
       question:
         changes.length === 1
-          ? text("Set the replication of {0} to {1}?", showPath(first.path), replication)
+          ? text(
+              "Change the replication of {0} from {1} to {2}?",
+              showPath(first.path),
+              first.status.replication ?? 0,
+              replication,
+            )
           : text("Set the replication of {0} files to {1}?", count(changes.length), replication),
       destroys: surplus
         ? knownLoss(text("Deletes up to {0} of replicas. The content is kept.", size(surplus)))
-        : NO_LOSS,
+        : OBVIOUSLY_NO_LOSS,
+      undo: UNDO_FROM_STATE,
       sideEffects: [],
       writes: [],
-      warnings: changes.length === 1 ? [text("It is currently {0}.", first.status.replication ?? 0)] : [],
       detail: more ? [text("HDFS replicates the blocks in the background, up to the number of DataNodes.")] : [],
       button: text("Set Replication"),
       review: reviewNames(
         text("Files"),
         changes.map(({ target }) => showPath(target.path)),
       ),
-      async run(now, progress) {
+      async run(now, progress, copy) {
+        const journal = new ChangeJournal(copy);
+        await journal.note(
+          changes.map(({ target: { path, status } }) => ({
+            kind: "replication",
+            path: joinPath(path),
+            id: identifyEntry(status),
+            before: status.replication ?? 0,
+            after: replication,
+          })),
+        );
         const tally = await changeEach(now, progress, changes, CHANGING, async ({ target }, current) => {
           if (current.replication !== target.status.replication) throw changedMeanwhile(target.path);
-          await setReplication(now, target.path, replication);
+          await journal.make(target.path, () => setReplication(now, target.path, replication));
         });
-        const done = [
-          text("Set the replication of {0} to {1}.", portion(tally.succeeded, changes.length, "files"), replication),
-        ];
+        await journal.close();
+        const changed = changes.length === 1 ? showPath(first.path) : portion(tally.succeeded, changes.length, "files");
+        const done = [text("Set the replication of {0} to {1}.", changed, replication)];
         return tally.outcome(tally.succeeded ? done : []);
       },
     };

@@ -4,6 +4,7 @@ import { type EditUse, editSource } from "../../kit/edits";
 import { allowDownloads, allowEdits, allowLooking, type Permit } from "../allowed";
 import { startCall } from "../client/call";
 import type { Client } from "../client/client";
+import { identifyCluster } from "../client/identity";
 import { avoidObservers } from "../client/observers";
 import type { Path } from "../client/path";
 import type { Transport } from "../client/transport";
@@ -37,6 +38,8 @@ export const hdfsEdits = (options: HdfsEditOptions, kinds = KINDS): EditSource =
     access: options.access,
     edits: EDITS_OF_HDFS,
     kinds,
+    identify: ({ client, call }) => identifyCluster(client, call),
+    undo: async (...args) => (await import("./undo/draft-undo")).draftUndo(...args),
     restore: () => import("../transfer/restore-files"),
     withContext: (use, signal, run) => withEditContext(options, use, signal, run),
     forget(changed) {

@@ -1,9 +1,12 @@
 // How HDFS names what is in a trash.
 
-import type { Path } from "../client/path";
+import type { FileStatus, Path } from "../client/path";
 
 /** What a move to the trash appends to a name that is taken: milliseconds since 1970. */
 export const TIME_SUFFIX = /(?<=.)\d{13}$/s;
+
+/** Whether an entry looks like a parent that a move to the trash has made. A deleted directory can look the same. */
+export const hasTrashMode = ({ type, permission }: FileStatus): boolean => type === "directory" && permission === 0o700;
 
 /** `Current`, or the time to which HDFS has renamed it: `yyMMddHHmmss`, formerly without seconds. */
 const CHECKPOINT = /^(Current|\d{10}(\d\d)?(-\d+)?)$/;

@@ -1,5 +1,5 @@
 import type { FileCopyOptions, SourceTree } from "../../../core/contract/file-copy";
-import { plural, size, text } from "../../../core/text";
+import { count, plural, size, text } from "../../../core/text";
 import { quantity } from "../../../core/wording/quantity";
 import { showPath } from "../client/path";
 import { type HdfsEditKind, requireDirectory } from "../edits/changes";
@@ -23,14 +23,12 @@ export const copying = (tree: SourceTree, { replace = false }: FileCopyOptions):
     const plan = await planUpload(context, target.path, tree, replace);
     const draft = await draftUpload(context, target, plan, COPYING);
     const skipped = tree.files.length - plan.files.length;
+    const what = [quantity(plan.files.length, "files"), size(plan.bytes), showPath(target.path)] as const;
     return {
       ...draft,
-      question: text(
-        "Copy {0} ({1}) to {2}?",
-        quantity(plan.files.length, "files"),
-        size(plan.bytes),
-        showPath(target.path),
-      ),
+      question: plan.replaced.length
+        ? text("Copy {0} ({1}) to {2} and replace {3} there?", ...what, count(plan.replaced.length))
+        : text("Copy {0} ({1}) to {2}?", ...what),
       sideEffects: [
         ...draft.sideEffects,
         ...(plan.files.length
@@ -43,8 +41,8 @@ export const copying = (tree: SourceTree, { replace = false }: FileCopyOptions):
       ],
       skipsExisting: skipped > 0,
       button: plan.replaced.length ? text("Copy and Replace") : text("Copy"),
-      async run(now, progress) {
-        const outcome = await draft.run(now, progress);
+      async run(now, progress, copy) {
+        const outcome = await draft.run(now, progress, copy);
         const note = plural(skipped, "Skipped 1 existing file.", "Skipped {0} existing files.");
         return skipped ? { ...outcome, warnings: [...(outcome.warnings ?? []), note] } : outcome;
       },

@@ -7,14 +7,16 @@ import { getOrCreate } from "../../../core/collections/group-by";
 import type { RestoreInput } from "../../../core/contract/restore";
 import { toWarnings } from "../../../core/edits/edit-plan";
 import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
+import { orUnknown } from "../../../core/failure";
 import { joinSentences, type Text, text } from "../../../core/text";
+import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import { quantity } from "../../../core/wording/quantity";
 import { invalid, type RestoreDraft } from "../../kit/edits";
-import { showPath, splitPath } from "../client/path";
-import type { HdfsEditContext } from "../edits/changes";
-import { keptWords } from "../edits/delete";
+import { identifyCluster } from "../client/identity";
+import { joinPath, type Path, showPath, splitPath } from "../client/path";
+import { type HdfsEditContext, readContentSummary, statusAt } from "../edits/changes";
 import { tableRemovalEffects } from "../edits/dependents";
-import { readTrashSettings } from "../edits/trash";
+import { keptWords, readTrashSettings } from "../edits/trash";
 import { type Absence, compareListings, type KeptReason, type ListingVisitor, listParents } from "./compare-listings";
 import type { ListedEntry } from "./lines";
 import { type Fetch, moveFiles } from "./restore-moves";
@@ -22,6 +24,8 @@ import { warnOfRefusedMoves } from "./restore-permission";
 import { TrashSearch } from "./trash-search";
 
 const MAX_EXAMPLES = 3;
+/** The directories from the trash that are counted, with a request each. */
+const MAX_COUNTED_DIRECTORIES = 20;
 
 /** For each reason: the detail of an entry, and the warning about all. */
 const KEPT: Readonly<Record<KeptReason, readonly [Text, (amount: Text, examples: string) => Text]>> = {
@@ -43,9 +47,8 @@ const KEPT: Readonly<Record<KeptReason, readonly [Text, (amount: Text, examples:
   ],
 };
 
-/** A block pool belongs to one namespace, and gets a new ID when that is formatted. */
 export const identifyServer = ({ client, call }: HdfsEditContext): Promise<string | undefined> =>
-  client.nameNodeInfo("BlockPoolId", call());
+  identifyCluster(client, call);
 
 export async function draftRestore(
   context: HdfsEditContext,
@@ -57,7 +60,7 @@ export async function draftRestore(
   const found = new FileDifferences(top, input);
   const compared = await compareListings(input, found, context.signal);
   const additions = compared.additions.filter(({ entry }) => !found.findGroup(entry).isLeftOut);
-  const fetches = await planFetches(context, compared.absences, found);
+  const { fetches, warnings } = await planFetches(context, compared.absences, found);
   const trashed = additions.map(({ entry }) => splitPath(entry.path));
   return {
     differences: found.differences,
@@ -65,6 +68,7 @@ export async function draftRestore(
       ...toWarnings("warning", [
         ...(await warnOfRefusedMoves(context, trashed)),
         ...found.describeKept(),
+        ...warnings,
         ...(await tableRemovalEffects(context, trashed)),
       ]),
       ...toWarnings("note", [
@@ -76,23 +80,46 @@ export async function draftRestore(
   };
 }
 
-/** A directory that comes back from the trash brings its content along. */
+/** A directory that comes back from the trash brings its content along, except for what was deleted before it. */
 async function planFetches(
   context: HdfsEditContext,
   absences: readonly Absence[],
   found: FileDifferences,
-): Promise<readonly Fetch[]> {
+): Promise<{ readonly fetches: readonly Fetch[]; readonly warnings: readonly Text[] }> {
   const search = new TrashSearch(context);
   const fetches = new Map<string, Fetch>();
+  /** For each fetch, the number of saved entries that come back with it. */
+  const sizes = new Map<Fetch, number>();
   for (const absence of absences) {
     const { entry, successor } = absence;
-    const [parent] = listParents(entry.path).flatMap((path) => fetches.get(path) ?? []);
-    const from = parent?.from ?? (await search.find(entry));
-    if (!from) found.onKept(entry, successor ? "changed" : "missing");
-    else found.add(entry, successor ? "replace" : "add", text("from the trash"), parent?.entry);
-    if (from && !parent) fetches.set(entry.path, { ...absence, from });
+    const parents = listParents(entry.path).flatMap((path) => fetches.get(path) ?? []);
+    const [parent] = parents;
+    const from = await search.find(entry);
+    const movesWith = parents.at(-1)?.entry;
+    if (!from && !parent) found.onKept(entry, successor ? "changed" : "missing");
+    else found.add(entry, successor ? "replace" : "add", text("from the trash"), movesWith);
+    if (from && (!parent || (await isApart(context, entry, from, parent))))
+      fetches.set(entry.path, { ...absence, from, movesWith });
+    else if (from && parent) sizes.set(parent, (sizes.get(parent) ?? 0) + 1);
   }
-  return [...fetches.values()].filter(({ entry }) => !found.findGroup(entry).isLeftOut);
+  const chosen = [...fetches.values()].filter(({ entry, movesWith }) => !found.findGroup(movesWith ?? entry).isLeftOut);
+  const grown: string[] = [];
+  for (const fetch of chosen.filter(({ entry }) => entry.type === "directory").slice(0, MAX_COUNTED_DIRECTORIES)) {
+    const content = await readContentSummary(context, fetch.from).catch(orUnknown);
+    if (content && content.files + content.directories - 1n > (sizes.get(fetch) ?? 0))
+      grown.push(shown(fetch.entry.path));
+  }
+  const warning = text(
+    "Comes back from the trash with entries that the checkpoint does not have: {0}",
+    abbreviateNames(grown),
+  );
+  return { fetches: chosen, warnings: grown.length ? [warning] : [] };
+}
+
+/** Whether an entry lies elsewhere in the trash than its directory, in which its place is free. */
+async function isApart(context: HdfsEditContext, entry: ListedEntry, from: Path, parent: Fetch): Promise<boolean> {
+  const inside = [...parent.from, ...splitPath(entry.path).slice(splitPath(parent.entry.path).length)];
+  return joinPath(inside) !== joinPath(from) && !(await statusAt(context, inside).catch(orUnknown));
 }
 
 /** Sorts entries into groups, which are directories. */

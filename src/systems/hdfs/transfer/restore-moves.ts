@@ -1,23 +1,25 @@
 // The writes of a restore. Each is a rename, so no content is ever lost.
 import { type Address, child } from "../../../core/address";
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
-import { size, type Text, text } from "../../../core/text";
+import { text } from "../../../core/text";
 import { portion, quantity } from "../../../core/wording/quantity";
 import { Meter, Tally } from "../../kit/edits";
 import { type Path, showPath, splitPath } from "../client/path";
 import { changedMeanwhile, type HdfsEditContext, makeDirectory, statusAt } from "../edits/changes";
-import { trashPathFor } from "../edits/delete";
 import { assertMayTrash } from "../edits/delete-permission";
-import { assertNotGrown } from "../edits/delete-totals";
+import { assertNotGrown, describeContent, sumContents } from "../edits/delete-totals";
 import { asFailure } from "../edits/problems";
 import { rename } from "../edits/rename";
-import { moveToTrash } from "../edits/trash";
+import { TrashMover, trashPathFor } from "../edits/trash";
+import { TrashLocator } from "../edits/trash-locator";
 import type { Absence, Addition } from "./compare-listings";
-import { toEntryLine } from "./lines";
+import { type ListedEntry, toEntryLine } from "./lines";
 
 /** A saved entry, with its path in the trash. */
 export interface Fetch extends Absence {
   readonly from: Path;
+  /** The outermost directory above it that also comes back from the trash. */
+  readonly movesWith?: ListedEntry;
 }
 
 export async function moveFiles(
@@ -30,20 +32,24 @@ export async function moveFiles(
   const tally = new Tally();
   const meter = new Meter(progress, moves.length);
   const trashed: Addition[] = [];
+  const [mover, locator] = [new TrashMover(context), new TrashLocator(context)];
   let fetched = 0;
   const noteChange = (path: Path) => tally.change(child(top, ...path.slice(0, -1)));
   const trash = async (addition: Addition) => {
-    if (!(await trashAddition(context, top, addition))) return;
+    if (!(await trashAddition(context, mover, top, addition))) return;
     trashed.push(addition);
     noteChange(splitPath(addition.entry.path));
   };
-  const fetch = async ({ entry, successor, from }: Fetch) => {
+  const fetch = async ({ entry, successor, from, movesWith }: Fetch) => {
     const path = splitPath(entry.path);
-    if (`${(await statusAt(context, from))?.fileId}` !== entry.fileId) throw changedMeanwhile(from);
+    const found = await locator.locate(from, entry.fileId ?? "");
+    if (!found) throw changedMeanwhile(from);
+    // If its directory did not come back, a new one in that place would keep it out for good.
+    if (movesWith && !(await statusAt(context, splitPath(movesWith.path)))) throw changedMeanwhile(path);
     if (successor)
       await trash({ entry: successor, content: { files: 1n, directories: 0n, bytes: BigInt(successor.length ?? 0) } });
     else if (!(await statusAt(context, path.slice(0, -1)))) await makeDirectory(context, path.slice(0, -1));
-    await rename(context, from, path);
+    await rename(context, found.path, path);
     fetched++;
     noteChange(path);
   };
@@ -62,13 +68,20 @@ export async function moveFiles(
     (rest) => text("Did not move {0}.", portion(rest.length, moves.length, "entries")),
   );
   return tally.outcome([
-    ...(trashed.length ? [text("Moved {0} to the trash.", describeContent(trashed))] : []),
+    ...(trashed.length
+      ? [text("Moved {0} to the trash.", describeContent(sumContents(trashed.map(({ content }) => content))))]
+      : []),
     ...(fetched ? [text("Fetched {0} from the trash.", quantity(fetched, "entries"))] : []),
   ]);
 }
 
 /** Returns false if it is gone already. */
-async function trashAddition(context: HdfsEditContext, top: Address, { entry, content }: Addition): Promise<boolean> {
+async function trashAddition(
+  context: HdfsEditContext,
+  mover: TrashMover,
+  top: Address,
+  { entry, content }: Addition,
+): Promise<boolean> {
   const path = splitPath(entry.path);
   const status = await statusAt(context, path);
   if (!status) return false;
@@ -76,17 +89,9 @@ async function trashAddition(context: HdfsEditContext, top: Address, { entry, co
   if ((["type", "fileId", "length", "modified"] as const).some((field) => now[field] !== entry[field]))
     throw changedMeanwhile(path);
   const target = { address: child(top, ...path), path, status };
-  const trashPath = await trashPathFor(context, target);
+  const trashPath = await trashPathFor(context, path);
   await assertMayTrash(context, target);
   await assertNotGrown(context, target, new Map([[target, content]]));
-  await moveToTrash(context, path, trashPath);
+  await mover.move(path, trashPath);
   return true;
-}
-
-function describeContent(additions: readonly Addition[]): Text {
-  const sum = (figure: keyof Addition["content"]) => additions.reduce((all, { content }) => all + content[figure], 0n);
-  const [files, directories] = [quantity(sum("files"), "files"), quantity(sum("directories"), "directories")];
-  if (sum("files") === 0n) return directories;
-  const bytes = size(sum("bytes"));
-  return sum("directories") ? text("{0} and {1} ({2})", files, directories, bytes) : text("{0} ({1})", files, bytes);
 }

@@ -1,7 +1,7 @@
 import { orUnknown } from "../../../core/failure";
 import { cursorAfter, Lister, type ListingCursor } from "../client/listing";
 import { type FileStatus, joinPath, type Path, splitPath } from "../client/path";
-import type { HdfsEditContext } from "../edits/changes";
+import type { HdfsEditContext, Target } from "../edits/changes";
 import { findTrashPath } from "../edits/trash";
 import { TIME_SUFFIX } from "../edits/trash-names";
 import type { ListedEntry } from "./lines";
@@ -29,6 +29,11 @@ export class TrashSearch {
     const root = fileId === undefined ? undefined : await this.findRoot(path);
     if (type === "directory") this.roots.set(joined, root);
     if (!root) return undefined;
+    return (await this.listNamesakes(root, path)).find(({ status }) => `${status.fileId}` === fileId)?.path;
+  }
+
+  /** All entries in the trash at `root` that may have had this path. */
+  async listNamesakes(root: Path, path: Path): Promise<readonly Pick<Target, "path" | "status">[]> {
     // HDFS renames `Current` to the time of each of its own checkpoints.
     let found = [...new Set([...(await this.list(root)).values()].flat())].map((status) => below(root, status));
     for (const name of path) {
@@ -38,7 +43,7 @@ export class TrashSearch {
           next.push(...((await this.list(parent)).get(name) ?? []).map((one) => below(parent, one)));
       found = next;
     }
-    return found.find(({ status }) => `${status.fileId}` === fileId)?.path;
+    return found;
   }
 
   private async findRoot(path: Path): Promise<Path | undefined> {

@@ -190,7 +190,7 @@ describe("changing a real HDFS", () => {
     const plan = await editor.plan("setPermission", both, { mode: "u+x,go=rX" });
     assert.match(
       planned(plan),
-      /changes\.servers\/mode to rwxr--r-- \(0744\)\? Nothing is deleted or overwritten\. It is currently rw-r----- \(0640\)\. 1 entry already has/,
+      /changes\.servers\/mode from rw-r----- \(0640\) to rwxr--r-- \(0744\)\? 1 entry already has/,
     );
     await plan.apply(() => {}, NEVER);
     assert.equal(
@@ -230,7 +230,7 @@ describe("changing a real HDFS", () => {
       const plan = await editor.plan("delete", at(TOP, "trashed"));
       assert.match(
         planned(plan),
-        /^Move \/changes\.servers\/trashed to the trash\? Deletes 1 file and 1 directory \(\d+ B\)/,
+        /^Move \/changes\.servers\/trashed \(1 file, \d B\) to the trash\? Deletes 1 file and 1 directory \(\d+ B\)/,
       );
       assert.match(planned(plan), /It will be moved to \/user\/hdfs\/\.Trash\/Current\/changes\.servers\/trashed\./);
       assert.deepEqual((await plan.apply(() => {}, NEVER)).failed, []);
@@ -282,7 +282,7 @@ describe("changing a real HDFS", () => {
     const plan = await editor.plan("delete", targets, { how: "forever" });
     assert.match(
       planned(plan),
-      /^Delete \/changes\.servers\/gone permanently\? Deletes 1 file and 1 directory \(5 B\).* cannot be undone/,
+      /^Delete \/changes\.servers\/gone permanently\? This cannot be undone\. .*Deletes 1 file and 1 directory \(5 B\)/,
     );
     assert.deepEqual(told(await plan.apply(() => {}, NEVER)), ["/changes.servers/gone was deleted."]);
     assert.equal(await exists("gone"), false);

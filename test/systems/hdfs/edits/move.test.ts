@@ -21,7 +21,7 @@ const nameNode = (isStandby: () => boolean): Promise<Fake> => {
 };
 
 describe("renaming a file in HDFS", () => {
-  it("takes four requests, and three per ancestor to look for a table", async () => {
+  it("takes four requests, two for the identity, and four per ancestor to look for a table", async () => {
     const fake = await nameNode(() => false);
     const session = await openedToEdit({ url: fake.url });
     try {
@@ -29,12 +29,15 @@ describe("renaming a file in HDFS", () => {
       fake.asked.length = 0;
       await editor.form("rename", at("old"));
       assert.deepEqual((await editor.do("rename", at("old"), { name: "new" })).failed, []);
+      const identity = "GET /jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::BlockPoolId";
       assert.deepEqual(fake.asked, [
+        identity,
         "GET /webhdfs/v1/old?op=GETFILESTATUS",
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
         ...["_delta_log", "metadata", ".hoodie", "_spark_metadata"].map(
           (name) => `GET /webhdfs/v1/${name}?op=GETFILESTATUS`,
         ),
+        identity,
         "GET /webhdfs/v1/new?op=GETFILESTATUS",
         "PUT /webhdfs/v1/old?op=RENAME&destination=%2Fnew&renameoptions=NONE",
       ]);

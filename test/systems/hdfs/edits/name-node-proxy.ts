@@ -13,7 +13,7 @@ export class NameNodeProxy {
   url = "";
   private server?: Server;
 
-  constructor(private readonly target: string) {}
+  constructor(public target: string) {}
 
   async start(): Promise<this> {
     this.server = createServer((asked, answer) => this.serve(asked, answer));

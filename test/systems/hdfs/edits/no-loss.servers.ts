@@ -1,5 +1,6 @@
 // @needs hdfs own:hdfs
 
+import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +9,11 @@ import { startHdfs, stopHdfs } from "../../../../dev/servers/hdfs";
 import { HTTP_FS_SETTINGS, HTTP_FS_VERSION, startHttpFs } from "../../../../dev/servers/hdfs-http-fs";
 import { freePort } from "../../../../dev/servers/process";
 import { type HdfsServer, servers } from "../../../../dev/servers/shared";
+import { ServerChanged } from "../../../../src/core/edits/server-changed";
 import { describeInLanes } from "../../../support/lanes";
+import { NEVER } from "../../../support/session";
+import { Files } from "../files";
+import { at } from "../opened";
 import { changeCases } from "./no-loss/change-cases";
 import { cutCases } from "./no-loss/cut-cases";
 import { type Route, useFixture } from "./no-loss/fixture";
@@ -50,6 +55,23 @@ describe("HDFS edits lose nothing", () => {
       for (const cases of [changeCases, replaceCases]) cases(fixture);
     });
   }
+
+  describe("if another cluster responds at the same port", () => {
+    const fixture = useFixture(withTrash);
+
+    it("does not apply the plan to it", async () => {
+      const { top, admin, proxy } = fixture();
+      const other = new Files(server);
+      await other.mkdir(top, "x");
+      const plan = await admin.plan("rename", at(top, "x"), { name: "y" });
+      proxy.target = server.url;
+      await assert.rejects(
+        plan.apply(() => {}, NEVER),
+        ServerChanged,
+      );
+      assert.deepEqual(await other.names(top), ["x"]);
+    });
+  });
 
   describeInLanes("if the connection is cut at each step", (inLane) => {
     cutCases(inLane, "to a NameNode with a trash", withTrash);

@@ -1,6 +1,7 @@
 import { basename, dirname, join } from "node:path";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
+import { noUndo } from "../../../../core/edits/undo";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { invalid, Meter, required, reviewList, Tally } from "../../../kit/edits";
@@ -44,6 +45,7 @@ export const download: HdfsEditKind = {
             ),
           )
         : NO_LOSS,
+      ...(replaced.length > 0 && { undo: noUndo(text("No copy of a local file is kept.")) }),
       sideEffects: [
         ...(replaced.length
           ? [text("They lose ACLs, extended attributes, hard links, and an owner or group that you may not assign.")]

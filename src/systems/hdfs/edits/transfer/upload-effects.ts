@@ -1,9 +1,27 @@
 import type { Loss } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edits/edit-plan";
-import { plural, size, type Text } from "../../../../core/text";
+import type { UndoNeed } from "../../../../core/contract/undo";
+import { knownLoss, obviousLoss } from "../../../../core/edits/edit-plan";
+import { noUndo, UNDO_FROM_STATE } from "../../../../core/edits/undo";
+import { plural, size, type Text, text } from "../../../../core/text";
 import type { FileStatus } from "../../client/path";
 import { type HdfsEditContext, pathKey, statusAt, userName } from "../changes";
 import type { UploadFile, UploadPlan } from "./upload-plan";
+
+/** Undefined for an upload that only adds files. */
+export function uploadUndo({ files, replaced, trash }: UploadPlan): UndoNeed | undefined {
+  if (replaced.length === 0)
+    return files.some(({ leftovers }) => leftovers?.length)
+      ? noUndo(text("Unfinished uploads do not go to the trash."))
+      : undefined;
+  if (replaced.every(({ trashPath }) => trashPath)) return UNDO_FROM_STATE;
+  return noUndo(
+    trash.state === "on"
+      ? text("A file that is replaced inside the trash is not kept.")
+      : trash.state === "off"
+        ? text("Replaced files are not kept, because the trash is off (fs.trash.interval is 0).")
+        : text("Replaced files are not kept, because HDFS does not say whether it has a trash."),
+  );
+}
 
 export function uploadLoss({ files, replaced }: UploadPlan): Loss {
   const leftovers = files.flatMap((file) => file.leftovers ?? []);
@@ -11,7 +29,7 @@ export function uploadLoss({ files, replaced }: UploadPlan): Loss {
   const deleted = replaced.filter(({ trashPath }) => !trashPath);
   const bytes = (files: readonly UploadFile[]) =>
     size(files.reduce((sum, { replaces }) => sum + (replaces?.length ?? 0n), 0n));
-  return knownLoss(
+  const loss = knownLoss(
     ...(deleted.length
       ? [
           plural(
@@ -42,6 +60,8 @@ export function uploadLoss({ files, replaced }: UploadPlan): Loss {
         ]
       : []),
   );
+  // The question counts the replaced files.
+  return loss.kind === "known" && deleted.length + leftovers.length === 0 ? obviousLoss(loss.what[0]) : loss;
 }
 
 /** What a new file takes from its user or directory, where that differs from the replaced file. */

@@ -1,10 +1,19 @@
 import { Failure } from "../../../../core/failure";
 import { text } from "../../../../core/text";
-import { type Path, showPath } from "../../client/path";
-import { alreadyThere, assertSame, type HdfsEditContext, remove, statusAt, uncancelled } from "../changes";
+import { joinPath, type Path, showPath } from "../../client/path";
+import {
+  alreadyThere,
+  assertSame,
+  type HdfsEditContext,
+  identifyEntry,
+  remove,
+  statusAt,
+  uncancelled,
+} from "../changes";
 import { asFailure } from "../problems";
 import { rename, tryRename } from "../rename";
-import { prepareTrash } from "../trash";
+import type { TrashMover } from "../trash";
+import { type ChangeJournal, toRevision } from "../undo/notes";
 import { copyAttributes, replacementParams } from "./attributes";
 import { isBeingWritten, type SumKind } from "./checksum";
 import { partName } from "./local-files";
@@ -18,11 +27,19 @@ interface Uploaded {
   readonly cleanupFailure?: Failure;
 }
 
+/** What the files of one upload share. */
+export interface UploadRun {
+  readonly sum: SumKind | undefined;
+  readonly journal: ChangeJournal;
+  /** It must not be canceled with the upload. */
+  readonly mover: TrashMover;
+}
+
 /** Uploads a file under a temporary name, and renames it. An old file is never deleted before that has succeeded. */
 export async function uploadOne(
   context: HdfsEditContext,
   { source, open, to, replaces, trashPath }: UploadFile,
-  sum: SumKind | undefined,
+  { sum, journal, mover }: UploadRun,
   sent: (bytes: number) => void,
 ): Promise<Uploaded> {
   const old = replaces && { path: to, status: replaces };
@@ -37,15 +54,20 @@ export async function uploadOne(
   const finishing = uncancelled(context);
   let backup: Path | undefined;
   let isBackedUp = false;
+  const noted = { kind: "upload", path: joinPath(to), id: identifyEntry(status) } as const;
   try {
     if (old) {
       if (await isBeingWritten(finishing, to)) throw stillOpen(to);
-      await copyAttributes(finishing, { path: to, status: await assertSame(finishing, old) }, { path: part, status });
+      const current = await assertSame(finishing, old);
+      await copyAttributes(finishing, { path: to, status: current }, { path: part, status });
       if (!trashPath && (await tryRename(finishing, part, to, "OVERWRITE"))) return { compared };
-      backup = trashPath ? await prepareTrash(finishing, to, trashPath) : to.with(-1, name.replace(/part$/, "old"));
+      const free = trashPath ? await mover.prepare(to, trashPath) : to.with(-1, name.replace(/part$/, "old"));
+      const replaced = { path: joinPath(free), id: identifyEntry(current) };
+      await journal.note([{ ...noted, revision: toRevision({ ...status, permission: current.permission }), replaced }]);
+      backup = free;
       await rename(finishing, to, backup);
       isBackedUp = true;
-    }
+    } else await journal.note([{ ...noted, revision: toRevision(status) }]);
     await rename(finishing, part, to);
   } catch (error) {
     const failure = asFailure(error, to);

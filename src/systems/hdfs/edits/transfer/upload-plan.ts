@@ -6,7 +6,7 @@ import { text, verbatim } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
 import { type FileStatus, type Path, showPath } from "../../client/path";
 import { type HdfsEditContext, nameProblem, pathKey, statusAt } from "../changes";
-import { findTrashPath, readTrashSettings } from "../trash";
+import { findTrashPath, readTrashSettings, type Trash } from "../trash";
 import { isLeftoverOf, type Leftover, listLeftovers } from "./leftovers";
 import { openLocalFile } from "./local-content";
 import { assertNotTooMany, diskFailure, onDisk } from "./local-files";
@@ -27,6 +27,7 @@ export interface UploadPlan {
   readonly replaced: readonly UploadFile[];
   /** missing directories, each before its subdirectories */
   readonly missing: readonly Path[];
+  readonly trash: Trash;
   readonly leftOut: readonly string[];
   readonly bytes: number;
   /** names of the entries directly below the target directory */
@@ -76,6 +77,7 @@ export async function planUpload(
     files,
     replaced: files.filter(({ replaces }) => replaces),
     missing,
+    trash,
     leftOut: tree.leftOut,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
     tops: [...new Set([...tree.directories, ...tree.files.map(({ to }) => to)].map(([top = ""]) => top))],

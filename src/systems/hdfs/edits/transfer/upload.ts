@@ -3,7 +3,7 @@ import type { EditInput } from "../../../../core/contract/edit";
 import { count, plural, size, type Text, text, verbatim } from "../../../../core/text";
 import { portion, quantity } from "../../../../core/wording/quantity";
 import { type EditDraft, endsAll, invalid, Meter, reviewList, Tally } from "../../../kit/edits";
-import { type Path, showPath } from "../../client/path";
+import { joinPath, type Path, showPath } from "../../client/path";
 import {
   type HdfsEditContext,
   type HdfsEditKind,
@@ -15,9 +15,11 @@ import {
 } from "../changes";
 import { tableAdditionEffects, tableRemovalEffects } from "../dependents";
 import { asFailure } from "../problems";
+import { TrashMover } from "../trash";
+import { ChangeJournal } from "../undo/notes";
 import { describeChecks, newSumKind } from "./checksum";
 import { deleteLeftover } from "./leftovers";
-import { uploadLoss, uploadSideEffects } from "./upload-effects";
+import { uploadLoss, uploadSideEffects, uploadUndo } from "./upload-effects";
 import { uploadOne } from "./upload-one";
 import { planUpload, readLocal, type UploadPlan } from "./upload-plan";
 import { checkSpaceQuota } from "./upload-quota";
@@ -77,9 +79,11 @@ export async function draftUpload(
 ): Promise<EditDraft<HdfsEditContext>> {
   const shown = showPath(target.path);
   const lines = formatReview(plan);
+  const destroys = uploadLoss(plan);
   return {
     question: formatQuestion(plan, shown),
-    destroys: uploadLoss(plan),
+    destroys,
+    undo: uploadUndo(plan),
     sideEffects: [
       ...(await tableRemovalEffects(
         context,
@@ -93,23 +97,27 @@ export async function draftUpload(
     ],
     writes: [],
     warnings: [...(await checkSpaceQuota(context, target, plan)), ...skippedText(plan.leftOut)],
-    detail: formatDetail(plan),
+    detail: [...(destroys.kind === "known" && destroys.isObvious ? destroys.what : []), ...formatDetail(plan)],
     button: plan.replaced.length ? text("Upload and Replace") : text("Upload"),
     review: reviewList(words.review, lines),
-    async run(now, progress) {
+    async run(now, progress, copy) {
       const tally = new Tally();
       const meter = new Meter(progress, plan.bytes);
-      const sum = await newSumKind(now);
+      const journal = new ChangeJournal(copy);
+      const shared = { sum: await newSumKind(now), journal, mover: new TrashMover(uncancelled(now)) };
+      await journal.note(plan.missing.map((path) => ({ kind: "directory", path: joinPath(path) })));
       let compared = 0;
       tally.change(target.address);
-      const { count: made, blocked } = await makeMissing(now, plan, tally, words);
+      const { count: made, blocked } = await makeMissing(now, plan, tally, words, journal);
       const files = plan.files.filter(({ to }) => !blocked.some((above) => isWithin(to, above)));
       await tally.each(
         files,
         now.signal,
         async (file, index) => {
           const describe = () => words.doing(showPath(file.to), count(index + 1), count(files.length));
-          const arrived = await uploadOne(now, file, sum, (bytes) => meter.add(bytes, describe));
+          const arrived = await journal.make(file.to, () =>
+            uploadOne(now, file, shared, (bytes) => meter.add(bytes, describe)),
+          );
           if (arrived.compared) compared++;
           if (arrived.cleanupFailure) tally.fail(arrived.cleanupFailure);
           for (const leftover of file.leftovers ?? []) {
@@ -120,6 +128,7 @@ export async function draftUpload(
         (error, { to }) => asFailure(error, to),
         (rest) => words.left(portion(rest.length, plan.files.length, "files")),
       );
+      await journal.close();
       const [top] = plan.tops;
       const reveal = top && plan.tops.length === 1 ? child(target.address, top) : target.address;
       const checked = describeChecks(compared, tally.succeeded);
@@ -197,13 +206,14 @@ async function makeMissing(
   plan: UploadPlan,
   tally: Tally,
   words: UploadWords,
+  journal: ChangeJournal,
 ): Promise<MadeDirectories> {
   const blocked: Path[] = [];
   let made = 0;
   for (const [index, path] of plan.missing.entries()) {
     if (blocked.some((above) => isWithin(path, above))) continue;
     try {
-      await makeDirectory(context, path);
+      await journal.make(path, () => makeDirectory(context, path));
       made++;
     } catch (error) {
       const failure = asFailure(error, path);

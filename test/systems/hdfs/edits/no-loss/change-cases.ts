@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { dfsOf } from "../../../../../dev/servers/toolbox/toolbox";
 import { planned, told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
+import { applyUndoOf, applyWithCopy } from "../../../../support/undo";
 import { at } from "../../opened";
 import type { Fixture } from "./fixture";
 
@@ -26,6 +27,24 @@ export function changeCases(fixture: () => Fixture): void {
     assert.equal((await ann.form("delete", at(top, "d")))[0]?.options?.length, 2);
     assert.deepEqual((await ann.do("delete", at(top, "d"), { how: "trash" })).failed, []);
     assert.equal(await dfs("-cat", `/user/ann/.Trash/Current/${top}/d/f`), "mine");
+  });
+
+  it("undoes a move to the trash whatever the server's interval is", async () => {
+    const { top, x, admin, dfs } = fixture();
+    const plan = await admin.plan("delete", at(top, "x"), { how: "trash" });
+    assert.deepEqual(told(await applyUndoOf(await applyWithCopy(admin.edits, at(top), plan))), [
+      `Restored ${x} from the trash.`,
+    ]);
+    assert.equal(await dfs("-cat", x), "old");
+  });
+
+  it("does not delete a directory that has taken the place of the planned one", async () => {
+    const { top, files, admin } = fixture();
+    await files.mkdir(top, "d");
+    const plan = await admin.plan("delete", at(top, "d"), { how: "forever" });
+    await files.remove(top, "d");
+    await files.mkdir(top, "d");
+    assert.equal((await plan.apply(() => {}, NEVER)).failed[0]?.code, "changed");
   });
 
   it("does not delete a directory that has grown since the plan", async () => {

@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import type { EditOutcome, EditPlan } from "../../../../../src/core/contract/edit";
+import { NO_OUTCOME } from "../../../../../src/core/edits/edit-plan";
+import { ServerChanged } from "../../../../../src/core/edits/server-changed";
+import { isFailure } from "../../../../../src/core/failure";
 import { CutProxy } from "../../../../support/cut-proxy";
 import { told } from "../../../../support/editor";
 import type { LaneTest } from "../../../../support/lanes";
@@ -8,6 +12,15 @@ import { Editor } from "../editing";
 import { createDirectory, type Route } from "./fixture";
 
 type Setup = Awaited<ReturnType<typeof createDirectory>> & { readonly proxy: CutProxy; readonly editor: Editor };
+
+/** A plan rejects if the cut comes while it compares the server's identity. */
+const apply = (plan: EditPlan): Promise<EditOutcome> =>
+  plan
+    .apply(() => {}, NEVER)
+    .catch((error: unknown) => {
+      if (!isFailure(error) || error instanceof ServerChanged) throw error;
+      return { ...NO_OUTCOME, failed: [error] };
+    });
 
 /** Each test has a lane of its own, because edits wait before they continue after a cut. */
 export function cutCases(inLane: LaneTest, name: string, route: Route, { staysDown = true } = {}): void {
@@ -33,7 +46,7 @@ export function cutCases(inLane: LaneTest, name: string, route: Route, { staysDo
           await files.write([...directory, "x"], Buffer.from("old"));
           const plan = await editor.plan("upload", at(...directory), { files: [local] });
           arm();
-          const outcome = await plan.apply(() => {}, NEVER);
+          const outcome = await apply(plan);
           const report = told(outcome).join(" ");
           const names = await files.names(...directory);
           for (const name of names) assert.ok(report.includes(name) || name === "x", `${name}: ${report}`);
@@ -60,7 +73,7 @@ export function cutCases(inLane: LaneTest, name: string, route: Route, { staysDo
             directory: `/${top}/${to}`,
           });
           arm();
-          const outcome = await plan.apply(() => {}, NEVER);
+          const outcome = await apply(plan);
           const report = told(outcome).join(" ");
           assert.deepEqual((await dfs("-stat", "%n", `/${top}/{${from},${to}}/*`)).split("\n").sort(), ["a", "b"]);
           const unreported = (await files.names(top, to)).length - Number(/Moved (\d) /.exec(report)?.[1] ?? 0);

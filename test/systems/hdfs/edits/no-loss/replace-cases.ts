@@ -101,7 +101,7 @@ export function replaceCases(fixture: () => Fixture): void {
     await files.write(["user", "ann", ".Trash", "x"], Buffer.from("old"));
     assert.match(
       planned(await ann.plan("upload", at("user", "ann", ".Trash"), { files: [local] })),
-      /Permanently deletes 1 replaced file/,
+      /\? This cannot be undone\. (A file that is replaced inside the trash|.* the trash is off).*Permanently deletes 1 replaced file/,
     );
   });
 

@@ -143,7 +143,7 @@ describe("uploading to a real HDFS", () => {
       const plan = await editor.plan("uploadFolder", at(TOP), { folder: join(folder, "tree") });
       assert.match(
         planned(plan),
-        /and replace 1 there\?.*to the trash.*1 link or special file is left out.*Creates 1 directory/,
+        /and replace 1 there\? 1 link or special file is left out.*to the trash.*Creates 1 directory/,
       );
       const outcome = await plan.apply(() => {}, NEVER);
       assert.deepEqual(outcome.failed, []);
