@@ -18,7 +18,8 @@ import { equalsByValue, toComparedField } from "./compared-field";
 import { COMPARISONS, equals, exists, hasType } from "./comparison";
 import { allOf, anyOf, type Condition, not } from "./condition";
 import { parseField } from "./fields";
-import { EXPECTED_OPERATOR, readToken, syntaxError, type Token } from "./tokens";
+import { adviseOnError } from "./syntax-advice";
+import { EXPECTED_OPERATOR, readToken, syntaxError, type Token, withAdvice } from "./tokens";
 
 const EXPECTATIONS: Readonly<Record<GrammarError["expected"], Text>> = {
   name: text("a field name is missing"),
@@ -49,7 +50,8 @@ export function parseExpression(input: string, zone?: TimeZone, resolve = parseF
     return parseTokens(tokens, new ConditionBuilder(input, zone, resolve));
   } catch (error) {
     if (!(error instanceof GrammarError)) throw error;
-    throw syntaxError(input, error.found?.at ?? input.length, EXPECTATIONS[error.expected]);
+    const why = withAdvice(EXPECTATIONS[error.expected], adviseOnError(error, tokens));
+    throw syntaxError(input, error.found?.at ?? input.length, why);
   }
 }
 
@@ -115,7 +117,10 @@ class ConditionBuilder implements ExpressionBuilder<Token, Condition> {
     const isRecordTime = path === "time" && this.resolve === parseField;
     const isTime = isRecordTime ? !/^null$/i.test(operand.text) : isOrder && readTypedTime(operand.text);
     const time = isTime && parseTime(isOrder ? completeTime(operand.text) : operand.text, this.zone);
-    if (typeof time === "object") throw this.failure(text("“{0}” {1}", operand.text, time), operand);
+    if (typeof time !== "object") return;
+    const isOwnField = isRecordTime && !readTypedTime(operand.text);
+    const advice = isOwnField ? text("For a column or field named “time”, write {0}", "value.time") : undefined;
+    throw this.failure(withAdvice(text("“{0}” {1}", operand.text, time), advice), operand);
   }
 
   private failure(why: Text, token: Token): Failure {

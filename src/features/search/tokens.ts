@@ -3,6 +3,7 @@ import { Failure } from "../../core/failure";
 import { type Text, text } from "../../core/text";
 import { readPrintedString } from "./forms/printed-string";
 import { readShellCall } from "./forms/shell-calls";
+import { QUOTE_IT } from "./syntax-advice";
 import { unescaped } from "./words";
 
 export interface Token {
@@ -15,7 +16,11 @@ export interface Token {
 
 /** Reads the escapes or the call of a lexeme. Throws a `Failure` if it is invalid. */
 export function readToken({ is, text: typed, at, quotes = "" }: Lexeme, input: string): Token {
-  if (is === "invalid") throw syntaxError(input, at, quotes ? text("unterminated string") : EXPECTED_OPERATOR);
+  if (is === "invalid") {
+    // Inside a word, such a character is rather a part of it: O'Brien, Q&A.
+    const advice = /[\p{L}\d]/u.test(input.charAt(at - 1)) ? QUOTE_IT : undefined;
+    throw syntaxError(input, at, withAdvice(quotes ? text("unterminated string") : EXPECTED_OPERATOR, advice));
+  }
   if (is === "text") return { is, ...readString(typed, quotes), at };
   if (is === "call") return { is: "text", text: readCall(typed, input, at), at };
   return { is, text: typed, at, ...(is === "word" && { alternative: input.slice(at, at + typed.length) }) };
@@ -40,6 +45,9 @@ function readString(content: string, quotes: string): Pick<Token, "text" | "alte
 }
 
 export const EXPECTED_OPERATOR = text("expected one of {0}", "=, !=, <, <=, >, >=, contains, is, and, or");
+
+/** Joins two sentences that lack their periods, as `syntaxError` takes them. */
+export const withAdvice = (why: Text, advice: Text | undefined): Text => (advice ? text("{0}. {1}", why, advice) : why);
 
 export function syntaxError(input: string, at: number, why: Text): Failure {
   const rest = input.slice(at).trim().slice(0, 40);

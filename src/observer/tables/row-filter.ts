@@ -1,6 +1,6 @@
 import type { SearchedItem } from "../../core/contract/search";
 import { classifyInput } from "../../core/expression/classify-input";
-import type { Lexeme } from "../../core/expression/lexemes";
+import { type Lexeme, scanLexemes } from "../../core/expression/lexemes";
 import { Failure, isFailure } from "../../core/failure";
 import { checkQueryLength } from "../../core/input/query-length";
 import { matcher } from "../../core/names/matcher";
@@ -16,6 +16,7 @@ import type { Condition, Truth } from "../../features/search/condition";
 import { parseExpression } from "../../features/search/expression";
 import { type Field, parseField } from "../../features/search/fields";
 import { explainFields, type UsedColumn } from "../../features/search/remarks";
+import { adviseOnOperator } from "../../features/search/syntax-advice";
 import { readToken } from "../../features/search/tokens";
 import { type ColumnPath, listColumnNames, locate } from "./column-names";
 import { compileBatchCondition } from "./columns/batch-condition";
@@ -61,7 +62,14 @@ export function classifyRowInput(input: string, table: Pick<Table, "columns">): 
   const isColumn = (field: Lexeme) =>
     Boolean(locate(readName(field), names) ?? locate(readName(field).replace(/:.*/, ""), names));
   const { isCondition, attempt } = classifyInput(input, isColumn);
-  if (isCondition || !attempt) return { kind: isCondition ? "condition" : "text" };
+  if (isCondition) return { kind: "condition" };
+  const lexemes = scanLexemes(input);
+  const [first] = lexemes;
+  const advice = first && first.is !== "invalid" && isColumn(first) ? adviseOnOperator(lexemes, 1) : undefined;
+  if (advice) return { kind: "text", hint: text("{0}.", advice) };
+  const unquoted = findUnquotedName(input, names);
+  if (unquoted) return { kind: "text", hint: quoteName(unquoted) };
+  if (!attempt) return { kind: "text" };
   const { field } = attempt;
   if (!field)
     return { kind: "text", hint: text("A condition starts with a column name. Put a name with spaces in quotes.") };
@@ -70,6 +78,18 @@ export function classifyRowInput(input: string, table: Pick<Table, "columns">): 
     : noColumn(readName(field), names);
   return { kind: "text", hint };
 }
+
+/** The column whose name stands before an operator without the quotes that it needs. */
+function findUnquotedName(input: string, names: readonly string[]): string | undefined {
+  const isCompared = (name: string) =>
+    input.split(name).some((after, at) => at > 0 && /^\s*(?:[=<>]|!=|\s(?:contains|is)\s)/i.test(after));
+  const needsQuotes = (name: string) => scanLexemes(name).length > 1 || /^not$/i.test(name);
+  return names
+    .filter((name) => input.includes(name) && needsQuotes(name) && isCompared(name))
+    .sort((a, b) => b.length - a.length)[0];
+}
+
+const quoteName = (name: string): Text => text("In a condition, put this name in quotes: {0}.", JSON.stringify(name));
 
 /**
  * Throws a `Failure` for an invalid condition.
@@ -90,8 +110,12 @@ export function rowFilter(
     (path) => {
       const found = locate(path, names);
       // `status:paid` is first tried as a name.
-      if (!found && !path.includes(":")) throw new Failure({ code: "invalid", what: noColumn(path, names) });
-      return found;
+      if (found || path.includes(":")) return found;
+      const unquoted = findUnquotedName(input, names);
+      throw new Failure({
+        code: "invalid",
+        what: unquoted?.includes(path) ? quoteName(unquoted) : noColumn(path, names),
+      });
     },
   );
 }
@@ -116,7 +140,7 @@ export function conditionFilter(
   findColumn: (path: string) => ColumnPath | undefined,
 ): RowFilter {
   const shape = findRowShape(table);
-  const paths = new Map<Field["inValue"], ColumnPath>();
+  const paths = new Map<readonly string[] | undefined, ColumnPath>();
   const used = new Set<number>();
   // Columns go by their index, since Search gives `key`, `value` and `headers` a meaning of their own.
   const columnField = (path: string): Field => {
@@ -124,7 +148,7 @@ export function conditionFilter(
     if (!found) return parseField("value.absent");
     used.add(found.column);
     const field = parseField(`value.c${found.column}${found.rest}`);
-    paths.set(field.inValue, found);
+    paths.set(field.inValue?.path, found);
     return { ...field, name: path };
   };
   const condition = compile(columnField);
@@ -133,10 +157,10 @@ export function conditionFilter(
     paths: [...paths.values()],
     used: condition.fields.map(({ name = "", asNumber }) => ({ name, asNumber })),
     explain: () => explainFields(condition.fields),
-    filterBatch: compileBatchCondition(condition, ({ inValue }) => paths.get(inValue), findDecimalMark(shape)),
+    filterBatch: compileBatchCondition(condition, ({ inValue }) => paths.get(inValue?.path), findDecimalMark(shape)),
     partitions: compilePartitionFilter(
       condition,
-      ({ inValue }) => paths.get(inValue)?.column,
+      ({ inValue }) => paths.get(inValue?.path)?.column,
       (cells) => toRowItem(new Map([...cells].map(([column, cell]) => [`c${column}`, cell])), shape, undefined),
     ),
     test(row, hasGaps) {

@@ -39,11 +39,12 @@ describe("the filter of a table", () => {
     it(`reads ${input}`, async () => assert.equal(await truths(input), expected));
 
   it("says why input with an operator is searched as text", () => {
-    const hints = ["totl > 3", "unit price > 3", "Oslo"].map((input) => rowFilter(input, table).hint);
+    const hints = ["totl > 3", "unit price > 3", "net price > 3", "Oslo"].map((input) => rowFilter(input, table).hint);
     assert.deepEqual(
       hints.map((hint) => hint && render(hint, english())),
       [
         "No column is named “totl”. Did you mean “total”?",
+        'In a condition, put this name in quotes: "unit price".',
         "A condition starts with a column name. Put a name with spaces in quotes.",
         undefined,
       ],

@@ -6,15 +6,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import fc from "fast-check";
-import { warningLines } from "../../../src/core/coverage";
 import { withoutShortcuts } from "../../../src/core/shortcuts";
 import { DecodeError } from "../../../src/decoders/budget";
 import { openDirectory } from "../../../src/decoders/tables/directory";
 import type { Files } from "../../../src/decoders/tables/directory/files";
 import { summarizeDirectory } from "../../../src/decoders/tables/directory/summary";
 import { DeletionVectors, type VectorDescriptor } from "../../../src/decoders/tables/lake/deletion-vectors";
-import { Counter } from "../../../src/features/count/counter";
-import { countRows } from "../../../src/observer/count/count-rows";
 import { exportTable } from "../../../src/observer/exports/export-table";
 import { type FoundRow, findRows } from "../../../src/observer/tables/find-rows";
 import { rowFilter } from "../../../src/observer/tables/row-filter";
@@ -25,6 +22,7 @@ import { LAKE_TABLES, lakeTable } from "../../decoders/tables/lake-tables";
 import { type Contents, filesOf, scan } from "../../decoders/tables/memory-files";
 import { loadSparkTable, SPARK_TABLES, type SparkTableName } from "../../decoders/tables/spark-tables";
 import { NEVER, say } from "../../support/session";
+import { countTable } from "./count-table";
 
 const open = (files: Files, path = "/data") => openDirectory(files, path, NEVER);
 const tally = (ids: readonly unknown[]) => ({
@@ -34,21 +32,7 @@ const tally = (ids: readonly unknown[]) => ({
 const pick = (contents: Contents, keeps: (path: string) => boolean): Contents =>
   Object.fromEntries(Object.entries(contents).filter(([path]) => keeps(path)));
 
-async function count(files: Files, expression = "", path?: string) {
-  const counter = new Counter({ by: [], measure: "id" }, { expression });
-  const hints: string[] = [];
-  const coverage = await countRows(await open(files, path), counter, NEVER, {
-    onHint: (hint) => hints.push(say(hint)),
-  });
-  const { total, groups } = await counter.groups.list(1, 1, NEVER);
-  const answer = { count: total, sum: Number(formatValue(groups[0]?.sum)) };
-  return {
-    answer,
-    warning: warningLines(coverage).map(say).join("\n"),
-    hint: hints.join(),
-    isNarrowed: coverage.isNarrowed,
-  };
-}
+const count = async (files: Files, expression = "", path?: string) => countTable(await open(files, path), expression);
 
 async function find(files: Files, expression: string, sort?: RowOrder): Promise<readonly FoundRow<string>[]> {
   const table = await open(files);
