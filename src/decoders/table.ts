@@ -29,8 +29,6 @@ export interface Column {
   readonly type: string;
   /** true: its values are compared by their size, and stand on the right */
   readonly numeric?: boolean;
-  /** true: it has Parquet's old timestamps, which do not say whether they are in UTC */
-  readonly isInt96?: boolean;
   /** what the format says of all its values: the least, the greatest, how many are missing */
   readonly facts?: readonly Fact[];
 }
@@ -87,6 +85,11 @@ export interface Table {
   listRemarks?(): readonly TableRemark[];
   /** one for each column, in formats that can store field ids */
   storedFields?(): readonly StoredField[];
+  /**
+   * The file as a part of a Delta Lake or Iceberg table, whose schema decides what the file's writer would decide otherwise.
+   * @param hasVariants true: that schema has a VARIANT, which files need not annotate
+   */
+  inSnapshot?(hasVariants: boolean): Table;
   /** Present in a file whose footer has statistics. */
   readStatistics?(column: number): ColumnStatistics;
   /** codec, row groups, who wrote it, … */
@@ -122,6 +125,8 @@ export const findRowShape = ({ format, decimal }: Pick<Table, "format" | "decima
 export interface StoredField {
   readonly name: string;
   readonly id?: number;
+  /** The type of a scalar, such as `float`. The table's type may have been widened since. */
+  readonly type?: string;
   /** the fields of a struct, the element of a list, or the key and value of a map */
   readonly fields: readonly StoredField[];
 }

@@ -395,6 +395,8 @@ export interface TableRemark {
   readonly numbersIn?: string;
   /** true: those numbers are misread, so a result that uses them has a gap */
   readonly isGap?: boolean;
+  /** Set if it is about the zone of this column's times, and so matters only where the column is used. */
+  readonly timesIn?: string;
 }
 
 /** The compiled conditions of a search. `compileFilter` in src/features/search makes it; a source only calls it. */

@@ -13,7 +13,7 @@ import type { ByteSource, Column, Table } from "../table";
 import { AvroBlocks, type Decompress, type ReadRow, SYNC_BYTES } from "./avro/blocks";
 import { scanAvro } from "./avro/scan";
 import { Window } from "./blocks";
-import { rebaseDay, rebaseInstant, sparkLegacyZone, zoneOffset } from "./calendar";
+import { isKnownZone, rebaseDay, rebaseInstant, sparkLegacyZone } from "./calendar";
 import { avroFields } from "./lake/stored-fields";
 
 /** "Obj" and the version */
@@ -78,16 +78,6 @@ const rebaseTimes =
     if (type.kind === "timestamp") return rebaseInstant(value, type.digits, zone);
     return type.kind === "date" && typeof value === "number" ? rebaseDay(value) : value;
   };
-
-/** An unknown zone fails the rows that need it, which a scan cannot report. */
-function isKnownZone(zone = ""): boolean {
-  try {
-    zoneOffset(zone, 0);
-    return true;
-  } catch {
-    return false;
-  }
-}
 
 async function readHeader(window: Window, signal: AbortSignal): Promise<Header> {
   for (let length = 64 * 1024; ; length *= 4) {

@@ -2,6 +2,8 @@
  * Java's old date classes count by the Julian calendar before 15 October 1582, and know no local mean time before 1900.
  * Hive and Spark have stored their counts, which read as other dates in ISO 8601.
  */
+import { BoundedMap } from "../../core/collections/bounded-map";
+import { getOrCreate } from "../../core/collections/group-by";
 import { text } from "../../core/text";
 import { DecodeError } from "../budget";
 
@@ -44,6 +46,41 @@ export function sparkLegacyZone(
   const version = Number.parseFloat(metadata.get("org.apache.spark.version") ?? "");
   const isLegacy = version < (kind === "INT96" ? 3.1 : 3) || metadata.has(`org.apache.spark.legacy${kind}`);
   return isLegacy ? (metadata.get("org.apache.spark.timeZone") ?? "UTC") : undefined;
+}
+
+/** Whether the metadata of a Parquet file says that Hive wrote its dates in the old calendar. */
+export const hasHiveLegacyDates = (metadata: ReadonlyMap<string, string | undefined>): boolean =>
+  metadata.get("writer.date.proleptic") === "false";
+
+const MAX_KNOWN_DAYS = 50_000;
+
+/** The offsets of one zone, for many values. Asking `Intl` for each would cost more than the rest of a row. */
+export class ZoneOffsets {
+  /** By day, the zone's offset at its start. */
+  private readonly byDay = new BoundedMap<number, number>(MAX_KNOWN_DAYS);
+
+  constructor(private readonly zone: string) {}
+
+  /** Like `zoneOffset`. */
+  at(seconds: number): number {
+    const day = Math.floor(seconds / DAY_SECONDS);
+    const offset = this.atStart(day);
+    return offset === this.atStart(day + 1) ? offset : zoneOffset(this.zone, seconds);
+  }
+
+  private atStart(day: number): number {
+    return this.byDay.get(day) ?? getOrCreate(this.byDay, day, () => zoneOffset(this.zone, day * DAY_SECONDS));
+  }
+}
+
+/** An unknown zone fails the rows that need it, which a scan cannot report. */
+export function isKnownZone(zone = ""): boolean {
+  try {
+    zoneOffset(zone, 0);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Today's offset without daylight saving time. */

@@ -358,7 +358,8 @@ class DirectoryTable implements Table {
     try {
       const open = ({ source, path }: OpenFile, options?: TextOptions) =>
         openTable(source, path, signal, this.as, options);
-      const stored = await (next ? openFirstPart(file, next, open) : open(file, this.model?.textOptions));
+      const alone = await (next ? openFirstPart(file, next, open) : open(file, this.model?.textOptions));
+      const stored = this.plan.layout.adopt?.(alone) ?? alone;
       this.plan.layout.bind(stored, part);
       const deleted = await part.readDeleted?.(stored.total ?? 0, signal);
       const table = deleted ? omitDeletedRows(stored, deleted) : stored;

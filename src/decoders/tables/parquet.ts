@@ -1,5 +1,6 @@
 import { type FileMetaData, parquetMetadata, type RowGroup } from "hyparquet";
 import type { Gap } from "../../core/contract/coverage";
+import type { TableRemark } from "../../core/contract/search";
 import type { Fact } from "../../core/contract/system";
 import { gap, mergeGaps } from "../../core/coverage";
 import { TimeSlice } from "../../core/deadline";
@@ -12,7 +13,7 @@ import { Reader } from "../reader";
 import { type ByteSource, type Column, type Rows, rowPage, type Table } from "../table";
 import type { Row } from "./blocks";
 import { parquetFields } from "./lake/stored-fields";
-import { detectDialect } from "./parquet/dialect";
+import { type Dialect, detectDialect } from "./parquet/dialect";
 import { interpretField, typeName } from "./parquet/meaning";
 import { RowGroupReader } from "./parquet/row-group";
 import { ParquetScanner } from "./parquet/scan";
@@ -80,14 +81,14 @@ class ParquetTable implements Table {
     private readonly file: ByteSource,
     private readonly uncached: ByteSource,
     private readonly metadata: FileMetaData,
+    private readonly dialect: Dialect = detectDialect(metadata),
   ) {
     const groups = metadata.row_groups;
-    this.fields = readFields(metadata.schema, detectDialect(metadata), new Budget());
+    this.fields = readFields(metadata.schema, dialect, new Budget());
     this.columns = this.fields.map((field) => ({
       name: field.name,
       type: typeName(field),
       numeric: field.shape === "value" && !field.repeated && interpretField(field).numeric,
-      ...(field.element.type === "INT96" && { isInt96: true }),
       // Wide tables have thousands of columns, and hardly anybody asks for all of these.
       get facts() {
         return columnFacts(field, groups);
@@ -97,6 +98,26 @@ class ParquetTable implements Table {
     this.total = groups.reduce((sum, group) => sum + Number(group.num_rows), 0);
     this.schema = { text: schemaText(metadata.schema[0], this.fields), language: "proto" };
     this.facts = fileFacts(metadata);
+  }
+
+  listRemarks(): readonly TableRemark[] {
+    const { int96 } = this.dialect;
+    if (int96?.kind !== "instant" || !int96.isGuess) return [];
+    return this.fields.filter(hasInt96).map(({ name }) => ({
+      timesIn: name,
+      text: text(
+        "The file does not record the zone of the times in “{0}”. UTC is a guess, which holds for Hive.",
+        name,
+      ),
+    }));
+  }
+
+  inSnapshot(hasVariants: boolean): Table {
+    const { int96, hasPlainVariants = false } = this.dialect;
+    const isOwnMeaning = int96 && (int96.kind === "converted" || int96.isGuess);
+    if (!isOwnMeaning && (hasPlainVariants || !hasVariants)) return this;
+    const dialect = { ...this.dialect, int96: undefined, hasPlainVariants: hasPlainVariants || hasVariants };
+    return new ParquetTable(this.file, this.uncached, this.metadata, dialect);
   }
 
   scan(request: ScanRequest, signal: AbortSignal): AsyncIterable<Batch> {
@@ -180,6 +201,8 @@ class ParquetTable implements Table {
     });
   }
 }
+
+const hasInt96 = ({ element, fields }: Field): boolean => element.type === "INT96" || fields.some(hasInt96);
 
 /** bytes that a row takes on average in these columns, if the file tells the truth */
 function rowSize({ columns, num_rows: rows }: RowGroup, fields: readonly Field[]): number {

@@ -23,12 +23,12 @@ export interface TimeOperand {
   includes(value: WrittenTime): boolean;
 }
 
-/** Undefined unless the input is exactly one time. */
+/** Undefined unless the input is a time. */
 export function timeOperand(input: string, zone: TimeZone): TimeOperand | undefined {
   const time = readTypedTime(input) ?? epochTime(input);
   if (typeof time !== "object") return undefined;
   const instant = resolveInstant(time, zone);
-  if (typeof instant !== "number") return undefined;
+  if (typeof instant !== "number") return clockOperand(time, zone);
   const { nanos, precisionMs } = time;
   const local = instant + offsetAt(instant, zone);
   // A day with a clock change does not have 24 hours.
@@ -47,6 +47,37 @@ export function timeOperand(input: string, zone: TimeZone): TimeOperand | undefi
       return after === 0 || (after > 0 && after < (value.offset === undefined ? precisionMs : lengthMs));
     },
   };
+}
+
+/**
+ * A local time that a clock change skips or repeats. It is compared with what the clock shows, so a stored time without a
+ * zone is found wherever the search runs, and an instant in both of the repeated hours.
+ */
+function clockOperand({ wallClock, nanos, precisionMs }: WrittenTime, zone: TimeZone): TimeOperand {
+  const compare = (value: WrittenTime): number => {
+    const instant = value.wallClock - (value.offset ?? 0);
+    const shown = value.offset === undefined ? instant : instant + offsetAt(instant, zone);
+    return shown - wallClock + (value.nanos - nanos) / 1e6;
+  };
+  const candidates = [-DAY_MS, DAY_MS].map((shift) => wallClock - offsetAt(wallClock + shift, zone));
+  const rest = Math.max(0, precisionMs - 1);
+  return {
+    from: Math.min(wallClock, ...candidates),
+    to: Math.max(wallClock, ...candidates) + precisionMs + 1,
+    instants: { from: Math.min(...candidates), to: Math.max(...candidates) + rest },
+    localTimes: { from: wallClock, to: wallClock + rest },
+    compare,
+    includes(value) {
+      const after = compare(value);
+      return after === 0 || (after > 0 && after < precisionMs);
+    },
+  };
+}
+
+/** Whether typed input is a time with an offset. */
+export function namesInstant(input: string): boolean {
+  const time = readTypedTime(input);
+  return typeof time === "object" && time.offset !== undefined;
 }
 
 /** The time that a value holds as text or as a number. */

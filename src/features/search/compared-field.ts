@@ -6,6 +6,7 @@ import { isNumber } from "./compare-numbers";
 import type { Field, FieldValues } from "./fields";
 import { isInLayout, withoutLayout, withoutTag } from "./members";
 import { isSerialized, readScalar } from "./serialized-scalar";
+import { watchZones } from "./zone-guess";
 
 /**
  * A field as conditions compare it: without the padding of CSV, what JSON or PHP puts around a scalar, or the names that the
@@ -38,11 +39,12 @@ export function toComparedField(
   }
 
   const isSerializedAlone = isWholeValue || field.part === "headers";
-  return {
+  const compared: Field = {
     ...field,
     ...traits,
     read: (item) => (item.shape || isSerializedAlone ? read(item) : field.read(item)),
   };
+  return watchZones(compared, operand);
 }
 
 /** A cell of delimited text as a condition compares it. */

@@ -108,6 +108,8 @@ export interface Field {
    * @param testedType set if the query also tests the type of this field
    */
   readonly explain?: (testedType?: ValueType) => Text | undefined;
+  /** Set if it is compared with an instant. A shortcut that does not call `read` passes some of its values to `note`. */
+  readonly zoneGuess?: { note(value: Decoded | undefined): void; explain(): Text | undefined };
   read(item: SearchedItem): Promise<FieldValues>;
 }
 

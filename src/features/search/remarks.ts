@@ -24,7 +24,7 @@ export function explainFields(fields: readonly Field[]): Text | undefined {
   const identify = ({ inValue, name, part }: Field) => inValue?.id ?? name ?? part;
   const findTestedType = (field: Field) =>
     fields.find((other) => other.testedType && identify(other) === identify(field))?.testedType;
-  return joinHints(fields.map((field) => field.explain?.(findTestedType(field))));
+  return joinHints(fields.flatMap((field) => [field.explain?.(findTestedType(field)), field.zoneGuess?.explain()]));
 }
 
 /** The remarks that matter to a query. */
@@ -43,6 +43,7 @@ export function selectRemarks(
       .filter(
         ({ numbersIn }) => numbersIn === undefined || numeric.some(({ name }) => name.trim() === numbersIn.trim()),
       )
+      .filter(({ timesIn }) => timesIn === undefined || used.some(({ name }) => `${name}.`.startsWith(`${timesIn}.`)))
       .map((remark) => remark.text),
   ];
 }

@@ -56,7 +56,8 @@ export class RowSearch {
     const { table, filter, sort } = this;
     const sorted = sort ? [{ name: table.columns[sort.column]?.name ?? "", asNumber: "" }] : [];
     const used = [...(filter.used ?? []), ...sorted];
-    const listRemarks = () => table.listRemarks?.().filter(({ numbersIn }) => numbersIn !== undefined) ?? [];
+    const listRemarks = () =>
+      table.listRemarks?.().filter(({ numbersIn, timesIn }) => (numbersIn ?? timesIn) !== undefined) ?? [];
     return joinHints([
       filter.hint && text("Searched as text. {0}", filter.hint),
       filter.explain?.(),

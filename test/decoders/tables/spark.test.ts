@@ -25,22 +25,20 @@ describe("files that Spark writes", () => {
     it(`show the dates and times that were written: ${name}`, async () => {
       // In the writer's zone that evening is on 5 October, which the old calendar lacks: Spark stores the next valid day.
       const dayOfTime = (day: string) => (name.startsWith("legacy") && day === "1582-10-04" ? "1582-10-14" : day);
-      const expected = days.map((day) => [
-        day,
-        [day],
-        `${dayOfTime(day)}T20:30:00${name === "legacy.parquet" ? "Z" : ""}`,
-      ]);
+      // ORC was given 20:30 in Shanghai, which was 8:05:43 ahead of UTC until 1901.
+      const clock = (day: string) => (name !== "dates.orc" ? "20:30:00" : day < "1901" ? "12:24:17" : "12:30:00");
+      const expected = days.map((day) => [day, [day], `${dayOfTime(day)}T${clock(day)}Z`]);
       assert.deepEqual((await read(file(name))).rows, expected);
     });
 
   it("show an instant in one form, whether a file of a directory has it as INT96 or in UTC", async () => {
     const [utc, int96] = [file("legacy.parquet"), file("legacy-int96.parquet")];
-    for (const [a, b, zone] of [
-      [utc, int96, "Z"],
-      [int96, utc, ""],
+    for (const [a, b] of [
+      [utc, int96],
+      [int96, utc],
     ] as const) {
       const { rows } = await scan(await openDirectory(filesOf({ a, b }), "/data", signal));
-      assert.deepEqual([rows[5]?.[2], rows[11]?.[2]], Array(2).fill(`2026-03-04T20:30:00${zone}`));
+      assert.deepEqual([rows[5]?.[2], rows[11]?.[2]], Array(2).fill("2026-03-04T20:30:00Z"));
     }
   });
 

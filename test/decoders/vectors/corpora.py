@@ -75,6 +75,9 @@ def read_parquet(name, file):
     if name == "data/incorrect_map_schema":
         return PRESTO
     rows = rows_of(pq.ParquetFile(io.BytesIO(file), coerce_int96_timestamp_unit="us").read())
+    if name == "data/int96_from_spark":
+        # Spark's timestamps are instants, which pyarrow reads without their zone.
+        rows = [[at and at + "Z" for at in row] for row in rows]
     return [[readable(value) for value in row] for row in rows] if name in PLAIN_STRINGS.split() else rows
 
 

@@ -6,8 +6,9 @@ import type { Table } from "../../table";
 /** Max files whose odd rows are kept. A result names fewer, and says that there are more. */
 const MAX_FILES = 20;
 
-/** What is assumed about a column's numbers is the same in all files. */
-const isShared = ({ numbersIn, isGap }: TableRemark): boolean => numbersIn !== undefined && !isGap;
+/** What is assumed about a column's numbers or times is the same in all files. */
+const isShared = ({ numbersIn, timesIn, isGap }: TableRemark): boolean =>
+  (numbersIn ?? timesIn) !== undefined && !isGap;
 
 /** The remarks on a file, each with its path unless it is shared. */
 export const listFileRemarks = (table: Table, path: string): readonly TableRemark[] =>
@@ -25,7 +26,8 @@ export class FileRemarks {
   collect(table: Table, path: string): void {
     const own: TableRemark[] = [];
     for (const remark of listFileRemarks(table, path)) {
-      if (remark.numbersIn === undefined) own.push(remark);
+      if (remark.timesIn !== undefined) this.byColumn.set(remark.timesIn, remark);
+      else if (remark.numbersIn === undefined) own.push(remark);
       else if (!remark.isGap) this.byColumn.set(remark.numbersIn, remark);
       else {
         const files = getOrCreate(this.misread, remark.numbersIn, () => new Map());

@@ -11,6 +11,8 @@ export interface Layout {
   readonly schema: Table["schema"];
   readonly facts: readonly Fact[];
   readonly remarks?: readonly TableRemark[];
+  /** The file as this layout reads it. Absent: as it is read alone. */
+  adopt?(file: Table): Table;
   /** One source for each of `columns`, which the file may add to. */
   bind(file: Table, part: Part): readonly CellSource[];
   /** The cells of these columns that are known without listing or opening the part. */
@@ -32,9 +34,3 @@ export interface LeafSource {
   /** The value of a leaf that is newer than the file. `path` is then a sibling, which tells where their struct is null. */
   readonly value?: Decoded;
 }
-
-/** INT96 does not say that a time is in UTC, and Iceberg's Avro says so of all times. The table's column decides. */
-export const zoneConverter =
-  (zone: string): Convert =>
-  (value) =>
-    typeof value === "string" ? value.replace(/(T[\d:.]+)Z?$/, `$1${zone}`) : value;

@@ -1,19 +1,16 @@
-import type { TableRemark } from "../../../core/contract/search";
 import type { Fact } from "../../../core/contract/system";
 import { count, text, verbatim } from "../../../core/text";
 import type { Decoded } from "../../../core/values/decoded";
 import type { PartitionCells } from "../../column-scan";
 import type { Column, Table } from "../../table";
 import type { Part } from "../parts";
-import { type CellSource, type Layout, zoneConverter } from "./layout";
+import type { CellSource, Layout } from "./layout";
 
 /** The columns of a directory without a schema: those of its files, merged by name, and the keys of its folders. */
 export class MergedLayout implements Layout {
   columns: readonly Column[] = [];
   /** each column as its first file has it, by its identity */
   private readonly known = new Map<string, Column>();
-  /** the names of INT96 columns that later files store in UTC */
-  private readonly inUtc = new Set<string>();
   private first: { readonly file: Table; readonly path: string } | undefined;
   /** paths of files whose columns are not those of the first */
   private readonly others = new Set<string>();
@@ -28,12 +25,6 @@ export class MergedLayout implements Layout {
       ...(first ? ofOneFile(first.file.facts, first.path) : []),
       ...(others.size > 0 ? [{ label: text("Files with other columns"), value: count(others.size) }] : []),
     ];
-  }
-
-  get remarks(): readonly TableRemark[] {
-    return [...this.inUtc].map((name) => ({
-      text: text("The times in “{0}” have no zone, as in the first file. Other files store them in UTC.", name),
-    }));
   }
 
   findPartitionCells({ keys }: Part, columns: readonly number[]): PartitionCells {
@@ -54,11 +45,8 @@ export class MergedLayout implements Layout {
       const occurrence = (occurrences.get(column.name) ?? 0) + 1;
       occurrences.set(column.name, occurrence);
       const identity = `${occurrence} ${column.name}`;
-      const model = this.known.get(identity);
-      const zone = model && findCommonZone(model, column);
-      sources.set(identity, zone === undefined ? source : { ...source, convert: zoneConverter(zone) });
-      if (zone === "") this.inUtc.add(column.name);
-      if (model) return;
+      sources.set(identity, source);
+      if (this.known.has(identity)) return;
       added.push(labelled(column, path));
       this.known.set(identity, column);
     };
@@ -72,14 +60,6 @@ export class MergedLayout implements Layout {
       this.others.add(path);
     return [...this.known.keys()].map((identity) => sources.get(identity) ?? { value: undefined });
   }
-}
-
-const isUtc = ({ type }: Column): boolean => /^timestamp\[\w+, UTC\]$/.test(type);
-
-/** Spark writes the same instants as INT96 or in UTC, by a setting. They get the form of the first file, as in DuckDB. */
-function findCommonZone(model: Column, column: Column): string | undefined {
-  if (column.isInt96 && isUtc(model)) return "Z";
-  return model.isInt96 && isUtc(column) ? "" : undefined;
 }
 
 const labelled = (column: Column, path: string): Column => ({

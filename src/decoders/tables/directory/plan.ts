@@ -13,12 +13,15 @@ import { notApplied } from "./conventions";
 import { type FileEntry, type Files, skipReason } from "./files";
 import type { Layout } from "./layout";
 import { MergedLayout } from "./merged-layout";
+import { isBelow } from "./paths";
 
 /** Which files of a directory are read, and with which columns. */
 export interface Plan {
   readonly parts: Parts;
   readonly layout: Layout;
   readonly format?: LakeFormat;
+  /** The directory of the table that has the snapshot. */
+  readonly root?: string;
   /** Present if the metadata of the format has selected the files. */
   readonly commit?: TableCommit;
   /** true: files and columns come from metadata, so there is a table even without a readable file */
@@ -46,7 +49,7 @@ export async function planListed(
   selection?: PathSelection,
 ): Promise<Plan> {
   const isSelected = ({ path, isDirectory = false }: Part) =>
-    selection?.(path.slice(folder.length).split("/").filter(Boolean), isDirectory) ?? true;
+    selection?.(listNamesBelow(folder, path), isDirectory) ?? true;
   const format = root?.format;
   const found = root && (await readSnapshot(root.format, { files, root: root.path, folder, signal }));
   if (found && "parts" in found) {
@@ -54,6 +57,7 @@ export async function planListed(
     return {
       parts: new Parts(files, found.gaps, sorted),
       layout: schemaLayout(found),
+      root: root?.path,
       format,
       commit: found.commit,
       isSnapshot: true,
@@ -69,6 +73,13 @@ export async function planListed(
   parts.add(folder, data);
   return { parts, layout: new MergedLayout(), format, isSnapshot: false };
 }
+
+/** A file of the folder's partition that is stored elsewhere counts as if it were in the folder. */
+const listNamesBelow = (folder: string, path: string): readonly string[] =>
+  path
+    .slice(isBelow(path, folder) ? folder.length : path.lastIndexOf("/") + 1)
+    .split("/")
+    .filter(Boolean);
 
 /** The snapshot, or the warning with which all files are shown instead. */
 async function readSnapshot({ name }: LakeFormat, request: SnapshotRequest): Promise<Snapshot | SinkLog | Text> {

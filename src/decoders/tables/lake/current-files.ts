@@ -9,6 +9,7 @@ import type { Files } from "../directory/files";
 import { isBelow, joinPath } from "../directory/paths";
 import { type Plan, planDirectory } from "../directory/plan";
 import { explainTruncation, gapAt, type Part } from "../parts";
+import { filesElsewhere } from "./partition-folder";
 
 const MISSING = text("It belongs to the table's current snapshot, but does not exist.");
 
@@ -24,6 +25,7 @@ export class CurrentFiles {
   private readonly folders = new Map<string, Map<string, boolean>>();
   private readonly truncated = new Map<string, Gap>();
   private readonly skipped: Gap[] = [];
+  private elsewhere: Gap | undefined;
 
   private constructor(
     private readonly files: Files,
@@ -64,6 +66,11 @@ export class CurrentFiles {
 
   private add(part: Part): void {
     if (part.skipped) return void this.skipped.push(part.skipped);
+    // A listing of the folder never comes to such a file.
+    if (!isBelow(part.path, this.top)) {
+      this.elsewhere ??= filesElsewhere(this.plan.root ?? "");
+      return;
+    }
     this.parts.set(part.path, part);
     for (let path = part.path; path !== this.top && isBelow(path, this.top); path = parentPath(path))
       getOrCreate(this.folders, parentPath(path), () => new Map<string, boolean>()).set(path, false);
@@ -93,7 +100,13 @@ export class CurrentFiles {
         ? (this.truncated.get(path) ?? [])
         : gapAt(path, MISSING, { count: 1, unit: this.parts.has(path) ? "files" : "folders" }),
     );
-    return mergeGaps(folder === this.top ? [...this.plan.parts.gaps, ...this.skipped, ...missing] : missing);
+    if (folder !== this.top) return mergeGaps(missing);
+    return mergeGaps([
+      ...this.plan.parts.gaps,
+      ...(this.elsewhere ? [this.elsewhere] : []),
+      ...this.skipped,
+      ...missing,
+    ]);
   }
 
   /** Undefined for a file that is not part of a snapshot, or has its own columns, as in a streaming sink. */

@@ -17,7 +17,7 @@ import {
   requireString,
   stringIn,
 } from "./metadata";
-import { checkFileCount, isRequested, type SnapshotRequest } from "./table-log";
+import { checkFileCount, type SnapshotRequest } from "./table-log";
 
 /** What is kept of an `add` action. */
 export interface AddedFile {
@@ -27,12 +27,21 @@ export interface AddedFile {
   readonly rows?: number;
   readonly partitionValues: unknown;
   readonly vector?: VectorDescriptor;
+  /** The log file that has this action. */
+  readonly addedBy: string;
+}
+
+interface LogRequest extends SnapshotRequest {
+  /** Selects the files that are kept. @param path undefined for a file outside the table */
+  readonly isWanted: (path: string | undefined, partitionValues: unknown) => boolean;
 }
 
 export interface DeltaState {
   readonly version: number;
   /** by path and deletion vector, which together identify a file in the log */
   readonly added: Map<string, AddedFile>;
+  /** The paths of the commits by delta-rs, the library of Python's deltalake. */
+  readonly deltaRsCommits: Set<string>;
   metaData?: unknown;
   protocol?: unknown;
   /** Of the latest version. Writers need not add it. */
@@ -54,7 +63,7 @@ const EMPTY: Checkpoint = { version: -1, expected: 0, files: [] };
 const MAX_ATTEMPTS = 3;
 
 /** Replays the log from its newest usable checkpoint. `_last_checkpoint` is only a hint, and is not needed. */
-export async function replayLog(request: SnapshotRequest): Promise<DeltaState> {
+export async function replayLog(request: LogRequest): Promise<DeltaState> {
   const { commits, checkpoints, version } = await listLog(request);
   let problem: Text | undefined;
   for (const checkpoint of [...checkpoints, EMPTY].slice(0, MAX_ATTEMPTS)) {
@@ -109,22 +118,19 @@ async function listLog({ files, root, signal }: SnapshotRequest) {
   return { commits, checkpoints: complete.sort((a, b) => b.version - a.version), version: latest };
 }
 
-async function replay(
-  request: SnapshotRequest,
-  checkpoint: Checkpoint,
-  commits: readonly MetadataFile[],
-  version: number,
-) {
+async function replay(request: LogRequest, checkpoint: Checkpoint, commits: readonly MetadataFile[], version: number) {
   const { root, signal } = request;
-  const state: DeltaState = { version, added: new Map() };
+  const state: DeltaState = { version, added: new Map(), deltaRsCommits: new Set() };
   const sidecars: MetadataFile[] = [];
   const visit = async (source: ByteSource, { path }: MetadataFile): Promise<void> => {
     const actions = path.endsWith(".json")
       ? jsonLines(source, signal)
       : records(source, "parquet", ["add", "metaData", "protocol", "sidecar"], signal);
     for await (const action of actions) {
-      apply(request, state, action);
-      if (path === commits.at(-1)?.path) state.commitInfo ??= member(action, "commitInfo");
+      apply(request, state, action, path);
+      const info = member(action, "commitInfo");
+      if (path === commits.at(-1)?.path) state.commitInfo ??= info;
+      if (info && isByDeltaRs(info)) state.deltaRsCommits.add(path);
       const sidecar = member(action, "sidecar");
       if (sidecar) checkFileCount(sidecars.push(sidecarFile(root, sidecar)));
     }
@@ -134,13 +140,16 @@ async function replay(
   return state;
 }
 
+const isByDeltaRs = (commitInfo: unknown): boolean =>
+  ["engineInfo", "clientVersion"].some((name) => stringIn(commitInfo, name)?.startsWith("delta-rs"));
+
 /** Sidecars are always in the table's own log, so only the name counts. */
 function sidecarFile(root: string, sidecar: unknown): MetadataFile {
   const name = percentDecoded(requireString(sidecar, "path").split("/").at(-1) ?? "");
   return { path: resolveInside(root, `_delta_log/_sidecars/${name}`) ?? missing("path"), size: 0 };
 }
 
-function apply(request: SnapshotRequest, state: DeltaState, action: unknown): void {
+function apply(request: LogRequest, state: DeltaState, action: unknown, addedBy: string): void {
   state.metaData = member(action, "metaData") ?? state.metaData;
   state.protocol = member(action, "protocol") ?? state.protocol;
   const add = member(action, "add");
@@ -148,7 +157,8 @@ function apply(request: SnapshotRequest, state: DeltaState, action: unknown): vo
   if (!file) return;
   const written = percentDecoded(requireString(file, "path"));
   const inside = resolveInside(request.root, written);
-  if (!isRequested(request, inside)) return;
+  // A removal need not repeat the partition values.
+  if (add && !request.isWanted(inside, member(add, "partitionValues"))) return;
   const path = inside ?? written;
   const vector = member(file, "deletionVector");
   const key = vector ? `${path}\0${stringIn(vector, "pathOrInlineDv")}@${numberIn(vector, "offset")}` : path;
@@ -156,7 +166,7 @@ function apply(request: SnapshotRequest, state: DeltaState, action: unknown): vo
     state.added.delete(key);
     return;
   }
-  const added: AddedFile = {
+  const added: Omit<AddedFile, "addedBy"> = {
     path,
     isOutside: inside === undefined,
     size: numberIn(add, "size") ?? 0,
@@ -166,7 +176,7 @@ function apply(request: SnapshotRequest, state: DeltaState, action: unknown): vo
   };
   // Strings from JSON are slices that keep their whole line, with its statistics, in memory. A clone does not.
   const [ownKey, own] = structuredClone([key, added] as const);
-  checkFileCount(state.added.set(ownKey, own).size);
+  checkFileCount(state.added.set(ownKey, { ...own, addedBy }).size);
 }
 
 /** Writers put the count first, which saves parsing the statistics of every column. Without it, the file is opened. */

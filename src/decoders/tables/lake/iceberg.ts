@@ -18,6 +18,7 @@ import {
   stringIn,
   timeIn,
 } from "./metadata";
+import { PartitionFolder } from "./partition-folder";
 import type { SchemaField, Snapshot } from "./snapshot";
 import { checkFileCount, isRequested, OUTSIDE, type SnapshotRequest } from "./table-log";
 
@@ -38,7 +39,7 @@ export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapsho
   const { fields, schema } = currentSchema(metadata);
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await listManifests(request, metadata, snapshot) : [];
-  const { parts, dataFiles, deleteFiles } = await readManifests(request, metadata, manifests, fields);
+  const { parts, gaps, dataFiles, deleteFiles } = await readManifests(request, metadata, manifests, fields);
   const warnings = [...metadataWarnings(chosen)];
   if (deleteFiles > 0)
     warnings.push(
@@ -57,7 +58,7 @@ export async function icebergSnapshot(request: SnapshotRequest): Promise<Snapsho
     operation: stringIn(member(snapshot, "summary"), "operation"),
     at: timeIn(snapshot, "timestamp-ms"),
   };
-  return { fields, schema, parts, facts, commit, gaps: warnings.map((why) => gap(why)) };
+  return { fields, schema, parts, facts, commit, gaps: [...warnings.map((why) => gap(why)), ...gaps] };
 }
 
 /** Undefined for a table that was never written to. */
@@ -113,6 +114,7 @@ async function readManifests(
   fields: readonly SchemaField[],
 ) {
   const parts: Part[] = [];
+  const folder = new PartitionFolder(request);
   const counts = { dataFiles: 0, deleteFiles: 0 };
   await forEachFile(request, manifests, async (source, { specId }) => {
     const columns = identityColumns(metadata, specId, fields);
@@ -121,11 +123,13 @@ async function readManifests(
       const file = member(entry, "data_file");
       const isData = (member(file, "content") ?? DATA) === DATA;
       counts[isData ? "dataFiles" : "deleteFiles"]++;
-      const part = isData && buildPart(request, metadata, file, columns);
-      if (part) checkFileCount(parts.push(part));
+      if (!isData) continue;
+      const path = resolveInside(request.root, requireString(file, "file_path"), stringIn(metadata, "location"));
+      if (isRequested(request, path)) checkFileCount(parts.push(buildPart(path, file, columns)));
+      else folder.noteOther(path);
     }
   });
-  return { parts, ...counts };
+  return { parts, gaps: folder.listGaps(), ...counts };
 }
 
 /** For each field of a partition spec, the column whose unchanged value it holds, if any. */
@@ -141,19 +145,12 @@ function identityColumns(metadata: Decoded, specId: number | undefined, fields: 
   );
 }
 
-function buildPart(
-  request: SnapshotRequest,
-  metadata: Decoded,
-  file: unknown,
-  columns: readonly (string | undefined)[],
-): Part | undefined {
-  const written = requireString(file, "file_path");
-  const path = resolveInside(request.root, written, stringIn(metadata, "location"));
-  if (!isRequested(request, path)) return undefined;
+/** @param path undefined for a file outside the table */
+function buildPart(path: string | undefined, file: unknown, columns: readonly (string | undefined)[]): Part {
   const partition = member(file, "partition");
   const values: readonly Decoded[] = partition instanceof Map ? [...partition.values()] : [];
   const part = {
-    path: path ?? written,
+    path: path ?? requireString(file, "file_path"),
     size: numberIn(file, "file_size_in_bytes") ?? 0,
     rows: numberIn(file, "record_count"),
     keys: new Map(

@@ -1,21 +1,25 @@
 import { formatUuid } from "../../../core/binary/uuid";
 import { text } from "../../../core/text";
-import type { Decoded } from "../../../core/values/decoded";
+import { Decimal, type Decoded } from "../../../core/values/decoded";
+import { decodedJson } from "../../../core/values/decoded-json";
 import { DecodeError } from "../../budget";
 import { findMember } from "../../struct-paths";
 import type { StoredField } from "../../table";
-import { type CellSource, type Convert, type Layout, type LeafSource, zoneConverter } from "../directory/layout";
+import type { CellSource, Convert, Layout, LeafSource } from "../directory/layout";
 import type { Part } from "../parts";
 import type { SchemaField, Snapshot } from "./snapshot";
 
 const NUMERIC = /^(byte|short|int|integer|long|float|double|decimal\(.*)$/;
 
 /** Projects files that were written with any earlier schema onto the schema of a snapshot. */
-export function schemaLayout({ fields, schema, facts }: Snapshot): Layout {
+export function schemaLayout({ fields, schema, facts, remarks }: Snapshot): Layout {
+  const hasVariants = fields.some(hasVariant);
   return {
     columns: fields.map((field) => ({ name: field.name, type: typeText(field), numeric: NUMERIC.test(field.type) })),
     schema: { text: schema, language: "json" },
     facts,
+    remarks,
+    adopt: (file) => file.inSnapshot?.(hasVariants) ?? file,
     findPartitionCells({ keys }, columns) {
       const cells = new Map<number, Decoded>();
       for (const column of columns) {
@@ -48,6 +52,8 @@ function typeText({ type, fields }: SchemaField): string {
   const inner = fields.map((field) => (type === "struct" ? `${field.name}: ${typeText(field)}` : typeText(field)));
   return inner.length > 0 ? `${type}<${inner.join(", ")}>` : type;
 }
+
+const hasVariant = ({ type, fields }: SchemaField): boolean => type === "variant" || fields.some(hasVariant);
 
 const hasIds = (stored: readonly StoredField[]): boolean => stored.some(({ id }) => id !== undefined);
 
@@ -98,9 +104,33 @@ function converter(field: SchemaField | undefined, stored: StoredField | undefin
       return mapConverter(inner(0), inner(1));
     case "uuid":
       return (value) => (value instanceof Uint8Array && value.length === 16 ? formatUuid(value) : value);
+    case "double":
+      // A float is shown with its fewest digits, which would be another double.
+      return stored.type === "float" ? (value) => (typeof value === "number" ? Math.fround(value) : value) : unchanged;
     default:
-      return field.zone === undefined ? unchanged : zoneConverter(field.zone);
+      return field.zone === undefined ? scaleConverter(field.type, stored.type) : timeConverter(field.zone);
   }
+}
+
+/**
+ * INT96 does not say that a time is in UTC, and Iceberg's Avro says so of all times, so the table's column decides.
+ * A date is from before the column was widened.
+ */
+const timeConverter =
+  (zone: string): Convert =>
+  (value) =>
+    typeof value === "string"
+      ? value.replace(/(?<=-\d\d)(?:(T[\d:.]+)Z?)?$/, (_, clock = "T00:00:00") => clock + zone)
+      : value;
+
+const readScale = (type: string): number => Number(/^decimal\(\d+, ?(\d\d?)\)$/.exec(type)?.[1] ?? 0);
+
+/** Adds the decimal places that an integer or a decimal has gained by widening. */
+function scaleConverter(type: string, storedType = ""): Convert {
+  const [scale, storedScale] = [readScale(type), readScale(storedType)];
+  if (scale <= storedScale || !/^(int\d+|decimal\(.*)$/.test(storedType)) return unchanged;
+  const added = (storedScale === 0 ? "." : "") + "0".repeat(scale - storedScale);
+  return (value) => (value === null ? value : new Decimal(decodedJson(value) + added));
 }
 
 function structConverter(fields: readonly SchemaField[], stored: readonly StoredField[]): Convert {

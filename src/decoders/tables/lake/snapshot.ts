@@ -1,4 +1,5 @@
 import type { Gap } from "../../../core/contract/coverage";
+import type { TableRemark } from "../../../core/contract/search";
 import type { Fact } from "../../../core/contract/system";
 import type { Decoded } from "../../../core/values/decoded";
 import type { Part } from "../parts";
@@ -12,6 +13,7 @@ export interface Snapshot {
   readonly parts: readonly Part[];
   readonly facts: readonly Fact[];
   readonly commit: TableCommit;
+  readonly remarks?: readonly TableRemark[];
   /** what is not applied */
   readonly gaps: readonly Gap[];
 }

@@ -8,7 +8,7 @@ import { type Entries, withEntry } from "../../values/entries";
 import { decodeBits, decodeBytes, decodeIntegersV1, decodeIntegersV2, Runs } from "./runs";
 import { type ByteStream, damagedColumn, damagedFooter } from "./streams";
 import type { Room, StreamKind, Stripe } from "./stripe";
-import { buildDates, WriterClock } from "./times";
+import { buildDates, buildLocalTimes, WriterClock } from "./times";
 import { listMembers, MAX_DEPTH, type OrcType } from "./types";
 import { buildDecimals, buildFloats, buildIntegers, buildShortDecimals, type Ranges, Words } from "./values";
 
@@ -83,9 +83,10 @@ function openValues(stripe: Stripe, id: number, type: OrcType, depth: number): C
     case "smallint":
     case "int":
     case "bigint":
+    case "timestamp_ntz":
     case "date": {
       const data = openIntegers(stripe, id, "data", true);
-      const build = kind === "date" ? buildDates : buildIntegers;
+      const build = kind === "date" ? buildDates : kind === "timestamp_ntz" ? buildLocalTimes : buildIntegers;
       return async (count, { arrays }) => ({ values: build(await data.read(count, arrays), stripe.isLegacyCalendar) });
     }
     case "float":
@@ -100,7 +101,11 @@ function openValues(stripe: Stripe, id: number, type: OrcType, depth: number): C
     case "binary":
       return openWords(stripe, id, kind !== "binary");
     case "timestamp":
-      return openTimes(stripe, id, new WriterClock(stripe.zone, stripe.isLegacyCalendar, ""));
+      return openTimes(
+        stripe,
+        id,
+        new WriterClock(stripe.zone, stripe.isLegacyCalendar, stripe.hasInstants ? "Z" : ""),
+      );
     case "timestamp with local time zone":
       return openTimes(stripe, id, new WriterClock("UTC", stripe.isLegacyCalendar, "Z"));
     case "decimal":

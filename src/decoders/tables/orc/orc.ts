@@ -41,7 +41,8 @@ export async function openOrc(source: ByteSource, signal: AbortSignal): Promise<
     ? top.inner.map((id, index) => column(types, id, top.names[index]))
     : [column(types, 0, "value")];
   const ids = isStruct ? top.inner : [0];
-  const file = new OrcReader({ source, decompress, types, isLegacyCalendar: isLegacyCalendar(footer) }, ids, stripes);
+  const times = { isLegacyCalendar: isLegacyCalendar(footer), hasInstants: isFromSpark(footer) };
+  const file = new OrcReader({ source, decompress, types, ...times }, ids, stripes);
   const encrypted = encryptedColumns(footer);
   const masks = columns.map(({ name }, index) =>
     encrypted.some((root) => root === 0 || withInner(types, ids.slice(index, index + 1)).includes(root))
@@ -87,6 +88,10 @@ function isLegacyCalendar(footer: Fields): boolean {
   const calendar = footer.number(11);
   return calendar === CALENDARS.unknown ? WRITERS[footer.number(9)] === "Java" : calendar === CALENDARS.julianGregorian;
 }
+
+/** Spark names its version in `Footer.metadata`. */
+const isFromSpark = (footer: Fields): boolean =>
+  footer.messages(5).some((item) => item.texts(1)[0] === "org.apache.spark.version");
 
 /** Each type stands behind the one that holds it. Types that lead back to themselves would be followed without an end. */
 function isTree(types: readonly OrcType[]): boolean {

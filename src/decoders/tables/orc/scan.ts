@@ -31,6 +31,7 @@ const SCALARS: Readonly<Partial<Record<OrcType["kind"], ScalarKind>>> = {
   decimal: "decimal",
   date: "time",
   timestamp: "time",
+  timestamp_ntz: "time",
   "timestamp with local time zone": "time",
 };
 

@@ -23,6 +23,8 @@ export interface OrcFile {
   readonly types: readonly OrcType[];
   /** true: dates before 1582 are Julian */
   readonly isLegacyCalendar: boolean;
+  /** True: a `timestamp` is an instant, as in Spark. By the specification, it is what the writer's clock showed. */
+  readonly hasInstants: boolean;
 }
 
 export interface StripeRange {
@@ -45,7 +47,7 @@ export interface Room {
 }
 
 /** What the readers of a stripe's columns need to know of it. */
-export interface Stripe extends Pick<OrcFile, "types" | "isLegacyCalendar"> {
+export interface Stripe extends Pick<OrcFile, "types" | "isLegacyCalendar" | "hasInstants"> {
   /** the columns that are read; structs lack their other members */
   readonly wanted: ReadonlySet<number>;
   /** of each column: 0 direct, 1 dictionary, 2 and 3 the same with the second version of whole numbers */
@@ -75,6 +77,7 @@ export async function openStripe(
   return {
     types: file.types,
     isLegacyCalendar: file.isLegacyCalendar,
+    hasInstants: file.hasInstants,
     wanted,
     encodings: encodings.map((one) => one.number(1)),
     dictionaries: encodings.map((one) => one.number(2)),

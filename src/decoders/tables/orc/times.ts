@@ -1,15 +1,11 @@
-import { BoundedMap } from "../../../core/collections/bounded-map";
-import { getOrCreate } from "../../../core/collections/group-by";
 import { buildNumeric, DAY_MS, toTimes } from "../../column-numbers";
 import type { Values } from "../../column-scan";
 import { isoDate, isoTime } from "../../times";
-import { FIRST_ZONED_SECOND, legacyLocalTime, rebaseDay, zoneOffset } from "../calendar";
+import { FIRST_ZONED_SECOND, legacyLocalTime, rebaseDay, rebaseInstant, ZoneOffsets, zoneOffset } from "../calendar";
 import { getInteger, type Integers } from "./runs";
 
 /** 2015-01-01 in seconds since 1970: times are counted from there */
 const EPOCH = 1_420_070_400;
-const DAY_SECONDS = DAY_MS / 1_000;
-const MAX_KNOWN_DAYS = 50_000;
 /** By the last three bits of the nanoseconds, the zeros that were cut off. */
 const ZEROS = [1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8];
 
@@ -20,24 +16,32 @@ export const buildDates = (days: Integers, isLegacyCalendar: boolean): Values =>
     () => toTimes(days.doubles.slice(), DAY_MS),
   );
 
-/** Converts stored timestamps to the wall-clock time of their writer. */
+export const buildLocalTimes = (micros: Integers): Values =>
+  buildNumeric(
+    micros.doubles.length,
+    (slot) => isoTime(getInteger(micros, slot), 6, ""),
+    () => toTimes(micros.doubles.slice(), 1e-3),
+  );
+
+/** Converts stored timestamps to the wall-clock time of their writer, or with the suffix "Z" to UTC. */
 export class WriterClock {
   private epoch: number | undefined;
-  /** By day, the zone's offset at its start. Asking `Intl` for each value would cost more than the rest of a row. */
-  private readonly offsets = new BoundedMap<number, number>(MAX_KNOWN_DAYS);
+  private readonly offsets: ZoneOffsets;
 
   constructor(
     private readonly zone: string,
     private readonly isLegacyCalendar: boolean,
     private readonly suffix: "Z" | "",
-  ) {}
+  ) {
+    this.offsets = new ZoneOffsets(zone);
+  }
 
   /** @throws {DecodeError} if there are values, and the zone is unknown */
   buildTimes(seconds: Float64Array, nanos: Float64Array): Values {
     if (seconds.length > 0) this.epoch ??= EPOCH - zoneOffset(this.zone, EPOCH);
     const value = (slot: number) => {
       const nano = decodeNanos(nanos[slot] as number);
-      const local = this.toLocal(seconds[slot] as number, nano);
+      const local = this.toShown(seconds[slot] as number, nano);
       if (nano % 1_000 === 0 && Math.abs(local) < 9e9 && Math.abs(nano) < 1e9)
         return isoTime(local * 1e6 + nano / 1_000, 6, this.suffix);
       if (!Number.isSafeInteger(local)) return null;
@@ -45,23 +49,18 @@ export class WriterClock {
     };
     const toMillis = (second: number, slot: number) => {
       const nano = decodeNanos(nanos[slot] as number);
-      return Math.abs(nano) < 1e9 ? this.toLocal(second, nano) * 1_000 + nano / 1e6 : Number.NaN;
+      return Math.abs(nano) < 1e9 ? this.toShown(second, nano) * 1_000 + nano / 1e6 : Number.NaN;
     };
     return buildNumeric(seconds.length, value, () => toTimes(seconds.map(toMillis), 1));
   }
 
-  private toLocal(stored: number, nano: number): number {
+  private toShown(stored: number, nano: number): number {
     let second = stored + (this.epoch ?? EPOCH);
     // Writers round towards zero, also before 1970.
     if (second < 0 && nano > 999_999) second--;
-    if (this.isLegacyCalendar && second < FIRST_ZONED_SECOND) return legacyLocalTime(this.zone, second);
-    const day = Math.floor(second / DAY_SECONDS);
-    const offset = this.findOffset(day);
-    return second + (offset === this.findOffset(day + 1) ? offset : zoneOffset(this.zone, second));
-  }
-
-  private findOffset(day: number): number {
-    return this.offsets.get(day) ?? getOrCreate(this.offsets, day, () => zoneOffset(this.zone, day * DAY_SECONDS));
+    const isLegacy = this.isLegacyCalendar && second < FIRST_ZONED_SECOND && Number.isSafeInteger(second);
+    if (this.suffix) return isLegacy ? Number(rebaseInstant(second, 0, this.zone)) : second;
+    return isLegacy ? legacyLocalTime(this.zone, second) : second + this.offsets.at(second);
   }
 }
 

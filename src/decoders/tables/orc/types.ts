@@ -9,7 +9,8 @@ const KINDS = [
 ] as const;
 
 export interface OrcType {
-  readonly kind: (typeof KINDS)[number];
+  /** Spark stores its `timestamp_ntz` as a `bigint` of microseconds, and names the type in an attribute. */
+  readonly kind: (typeof KINDS)[number] | "timestamp_ntz";
   /** numbers of the columns inside it */
   readonly inner: readonly number[];
   /** of a struct: the names of those */
@@ -19,10 +20,19 @@ export interface OrcType {
 }
 
 export function readType(fields: Fields): OrcType {
-  const kind = KINDS[fields.number(1)];
+  const stored = KINDS[fields.number(1)];
+  const isNtz = stored === "bigint" && readAttribute(fields, "spark.sql.catalyst.type") === "timestamp_ntz";
+  const kind = isNtz ? "timestamp_ntz" : stored;
   if (!kind) throw new DecodeError(text("Unknown ORC type: {0}.", fields.number(1)));
   return { kind, inner: fields.numbers(2), names: fields.texts(3), size: readTypeSize(kind, fields) };
 }
+
+/** @param type a Type message, whose field 7 has pairs of a key and a value */
+export const readAttribute = (type: Fields, key: string): string | undefined =>
+  type
+    .messages(7)
+    .find((pair) => pair.texts(1)[0] === key)
+    ?.texts(2)[0];
 
 /** Some writers give a length to all types, which means nothing but for two. */
 function readTypeSize(kind: OrcType["kind"], fields: Fields): OrcType["size"] {

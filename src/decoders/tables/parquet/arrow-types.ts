@@ -3,6 +3,8 @@ import { Budget } from "../../budget";
 
 export type ArrowType =
   | { readonly name: "duration"; readonly unit: string }
+  /** Parquet has this type, but INT96 does not say whether it has a zone. */
+  | { readonly name: "timestamp"; readonly hasZone: boolean }
   /** pandas' Period: a number of units since 1970 */
   | { readonly name: "period"; readonly frequency: string };
 
@@ -11,6 +13,8 @@ const MESSAGE_HEADER = 2;
 const SCHEMA_FIELDS = 1;
 const FIELD = { typeTag: 2, type: 3, children: 5, metadata: 6 };
 
+const TIMESTAMP_TAG = 10;
+const TIMESTAMP_ZONE = 1;
 const DURATION_TAG = 18;
 const TIME_UNITS = ["s", "ms", "us", "ns"];
 const MAX_TEXT_BYTES = 100;
@@ -37,6 +41,8 @@ export function readArrowTypes(encoded: string): readonly (ArrowType | undefined
 }
 
 function readType(field: FlatTable): ArrowType | undefined {
+  if (field.byte(FIELD.typeTag) === TIMESTAMP_TAG)
+    return { name: "timestamp", hasZone: Boolean(field.table(FIELD.type)?.text(TIMESTAMP_ZONE)) };
   if (field.byte(FIELD.typeTag) === DURATION_TAG) {
     const unit = TIME_UNITS[field.table(FIELD.type)?.byte(0) ?? 1];
     return unit ? { name: "duration", unit } : undefined;

@@ -57,8 +57,18 @@ export function interpretField({ element, dialect, first }: Field): {
   const { type, logical_type: logical, converted_type: converted } = element;
   const word = (name: string, of: Meaning, numeric = false) => ({ type: name, numeric, of });
   const whole = type === "INT32" || type === "INT64";
-  if (type === "INT96")
-    return word("timestamp[ns]", (stored) => isoTime(rebased(int96(stored), 9, dialect.legacyInt96Zone), 9, ""));
+  if (type === "INT96") {
+    const { int96: meaning, legacyInt96Zone, arrowTypes } = dialect;
+    const arrow = arrowTypes?.[first];
+    const zone = meaning?.kind === "instant" || (arrow?.name === "timestamp" && arrow.hasZone) ? "Z" : "";
+    return word(`timestamp[ns${zone && ", UTC"}]`, (stored) => {
+      // Hive converts to UTC first, and then to the old calendar.
+      const nanos = int96(stored, meaning?.kind === "converted" && dialect.hasLegacyDates);
+      const offset =
+        meaning?.kind === "converted" ? meaning.offsets.at(Math.floor(Number(nanos / 1_000_000n) / 1_000)) : 0;
+      return isoTime(rebased(offset ? nanos + BigInt(offset) * 1_000_000_000n : nanos, 9, legacyInt96Zone), 9, zone);
+    });
+  }
   if (logical?.type === "DECIMAL" || converted === "DECIMAL") {
     const scale = element.scale ?? (logical?.type === "DECIMAL" ? logical.scale : 0);
     return word(
@@ -71,7 +81,7 @@ export function interpretField({ element, dialect, first }: Field): {
     );
   }
   if (whole && (logical?.type === "DATE" || converted === "DATE"))
-    return word("date", (stored) => isoDate(dialect.legacyZone ? rebaseDay(Number(stored)) : integer(stored)));
+    return word("date", (stored) => isoDate(dialect.hasLegacyDates ? rebaseDay(Number(stored)) : integer(stored)));
   const unit = UNITS[(logical && "unit" in logical ? logical.unit : converted?.split("_").at(-1)) ?? ""] ?? MILLIS;
   if (whole && (logical?.type === "TIME" || converted?.startsWith("TIME_")))
     return word(`time[${unit.name}]`, (stored) => isoTimeOfDay(integer(stored), unit.digits));
@@ -143,12 +153,12 @@ function asText(stored: Stored): Decoded {
   return utf8(raw) ?? raw.slice();
 }
 
-/** Nanoseconds of the day, and the day by the Julian calendar's count. Whether that is UTC, its writers do not say. */
-function int96(stored: Stored): bigint {
+/** Nanoseconds of the day, and the day by the Julian calendar's count. */
+function int96(stored: Stored, isLegacyCalendar = false): bigint {
   const raw = bytes(stored);
   const view = toDataView(raw);
-  const days = BigInt(view.getInt32(8, true) - 2_440_588);
-  return days * 86_400_000_000_000n + view.getBigInt64(0, true);
+  const day = view.getInt32(8, true) - 2_440_588;
+  return BigInt(isLegacyCalendar ? rebaseDay(day) : day) * 86_400_000_000_000n + view.getBigInt64(0, true);
 }
 
 /** Months, days and milliseconds, as ISO 8601 writes a duration. */

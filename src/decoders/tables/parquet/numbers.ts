@@ -1,5 +1,6 @@
 import { DAY_MS, MAX_SCALE, toDecimals, toFloats, toTimes } from "../../column-numbers";
 import type { Numbers } from "../../column-scan";
+import type { Int96Meaning } from "./dialect";
 import { fixedWidth } from "./encodings";
 import type { Field } from "./schema";
 
@@ -16,7 +17,7 @@ const MAX_DECIMAL_BYTES = 32;
  * How PLAIN values become doubles; undefined if they are neither numbers nor times.
  * @param name of their type, from `interpretField`
  */
-export function compileNumbers({ element }: Field, name: string): ReadNumbers | undefined {
+export function compileNumbers({ element, dialect }: Field, name: string): ReadNumbers | undefined {
   const { type } = element;
   const isWhole = type === "INT32" || type === "INT64";
   const readWhole = (view: DataView, doubles: Float64Array, isUnsigned = false) =>
@@ -25,7 +26,7 @@ export function compileNumbers({ element }: Field, name: string): ReadNumbers | 
   if (name === "float") return (view, doubles) => toFloats(readFloats(view, doubles));
   if (/^u?int/.test(name) && isWhole)
     return (view, doubles) => ({ kind: "nearest", doubles: readWhole(view, doubles, name[0] === "u"), scale: 0 });
-  if (type === "INT96") return (view, doubles) => toTimes(readInt96(view, doubles), 1);
+  if (type === "INT96") return (view, doubles) => toTimes(readInt96(view, doubles, dialect.int96), 1);
   const unit = name === "date" ? DAY_MS : UNIT_MS[/^timestamp\[(\w+)/.exec(name)?.[1] ?? ""];
   if (unit) return (view, doubles) => toTimes(readWhole(view, doubles), unit);
   const scale = Number(/^decimal\(.*, (\d+)\)$/.exec(name)?.[1]);
@@ -60,11 +61,14 @@ function readInt64(view: DataView, doubles: Float64Array, isUnsigned: boolean): 
 }
 
 /** Milliseconds since 1970, from the nanoseconds of a day and its Julian number. */
-function readInt96(view: DataView, doubles: Float64Array): Float64Array {
+function readInt96(view: DataView, doubles: Float64Array, meaning: Int96Meaning | undefined): Float64Array {
   for (let slot = 0; slot < doubles.length; slot++) {
     const nanos = view.getInt32(slot * 12 + 4, true) * 2 ** 32 + view.getUint32(slot * 12, true);
     doubles[slot] = (view.getInt32(slot * 12 + 8, true) - 2_440_588) * DAY_MS + nanos / 1e6;
   }
+  if (meaning?.kind === "converted")
+    for (const [slot, millis] of doubles.entries())
+      doubles[slot] = millis + meaning.offsets.at(Math.floor(millis / 1_000)) * 1_000;
   return doubles;
 }
 

@@ -69,7 +69,7 @@ export function compileBatchCondition(
 const toVerdict = (truth: Truth): number => (truth === true ? YES : truth === false ? NO : ASK);
 
 function compilePrefilter(
-  { outline = {}, next }: ValueTest,
+  { outline = {}, next, field }: ValueTest,
   trims: boolean,
   decimal: DecimalMark | undefined,
 ): (values: Values, known: Uint8Array) => void {
@@ -77,18 +77,26 @@ function compilePrefilter(
   // Escapes and case can hide the literal, and so can a file's format of numbers.
   const finders = !outline.number && next && [next, findBytes("\\"), findBytes("%"), ...listFoldedFinders("ki")];
   return (values, known) => {
-    if (prefilterSpan(values, outline, known, decimal)) return;
+    if (prefilterSpan(values, outline, known, decimal, field.zoneGuess)) return;
     const { text } = values;
     if (text && equal) prefilterEqual(text, equal, trims, known);
     else if (text && finders) markSlots(text, finders, known.fill(NO), OPEN);
   };
 }
 
-function prefilterSpan(values: Values, outline: Outline, known: Uint8Array, decimal: DecimalMark | undefined): boolean {
+function prefilterSpan(
+  values: Values,
+  outline: Outline,
+  known: Uint8Array,
+  decimal: DecimalMark | undefined,
+  guess: Field["zoneGuess"],
+): boolean {
   for (const kind of ["number", "time"] as const) {
     const span = outline[kind];
     const estimates = span && estimateValues(values, kind, true, decimal);
     if (!estimates) continue;
+    const first = guess && kind === "time" ? estimates.doubles.findIndex(Number.isFinite) : -1;
+    if (first >= 0) guess?.note(values.value(first));
     const from = span.from - findMargin(kind, estimates.error, span.from);
     const to = span.to + findMargin(kind, estimates.error, span.to);
     markOutside(estimates.doubles, { ...span, from, to }, known);

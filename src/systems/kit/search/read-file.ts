@@ -150,8 +150,8 @@ export async function readRows(
   const toVisible = (row: (typeof rows)[number]) =>
     masked ? names.map((_, at) => (masked[at] ? null : row[at])) : row;
   // The list of odd rows grows with each page, so the last one reports it.
-  const remarks = listFileRemarks(table, fileName).filter(({ numbersIn }) =>
-    numbersIn === undefined ? end : !mask?.hides(numbersIn),
+  const remarks = listFileRemarks(table, fileName).filter(({ timesIn, numbersIn: column = timesIn }) =>
+    column === undefined ? end : !mask?.hides(column),
   );
   const contents = rows.map(
     (row): Content => ({
