@@ -15,6 +15,7 @@ import { type DecimalMark, findDecimalMark } from "../../core/values/number-form
 import { type Field, parseField, peekOneValue, readOneValue } from "../search/fields";
 import { compileQuery } from "../search/filter";
 import { addKeyNeeds } from "../search/key-needs";
+import { explainPart } from "../search/partial-values";
 import { joinHints } from "../search/remarks";
 import { listFieldUses } from "./field-uses";
 import { GroupKey, identifyGroup } from "./group-key";
@@ -114,7 +115,8 @@ export async function readValues(fields: readonly Field[], item: SearchedItem): 
   const values: Decoded[] = [];
   for (const field of fields) {
     const { value, unread } = peekOneValue(field, item) ?? (await readOneValue(field, item));
-    if (unread) return unread;
+    const unknown = unread ?? (item.isPart && (await explainPart(field, item)));
+    if (unknown) return unknown;
     values.push(value);
   }
   return values;

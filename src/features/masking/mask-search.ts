@@ -146,6 +146,7 @@ async function maskItem(item: SearchedItem, mask: Mask): Promise<SearchedItem> {
     isMasked: true,
     table: item.table,
     isEntry: item.isEntry,
+    isPart: item.isPart,
     key: parts.key.bytes,
     value: parts.value.bytes,
     shape: item.shape,

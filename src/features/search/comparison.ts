@@ -28,12 +28,12 @@ import { type FindWords, findUnescaped, writtenValue } from "./words";
 export type Comparison = (field: Field, operand: Operand, zone: TimeZone) => Condition;
 
 /** Holds if any value of the field passes the finder. For the whole key, the bytes of its name count too. */
-export function toCondition({ field, findIn, findInName, next, outline }: ValueFinder): Condition {
+export function toCondition({ field, findIn, findInName, next, outline, findsInside }: ValueFinder): Condition {
   const test = (value: Decoded): Truth => {
     const found = findIn(value);
     return typeof found === "string" || (found ?? false);
   };
-  const condition = anyValue(field, test, next, outline);
+  const condition = anyValue(field, test, next, outline, findsInside);
   if (!isWholeKey(field)) return condition;
   return {
     ...condition,
@@ -59,7 +59,8 @@ const contains: Comparison = (field, operand) => {
   const find = findAny(readings);
   const forms = compileTextForms(operand.text, false, (wanted) => findAny([wanted.toLowerCase()]));
   const next = readings.length === 1 ? forms.next : undefined;
-  return toCondition({ field, findIn: (value) => findInValue(value, find, forms), findInName: forms.inName, next });
+  const findIn = (value: Decoded) => findInValue(value, find, forms);
+  return toCondition({ field, findIn, findInName: forms.inName, next, findsInside: true });
 };
 
 /** A time and a counter: the ID of a stream entry, or a Timestamp of MongoDB. */

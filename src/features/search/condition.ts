@@ -2,6 +2,7 @@ import type { Candidates } from "../../core/contract/constraint";
 import type { SearchedItem, SearchLiteral, Undecided } from "../../core/contract/search";
 import type { Decoded } from "../../core/values/decoded";
 import type { Field, FieldValues } from "./fields";
+import { readTested } from "./partial-values";
 import { isSerialized } from "./serialized-scalar";
 
 /** Three-valued logic, as in SQL: `not` keeps an undecided result, and only a deciding operand overrides it. */
@@ -103,12 +104,13 @@ function combine(conditions: readonly Condition[], deciding: boolean): Condition
   };
 }
 
-/** Holds if any value of the field passes the test. */
+/** Holds if any value of the field passes the test. @param findsInside see `readTested` */
 export function anyValue(
   field: Field,
   test: (value: Decoded) => Truth,
   next?: SearchLiteral["next"],
   outline?: Outline,
+  findsInside?: boolean,
 ): Condition {
   const { part, inValue } = field;
   const decide = ({ values, unread }: FieldValues): Truth => {
@@ -124,7 +126,7 @@ export function anyValue(
     literal: next && part && { next, parts: [part] },
     fields: [field],
     form: { field, test, next, outline },
-    holds: async (item) => decide(await field.read(item)),
+    holds: async (item) => decide(await readTested(field, item, findsInside)),
     holdsFor(value) {
       const found = inValue?.read(value);
       // Whether such a text stands for its content depends on the item.

@@ -39,6 +39,8 @@ export interface ValueFinder {
   /** finds bytes that occur in every plain text that passes */
   readonly next?: SearchLiteral["next"];
   readonly outline?: Outline;
+  /** See `readTested`. */
+  readonly findsInside?: boolean;
 }
 
 const CONSTANTS: ReadonlyMap<string, boolean | null> = new Map([

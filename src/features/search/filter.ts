@@ -25,6 +25,7 @@ import { compileTextForms, type TextForms } from "./forms/text-forms";
 import { type KeyCondition, keyCondition, keyPatternCondition } from "./key-condition";
 import { addKeyNeeds } from "./key-needs";
 import { isInLayout, withoutLayout } from "./members";
+import { readTested } from "./partial-values";
 import { excludesPartition } from "./partitions";
 import { trackRemarks } from "./remarks";
 import { trackShadowedFields } from "./shadowed-fields";
@@ -154,7 +155,8 @@ function textPart(wanted: string, matchCase: boolean): Part {
 }
 
 /** Whether an item is a document or a typed row. It is not stored as text, so each shell prints it in its own way. */
-const hasTypedValues = (item: SearchedItem): boolean => !item.shape && !item.isPart && !item.classify?.("value");
+const hasTypedValues = (item: SearchedItem): boolean =>
+  !item.shape && (!item.isPart || item.binaryMembers !== undefined) && !item.classify?.("value");
 
 function shownTextPart(wanted: string, matchCase: boolean): Part {
   const { find, forms } = compileFinders(wanted, matchCase);
@@ -285,14 +287,15 @@ export function compileFieldCondition(
     findIn: (value) => findInValue(value, find, forms),
     findInName: forms.inName,
     next: forms.next,
+    findsInside: true,
   };
 }
 
-const fieldPart = ({ field, findIn, findInName, next }: ValueFinder): Part => ({
+const fieldPart = ({ field, findIn, findInName, next, findsInside }: ValueFinder): Part => ({
   field,
   literal: next && field.part && { next, parts: [field.part] },
   async matches(item) {
-    const { values, unread } = await field.read(item);
+    const { values, unread } = await readTested(field, item, findsInside);
     let undecided = unread;
     for (const value of values) {
       const result = findIn(value);

@@ -124,7 +124,9 @@ export class ContentSearch {
         this.part = undefined;
         this.gaps = values ? gaps : [];
         return;
-      } else if (result) this.undecidedInPart.push(gap(result.why, amount));
+      }
+      // The part's gaps already say why some of a value is missing.
+      else if (result && !(content.isPart && gaps.length)) this.undecidedInPart.push(gap(result.why, amount));
     }
     if (isEntry) this.entries = (this.entries ?? 0) + contents.length + (part.ruledOut ?? 0);
     if (gaps.length || this.undecidedInPart.length)

@@ -130,8 +130,10 @@ function toPart(reading: Reading, { bytes, language, omitted, hasEntries, source
     decode: (signal) => decodeDocument(written, members, signal),
   };
   if (!reading.mask && written.includes(`${INCOMPLETE_MARK}":`)) part.gaps.push(gap(UNDECODED_MEMBERS));
-  if (hasTruncatedMember(written)) part.gaps.push(gap(TRUNCATED));
-  return { ...part, contents: [document] };
+  const isTruncated = hasTruncatedMember(written);
+  if (isTruncated) part.gaps.push(gap(TRUNCATED));
+  // A mask would withhold all of a part, although it can tell the fields of this one.
+  return { ...part, contents: [(omitted || isTruncated) && !reading.mask ? { ...document, isPart: true } : document] };
 }
 
 export function rawContent(bytes: Uint8Array, source: ValueSource, decoder: ValueDecoder = UNDECODED): Content {
