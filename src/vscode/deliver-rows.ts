@@ -73,9 +73,10 @@ export const FROM_REPLICA = text("The data is from a replica, and may be stale."
 export function formatDone(
   done: Parameters<typeof localize>[0],
   guarded: number,
-  { coverage, fromReplica }: Pick<ExportedRows, "coverage" | "fromReplica">,
+  { coverage, fromReplica, notes: own = [] }: Pick<ExportedRows, "coverage" | "fromReplica" | "notes">,
 ): string {
   const notes = [
+    ...own,
     ...(fromReplica ? [FROM_REPLICA] : []),
     ...(coverage?.gaps.map(gapText) ?? []),
     ...(guarded ? [markedFields(guarded)] : []),

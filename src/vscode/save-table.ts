@@ -31,8 +31,10 @@ export async function saveTable(name: string, write: WriteTable): Promise<void> 
   });
   if (!done) return;
   const sentences: Text[] = [plural(done.rows, "Exported 1 row to {1}.", "Exported {0} rows to {1}.", path)];
+  const { notes = [] } = done;
+  sentences.push(...notes);
   if (done.fromReplica) sentences.push(FROM_REPLICA);
   if (done.guarded) sentences.push(markedFields(done.guarded));
   if (done.problem) sentences.unshift(text("The export may be incomplete or incorrect: {0}", done.problem));
-  await notify({ severity: done.problem ? "warning" : "info", lines: sentences });
+  await notify({ severity: done.problem || notes.length ? "warning" : "info", lines: sentences });
 }

@@ -1,4 +1,5 @@
 import type { Coverage } from "../../core/contract/coverage";
+import type { Text } from "../../core/text";
 import type { CsvTable } from "./csv";
 
 /** What copy and export write for the rows of a panel, as CSV or JSON. */
@@ -11,6 +12,8 @@ export interface ExportedRows extends CsvTable {
   readonly jsonLines?: () => string;
   /** of the data that the rows come from; its warning is shown after copy and export */
   readonly coverage?: Coverage;
+  /** What a reader must know about some of the rows. It is said after copy and export. */
+  readonly notes?: readonly Text[];
   /** true: the rows may be stale, which is also said after copy and export */
   readonly fromReplica?: boolean;
 }

@@ -1,19 +1,46 @@
 import { formatAddress } from "../../core/address";
 import type { SearchHit } from "../../core/contract/search";
+import { plural, text } from "../../core/text";
 import type { Decoded } from "../../core/values/decoded";
 import { decodedLine } from "../../core/values/decoded-json";
 import { tabulateFields } from "../../features/search/readable-fields";
 import { exportedMatch } from "../operations/export-hit";
 import { getParts } from "../search/hit-parts";
 import type { ExportedRows } from "./exported-rows";
+import { MarkCounts, type RowMark } from "./row-marks";
 
 const HEADER = ["address", "time", "key", "value", "headers", "found"] as const;
+
+/** The values are those of the API's `transaction`. */
+const MARKS: Readonly<Record<NonNullable<SearchHit["outcome"]>, RowMark>> = {
+  aborted: {
+    column: text("Transaction"),
+    value: "aborted",
+    describe: (rows) =>
+      plural(rows, "1 record was aborted, so consumers skip it.", "{0} records were aborted, so consumers skip them."),
+  },
+  unstable: {
+    column: text("Transaction"),
+    value: "open",
+    describe: (rows) =>
+      plural(
+        rows,
+        "1 record is held back by an open transaction.",
+        "{0} records are held back by an open transaction.",
+      ),
+  },
+};
+
+export const markHit = ({ outcome }: SearchHit): RowMark | undefined => outcome && MARKS[outcome];
 
 /** What was found, for programs: values as JSON with every digit, times by ISO 8601. */
 export function exportedHits(hits: readonly SearchHit[]): ExportedRows {
   const all = hits.map(exportHit);
+  const marks = new MarkCounts();
+  for (const { outcome } of hits) if (outcome) marks.add(MARKS[outcome]);
   return {
     header: HEADER,
+    notes: marks.describe("found"),
     lines: all.map((content) => HEADER.map((name) => written(content.get(name)))),
     jsonLines: () => all.map((content) => `${decodedLine(content, Number.POSITIVE_INFINITY)}\n`).join(""),
   };

@@ -10,6 +10,8 @@ export interface Exported {
   readonly guarded: number;
   /** why rows or values are missing */
   readonly problem?: Text;
+  /** See `ExportedRows.notes`. */
+  readonly notes?: readonly Text[];
   /** True: the rows may be stale. */
   readonly fromReplica?: boolean;
 }

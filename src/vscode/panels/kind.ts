@@ -5,6 +5,7 @@ import type { Decoded } from "../../core/values/decoded";
 import type { PanelId } from "../../features/features";
 import type { SubscribeOptions, Subscription } from "../../features/subscription";
 import type { ExportedRows } from "../../observer/exports/exported-rows";
+import type { RowMark } from "../../observer/exports/row-marks";
 import type { SortKey } from "../../webview/panel/lines";
 import type { Choices, Content, Frame } from "../../webview/panel/protocol/messages";
 import type { Query } from "../../webview/panel/protocol/search";
@@ -57,6 +58,8 @@ export interface TabKind<S> {
   details(snapshot: S, row: string, view: RowView): Details | undefined;
   /** The whole value of a cell whose text is cut or formatted. Undefined: the cell itself has it. */
   readCell?(snapshot: S, row: string, column: string): Promise<CellValue | undefined>;
+  /** What an icon says about a row, if an export must say it too. */
+  markRow?(snapshot: S, row: string): RowMark | undefined;
   /** All rows that match, for an export. Undefined if the table has them all, or they cannot be read again. */
   listMatches?(snapshot: S, view: RowView): Matches | undefined;
   /** the content of copy and export: these rows, in this order */
@@ -129,6 +132,7 @@ export interface Matches {
 
 export interface MatchedRow {
   readonly sortKeys?: readonly SortKey[];
+  readonly mark?: RowMark;
   readCell(column: string): Promise<CellValue | undefined> | CellValue | undefined;
 }
 

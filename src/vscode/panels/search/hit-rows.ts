@@ -260,6 +260,9 @@ export async function searchTable(
     if (outcome === "aborted") {
       const title = write.say(text("Part of an aborted transaction"));
       cells.offset = { text: offset, tone: "warning", title, icon: { name: "circle-slash", label: title } };
+    } else if (outcome) {
+      const title = write.say(text("held back by an open transaction"));
+      cells.offset = { text: offset, title, icon: { name: "info", label: title } };
     }
     return {
       id: hitId(hit),

@@ -7,6 +7,8 @@ import { compileFilter } from "../../../features/search/filter";
 import { hitId } from "../../../features/search/kept-hits";
 import { toReadableValue } from "../../../features/search/readable-fields";
 import { isDatabaseItem } from "../../../features/search/shadowed-fields";
+import { markHit } from "../../../observer/exports/hit-export";
+import type { RowMark } from "../../../observer/exports/row-marks";
 import type { Observer } from "../../../observer/observer";
 import { readParts } from "../../../observer/search/hit-parts";
 import { findHits, type HitSearch } from "../../../observer/transfer/export-items";
@@ -41,6 +43,11 @@ export async function readHitCell(
 ): Promise<CellValue | undefined> {
   const hit = findHit(hits, row);
   return hit && readValue(hit, column);
+}
+
+export function markHitRow({ hits }: PlacesSnapshot, row: string): RowMark | undefined {
+  const hit = findHit(hits, row);
+  return hit && markHit(hit);
 }
 
 async function readValue(hit: SearchHit, column: string): Promise<CellValue | undefined> {
@@ -121,7 +128,7 @@ export function listHitMatches(
             };
             const sorted = sort && (await readCell(sort.column));
             const first = sort ? [sorted && sortKey(buildFieldCell(sorted.value))] : [];
-            yield { readCell, sortKeys: [...first, at, hit.sequence] };
+            yield { readCell, sortKeys: [...first, at, hit.sequence], mark: markHit(hit) };
           }
     },
   };

@@ -40,7 +40,7 @@ export async function deliverTable(
   const name = fileName(`${fixed.prefix ?? ""} ${title}`);
   const offerShown = (columns: ShownColumns, matches: Matches, description: string): Choice[] =>
     FORMATS.map(([format, label]) => {
-      const table = new ShownExport(matches, columns, { format, locale: reader().locale });
+      const table = new ShownExport(matches, columns, { format, locale: reader().locale, say: localize });
       const run = () =>
         to === "copy" ? copyShown(table, fixed.fromReplica) : saveShown(table, `${name}.${format}`, fixed.fromReplica);
       return { label, description, run };
@@ -70,9 +70,9 @@ export async function deliverTable(
 
 async function copyShown(table: ShownExport, fromReplica: boolean | undefined): Promise<void> {
   const content = await table.toText();
-  const { rows, guarded, gaps } = table;
+  const { rows, guarded, gaps, notes } = table;
   const done = text("Copied {0}.", plural(rows, "1 row", "{0} rows"));
-  await copy(content, formatDone(done, guarded, { coverage: coverageOf(rows, ...gaps), fromReplica }));
+  await copy(content, formatDone(done, guarded, { coverage: coverageOf(rows, ...gaps), fromReplica, notes }));
 }
 
 const saveShown = (table: ShownExport, name: string, fromReplica: boolean | undefined): Promise<void> =>
@@ -82,6 +82,6 @@ const saveShown = (table: ShownExport, name: string, fromReplica: boolean | unde
       yield* table.format(path, signal, progress);
     }
     await writeWhole(path, format, () => table.lacksColumn, signal);
-    const { rows, guarded, gaps } = table;
-    return { rows, guarded, fromReplica, problem: coverageWarning(coverageOf(rows, ...gaps)) };
+    const { rows, guarded, gaps, notes } = table;
+    return { rows, guarded, fromReplica, notes, problem: coverageWarning(coverageOf(rows, ...gaps)) };
   });

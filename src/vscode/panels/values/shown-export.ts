@@ -2,11 +2,12 @@
 import type { Gap } from "../../../core/contract/coverage";
 import { gap } from "../../../core/coverage";
 import { TimeSlice } from "../../../core/deadline";
-import { plural } from "../../../core/text";
+import { inEnglish, plural, type Text } from "../../../core/text";
 import { Decimal, type Decoded } from "../../../core/values/decoded";
 import { csvLines, type Field } from "../../../observer/exports/csv";
 import type { TableFormat } from "../../../observer/exports/export-table";
 import { LineSorter } from "../../../observer/exports/line-sorter";
+import { MarkCounts } from "../../../observer/exports/row-marks";
 import { compareInColumn, createCollator, type SortKey } from "../../../webview/panel/lines";
 import { type Column, FIELD } from "../../../webview/panel/protocol/table";
 import type { ShownColumns } from "../../../webview/panel/shown-columns";
@@ -18,6 +19,13 @@ const BLOCK_LENGTH = 65_536;
 
 type Keys = readonly SortKey[];
 
+interface ExportOptions {
+  readonly format: TableFormat;
+  readonly locale: string;
+  /** Translates the heading of a column that the page lacks. */
+  readonly say?: (heading: Text) => string;
+}
+
 /** One export. Its counts and gaps are those of the last complete run of `format`. */
 export class ShownExport {
   rows = 0;
@@ -27,15 +35,23 @@ export class ShownExport {
   private cutValues = 0;
   /** True once a row had none of the fields, such as a malformed record. The page shows its whole value instead. */
   private needsValueColumn = false;
+  /** Set once a row had a mark. */
+  private markColumn: Column | undefined;
+  private marks = new MarkCounts();
   private header: readonly string[] = [];
 
   constructor(
     private readonly matches: Matches,
     private readonly shown: ShownColumns,
-    private readonly options: { readonly format: TableFormat; readonly locale: string },
+    private readonly options: ExportOptions,
   ) {}
 
-  /** True: a later row needed the column of the whole value, so `format` must run again. */
+  /** Counts the rows that have a mark. */
+  get notes(): readonly Text[] {
+    return this.marks.describe(this.header.at(-1) ?? "");
+  }
+
+  /** True: a later row needed the column of the whole value or of the marks, so `format` must run again. */
   get lacksColumn(): boolean {
     return this.header.length < this.columns.length;
   }
@@ -45,6 +61,7 @@ export class ShownExport {
     const { order } = this.matches;
     this.rows = this.guarded = this.cutValues = 0;
     this.gaps = [];
+    this.marks = new MarkCounts();
     this.header = nameColumns(this.columns);
     let block = this.options.format === "csv" ? this.formatLine(this.header) : "";
     const sorter = order?.length ? new LineSorter(createOrder(order, this.options.locale), path, signal) : undefined;
@@ -90,10 +107,11 @@ export class ShownExport {
 
   private get columns(): readonly Column[] {
     const { columns, valueColumn } = this.shown;
-    return valueColumn && this.needsValueColumn ? [...columns, valueColumn] : columns;
+    const added = [this.needsValueColumn ? valueColumn : undefined, this.markColumn];
+    return [...columns, ...added.filter((column) => column !== undefined)];
   }
 
-  private async readValues({ readCell }: MatchedRow): Promise<(Decoded | undefined)[]> {
+  private async readValues({ readCell, mark }: MatchedRow): Promise<(Decoded | undefined)[]> {
     const { columns, valueColumn } = this.shown;
     const cells = [];
     let hasField = false;
@@ -105,6 +123,11 @@ export class ShownExport {
     const whole = valueColumn && !hasField ? await readCell(valueColumn.id) : undefined;
     this.needsValueColumn ||= whole !== undefined && whole.value !== null;
     if (this.needsValueColumn) cells.push(whole);
+    if (mark) {
+      this.markColumn ??= { id: "mark", label: (this.options.say ?? inEnglish)(mark.column) };
+      this.marks.add(mark);
+      cells.push({ value: mark.value });
+    } else if (this.markColumn) cells.push(undefined);
     if (whole?.isPart || cells.some((cell) => cell?.isPart)) this.cutValues++;
     // A value that was not read is no null.
     return cells.map((cell) => (cell?.isPart && cell.value === null ? undefined : cell?.value));

@@ -47,7 +47,10 @@ export class ShownTable<S> {
     const listed: Matches = {
       read: (gaps) => {
         if (!isSelection) gaps.push(...(fixed.coverage?.gaps ?? []));
-        return rows.map((row) => ({ readCell: (column) => this.readCell(row, column) }));
+        return rows.map((row) => ({
+          readCell: (column) => this.readCell(row, column),
+          mark: kind.markRow?.(snapshot, row.id),
+        }));
       },
     };
     return {
