@@ -63,6 +63,7 @@ const searchChoices = compactObject({
   fields: strings,
   isCondition: lenient(v.boolean()),
   isStatement: lenient(v.boolean()),
+  isPattern: lenient(v.boolean()),
 });
 
 /** VS Code stores these across upgrades, so a new field must be optional. */
@@ -105,6 +106,7 @@ const message = v.variant("type", [
     query: compactObject({
       ...searchFields,
       statement: v.optional(string),
+      pattern: v.optional(string),
       from: lenient(position),
       to: lenient(position),
     }),

@@ -1,5 +1,6 @@
 import type { PanelModel } from "./model";
 import { ALL_TIME, EVERYTHING } from "./search/choices";
+import { withMeaning } from "./search/meaning";
 
 /** Does what “Refresh Now” does. Returns false for a live search and a profiler, which lack that button. */
 export function refreshPanel(model: PanelModel): boolean {
@@ -18,7 +19,6 @@ export function clearPanelFilter(model: PanelModel): boolean {
   const { text, key, partitions, conditions, from, to } = search;
   const isNarrowed = text || key || partitions || conditions.length || from.kind !== "open" || to.kind !== "open";
   if (model.state.frame?.filtering !== "search" || !isNarrowed) return isFiltered;
-  const { isCondition: _condition, isStatement: _statement, ...kept } = search;
-  model.search({ ...kept, ...ALL_TIME, text: "", key: "", partitions: "", conditions: [] });
+  model.search({ ...withMeaning(search, "text"), ...ALL_TIME, text: "", key: "", partitions: "", conditions: [] });
   return true;
 }

@@ -21,6 +21,15 @@ const assertMeaning = (typed: string, meaning: string) =>
   assert.deepEqual(listMeanings(typed), [meaning, meaning, meaning], typed);
 
 describe("what is typed into a search box", () => {
+  it("is a pattern if it has a wildcard, but only where keys are searched", () => {
+    const typed = ["cache:*", "user:?:cart", "cache:", "items[*].sku = A"];
+    assert.deepEqual(
+      typed.map((one) => guessMeaning(one, undefined, true)),
+      ["pattern", "pattern", "text", "condition"],
+    );
+    assert.equal(guessMeaning("cache:*", undefined), "text");
+  });
+
   it("is a condition if it compares fields", () => {
     for (const typed of [
       "total > 100",

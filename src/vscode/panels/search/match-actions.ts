@@ -1,15 +1,18 @@
 // The actions for the checked rows of a search, and for all of its matches.
 import { shownPath } from "../../../core/address";
-import type { Edit, EditSource } from "../../../core/contract/edit";
+import type { Edit } from "../../../core/contract/edit";
 import type { MatchLabels } from "../../../core/contract/match-edits";
 import type { SearchHit } from "../../../core/contract/search";
-import { count, text } from "../../../core/text";
+import { count, joinSentences, text } from "../../../core/text";
+import { compileFilter } from "../../../features/search/filter";
+import type { NameTest } from "../../../features/search/name-pattern";
 import type { Observer } from "../../../observer/observer";
 import { findSystem, labelPath } from "../../../systems/index";
+import { matchName } from "../../../systems/kit/search/items";
 import { fill } from "../../../webview/shared/text";
 import type { FrameParts } from "../kind";
 import type { TableWriter } from "../table-writer";
-import { editMatches } from "./edit-matches";
+import { editMatches, isByValue, type MatchEdits } from "./edit-matches";
 import type { PlacesSnapshot } from "./panel-search";
 import { hasMoreHits } from "./search-view";
 
@@ -47,6 +50,13 @@ export function listMatchActions(observer: Observer, snapshot: PlacesSnapshot | 
   });
 }
 
+/** Tells whether a key has the searched text in its name. Undefined unless keys were searched for a text. */
+export function compileNameMatch({ unit, wanted }: PlacesSnapshot): NameTest | undefined {
+  if (unit !== "keys" || !wanted?.text) return undefined;
+  const filter = compileFilter({ text: wanted.text, matchCase: wanted.matchCase });
+  return (name) => matchName(filter, name) !== undefined;
+}
+
 /** The menu always has the actions for all matches. They are also buttons once the user has searched for something. */
 export function buildMatchButtons(
   write: TableWriter,
@@ -61,14 +71,20 @@ export function buildMatchButtons(
   // Records of aborted and open transactions are listed, but not sent.
   const isCounted = !hasMoreHits(snapshot) && !snapshot.wanted?.live && !snapshot.hits.some(({ outcome }) => outcome);
   const hasButtons = snapshot.places.length === 1 && describeSearch(snapshot) !== "";
+  const matchesName = compileNameMatch(snapshot);
+  const again = text("Searches the whole range again, without a limit.");
+  const byName = text("Takes the keys that have the text in their name, and asks about the others.");
   return {
     allActions,
     selection: actions.map(({ id, one, several }) => ({ id, label: write.say(several), labelForOne: write.say(one) })),
-    toolbar: (hasButtons ? onAll : []).map(({ id, one, several, all, hits: { length } }) => ({
-      id,
-      label: isCounted ? fill(write.say(length === 1 ? one : several), write.say(count(length))) : write.say(all),
-      title: write.say(text("Searches the whole range again, without a limit.")),
-    })),
+    toolbar: (hasButtons ? onAll : []).map(({ id, one, several, all, hits }) => {
+      const taken = isCounted ? hits.filter(({ address }) => !isByValue(address, matchesName)).length : 0;
+      return {
+        id,
+        label: taken ? fill(write.say(taken === 1 ? one : several), write.say(count(taken))) : write.say(all),
+        title: write.say(matchesName ? joinSentences(byName, again) : again),
+      };
+    }),
   };
 }
 
@@ -78,7 +94,7 @@ export function openMatchEdits(
   snapshot: PlacesSnapshot,
   { edit, hits }: MatchAction,
   checked?: readonly SearchHit[],
-): EditSource | undefined {
+): MatchEdits | undefined {
   const place = snapshot.places[0]?.address;
   if (!place || !edit?.onMatches || !snapshot.selectMatches) return undefined;
   const { search, allowTrace } = snapshot.selectMatches(place);
@@ -89,6 +105,8 @@ export function openMatchEdits(
     place,
     test: search && { filter: search.filter, readsValues: snapshot.readsValues !== false },
     isKeyTable: snapshot.isKeyTable,
+    keys: search?.keys,
+    matchesName: compileNameMatch(snapshot),
     allowTrace,
     accepts: edit.onMatches.accepts,
     rows: (checked ?? hits).map(({ address }) => address),
@@ -100,7 +118,7 @@ export function openMatchEdits(
 }
 
 function describeSearch({ wanted }: PlacesSnapshot): string {
-  const { statement, text: words, key, conditions = [], count: counted } = wanted ?? {};
+  const { statement, pattern, text: words, key, conditions = [], count: counted } = wanted ?? {};
   const group = counted?.group && `${counted.by.join(", ")} = ${counted.group.label}`;
-  return [statement, words, key && `key = ${key}`, ...conditions, group].filter(Boolean).join(", ");
+  return [statement, pattern, words, key && `key = ${key}`, ...conditions, group].filter(Boolean).join(", ");
 }

@@ -1,6 +1,7 @@
 import type { SearchFilter, SearchQuery, SearchSink } from "../../../core/contract/search";
 import { Counter, type CountQuery } from "../../../features/count/counter";
 import { hiding } from "../../../features/search/hidden";
+import { type NameTest, narrowToNames } from "../../../features/search/name-pattern";
 import type { SearchSnapshot } from "../../../features/search/running-search";
 import { GroupLister } from "../../count/group-lister";
 import type { CountSnapshot } from "../../count/groups-view";
@@ -19,10 +20,12 @@ export class PanelCount {
     conditions: SearchQuery,
     private readonly rules: readonly string[],
     onListed: () => void,
+    private readonly names?: NameTest,
   ) {
     const counter = new Counter(query, conditions);
     this.counter = counter;
-    ({ filter: this.filter, hidden: this.hidden } = hiding(counter.filter, rules));
+    const filter = names ? narrowToNames(counter.filter, names, false) : counter.filter;
+    ({ filter: this.filter, hidden: this.hidden } = hiding(filter, rules));
     this.lister = new GroupLister(counter.groups, onListed);
   }
 
@@ -30,9 +33,11 @@ export class PanelCount {
   createSink(): SearchSink {
     const { counter, rules } = this;
     const { readsContents, paths, storedPaths, uses, addProjected } = counter;
+    // These count without the filter, which has to see each name.
+    const shortcuts = this.names ? {} : { uses, addProjected };
     // A rule may be about any part of the contents, even if only names are counted.
     return {
-      ...(rules.length ? { readsContents: true } : { readsContents, paths, storedPaths, uses, addProjected }),
+      ...(rules.length ? { readsContents: true } : { readsContents, paths, storedPaths, ...shortcuts }),
       prepare: (item) => counter.prepare(item),
     };
   }

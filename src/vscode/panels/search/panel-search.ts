@@ -20,6 +20,7 @@ import { compileFilter, compileQuery } from "../../../features/search/filter";
 import { hiding } from "../../../features/search/hidden";
 import { inOrder, MAX_HITS } from "../../../features/search/kept-hits";
 import { explainKeyTtl } from "../../../features/search/key-ttl-hint";
+import { narrowToNames } from "../../../features/search/name-pattern";
 import {
   RunningSearch,
   type RunningSearchParts,
@@ -75,7 +76,7 @@ export interface PlacesSnapshot {
   readonly searchAgain?: () => void;
 }
 
-/** The keys that a condition loads at once, so that the buttons for all matches can usually say how many there are. */
+/** The keys that a condition or a pattern loads at once, so that the buttons for all matches can usually say how many there are. */
 const COUNTED_KEYS = 1_000;
 
 interface SearchPlace {
@@ -160,7 +161,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
         previous !== undefined && conditionsText({ ...query, live: !query.live }) === conditionsText(previous);
       this.query = query;
       this.isFirstQuery = previous === undefined;
-      checkQueryLength(query.statement, query.text, query.key);
+      checkQueryLength(query.statement, query.pattern, query.text, query.key);
       // Each is checked alone, so that an error names its position in what the user typed.
       for (const condition of query.conditions) parseExpression(condition, query.timeZone);
       if (query.count && !query.count.group) this.showGroups(query, query.count);
@@ -186,7 +187,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   /** The first page of a table of keys, if it is larger than usual. */
   private get firstKeys(): number | undefined {
     if (this.loadsAll) return MAX_HITS;
-    return this.isKeyTable && this.query?.conditions.length ? COUNTED_KEYS : undefined;
+    return this.isKeyTable && (this.query?.conditions.length || this.query?.pattern) ? COUNTED_KEYS : undefined;
   }
 
   private get isKeyTable(): boolean {
@@ -204,8 +205,12 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
   private findRows(query: Query, before: readonly SearchPlace[], loaded: readonly SearchPlace[]): void {
     const { count } = query;
     const rules = this.rules();
+    const reading = buildPlan(query);
+    const { from, to, partitions, statement, keys } = reading;
+    const isFiltered = hasConditions(pickConditions(query)) || count !== undefined || rules.length > 0;
     const compile = () => {
-      const all = compileFilter(pickConditions(query));
+      const own = compileFilter(pickConditions(query));
+      const all = keys ? narrowToNames(own, keys, !isFiltered) : own;
       return hiding(count?.group ? narrowToGroup(all, count.by, count.group.id) : all, rules);
     };
     const { filter, hidden } = compile();
@@ -214,14 +219,12 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
     this.readAt = Date.now();
     const plan = {
       filter,
-      ...buildPlan(query),
+      ...reading,
       ...(this.isTable && { table: { sort: this.sort } }),
       ...(this.isKeyTable && { keyTable: { sharesScan: this.isFirstQuery } }),
     };
     this.range = plan;
-    const { from, to, partitions, statement } = plan;
-    const isNarrowed =
-      hasConditions(pickConditions(query)) || count || rules.length > 0 || from || to || partitions || statement;
+    const isNarrowed = isFiltered || from || to || partitions || statement || keys;
     this.readsValues =
       Boolean(query.text || count || rules.length) ||
       compileQuery(pickConditions(query)).fields.some(({ part }) => part !== "key");
@@ -229,7 +232,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       places: [place],
       // A filter counts what it hides, so the panel's own is not shared.
       search: isNarrowed
-        ? { filter: compile().filter, from, to, partitions, ...(statement && { statement }) }
+        ? { filter: compile().filter, from, to, partitions, ...(statement && { statement }), ...(keys && { keys }) }
         : undefined,
       allowTrace: this.traceAllowed.has(connectionKey(place)),
     });
@@ -242,11 +245,13 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
 
   private showGroups(query: Query, { by, measure }: CountChoices): void {
     if (!this.counted) {
-      const count = new PanelCount({ by, measure }, pickConditions(query), this.rules(), () => {
+      const reading = buildPlan(query);
+      const onListed = () => {
         if (this.shownCount) this.publish();
-      });
+      };
+      const count = new PanelCount({ by, measure }, pickConditions(query), this.rules(), onListed, reading.keys);
       const plan = {
-        ...buildPlan(query),
+        ...reading,
         filter: count.filter,
         order: "oldest",
         live: !!this.profiler && query.live,
@@ -468,7 +473,13 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       isSearching && count?.state !== "partial" ? undefined : this.filter?.explainAbsentFields?.(hits.length > 0);
     const withHits = places.filter((place) => place.hits.length).map(({ address }) => address);
     const isEmpty = !isSearching && !hits.length && !count?.listed?.total;
-    const wildcards = isEmpty && this.query ? explainWildcards(pickConditions(this.query)) : undefined;
+    const unit = findUnit(
+      this.sessions,
+      places.map(({ address }) => address),
+    );
+    // The wildcards in a text for keys have a hint of their own: see `findPatternHint`.
+    const conditions = this.query && { ...pickConditions(this.query), ...(unit === "keys" && { text: "" }) };
+    const wildcards = isEmpty && conditions ? explainWildcards(conditions) : undefined;
     const hasKeys = places.some(({ address }) => findUnit(this.sessions, [address]) === "keys");
     const ttl = isEmpty && hasKeys ? explainKeyTtl(this.query?.conditions.join(" ") ?? "") : undefined;
     const snapshot = {
@@ -476,10 +487,7 @@ export class PanelSearch implements PanelSubscription<PlacesSnapshot> {
       hits,
       ...(isTable && { isTable, sort: this.sort }),
       ...(this.isKeyTable && { isKeyTable: true }),
-      unit: findUnit(
-        this.sessions,
-        places.map(({ address }) => address),
-      ),
+      unit,
       order: this.query?.order,
       arrivals: this.arrivals,
       wanted: this.query,

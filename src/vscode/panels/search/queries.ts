@@ -6,6 +6,7 @@ import { Failure } from "../../../core/failure";
 import { halfWidth } from "../../../core/input/punctuation";
 import { parseTime, type TimeZone } from "../../../core/input/time";
 import { text } from "../../../core/text";
+import { compileNamePattern } from "../../../features/search/name-pattern";
 import type { SearchPlan } from "../../../features/search/running-search";
 import type { Position, Query } from "../../../webview/panel/protocol/search";
 import { FIELD, type Sort } from "../../../webview/panel/protocol/table";
@@ -40,6 +41,8 @@ export const pickConditions = ({ text: wanted, matchCase, conditions, key, timeZ
 /** Throws a `Failure` where the list of partitions cannot be read. */
 export function buildPlan({
   statement,
+  pattern,
+  matchCase,
   places,
   from,
   to,
@@ -55,6 +58,7 @@ export function buildPlan({
     live,
     asksFirst: places.length > 0,
     ...(statement && { statement }),
+    ...(pattern && { keys: compileNamePattern(pattern, matchCase) }),
     ...(from ? { from: parsePosition(from, timeZone) } : {}),
     ...(to ? { to: parsePosition(to, timeZone) } : {}),
     ...(only ? { partitions: only } : {}),

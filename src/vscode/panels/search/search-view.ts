@@ -12,6 +12,7 @@ import { buildGroupsView } from "../../count/groups-view";
 import { writeFailureLink, writeMappingLink } from "../failure-link";
 import type { TableWriter } from "../table-writer";
 import type { PlacesSnapshot } from "./panel-search";
+import { findPatternHint } from "./pattern-hint";
 import { getUnitWords } from "./units";
 
 /** hits whose fields are offered for columns and conditions */
@@ -89,11 +90,14 @@ export function exportCoverage({ hits, places, order }: PlacesSnapshot): Coverag
 
 /** What the panel shows around its rows: the progress in each place, and the histogram. */
 export async function searchView(
-  { places, hits, hidden, hint, order, unit, count: counted }: PlacesSnapshot,
+  snapshot: PlacesSnapshot,
   times: readonly number[],
   write: TableWriter,
   formatPath: (address: Address) => string,
 ): Promise<SearchView> {
+  const { places, hits, hidden, unit, order, count: counted } = snapshot;
+  const ofPattern = snapshot.hint ? undefined : findPatternHint(snapshot);
+  const hint = snapshot.hint ?? ofPattern?.text;
   const bytes = places.reduce((all, place) => all + place.bytes, 0);
   const seconds = Math.max(...places.map(({ spent }) => spent)) / 1_000;
   const isSearching = places.some(({ state }) => state === "searching");
@@ -128,6 +132,7 @@ export async function searchView(
       : {}),
     ...(facts.length > 0 && { plan: facts.map((fact) => write.say(fact)).join(" · ") }),
     ...(hint && { hint: write.say(hint) }),
+    ...(ofPattern && { hintLink: { ...ofPattern.link, label: write.say(ofPattern.link.label) } }),
     fields: await listSeenFields(hits),
     times: histogram(
       times,

@@ -14,6 +14,7 @@ import type { Observer } from "../../../observer/observer";
 import { labelPath } from "../../../systems/index";
 import type { SearchChoices } from "../../../webview/panel/protocol/search";
 import { EVERYTHING } from "../../../webview/panel/search/choices";
+import { getMeaning, withMeaning } from "../../../webview/panel/search/meaning";
 import type { Target } from "../../command-kit/command";
 import { copyValueAt } from "../../command-kit/copy-value";
 import type { WantedText } from "../../command-kit/find-everywhere";
@@ -30,23 +31,25 @@ import { addPanel } from "../feature";
 import type { FrameParts, InitialChoices, PanelKind } from "../kind";
 import { keptSearch } from "../messages";
 import type { Panels } from "../panels";
-import { findSearchOffer, isOnlyPlace, isTransient } from "../place-offer";
+import { findSearchOffer, findUnit, isOnlyPlace, isTransient } from "../place-offer";
 import { TableWriter } from "../table-writer";
 import { compare } from "./compare";
 import { runFindEverywhere } from "./find-everywhere";
 import { hitDetails } from "./hit-details";
 import { getChosenFields } from "./hit-fields";
 import { PUBLISH, searchFrame, searchTable } from "./hit-rows";
-import { listHitMatches, readHitCell } from "./hit-values";
+import { listHitMatches, markHitRow, readHitCell } from "./hit-values";
 import { jobCommands } from "./job-commands";
-import { buildMatchButtons, listMatchActions, openMatchEdits, toIdForAll } from "./match-actions";
+import { buildMatchButtons, compileNameMatch, listMatchActions, openMatchEdits, toIdForAll } from "./match-actions";
 import { openMatch } from "./open-match";
 import { createPageHost } from "./page/page-host";
 import { FIRST_TAB, type PageSnapshot } from "./page/page-search";
 import { withPages } from "./page/with-pages";
 import { PanelSearch, type PlacesSnapshot } from "./panel-search";
+import { OPEN_PREFIX, SWITCH_PATTERN } from "./pattern-hint";
 import { choosePlaces } from "./places";
 import { confirmProfiler, findProfiler, withProfilers } from "./profiler";
+import { runOnNameMatches } from "./run-match-edit";
 import { buildSearchHeading, CHOOSE_PLACES } from "./search-heading";
 import { exportCoverage } from "./search-view";
 import { editAndResend, sendAgain, sendMatches } from "./send";
@@ -60,11 +63,10 @@ export type OpenSearch = (address: Address, wanted?: string) => void;
 export function activateSearch(context: FeatureContext, lag: LagService) {
   const { services } = context;
   const noConnection = text("No profile has a connection that can be searched yet.");
-  const kind = searchPanel(
-    context,
-    (address, failure) => void notify(address, failure).catch(context.report),
+  const kind = searchPanel(context, (address, failure) => void notify(address, failure).catch(context.report), {
     askScope,
-  );
+    followHint,
+  });
   const pageHost = createPageHost(context, lag, (address, range) => show(address, { ...EVERYTHING, ...range }));
   const panels: Panels<PageSnapshot> = addPanel(context, feature, {
     kind: withPages(
@@ -92,20 +94,18 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
     if (places) show(address, { ...search, places: places.map(formatAddress) });
   }
 
+  function followHint(action: string, row: string, address: Address): void {
+    const prefix = action === OPEN_PREFIX ? parseAddress(row) : undefined;
+    const search = panels.chosenAt(address)?.search;
+    if (prefix) show(prefix, EVERYTHING);
+    else if (search) show(address, withMeaning(search, search.isPattern ? "text" : "pattern"));
+  }
+
   /** The conditions and columns of the open panel at an address, without its range and places. */
   function keptConditions(address: Address): SearchChoices {
-    const { text, isCondition, isStatement, matchCase, conditions, key, fields } =
-      panels.chosenAt(address)?.search ?? EVERYTHING;
-    return {
-      ...EVERYTHING,
-      text,
-      matchCase,
-      conditions,
-      key,
-      fields,
-      ...(isCondition && { isCondition }),
-      ...(isStatement && { isStatement }),
-    };
+    const search = panels.chosenAt(address)?.search ?? EVERYTHING;
+    const { text, matchCase, conditions, key, fields } = search;
+    return withMeaning({ ...EVERYTHING, text, matchCase, conditions, key, fields }, getMeaning(search));
   }
 
   function initialChoices(address: Address, wanted?: string): InitialChoices {
@@ -153,10 +153,16 @@ export function activateSearch(context: FeatureContext, lag: LagService) {
   return { open, show, active, restore };
 }
 
+/** The actions that show another search. */
+interface Navigation {
+  askScope(address: Address): Promise<void>;
+  followHint(action: string, row: string, address: Address): void;
+}
+
 function searchPanel(
   context: FeatureContext,
   notify: (address: Address, failure?: Failure) => void,
-  askScope: (address: Address) => Promise<void>,
+  { askScope, followHint }: Navigation,
 ): PanelKind<PlacesSnapshot> {
   const { services, reveal } = context;
   const mayEdit = () => services.observer.connections().some(({ profile }) => profile.access === "edit");
@@ -191,6 +197,7 @@ function searchPanel(
       return hit && hitDetails(hit, reader, formatPath, snapshot.wanted);
     },
     readCell: readHitCell,
+    markRow: markHitRow,
     listMatches: (snapshot, view) => listHitMatches(services.observer, snapshot, view, formatPath),
     exported: (snapshot, ids) => ({
       ...(snapshot.count
@@ -200,6 +207,7 @@ function searchPanel(
     }),
     async act(action, id, address, snapshot) {
       if (action === CHOOSE_PLACES) return askScope(address);
+      if (action === OPEN_PREFIX || action === SWITCH_PATTERN) return followHint(action, id, address);
       if (!id && snapshot) return actOnMatches(action, [], snapshot);
       const hit = snapshot && find(snapshot, id);
       if (!hit) return;
@@ -228,7 +236,9 @@ function searchPanel(
     if (!action.edit) return sendMatches(context, snapshot, checked);
     const [place] = snapshot.places;
     const source = openMatchEdits(observer, snapshot, action, checked);
-    if (place && source) await context.editor.run(action.edit, [place.address], {}, source);
+    if (!place || !source) return;
+    if (!checked && compileNameMatch(snapshot)) await runOnNameMatches(context, action.edit, place.address, source);
+    else await context.editor.run(action.edit, [place.address], {}, source);
   }
 
   function offerAt(place: Address) {
@@ -240,8 +250,11 @@ function searchPanel(
     return isOnlyPlace(address, search) ? offerAt(address)?.titleAt?.(address, search.live) : undefined;
   }
 
-  function controlsFor(places: readonly Address[]): Pick<FrameParts, "withoutRange" | "withoutLive" | "withoutCount"> {
+  function controlsFor(
+    places: readonly Address[],
+  ): Pick<FrameParts, "takesPatterns" | "withoutRange" | "withoutLive" | "withoutCount"> {
     return {
+      takesPatterns: findUnit(services.observer, places) === "keys",
       withoutRange: !places.some((place) => offerAt(place)?.hasTimes || offerAt(place)?.hasEntries?.(place)),
       withoutLive: !places.some((place) => offerAt(place)?.follows?.(place)),
       withoutCount: places.some((place) => isTransient(services.observer, place)),

@@ -16,6 +16,7 @@ import { formatPlace } from "../../transfer/questions";
 import { canExport } from "../../transfer/transfer-rows";
 import { type TransferHost, Transfers } from "../../transfer/transfers";
 import { isTransient } from "../place-offer";
+import { compileNameMatch } from "./match-actions";
 import type { PlacesSnapshot } from "./panel-search";
 
 const ACTIONS = {
@@ -51,9 +52,10 @@ interface ShownRows {
 export async function transferMatches(
   host: TransferHost,
   action: keyof typeof ACTIONS,
-  { places, selectMatches }: PlacesSnapshot,
+  snapshot: PlacesSnapshot,
   { listed, open }: ShownRows,
 ): Promise<void> {
+  const { places, selectMatches } = snapshot;
   const { observer } = host.services;
   const title = localize(ACTIONS[action].title).replace(/…$/, "");
   const items = places
@@ -66,13 +68,17 @@ export async function transferMatches(
     }));
   const place = places.length > 1 ? await pickOne(items, { title, placeHolder: l10n.t("Select a place") }) : items[0];
   if (!place || !selectMatches) return;
-  const selection = await askMatches(title, selectMatches(place.address), chosenBy(listed, place.hits, hitId), open);
+  const all = selectMatches(place.address);
+  // A copy writes, so it first offers the keys that an edit would take.
+  const keys = action === "copyTo" ? compileNameMatch(snapshot) : undefined;
+  const byName = keys && all.search && { ...all, search: { ...all.search, keys } };
+  const selection = await askMatches(title, { all, byName }, chosenBy(listed, place.hits, hitId), open);
   if (selection) await new Transfers(host, observer.connection(place.address)?.system ?? "")[action](selection);
 }
 
 async function askMatches(
   title: string,
-  all: Selection,
+  { all, byName }: { readonly all: Selection; readonly byName?: Selection },
   listed: readonly SearchHit[],
   open?: string,
 ): Promise<Selection | undefined> {
@@ -80,12 +86,19 @@ async function askMatches(
     label: l10n.t("All Matches"),
     detail: l10n.t("Searches the whole range again, without a limit."),
   };
+  const named = {
+    label: l10n.t("All Matches by Name"),
+    detail: l10n.t("Leaves out the keys that have the text only in their value."),
+  };
   const loaded = {
     label: l10n.t("Listed Matches"),
     description: localize(plural(listed.length, "1 match", "{0} matches")),
   };
   const some = { label: l10n.t("Select Matches…") };
-  const chosen = await pickOne(listed.length ? [everything, loaded, some] : [everything], { title });
+  const chosen = await pickOne([...(byName ? [named] : []), everything, ...(listed.length ? [loaded, some] : [])], {
+    title,
+  });
+  if (chosen === named) return byName;
   if (chosen === everything) return all;
   const hits = chosen && (chosen === some ? await pickHits(title, listed, open) : listed);
   return hits?.length ? { ...all, search: undefined, hits: toPages(hits) } : undefined;

@@ -103,6 +103,8 @@ export interface Frame {
   readonly filtering?: Filtering;
   /** Present if the search box also takes queries. `start` is the pattern by which they begin, in any case. */
   readonly language?: { readonly name: string; readonly start: string; readonly example: string };
+  /** True: only keys are searched, so the search box takes `*` and `?` as wildcards for their names. */
+  readonly takesPatterns?: boolean;
   /** true: nothing that is searched has a time */
   readonly withoutRange?: boolean;
   /** true: nothing that is searched can be followed */

@@ -14,6 +14,8 @@ export interface SearchChoices {
   readonly isCondition?: boolean;
   /** True: `text` is a query in the language of the database. */
   readonly isStatement?: boolean;
+  /** True: `text` is a pattern for the names of keys. Without it, `*` and `?` stand for themselves. */
+  readonly isPattern?: boolean;
   readonly matchCase: boolean;
   /** expressions such as `value.amount > 100`; all have to hold */
   readonly conditions: readonly string[];
@@ -44,8 +46,10 @@ export type Bound =
   /** what a consumer group has read */
   | { readonly kind: "group"; readonly group: string };
 
-export interface Query extends Omit<SearchChoices, "from" | "to" | "fields" | "isCondition" | "isStatement"> {
+export interface Query
+  extends Omit<SearchChoices, "from" | "to" | "fields" | "isCondition" | "isStatement" | "isPattern"> {
   readonly statement?: string;
+  readonly pattern?: string;
   readonly from?: Position;
   readonly to?: Position;
   /** of typed times; the host adds the zone in which it writes the rows */
@@ -68,6 +72,7 @@ export interface SearchView {
   readonly hidden?: string;
   /** names a field of the conditions that no item has, or a range that is ignored */
   readonly hint?: string;
+  readonly hintLink?: Sentence["link"];
   /** Why rows lack their values, which `SHOW_VALUES` reads. */
   readonly unreadValues?: string;
   /** A condition that fits the rows, for the empty search box. */

@@ -21,14 +21,16 @@ export const EVERYTHING: SearchChoices = {
 
 /** What to search for now. @param utc whether times are those of UTC, and not the reader's own */
 export function buildQuery(
-  { fields: _, isCondition, isStatement, from, to, ...rest }: SearchChoices,
+  { fields: _, isCondition, isStatement, isPattern, from, to, ...rest }: SearchChoices,
   utc: boolean,
   now = Date.now(),
 ): Query {
   const [first, last] = [from, to].map((bound) => resolvePosition(bound, utc, now));
   const meaning = isStatement
     ? { statement: rest.text }
-    : isCondition && { conditions: [...rest.conditions, rest.text] };
+    : isPattern
+      ? { pattern: rest.text }
+      : isCondition && { conditions: [...rest.conditions, rest.text] };
   const typed = meaning && rest.text.trim() ? { text: "", ...meaning } : {};
   return { ...rest, ...typed, ...(first ? { from: first } : {}), ...(last ? { to: last } : {}) };
 }

@@ -3,9 +3,16 @@ import type { SearchChoices } from "../protocol/search";
 
 /** Finds the searched text, with any spaces around JSON's punctuation, as the search does; undefined if there is none. */
 export function compileHighlight(
-  wanted: Pick<SearchChoices, "text" | "matchCase" | "isCondition" | "isStatement"> | undefined,
+  wanted: Pick<SearchChoices, "text" | "matchCase" | "isCondition" | "isStatement" | "isPattern"> | undefined,
 ): RegExp | undefined {
-  if (!wanted || wanted.isCondition || wanted.isStatement || wanted.text.length > MAX_COMPILED_LENGTH) return undefined;
+  if (
+    !wanted ||
+    wanted.isCondition ||
+    wanted.isStatement ||
+    wanted.isPattern ||
+    wanted.text.length > MAX_COMPILED_LENGTH
+  )
+    return undefined;
   const parts = wanted.text.split(/([{}[\]:,])/).flatMap((part) => part.trim() || []);
   const source = parts.map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")).join("\\s*");
   return source ? new RegExp(source, wanted.matchCase ? "" : "i") : undefined;

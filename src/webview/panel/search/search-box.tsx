@@ -6,8 +6,8 @@ import type { SearchChoices } from "../protocol/search";
 import { EVERYTHING } from "./choices";
 import { getMeaning, guessMeaning, joinLines, withMeaning } from "./meaning";
 
-/** The one box for a text, a condition or a query. It shows which of them it understands, and Enter begins the search. */
-export function SearchBox({ model, state, frame: { words, profiler, language } }: PanelProps) {
+/** The one box for a text, a pattern, a condition or a query. It shows which of them it understands, and Enter begins the search. */
+export function SearchBox({ model, state, frame: { words, profiler, language, takesPatterns } }: PanelProps) {
   const { search = EVERYTHING } = state.choices;
   const [typed, setTyped] = useState(model.typed);
   // `useEffect` would run after the next paint, and erase what was typed by then.
@@ -24,9 +24,9 @@ export function SearchBox({ model, state, frame: { words, profiler, language } }
     return () => window.removeEventListener("focus", focusBox);
   }, []);
   // The searched text keeps its meaning, which the user may have switched, or an earlier release has stored.
-  const guessed = guessMeaning(typed, language);
+  const guessed = guessMeaning(typed, language, takesPatterns);
   const meaning = typed === search.text ? getMeaning(search) : guessed;
-  const other = meaning !== "text" ? "text" : guessed === "statement" ? guessed : "condition";
+  const other = meaning !== "text" ? "text" : guessed === "text" ? "condition" : guessed;
   const type = (text: string) => {
     model.typed = text;
     setTyped(text);
@@ -48,9 +48,16 @@ export function SearchBox({ model, state, frame: { words, profiler, language } }
     input.setRangeText(line, input.selectionStart ?? 0, input.selectionEnd ?? 0, "end");
     type(input.value);
   };
+  const switchTo = {
+    text: words.switchToText,
+    condition: words.switchToCondition,
+    statement: words.switchToStatement,
+    pattern: words.switchToPattern,
+  };
   const mode = {
-    text: { label: words.plainText, title: other === "statement" ? words.switchToStatement : words.switchToCondition },
-    condition: { label: words.condition, title: words.switchToText },
+    text: { label: words.plainText, title: switchTo[other] },
+    pattern: { label: words.pattern, title: words.switchFromPattern },
+    condition: { label: words.condition, title: switchTo.text },
     statement: { label: language?.name ?? words.statement, title: words.switchFromStatement },
   }[meaning];
   return (

@@ -16,7 +16,7 @@ interface ProgressProps {
 /** Below the toolbar. The caveats of several places arrive one by one and would move the rows, so `SearchNotes` has them. */
 export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { readonly listsPlaces: boolean }) {
   const { words } = usePanel();
-  const { places = [], hidden, hint, plan, unreadValues } = search ?? {};
+  const { places = [], hidden, hint, hintLink, plan, unreadValues } = search ?? {};
   const only = places.length === 1 ? places[0] : undefined;
   return (
     <>
@@ -52,6 +52,9 @@ export function SearchCaveats({ model, search, listsPlaces }: ProgressProps & { 
         <p key={line} class="search-state" role="status">
           <Icon name="info" />
           {line}
+          {line === hint ? (
+            <TrailingLink link={hintLink} onAction={(action, row) => model.post({ type: "action", action, row })} />
+          ) : null}
         </p>
       ))}
     </>

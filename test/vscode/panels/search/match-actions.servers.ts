@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import type { Redis } from "ioredis";
 import { redisCli } from "../../../../dev/servers/redis";
-import { type Address, child, root } from "../../../../src/core/address";
+import { type Address, child, formatAddress, root } from "../../../../src/core/address";
 import type { Answers, EditPlan } from "../../../../src/core/contract/edit";
 import type { SearchFilter } from "../../../../src/core/contract/search";
 import { isFailure } from "../../../../src/core/failure";
@@ -12,12 +12,14 @@ import { compileFilter } from "../../../../src/features/search/filter";
 import type { Observer } from "../../../../src/observer/observer";
 import { createPlainObserver } from "../../../../src/observer/plain-host";
 import { namespaceAt } from "../../../../src/systems/kit/names/name-address";
+import type { MatchEdits } from "../../../../src/vscode/panels/search/edit-matches";
 import {
   buildMatchButtons,
   listMatchActions,
   openMatchEdits,
 } from "../../../../src/vscode/panels/search/match-actions";
 import { PanelSearch } from "../../../../src/vscode/panels/search/panel-search";
+import { findPatternHint } from "../../../../src/vscode/panels/search/pattern-hint";
 import { TableWriter } from "../../../../src/vscode/panels/table-writer";
 import { searchLastingKeys } from "../../../../src/vscode/panels/usage/lasting-keys";
 import type { SearchChoices } from "../../../../src/webview/panel/protocol/search";
@@ -64,17 +66,25 @@ describe("the edits of a search's Redis keys", () => {
   });
 
   const getSnapshot = () => panel?.state.snapshot ?? assert.fail(panel?.state.failure);
-  async function search(choices: Partial<SearchChoices>, place: Address = DB): Promise<void> {
+  async function search(choices: Partial<SearchChoices>, place: Address = DB, rules: string[] = []): Promise<void> {
     panel?.dispose();
-    panel = new PanelSearch(observer, place, () => [], { intervalMs: 0, listener() {} });
+    panel = new PanelSearch(observer, place, () => rules, { intervalMs: 0, listener() {} });
     panel.search(buildQuery({ ...EVERYTHING, ...choices }, true));
     await eventually(async () => assert.notEqual(getSnapshot().places[0]?.state, "searching"));
     assert.ifError(panel.state.failure);
   }
-  function plan(id: string, answers: Answers = {}, checked?: readonly string[]): Promise<EditPlan> {
+  function openEdits(id: string, checked?: readonly string[]): MatchEdits {
     const action = listMatchActions(observer, getSnapshot()).find((one) => one.id === id) ?? assert.fail(id);
     const hits = checked && action.hits.filter(({ item }) => checked.includes(item.text("key") ?? ""));
-    return (openMatchEdits(observer, getSnapshot(), action, hits) ?? assert.fail()).plan(id, [], answers, NEVER);
+    return openMatchEdits(observer, getSnapshot(), action, hits) ?? assert.fail();
+  }
+  const plan = (id: string, answers: Answers = {}, checked?: readonly string[]): Promise<EditPlan> =>
+    openEdits(id, checked).plan(id, [], answers, NEVER);
+  /** The plan after “Include…”. */
+  async function planWithValues(id: string): Promise<EditPlan> {
+    const edits = openEdits(id);
+    await edits.plan(id, [], {}, NEVER).catch((error: unknown) => assert.ok(isFailure(error)));
+    return edits.leftOut?.include?.(NEVER) ?? assert.fail();
   }
   const apply = async (edit: EditPlan) => told(await edit.apply(() => {}, NEVER));
   const getButtons = () => buildMatchButtons(new TableWriter(english()), observer, getSnapshot());
@@ -168,10 +178,140 @@ describe("the edits of a search's Redis keys", () => {
     await client.mset("a", "stale", "b", "fresh", "stale".repeat(2_000), "1");
     await redisCli(server, ["-n", "1", "MSET", "a", "fresh", "b", "stale"]);
     await search({ text: "stale" }, TOP);
-    const edit = await plan("delete");
+    const edit = await planWithValues("delete");
     assert.match(planned(edit), /^Delete 2 keys.*truncated.*several databases: db0, db1/s);
     await apply(edit);
     assert.deepEqual([await listKeys(0), await listKeys(1)], [["b", "stale".repeat(2_000)], ["a"]]);
+  });
+
+  it("deletes the keys that match by name in their own databases", async () => {
+    await client.mset("old:a", "1", "both:old:", "1");
+    await redisCli(server, ["-n", "1", "MSET", "old:b", "1", "both:old:", "1", "new", "1"]);
+    await search({ text: "old:" }, TOP);
+    assert.match(await apply(await plan("delete")), /^4 of 4 keys were deleted\.$/);
+    assert.deepEqual([await listKeys(0), await listKeys(1)], [[], ["new"]]);
+  });
+
+  describe("beside keys that mention the text", () => {
+    const MENTIONING = ["app:settings", "queue:mail"];
+    const getLabel = () => getButtons().toolbar?.at(-1)?.label;
+    const listHits = () => getSnapshot().hits.map(({ item }) => item.text("key"));
+    async function fillCache(length: number): Promise<void> {
+      // The first one matches both by its name and by its value.
+      await client.mset(Array.from({ length }, (_, at) => [`cache:page:${at}`, at ? "html" : "cache:"]).flat());
+      await client.multi().hset("app:settings", "prefix", "cache:").rpush("queue:mail", "purge cache:page:7").exec();
+    }
+
+    it("deletes only the matches by name, and names the others although they are not loaded", async () => {
+      await fillCache(1_000);
+      await search({ text: "cache:" });
+      assert.ok(!listHits().includes("app:settings"));
+      const edit = await plan("delete");
+      assert.match(
+        planned(edit),
+        /^Delete 1,000 keys\?.*2 keys match only by their value, and are left out: app:settings, queue:mail\./s,
+      );
+      await apply(edit);
+      assert.deepEqual(await listKeys(), MENTIONING);
+    });
+
+    it("counts only those on its buttons, and gives only them a time to live, also with a condition", async () => {
+      await fillCache(30);
+      for (const more of [{}, LASTING]) {
+        await search({ text: "cache:", ...more });
+        assert.deepEqual([listHits().length, getLabel()], [32, "Delete 30 Keys…"]);
+      }
+      await apply(await plan("setTtl", { ttl: "1h" }));
+      assert.match(await client.info("keyspace"), /keys=32,expires=30/);
+      assert.deepEqual(await Promise.all(MENTIONING.map((key) => client.ttl(key))), [-1, -1]);
+    });
+
+    it("includes the others on request, if they still match at the write", async () => {
+      await fillCache(30);
+      await search({ text: "cache:" });
+      const edit = await planWithValues("delete");
+      assert.match(
+        planned(edit),
+        /^Delete 32 keys\?.*includes 2 keys that match only by their value: app:settings, q/s,
+      );
+      await client.hset("app:settings", "prefix", "other:");
+      await apply(edit);
+      assert.deepEqual(await listKeys(), ["app:settings"]);
+    });
+
+    it("plans nothing by itself if no name matches", async () => {
+      await fillCache(3);
+      await search({ text: "purge" });
+      assert.equal(getLabel(), "Delete All Matches…");
+      await assert.rejects(plan("delete"), /No key has the text in its name.*queue:mail/s);
+    });
+
+    it("takes checked keys and the matches of a condition, however they match", async () => {
+      await fillCache(2);
+      await search({ text: "cache:" });
+      const edit = await plan("delete", {}, ["cache:page:1", "queue:mail"]);
+      assert.match(planned(edit), /This includes 1 key that matches only by its value: queue:mail\./);
+      await apply(edit);
+      await search({ conditions: ['value contains "cache:"'] });
+      await apply(await plan("delete"));
+      assert.deepEqual(await listKeys(), []);
+    });
+
+    for (const [name, place] of Object.entries({ database: DB, connection: TOP }))
+      it(`matches a pattern against the names in a ${name}, without needing a value`, async () => {
+        await fillCache(12);
+        await client.mset("CACHE:page:1", "1", "old:cache:page:1", "1", "note", "cache:page:?");
+        await client.call("ACL", "SETUSER", "plain", "reset", "on", ">k7-matches", "~*", "+@all", "-client");
+        await connect({ user: "plain", password: PASSWORD, allowTrace: false });
+        await search({ text: "cache:page:?", isPattern: true }, place);
+        assert.equal(getLabel(), "Delete 11 Keys…");
+        await search({ text: "cache:page:?", isPattern: true, matchCase: true }, place);
+        const edit = await plan("delete");
+        assert.doesNotMatch(planned(edit), /incomplete|value, and/);
+        await apply(edit);
+        const kept = ["CACHE:page:1", "cache:page:10", "cache:page:11", "note", "old:cache:page:1", ...MENTIONING];
+        assert.deepEqual(await listKeys(), kept.sort());
+      });
+
+    it("narrows a pattern by conditions and by the rules that hide keys, also in a count", async () => {
+      await fillCache(4);
+      const pattern = { text: "cache:*", isPattern: true };
+      await search({ ...pattern, count: { by: ["key.type"], onlyDuplicates: false } });
+      await eventually(async () => assert.deepEqual(getSnapshot().count?.listed?.total, 4));
+      await search({ ...pattern, conditions: ["value contains cache"] });
+      assert.deepEqual(listHits(), ["cache:page:0"]);
+      await search(pattern, DB, ['key = "cache:page:2"']);
+      await apply(await plan("delete"));
+      assert.deepEqual(await listKeys(), ["app:settings", "cache:page:2", "queue:mail"]);
+    });
+
+    it("leads from a pattern to its prefix, and between a pattern and its literal text", async () => {
+      await fillCache(2);
+      await client.set("cron", "*/5 * * * *");
+      const getLink = () => findPatternHint(getSnapshot())?.link;
+      const prefix = namespaceAt(DB, "cache:");
+      await search({ text: "cache:*", isPattern: true });
+      assert.equal(getLink()?.row, formatAddress(prefix));
+      await search({ text: "cache:*", isPattern: true }, prefix);
+      assert.equal(getLink(), undefined);
+      await search({ text: "cache:*" });
+      assert.deepEqual([getSnapshot().hint, say(getLink()?.label)], [undefined, "Match Key Names"]);
+      await search({ text: "*/5", isPattern: true });
+      assert.equal(say(getLink()?.label), "Search as Text");
+      await search({ text: "*/5" });
+      assert.deepEqual(listHits(), ["cron"]);
+    });
+  });
+
+  it("spares a value that is too large to show that it lacks a text, in the search and at the write", async () => {
+    const [huge, long] = [`keep ${"x".repeat(17_000_000)}`, `${"x".repeat(200_000)} keep`];
+    await client.multi().mset("huge", huge, "grown", "old", "plain", "old").hset("hash", "body", long).exec();
+    await search({ conditions: ["not value contains keep"] });
+    const edit = await plan("delete");
+    assert.match(planned(edit), /^Delete 2 keys\?.*The search is incomplete/s);
+    await client.set("grown", huge);
+    assert.match(await apply(edit), /Not changed: grown\..*larger than 16/s);
+    assert.deepEqual(await listKeys(), ["grown", "hash", "huge"]);
   });
 
   it("says that a search is incomplete, and reads no values that the user has not agreed to", async () => {
