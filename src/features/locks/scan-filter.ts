@@ -1,14 +1,19 @@
 import { encodeUtf8 } from "../../core/bytes";
 import type { ScanFilter, ScannedKey } from "../../core/contract/locks";
 import { hasLaravelPrefix, isLaravelLockName } from "../../core/frameworks/laravel";
-import { mentionsLeader, mentionsLockOrLease } from "../../core/frameworks/lock-names";
+import {
+  isLockName,
+  mentionsLeader,
+  mentionsLockOrLease,
+  suggestsElection,
+  suggestsLock,
+} from "../../core/frameworks/lock-names";
 import { globber } from "../../core/names/matcher";
 import { binary, type Convention } from "./convention";
 import { CONVENTIONS, identifyLock } from "./conventions";
 import { isActiveList } from "./conventions/job-locks";
 import { OWNER_LENGTH } from "./conventions/laravel";
 import { MAX_OBJECT_LENGTH } from "./conventions/plain-lock";
-import { isLockName, suggestsElection, suggestsLock } from "./names";
 
 /**
  * Max time to live in milliseconds of a lock that is not named like one. Keys that live longer are sessions and caches.

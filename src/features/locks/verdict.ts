@@ -1,6 +1,7 @@
 import type { ExtendPlan, ReleasePlan } from "../../core/contract/lock-actions";
 import type { LockClient } from "../../core/contract/locks";
 import { isLibraryLock } from "../../core/frameworks/library-locks";
+import { suggestsElection, suggestsLock } from "../../core/frameworks/lock-names";
 import { duration, type Text, text } from "../../core/text";
 import { bytesOfBinary, type Convention, type HeldLock, shownToken } from "./convention";
 import { SET_NX_LOCK } from "./conventions/plain-lock";
@@ -8,7 +9,6 @@ import { unknownConvention } from "./conventions/string-locks";
 import { explainStart } from "./hold-start";
 import { masterName } from "./labels";
 import { type LockHistory, oldestStart } from "./lock-history";
-import { suggestsElection, suggestsLock } from "./names";
 import { atMaster, heldIn, type Observation, withClient } from "./observe";
 import { type Limits, measureHold, type StateWithRule } from "./rules";
 import type { Confidence, Holder, LockAtMaster, LockStatus, Quorum } from "./snapshot";

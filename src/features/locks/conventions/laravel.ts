@@ -6,10 +6,9 @@ import {
   isScheduleLock,
   isUniqueJobLock,
 } from "../../../core/frameworks/laravel";
-import { mentionsLock } from "../../../core/frameworks/lock-names";
+import { mentionsLock, suggestsLock } from "../../../core/frameworks/lock-names";
 import { verbatim } from "../../../core/text";
 import { type Convention, guess, type InterpretedLock, shape } from "../convention";
-import { suggestsLock } from "../names";
 import { stringLock } from "./string-locks";
 
 export const OWNER_LENGTH = 16;

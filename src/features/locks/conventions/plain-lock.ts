@@ -1,4 +1,5 @@
 import { isJobData } from "../../../core/frameworks/library-locks";
+import { isLockName, suggestsLock } from "../../../core/frameworks/lock-names";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { DAY_MS } from "../../../core/input/time";
 import { type Text, text } from "../../../core/text";
@@ -11,7 +12,6 @@ import {
   shownText,
   wholeString,
 } from "../convention";
-import { isLockName, suggestsLock } from "../names";
 
 /** The lock that a program takes without a lock library: `SET key value NX`, or the "add" of its cache library. */
 

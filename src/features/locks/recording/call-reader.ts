@@ -4,7 +4,7 @@ import { groupBy } from "../../../core/collections/group-by";
 import type { Call, Words } from "../../../core/contract/lock-feed";
 import type { LockSettings, OwnConvention } from "../../../core/contract/locks";
 import { isJobData } from "../../../core/frameworks/library-locks";
-import { mentionsLeader, mentionsLockOrLease } from "../../../core/frameworks/lock-names";
+import { isLockName, mentionsLeader, mentionsLockOrLease, suggestsLock } from "../../../core/frameworks/lock-names";
 import { isRateCounter } from "../../../core/frameworks/rate-limiters";
 import { globber } from "../../../core/names/matcher";
 import { bytesOfBinary, shownToken } from "../convention";
@@ -14,7 +14,6 @@ import { rewriteOwnCommand, toOwnHolder } from "../conventions/commands/own-comm
 import { DELETES, EXPIRES, findCommand, type Step } from "../conventions/commands/step";
 import { interpretCommand, interpretStringScript, parseSignal, SETS } from "../conventions/commands/string-commands";
 import { parseChannel } from "../conventions/redisson";
-import { isLockName, suggestsLock } from "../names";
 import { isSideEntry } from "../scan-filter";
 
 export interface KeyStep {

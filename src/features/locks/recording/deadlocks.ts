@@ -1,10 +1,10 @@
 // Finds holders that wait for each other. Only Redisson names its workers. Elsewhere, a worker is taken to be a token, a
 // connection or a client's name, and the finding is probable.
 import { groupBy } from "../../../core/collections/group-by";
+import { suggestsElection } from "../../../core/frameworks/lock-names";
 import { duration, joinSentences, type Text, text } from "../../../core/text";
 import { shownToken } from "../convention";
 import { DEADLOCK_MS, findCycles } from "../cycles";
-import { suggestsElection } from "../names";
 import { type Described, type Findings, listEvidence, MAX_FINDINGS, nameWorker } from "./findings";
 import type { Attempt, Hold, Wait } from "./hold";
 import type { LockTable } from "./lock-table";
