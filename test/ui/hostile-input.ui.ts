@@ -147,7 +147,7 @@ describe("profiles and names from untrusted sources", () => {
       assert.equal(await box.locator(".dialog-message-container a, .dialog-message-container .codicon").count(), 0);
       assert.match(
         visible(await workbench.dialog("Delete")),
-        new RegExp(`Delete ${name.replace(/[$()[\]]/g, "\\$&")}\\?`),
+        new RegExp(`Delete ${name.replace(/[$()[\]]/g, "\\$&")} \\(.*\\) from db${DB}\\?`),
       );
       const toast = await workbench.notification("was deleted");
       await workbench.picture("hostile-told");

@@ -203,10 +203,10 @@ describe("saving and deleting in the workbench", () => {
     assert.match(await workbench.dialog("Show Details"), /Delete the 2 keys that match.*Keys to delete: tmp:a, tmp:b/s);
     assert.match(
       await workbench.editorText("created later"),
-      /^Delete the 2 keys that match tmp:\[ab\]\?\nshop › Redis\n.*\ntmp:a\ntmp:b\n?$/s,
+      /^Delete the 2 keys that match tmp:\[ab\] from db\d+\?\nshop › Redis\n.*\ntmp:a\ntmp:b\n?$/s,
     );
     await workbench.picture("saving-review");
-    await workbench.quickInput.asks("Delete the 2 keys that match tmp:[ab]?");
+    await workbench.quickInput.asks(`Delete the 2 keys that match tmp:[ab] from db${DB}?`);
     await workbench.quickInput.pick("Delete");
     await eventually(
       "the keys to be gone",

@@ -124,7 +124,7 @@ describe("the Keys panel", () => {
     await workbench.quickInput.answer("1h");
     await workbench.dialog("Set Time to Live");
     await panel.button("Delete 296 Keys…").click();
-    assert.match(await workbench.dialog("Delete"), /Delete 296 keys\?/);
+    assert.match(await workbench.dialog("Delete"), /Delete 296 keys from db\d+\?/);
     await panel.frame.getByText("No key matches.").waitFor();
     assert.equal((await client.keys("user:*")).length, 3);
   });

@@ -4,6 +4,7 @@ import type { ActionResult, LockActions } from "../../core/contract/lock-actions
 import type { LockSource } from "../../core/contract/locks";
 import type { Access } from "../../core/contract/system";
 import { knownLoss, NO_LOSS } from "../../core/edits/edit-plan";
+import { noUndo } from "../../core/edits/undo";
 import { Failure, isFailure } from "../../core/failure";
 import { DAY_MS } from "../../core/input/time";
 import { count, duration, joinWithComma, type Text, text, verbatim } from "../../core/text";
@@ -68,6 +69,7 @@ const release: EditKind<Context> = {
     if (!plan) throw notAtomic(lock);
     return {
       question: text("Release {0}?", nameText(lock)),
+      undo: noUndo(text("Another client may hold the lock a moment later.")),
       summary: text("Another client can then acquire it."),
       destroys: knownLoss(
         text("Deletes the lock of {0}, unless it has changed hands.", formatHolders(lock)),

@@ -21,6 +21,8 @@ interface CopyFolder {
 /** The copies of the edits of all windows, in a folder each. They share one limit of size. */
 export class UndoStore {
   private readonly workspace: string;
+  /** The sizes of this window's finished copies, since each of many edits in a row would measure all earlier ones. */
+  private readonly sizes = new Map<string, number>();
 
   /** @param readMaxBytes gives the limit of all copies together; 0 turns them off */
   constructor(
@@ -64,14 +66,16 @@ export class UndoStore {
   async prune(kept?: FolderRecord): Promise<number> {
     const maxBytes = this.readMaxBytes();
     let total = kept ? await measureFolder(kept.folder) : 0;
+    if (kept) this.sizes.set(kept.folder, total);
     let displaced = 0;
     for (const { path, editedAt } of await this.listFolders()) {
       if (path === kept?.folder) continue;
       const hasExpired = Date.now() - editedAt > MAX_COPY_AGE;
-      const bytes = hasExpired ? 0 : await measureFolder(path);
+      const bytes = hasExpired ? 0 : (this.sizes.get(path) ?? (await measureFolder(path)));
       if (!hasExpired && maxBytes > 0 && total + bytes <= maxBytes) total += bytes;
       else {
         await removeFolder(path);
+        this.sizes.delete(path);
         if (!hasExpired) displaced++;
       }
     }

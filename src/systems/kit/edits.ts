@@ -196,7 +196,7 @@ export function editSource<Context>(options: EditSourceOptions<Context>): EditSo
     const review = draft.review ?? reviewChanges(writes);
     return toPlan(
       { ...draft, ...(review && { review }), writes, sideEffects: [...warnings, ...draft.sideEffects] },
-      { reads, server, identify: check },
+      { reads, server, identify: server === undefined ? undefined : check },
     );
   };
 

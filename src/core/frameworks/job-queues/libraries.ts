@@ -17,3 +17,15 @@ const CLUE = joinPatterns(JOB_LIBRARIES.map(({ clue }) => clue));
 
 /** Whether a scan must keep a key, because it may reveal a queue. */
 export const isQueueClue = (key: string): boolean => CLUE.test(key);
+
+/** Matches the keys of all libraries under their default prefixes. */
+export const DEFAULT_KEYS = joinPatterns(JOB_LIBRARIES.map(({ defaultKeys }) => defaultKeys));
+
+const QUEUE_WORDS = /(?:^|[^a-z])(?:queues?|jobs?|tasks?|celery)(?![a-z])/i;
+const SIGNATURES = JOB_LIBRARIES.flatMap(({ signatures = [] }) => signatures);
+
+/** A guess from one key alone, for a warning. @param element the text of one of its elements */
+export const mayHoldJobs = (key: string, type: string, element: string): boolean =>
+  DEFAULT_KEYS.test(key) ||
+  (["list", "zset", "stream"].includes(type) && QUEUE_WORDS.test(key)) ||
+  SIGNATURES.some((fields) => fields.every((field) => element.includes(`"${field}"`)));

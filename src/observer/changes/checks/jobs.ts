@@ -1,7 +1,7 @@
 import { JOB_STATES, type Job, type JobState } from "../../../core/contract/job-queues";
 import { gap, uniteGaps } from "../../../core/coverage";
 import { inSlices } from "../../../core/deadline";
-import { JOB_LIBRARIES } from "../../../core/frameworks/job-queues/libraries";
+import { DEFAULT_KEYS, JOB_LIBRARIES } from "../../../core/frameworks/job-queues/libraries";
 import { parseQueueId } from "../../../core/frameworks/job-queues/queue-ids";
 import { findUnreadLibrary } from "../../../core/frameworks/job-queues/unread-libraries";
 import { text } from "../../../core/text";
@@ -15,7 +15,7 @@ import {
 } from "../../../features/changes/rules/jobs/job-findings";
 import { summarizeRun, toKeyId } from "../../../features/changes/rules/jobs/queue-run";
 import type { Check, CheckResult, ListedCheck, Recheck } from "../checks";
-import { DEFAULT_KEYS, RunReader } from "./jobs/run-reader";
+import { RunReader } from "./jobs/run-reader";
 
 const RULES = Object.keys(JOB_RULE_STATES) as JobRule[];
 const NEEDS_RESULTS = JOB_LIBRARIES.flatMap(({ name, results }) => (results ? name : []));

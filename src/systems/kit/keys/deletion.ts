@@ -3,10 +3,12 @@ import { utf8 } from "../../../core/bytes";
 import { chunks } from "../../../core/collections/chunks";
 import { groupBy } from "../../../core/collections/group-by";
 import type { EditStep, Loss } from "../../../core/contract/edit";
-import { knownLoss } from "../../../core/edits/edit-plan";
+import type { UndoCopy, UndoNeed } from "../../../core/contract/undo";
+import { knownLoss, obviousLoss } from "../../../core/edits/edit-plan";
 import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { count, plural, size, type Text, text, verbatim } from "../../../core/text";
-import { type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
+import { quantity } from "../../../core/wording/quantity";
+import { type DraftOutcome, type EditDraft, type EditKind, endsAll, Meter, required, Tally, unsure } from "../edits";
 import { compareBytes } from "../names/arena";
 import {
   changedByMany,
@@ -29,6 +31,35 @@ export interface KeyRemoval<Context extends KeyEditContext, Key extends EditedKe
   contents(context: Context, keys: readonly Key[]): Promise<readonly (Text | undefined)[]>;
   /** Deletes a batch of keys of one database. Returns for each key whether it existed, or why it was not deleted. */
   remove(context: Context, keys: readonly Key[]): Promise<readonly (boolean | Failure)[]>;
+  /** Where keys are, if the server has several key spaces: "db3" */
+  namePlace?(keys: readonly Key[]): string;
+  /** Present if a deletion can be undone. */
+  readonly undo?: {
+    measure(context: Context, keys: readonly Key[]): Promise<UndoNeed>;
+    /** Saves the keys, and deletes those that are still as saved. */
+    remove(
+      context: Context,
+      keys: readonly Key[],
+      progress: (step: EditStep) => void,
+      copy: UndoCopy,
+    ): Promise<DraftOutcome<Context>>;
+  };
+}
+
+/** The parts of a plan that depend on whether the system has an undo. */
+async function draftRemoval<Context extends KeyEditContext, Key extends EditedKey>(
+  removal: KeyRemoval<Context, Key>,
+  context: Context,
+  keys: readonly Key[],
+  warnings: readonly Text[] = [],
+): Promise<Pick<EditDraft<Context>, "undo" | "warnings" | "run">> {
+  const { undo } = removal;
+  return {
+    undo: await undo?.measure(context, keys),
+    warnings: undo ? warnings : [...warnings, text("This cannot be undone.")],
+    run: (applying, progress, copy) =>
+      undo && copy ? undo.remove(applying, keys, progress, copy) : deleteAll(removal, applying, keys, progress),
+  };
 }
 
 /** Deletes selected keys. */
@@ -48,25 +79,35 @@ export const keyDeletion = <Context extends KeyEditContext, Key extends EditedKe
       return content ? [text("Deletes {0} ({1}).", shownKey(key), content)] : [];
     });
     if (one && existing.length === 0) throw gone(one.key);
+    const place = removal.namePlace?.(keys);
+    const only = one && !other ? text("{0} ({1})", shownKey(one.key), contents[0] ?? "") : undefined;
+    const isObvious = place !== undefined && existing.length === keys.length;
     return {
-      question: one && !other ? text("Delete {0}?", shownKey(one.key)) : text("Delete {0} keys?", count(keys.length)),
-      destroys: existing.length > MAX_NAMED_KEYS ? keysLoss(existing.length) : knownLoss(...existing),
+      ...(await draftRemoval(removal, context, keys)),
+      question:
+        place !== undefined
+          ? text("Delete {0} from {1}?", only ?? quantity(keys.length, "keys"), place)
+          : one && !other
+            ? text("Delete {0}?", shownKey(one.key))
+            : text("Delete {0} keys?", count(keys.length)),
+      destroys:
+        existing.length > MAX_NAMED_KEYS || (only && isObvious)
+          ? keysLoss(existing.length, isObvious)
+          : knownLoss(...existing),
       sideEffects: [],
       writes: [],
-      warnings: [text("This cannot be undone.")],
       detail: [],
       button: text("Delete"),
       // The list adds nothing if the loss names every key.
       ...(keys.length > Math.min(existing.length, MAX_NAMED_KEYS)
         ? { review: buildReview(keys.map(({ key }) => key)) }
         : {}),
-      run: (applying, progress) => deleteAll(removal, applying, keys, progress),
     };
   },
 });
 
-const keysLoss = (keys: number): Loss =>
-  knownLoss(
+const keysLoss = (keys: number, isObvious: boolean): Loss =>
+  (isObvious ? obviousLoss : knownLoss)(
     keys === 1 ? text("Deletes 1 key and its value.") : text("Deletes {0} keys and their values.", count(keys)),
   );
 
@@ -147,8 +188,6 @@ export interface KeySpace {
   readonly database: Address;
   /** the prefix that the form suggests as the pattern; absent: no suggestion */
   readonly prefix?: Buffer;
-  /** names the space in the confirmation: "db3" */
-  readonly name?: string;
 }
 
 export interface PatternRemoval<Context extends KeyEditContext, Key extends EditedKey, Space extends KeySpace>
@@ -195,38 +234,27 @@ export const patternDeletion = <Context extends KeyEditContext, Key extends Edit
     const { keys, caveat } = await matching(removal, context, space, pattern);
     if (keys.length === 0)
       throw new Failure({ code: "notFound", what: text("No key matches {0}.", pattern), why: caveat });
+    const targeted = keys.map((key) => removal.keyIn(space, key));
+    const place = removal.namePlace?.(targeted.slice(0, 1));
+    const warnings = [
+      ...(caveat ? [caveat] : []),
+      ...(/^\*+$/.test(pattern) ? [text("This pattern matches every key.")] : []),
+    ];
+    const subject = plural(
+      keys.length,
+      "the one key that matches {1}",
+      "the {0} keys that match {1}",
+      verbatim(pattern),
+    );
     return {
-      question:
-        keys.length === 1
-          ? text("Delete the one key that matches {0}?", verbatim(pattern))
-          : text("Delete the {0} keys that match {1}?", count(keys.length), verbatim(pattern)),
-      destroys: space.name
-        ? knownLoss(
-            plural(
-              keys.length,
-              "Deletes 1 key and its value from {1}.",
-              "Deletes {0} keys and their values from {1}.",
-              space.name,
-            ),
-          )
-        : keysLoss(keys.length),
+      ...(await draftRemoval(removal, context, targeted, warnings)),
+      question: place === undefined ? text("Delete {0}?", subject) : text("Delete {0} from {1}?", subject, place),
+      destroys: keysLoss(keys.length, place !== undefined),
       sideEffects: [],
       writes: [],
-      warnings: [
-        ...(caveat ? [caveat] : []),
-        ...(/^\*+$/.test(pattern) ? [text("This pattern matches every key.")] : []),
-        text("This cannot be undone."),
-      ],
       detail: [text("Keys that are created later are not deleted.")],
       button: text("Delete"),
       review: buildReview(keys),
-      run: (applying, progress) =>
-        deleteAll(
-          removal,
-          applying,
-          keys.map((key) => removal.keyIn(space, key)),
-          progress,
-        ),
     };
   },
 });

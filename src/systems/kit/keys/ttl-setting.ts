@@ -1,6 +1,7 @@
-import type { Loss } from "../../../core/contract/edit";
+import type { EditStep, Loss } from "../../../core/contract/edit";
+import type { UndoCopy, UndoNeed } from "../../../core/contract/undo";
 import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
-import { Failure, isOutcomeUnknown } from "../../../core/failure";
+import { Failure, isFailure, isOutcomeUnknown } from "../../../core/failure";
 import { count, duration, plural, type Text, text } from "../../../core/text";
 import { portion } from "../../../core/wording/quantity";
 import { type EditKind, Meter, required, reviewNames, Tally, unsure } from "../edits";
@@ -27,6 +28,26 @@ export interface TtlSettingOptions<Context extends KeyEditContext, Key extends E
   limit?(context: Context, ttl: number): Text | undefined;
   /** Sets the time to live in milliseconds, or removes it. Rejects with a "changed" failure if there is no such key. */
   write(context: Context, key: Key, ttl: number | "none"): Promise<void>;
+  /** Present if the change can be undone. */
+  readonly undo?: TtlUndo<Context, Key>;
+}
+
+export interface TtlUndo<Context, Key> {
+  /** @param now what `read` has returned */
+  measure(
+    context: Context,
+    keys: readonly Key[],
+    now: readonly (number | undefined)[],
+    ttl: number | "none",
+  ): Promise<UndoNeed>;
+  /** Saves the keys before their change. The caller passes to the result which of them may have been changed. */
+  save(
+    context: Context,
+    keys: readonly Key[],
+    ttl: number | "none",
+    progress: (step: EditStep) => void,
+    copy: UndoCopy,
+  ): Promise<(mayBeChanged: (key: Key) => boolean) => Promise<void>>;
 }
 
 /** Sets the time to live of one or more keys; "none" removes it. */
@@ -35,6 +56,7 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
   read,
   limit,
   write,
+  undo,
 }: TtlSettingOptions<Context, Key>): EditKind<Context> => ({
   async form(context, targets) {
     const chosen = selectedKeys(targets, keyAt);
@@ -61,8 +83,9 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
     if (one && now[0] === -2) throw gone(one.key);
     return {
       question: formatQuestion(one, chosen.length, ttl),
+      undo: await undo?.measure(context, chosen, now, ttl),
       destroys: expiryLoss(now, ttl),
-      sideEffects: [],
+      sideEffects: one ? [] : describeLongerLives(now, ttl),
       writes: [],
       warnings: one && now[0] !== undefined ? [text("Now: {0}.", ttlText(now[0]))] : [],
       detail: [],
@@ -75,7 +98,9 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
               chosen.map(({ key }) => wholeKey(key)),
             ),
           }),
-      async run(applying, progress) {
+      async run(applying, progress, copy) {
+        const finish = copy && (await undo?.save(applying, chosen, ttl, progress, copy));
+        const changed = new Set<Key>();
         const tally = new Tally();
         const meter = new Meter(progress, chosen.length);
         await tally.each(
@@ -83,11 +108,16 @@ export const ttlSetting = <Context extends KeyEditContext, Key extends EditedKey
           applying.signal,
           async (key) => {
             meter.add(1, () => text("Changing {0}", shownKey(key.key)));
-            await write(applying, key, ttl);
+            await write(applying, key, ttl).catch((error: unknown) => {
+              if (isFailure(error) && isOutcomeUnknown(error)) changed.add(key);
+              throw error;
+            });
+            changed.add(key);
           },
           (error, { key }) => (one ? unsure(error, shownKey(key)) : named(error, key)),
           (rest) => text("Did not change {0}.", portion(rest.length, chosen.length, "keys")),
         );
+        await finish?.((key) => changed.has(key));
         tally.change(...changedByMany(context, chosen));
         return tally.outcome(tally.succeeded ? [describeNewTtl(one, tally.succeeded, ttl)] : []);
       },
@@ -111,6 +141,19 @@ function expiryLoss(current: readonly (number | undefined)[], ttl: number | "non
     ),
     ...(permanent ? [plural(permanent, "1 key has no time to live now.", "{0} keys have no time to live now.")] : []),
   );
+}
+
+/** A lock or a one-time code among the keys would outlive its purpose. The plan of one key shows its present time. */
+function describeLongerLives(current: readonly (number | undefined)[], ttl: number | "none"): readonly Text[] {
+  const longer = current.filter((ms) => ms !== undefined && ms >= 0 && (ttl === "none" || ms < ttl)).length;
+  if (longer === 0) return [];
+  return [
+    plural(
+      longer,
+      "1 key expires sooner now, and will live longer.",
+      "{0} keys expire sooner now, and will live longer.",
+    ),
+  ];
 }
 
 /** Adds the name of the key to a failure, for edits of several keys. */

@@ -27,7 +27,7 @@ export class ClusterIdentity {
   seedId: string | undefined;
   /** by address; a managed service may serve several nodes at one */
   private nodes: ReadonlyMap<string, readonly ListedNode[]> = new Map();
-  private ids: readonly string[] = [];
+  ids: readonly string[] = [];
   private readonly reached = new Set<string>();
   /** false once the seed has refused CLUSTER NODES: a server logs each attempt */
   private mayListNodes = true;

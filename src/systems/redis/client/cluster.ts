@@ -50,6 +50,11 @@ export class ClusterDeployment implements Deployment {
     return [...new Set((await this.ranges(signal)).map((range) => range.node))];
   }
 
+  async listNodeIds(signal: AbortSignal): Promise<readonly string[]> {
+    await this.ranges(signal);
+    return this.identity.ids;
+  }
+
   forgetSlots(): void {
     this.slots = undefined;
   }

@@ -231,6 +231,8 @@ export interface Deployment extends KeyAccess {
   forgetSlots?(): void;
   /** In a cluster: how to recognize the node that announces an address. */
   announce?(address: HostPort): Announcement;
+  /** In a cluster: the IDs of its nodes, as last read with the slots. */
+  listNodeIds?(signal: AbortSignal): Promise<readonly string[]>;
   /** Returns a function that tells which of `nodes` has a key. */
   locate(signal: AbortSignal): Promise<(key: Buffer) => ServerNode>;
   /** Describes which server has which slots; undefined while slots are moving. */

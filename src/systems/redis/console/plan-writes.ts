@@ -2,6 +2,7 @@ import { type Address, child } from "../../../core/address";
 import type { ConsoleLine, ConsolePlan } from "../../../core/contract/console";
 import type { EditPlan } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { Failure } from "../../../core/failure";
 import { count, inEnglish, joinSentences, plural, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
@@ -49,6 +50,7 @@ export async function planWrites(
     destroysKeys = losses.length > 0 || unknown.length > 0;
     return {
       question: plural(lines.length, "Run 1 command in {1}?", "Run {0} commands in {1}?", `db${target.db}`),
+      undo: noUndo(text("The console sends your lines as they are, and keeps no copy.")),
       ...describeLosses(losses, unknown),
       sideEffects: [],
       writes: lines.map((line) => ({ label: text("Line {0}", `${line.number}`), text: line.text.trim() })),

@@ -30,7 +30,7 @@ export function creation(key: Buffer, value: Value): readonly Command[] {
     case "ReJSON-RL":
       return [["JSON.SET", key, "$", value.json]];
     default:
-      return inParts(MEMBERS[value.type].set, key, [...indexMembers(value).values()]);
+      return inParts(MEMBERS[value.type], key, [...indexMembers(value).values()]);
   }
 }
 
@@ -61,18 +61,16 @@ export function changes(key: Buffer, before: Value, after: Value, ttl: number | 
   const set = [...now].flatMap(([name, args]) => (isOld(name, args) ? [] : [args]));
   const gone = [...old.keys()].flatMap((name) => (now.has(name) ? [] : [[Buffer.from(name, "latin1")]]));
   // New members are added first, since a key without members would be deleted, with its time to live.
-  return [...inParts(MEMBERS[after.type].set, key, set), ...inParts(MEMBERS[after.type].remove, key, gone)];
+  return [...inParts(MEMBERS[after.type], key, set), ...inParts(REMOVALS[after.type], key, gone)];
 }
 
-/** The types with named members, and the commands that set and remove them. */
-const MEMBERS = {
-  hash: { set: "HSET", remove: "HDEL" },
-  set: { set: "SADD", remove: "SREM" },
-  zset: { set: "ZADD", remove: "ZREM" },
-} as const;
-type WithMembers = Extract<Value, { type: keyof typeof MEMBERS }>;
+/** The types with named members, and the commands that set them. */
+const MEMBERS = { hash: "HSET", set: "SADD", zset: "ZADD" } as const;
+/** The commands that remove entries by their names. */
+export const REMOVALS = { hash: "HDEL", set: "SREM", zset: "ZREM", stream: "XDEL" } as const;
+export type WithMembers = Extract<Value, { type: keyof typeof MEMBERS }>;
 
-const hasMembers = (value: Value): value is WithMembers => Object.hasOwn(MEMBERS, value.type);
+export const hasMembers = (value: Value): value is WithMembers => Object.hasOwn(MEMBERS, value.type);
 
 function indexMembers(value: WithMembers): ReadonlyMap<string, Arguments> {
   switch (value.type) {
@@ -83,6 +81,27 @@ function indexMembers(value: WithMembers): ReadonlyMap<string, Arguments> {
     default:
       return new Map(value.items.map((item) => [latin1(item), [item]]));
   }
+}
+
+/** A field or a member before and after an edit. A side is absent if it does not exist there. See `readContent`. */
+export interface EntryChange {
+  readonly name: Buffer;
+  readonly before?: Buffer;
+  readonly after?: Buffer;
+}
+
+/** The members that differ, and last the new ones: a key that loses all its members for a moment would be deleted. */
+export function listEntryChanges(before: WithMembers, after: WithMembers): readonly EntryChange[] {
+  const [old, now] = [indexMembers(before), indexMembers(after)];
+  const toContent = (args: Arguments | undefined) =>
+    args && Buffer.from({ hash: args[1], zset: args[0], set: "" }[before.type] ?? "");
+  return [...new Set([...old.keys(), ...now.keys()])]
+    .map((name) => ({
+      name: Buffer.from(name, "latin1"),
+      before: toContent(old.get(name)),
+      after: toContent(now.get(name)),
+    }))
+    .filter(({ before, after }) => !(before && after?.equals(before)));
 }
 
 const isSame = (one: string | Buffer, other: string | Buffer | undefined): boolean =>
@@ -132,7 +151,7 @@ export async function inTransaction(
   if (commands.length === 0) return false;
   if (await commit(context, db, key, commands)) return true;
   if (attempts === undefined) throw changedMeanwhile(key);
-  if (attempts <= 1) throw tooBusy(key);
+  if (attempts <= 1) throw new TooBusy(key);
   return inTransaction(context, db, key, prepare, attempts - 1);
 }
 
@@ -202,12 +221,16 @@ const slotIsMoving = (key: Buffer): Failure =>
     fix: text("Try again later."),
   });
 
-const tooBusy = (key: Buffer): Failure =>
-  new Failure({
-    code: "changed",
-    what: text("Other clients write to {0} too often for a checked change: nothing was changed.", shown(key)),
-    fix: text("Try again later."),
-  });
+/** Every attempt at a transaction was aborted by another client's write. */
+export class TooBusy extends Failure {
+  constructor(key: Buffer) {
+    super({
+      code: "changed",
+      what: text("Other clients write to {0} too often for a checked change: nothing was changed.", shown(key)),
+      fix: text("Try again later."),
+    });
+  }
+}
 
 const interrupted = (key: Buffer): Failure =>
   new Failure({

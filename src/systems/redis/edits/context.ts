@@ -5,11 +5,12 @@ import { hasCode, isFailure } from "../../../core/failure";
 import { text } from "../../../core/text";
 import type { EditKind } from "../../kit/edits";
 import { gone, selectedKey } from "../../kit/keys/edited-key";
+import { aboutKey, type Command } from "../allowed";
 import type { Outcome } from "../client/client";
 import { ifUnavailable, numberIn, textIn } from "../client/replies";
 import { readKey } from "../documents/document";
 import type { RedisEditContext } from "../keys/edit-context";
-import { type KeyTarget, parseTarget } from "../keys/target";
+import { type KeyTarget, type NamedKey, parseTarget } from "../keys/target";
 import { KeyReader } from "../values/key-reader";
 import { MemberWriter } from "../values/member-writer";
 import { isWritable, type WritableType } from "../values/types";
@@ -23,23 +24,21 @@ export function keyAt(address: Address): KeyTarget | undefined {
 
 export const requireKey = (targets: readonly Address[]): KeyTarget => selectedKey(targets, keyAt);
 
-export const createReader = (
-  { opened, signal }: RedisEditContext,
-  { db, key }: Pick<KeyTarget, "db" | "key">,
-): KeyReader => new KeyReader(opened.deployment, db, key, signal);
+export const createReader = ({ opened, signal }: RedisEditContext, { db, key }: NamedKey): KeyReader =>
+  new KeyReader(opened.deployment, db, key, signal);
 
 const KEYS_AT_ONCE = 1_000;
 
 /** Sends a command for each key, to the key's own database. The outcomes have the order of the keys. */
-export async function askEach<Key extends Pick<KeyTarget, "db" | "key">>(
+export async function askEach<Key extends NamedKey>(
   { opened: { deployment }, signal }: RedisEditContext,
-  name: "PTTL" | "UNLINK" | "DEL",
+  command: Command,
   keys: readonly Key[],
 ): Promise<readonly Outcome[]> {
   const outcomes = new Map<Key, Outcome | undefined>();
   for (const [db, own] of groupBy(keys, (key) => key.db))
     for (const part of chunks(own, KEYS_AT_ONCE)) {
-      const commands = part.map(({ key }) => ({ key, command: [name, key] as const }));
+      const commands = part.map(({ key }) => ({ key, command: aboutKey(key, command) }));
       const replies = await deployment.batch(db, commands, signal);
       for (const [at, key] of part.entries()) outcomes.set(key, replies[at]);
     }
@@ -49,9 +48,9 @@ export async function askEach<Key extends Pick<KeyTarget, "db" | "key">>(
 /** What PTTL returns for each key; undefined where the server refuses it. That does not count as a use of a key. */
 export const readTtls = async (
   context: RedisEditContext,
-  keys: readonly Pick<KeyTarget, "db" | "key">[],
+  keys: readonly NamedKey[],
 ): Promise<readonly (number | undefined)[]> =>
-  (await askEach(context, "PTTL", keys)).map((ttl) => (isFailure(ttl) ? ifUnavailable(ttl) : numberIn(ttl)));
+  (await askEach(context, ["PTTL"], keys)).map((ttl) => (isFailure(ttl) ? ifUnavailable(ttl) : numberIn(ttl)));
 
 /** Largest value in bytes that can be edited, since it is read, compared and written as a whole. */
 const MAX_EDITABLE_BYTES = 4 * 1024 * 1024;

@@ -7,14 +7,14 @@ import { type RedisEditContext, resolveSpace } from "../keys/edit-context";
 import { KEYS_MOVED, KeyWalk, planWalk } from "../keys/key-walk";
 import type { KeyTarget } from "../keys/target";
 import { askEach, createReader, keyAt, readTtls } from "./context";
+import { deleteChecked } from "./delete-checked";
 import { readStored, storedText } from "./stored";
-
-type RedisKey = Pick<KeyTarget, "db" | "database" | "key">;
+import { measureKeys } from "./undo/saved-keys";
 
 /** The confirmation only counts a longer list of keys, so their sizes are not read. */
 const MAX_MEASURED_KEYS = 20;
 
-const removal: KeyRemoval<RedisEditContext, RedisKey> = {
+const removal: KeyRemoval<RedisEditContext, KeyTarget> = {
   keyAt,
   contents: async (context, keys) =>
     keys.length > MAX_MEASURED_KEYS
@@ -28,6 +28,11 @@ const removal: KeyRemoval<RedisEditContext, RedisKey> = {
           ),
         ),
   remove: unlinkAll,
+  namePlace: (keys) => [...new Set(keys.map(({ db }) => `db${db}`))].join(", "),
+  undo: {
+    measure: measureKeys,
+    remove: (context, keys, progress, copy) => deleteChecked(context, keys, progress, { copy }),
+  },
 };
 
 /** Deletes selected keys. */
@@ -36,11 +41,8 @@ export const deletion = keyDeletion(removal);
 /** Deletes the keys that match when the edit is planned. They are listed first, and no other key is deleted. */
 export const deletionByPattern = patternDeletion({
   ...removal,
-  resolveSpace(targets, context: RedisEditContext) {
-    const space = resolveSpace(targets, context);
-    return { ...space, name: `db${space.db}` };
-  },
-  keyIn: ({ db, database }, key) => ({ db, database, key }),
+  resolveSpace,
+  keyIn: ({ db, database }, key) => ({ kind: "key", db, database, key }) as const,
   /** Scans every master to its end. A key that moves between them meanwhile may be missing; it is then not deleted. */
   async scan({ opened: { deployment }, signal }, { db }, pattern, found) {
     const walk = new KeyWalk(deployment, await planWalk(deployment, [db], signal), {
@@ -65,10 +67,10 @@ export const deletionByPattern = patternDeletion({
  */
 async function unlinkAll(
   context: RedisEditContext,
-  part: readonly RedisKey[],
+  part: readonly KeyTarget[],
 ): Promise<readonly (boolean | Failure)[]> {
-  const attempt = (name: "UNLINK" | "DEL", keys: readonly RedisKey[]): Promise<readonly Outcome[]> =>
-    askEach(context, name, keys).catch((error: unknown) => {
+  const attempt = (name: "UNLINK" | "DEL", keys: readonly KeyTarget[]): Promise<readonly Outcome[]> =>
+    askEach(context, [name], keys).catch((error: unknown) => {
       if (isFailure(error)) return keys.map(() => error);
       throw error;
     });

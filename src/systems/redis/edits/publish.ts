@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import type { EditInput } from "../../../core/contract/edit";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { plural, type Text, text } from "../../../core/text";
 import { allDone, required, requiredContent, unsure } from "../../kit/edits";
 import { shownKey } from "../../kit/keys/edited-key";
@@ -29,10 +30,11 @@ export const publishing: RedisEditKind = {
     const isSharded = kind === "sharded";
     return {
       question: text("Publish a message to {0}?", shownKey(name)),
+      undo: noUndo(text("A message is delivered at once.")),
       destroys: ONLY_ADDS,
       sideEffects: [],
       writes: [{ label: text("Message"), source: keyValue(name), bytes }],
-      warnings: [text("Only clients that are subscribed at that moment get it. It cannot be taken back.")],
+      warnings: [text("Only clients that are subscribed at that moment get it.")],
       detail: [],
       button: text("Publish"),
       async run({ opened: { deployment, home }, signal }) {

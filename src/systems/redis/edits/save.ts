@@ -1,6 +1,7 @@
 import type { Address } from "../../../core/address";
 import { ANY_VERSION } from "../../../core/contract/entries";
 import { NO_LOSS } from "../../../core/edits/edit-plan";
+import { undoFromValues } from "../../../core/edits/undo";
 import { Failure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
 import { type EditDraft, invalid } from "../../kit/edits";
@@ -10,13 +11,16 @@ import { lineBreakChange, withEviction } from "../../kit/overwrite";
 import { numberIn } from "../client/replies";
 import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
-import { changes, inTransaction, MAX_ATTEMPTS } from "./commands";
+import { changes, hasMembers, inTransaction, listEntryChanges, MAX_ATTEMPTS } from "./commands";
 import { createReader, readWhole, type WholeValue } from "./context";
 import { compareSaved, OVERWRITES_LATER, saveLoss, writtenParts } from "./effects";
 import { compareFields, fieldTtlEffects, readKeptTtls, restoreFieldTtls, warnOfDroppedTtls } from "./field-ttls";
 import { listJsonChanges } from "./json-changes";
 import { findOnlyChange } from "./list-changes";
 import { mayEvict, remainingTtl } from "./stored";
+import { describeEntries } from "./undo/entries";
+import { correctNote, writeNote } from "./undo/notes";
+import { saveReplaced } from "./undo/whole-keys";
 import { parseValue, type Value } from "./value";
 
 /**
@@ -51,7 +55,8 @@ export async function savePlan(
     if (overwrites || !maySave(stored, loaded, content)) throw changedMeanwhile(key);
     return { after: parseValue(stored.type, content), before: parseValue(stored.type, loaded) };
   };
-  const { before, after } = findVersions(now);
+  const versions = findVersions(now);
+  const { before, after } = versions;
   const ttl = numberIn(await reader.ask("PTTL"));
   const element =
     before.type === "list" && after.type === "list" ? findOnlyChange(before.items, after.items) : undefined;
@@ -63,6 +68,7 @@ export async function savePlan(
       element === undefined
         ? text("Save {0}?", name)
         : text("Change {0}?", text("element {0} of {1}", `${element}`, name)),
+    ...(planned.length > 0 && { undo: undoFromValues(now.bytes.length + content.length) }),
     destroys: planned.length
       ? withEviction(saveLoss(before, after), await mayEvict(context, db, key, content.length))
       : NO_LOSS,
@@ -83,16 +89,28 @@ export async function savePlan(
       ...(ttl >= 0 ? [text("It keeps its time to live: {0}.", ttlText(ttl))] : []),
     ],
     button: overwrites ? text("Overwrite") : text("Save"),
-    async run(context) {
+    async run(context, _progress, copy) {
       const again = createReader(context, { db, key });
+      // Members are saved one by one, so that a change of the others prevents neither the save nor its undo.
+      const note = ({ before, after }: Versions) =>
+        hasMembers(before) && hasMembers(after)
+          ? describeEntries(context, found, before.type, listEntryChanges(before, after))
+          : undefined;
+      const noted = copy && (await note(versions));
+      if (noted) await writeNote(copy, noted);
+      const saved = copy && !noted ? await saveReplaced(context, copy, found, after) : undefined;
+      let written = noted;
       const prepare = async () => {
         const latest = await readWhole(again, namesOnly);
         if (!latest || latest.type !== now.type) throw changedMeanwhile(key);
+        await saved?.assertUnchanged([found]);
         const { before, after } = findVersions(latest);
+        if (noted && overwrites) written = await note({ before, after });
         const commands = changes(key, before, after, await remainingTtl(again));
         return [...commands, ...restoreFieldTtls(key, await readKeptTtls(again, compareFields(before, after)))];
       };
       const changed = await inTransaction(context, db, key, prepare, now.type === "hash" ? MAX_ATTEMPTS : undefined);
+      if (written && written !== noted) await correctNote(copy, written);
       const done = changed ? text("{0} was saved.", name) : text("{0} is unchanged: there was nothing to do.", name);
       return keyChanged(context, found, done);
     },

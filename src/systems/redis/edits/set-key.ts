@@ -22,6 +22,8 @@ import { createReader, type RedisEditKind, requireKey } from "./context";
 import { compareReplaced, replacementLoss, writtenParts } from "./effects";
 import { compareNewKey, type KeyNeighbors, sampleEntries } from "./neighbors";
 import { mayEvict, readStored, remainingTtl, type Stored, storedText } from "./stored";
+import { measureKeys } from "./undo/saved-keys";
+import { saveReplaced } from "./undo/whole-keys";
 import { parseValue, type Value } from "./value";
 
 /** largest number of bytes in one transaction */
@@ -108,6 +110,7 @@ async function writePlan(
   const neighbors = before ? undefined : await compareNewKey(context, target, type, typeof ttl === "number");
   return {
     question: before ? text("Replace the value of {0}?", name) : text("Create the key {0}?", name),
+    ...(before && { undo: await measureKeys(context, [target]) }),
     destroys: withEviction(before?.loss ?? ONLY_ADDS, await mayEvict(context, db, key, content.length)),
     sideEffects: [
       ...(before && before.type !== type ? [text("Its type changes from {0} to {1}.", before.type, type)] : []),
@@ -122,9 +125,11 @@ async function writePlan(
     ],
     detail: [],
     button: before ? text("Replace") : text("Create Key"),
-    async run(context) {
+    async run(context, _progress, copy) {
       const reader = createReader(context, target);
+      const saved = copy && (await saveReplaced(context, copy, target, value, ttl));
       await inTransaction(context, db, key, async () => {
+        await saved?.assertUnchanged([target]);
         if (!isDeepStrictEqual(await readReplaced(reader, value), before)) throw changedMeanwhile(key);
         const left = ttl ?? (before && (await remainingTtl(reader))) ?? "none";
         const expiry: readonly Command[] = left === "none" ? [] : [["PEXPIRE", key, `${left}`]];

@@ -7,13 +7,13 @@ import { text } from "../../../core/text";
 import { type EditDraft, type EditSourceOptions, editSource, invalid } from "../../kit/edits";
 import { allowLooking, type Permit } from "../allowed";
 import { type Opened, withMaster } from "../client/connect";
+import { readServerIdentity } from "../client/server-identity";
 import type { RedisEditContext } from "../keys/edit-context";
 import { parseTarget } from "../keys/target";
-import { allowEdits, allowMatchChanges } from "../permits/edits";
+import { allowEdits, allowMatchChanges, allowUndo } from "../permits/edits";
 import { allowImports } from "../permits/imports";
 import type { RedisTree } from "../tree/redis-tree";
 import { parseEntry } from "../values/entry-target";
-import { renaming, ttlChange } from "./change-key";
 import type { RedisEditKind } from "./context";
 import { deletion, deletionByPattern } from "./delete";
 import { entryAddition } from "./entry/add";
@@ -24,8 +24,11 @@ import { positionChange } from "./group/set-position";
 import { EDITS_OF_REDIS } from "./list";
 import { buildMatchKinds } from "./matches/kinds";
 import { publishing } from "./publish";
+import { renaming } from "./rename";
 import { savePlan } from "./save";
 import { keySetting, valueReplacement } from "./set-key";
+import { ttlChange } from "./set-ttl";
+import { draftUndo } from "./undo/draft-undo";
 
 const KINDS: Readonly<Record<string, RedisEditKind>> = {
   setKey: keySetting,
@@ -59,6 +62,7 @@ export function redisEdits(tree: RedisTree, decoder?: ValueDecoder): EditSource 
     ...editSource(buildOptions(tree, decoder, allowEdits)),
     ifMatching: (test) =>
       editSource({ ...buildOptions(tree, decoder, allowMatchChanges), kinds: buildMatchKinds(test, decoder) }),
+    planUndo: editSource(buildOptions(tree, decoder, allowUndo)).planUndo,
     import: transfers.import,
     restore: transfers.restore,
   };
@@ -103,6 +107,8 @@ function buildOptions(
         throw error;
       }
     },
+    identify: ({ opened, signal }) => readServerIdentity(opened, signal),
+    undo: draftUndo,
     forget(changed) {
       for (const address of changed) {
         const target = parseTarget(address);

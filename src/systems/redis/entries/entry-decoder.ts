@@ -12,7 +12,7 @@ import { pairsIn } from "../client/replies";
 import type { KeyTarget } from "../keys/target";
 import { computeVersion, digest, entryAddress, shortestScore } from "../values/entry-target";
 import { type FieldValue, MAX_FIELD_BYTES } from "../values/hash-fields";
-import type { StoredEntry } from "../values/stored-entry";
+import { encodeFields, type StoredEntry } from "../values/stored-entry";
 
 /** Turns the stored entries of one step into what a user sees. */
 export class EntryDecoder {
@@ -40,7 +40,7 @@ export class EntryDecoder {
   async entry(stored: StoredEntry): Promise<Entry> {
     const { type } = this;
     const { name, content, position, surroundings } = stored;
-    const version = computeVersion(content, type);
+    const version = computeVersion(stored.fields ? encodeFields(stored.fields) : content, type);
     const common = {
       target: createTarget(this.collection, Buffer.from(name), surroundings ? `${version}@${surroundings}` : version),
       version,

@@ -7,6 +7,7 @@ import type { ChosenJob, JobAction, JobChange, JobQueue, JobQueueSource } from "
 import type { Connection, SessionContext } from "../../../core/contract/system";
 import { throwIfAborted } from "../../../core/deadline";
 import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { Failure } from "../../../core/failure";
 import type { JobChanger, Refusal } from "../../../core/frameworks/job-queues/changes/change";
 import {
@@ -19,6 +20,7 @@ import { count, joinSentences, plural, type Text, text } from "../../../core/tex
 import { type EditDraft, editSource } from "../../kit/edits";
 import { computeSlot } from "../client/cluster";
 import { type Opened, withMaster } from "../client/connect";
+import { readServerIdentity } from "../client/server-identity";
 import { allowJobChanges } from "../permits/jobs";
 import { applyChange, describeSkipped, type PlannedJob, type SkippedJob } from "./apply-change";
 import { type JobDatabases, MAX_READ_BYTES } from "./databases";
@@ -42,17 +44,28 @@ export interface ChangeParts {
   readonly place: Address;
 }
 
+interface ChangeContext {
+  readonly opened: Opened;
+  readonly signal: AbortSignal;
+}
+
 export function planChange(parts: ChangeParts, queue: JobQueue, change: JobChange, signal: AbortSignal) {
   const kind = {
     form: async () => [],
-    draft: (planning: AbortSignal) => draftChange(parts, queue, change, planning),
+    draft: (planning: ChangeContext) => draftChange(parts, queue, change, planning.signal),
   };
-  return editSource<AbortSignal>({
+  const { connection, context, opened } = parts;
+  const createPermit = () => allowJobChanges(JOB_CHANGERS.get(queue.library)?.script ?? "");
+  return editSource<ChangeContext>({
     system: "Redis",
     access: parts.connection.profile.access,
     edits: [],
     kinds: { [change.action]: kind },
-    withContext: (_use, own, run) => run(own),
+    withContext: ({ step }, own, run) =>
+      step === "plan"
+        ? run({ opened, signal: own })
+        : withMaster(connection.values, context, createPermit, own, (master) => run({ opened: master, signal: own })),
+    identify: (own) => readServerIdentity(own.opened, own.signal),
   }).plan(change.action, [], {}, signal);
 }
 
@@ -61,7 +74,7 @@ async function draftChange(
   queue: JobQueue,
   change: JobChange,
   signal: AbortSignal,
-): Promise<EditDraft<AbortSignal>> {
+): Promise<EditDraft<ChangeContext>> {
   const { action, state } = change;
   const changer = JOB_CHANGERS.get(queue.library);
   if (!changer || !ACTIONS_BY_STATE[state]?.includes(action))
@@ -75,8 +88,8 @@ async function draftChange(
       what: reason ? text("No job can be changed safely.") : text("No jobs were found."),
       why: reason && reasons.reduce(joinSentences, reason),
     });
-  const { connection, context, place } = parts;
   return {
+    undo: noUndo(text("A job is spread over several keys, which its library keeps changing.")),
     ...describePlan(queue, changer, action, planned),
     sideEffects: [...new Set(planned.flatMap(({ call }) => call.caveat ?? []))],
     writes: [],
@@ -90,17 +103,10 @@ async function draftChange(
       ...(isCut ? [text("Only the first {0} jobs were read. Repeat this for the others.", count(jobs.length))] : []),
       ...(change.jobs ? [] : [text("Jobs that reach this state from now on are not included.")]),
     ],
-    run: (applying, progress) =>
-      withMaster(
-        connection.values,
-        context,
-        () => allowJobChanges(changer.script),
-        applying,
-        async (opened) => ({
-          ...(await applyChange({ opened, db: queue.db, action, progress, signal: applying }, planned)),
-          changed: [place],
-        }),
-      ),
+    run: async ({ opened, signal }, progress) => ({
+      ...(await applyChange({ opened, db: queue.db, action, progress, signal }, planned)),
+      changed: [parts.place],
+    }),
   };
 }
 

@@ -14,6 +14,8 @@ export type RedisTarget =
 
 export type KeyTarget = Extract<RedisTarget, { kind: "key" }>;
 
+export type NamedKey = Pick<KeyTarget, "db" | "key">;
+
 /** Reads `[]`, `["0"]`, `["0", "app:", ""]` or `["0", "app:user:42"]`; undefined for other paths. */
 export function parseTarget({ profile, connection, path }: Address): RedisTarget | undefined {
   const [number, ...names] = path;

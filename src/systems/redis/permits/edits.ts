@@ -2,22 +2,22 @@ import type { AllowedRequests } from "../../../core/contract/system";
 import { MAY_EDIT } from "../../kit/allowed";
 import { ALLOWED, allowLooking, assertAllowed, type Command, HANDSHAKE, type Permit, refusal } from "../allowed";
 import { CONSOLE_READS, CONSOLE_WRITES, countNameWords } from "../commands/table";
-import { KEY_WRITES, TEMPORARY_WRITES } from "./imports";
+import { allowImports, KEY_WRITES, TEMPORARY_WRITES } from "./imports";
 
 /** Commands that an edit may send outside of a transaction. Each is atomic, and affects only keys of the plan. */
 const EDITS_ALONE = [
   ...["DEL", "PERSIST", "PEXPIRE", "RENAMENX", "UNLINK"],
-  // These overwrite nothing, and queues and streams are too busy for WATCH. A stream entry never changes under its ID.
+  // These overwrite nothing, and queues and streams are too busy for WATCH. XDEL goes alone only if a stream is too busy for it.
   ...["LPUSHX", "RPUSHX", "XADD", "XDEL"],
   // These change no value: they send a message, or change a consumer group.
   ...["PUBLISH", "SPUBLISH", "XACK", "XCLAIM", "XGROUP SETID"],
 ];
 
-/** Commands that are allowed between MULTI and EXEC, by type. All of them must be for the watched key. */
+/** Commands that are allowed between MULTI and EXEC, by type. All of them must be for watched keys. */
 const IN_TRANSACTIONS = {
-  keys: ["DEL", "PEXPIRE"],
+  keys: ["DEL", "PERSIST", "PEXPIRE", "RENAME", "UNLINK"],
   values: ["JSON.DEL", "JSON.SET", "SET"],
-  members: ["HDEL", "HPEXPIRE", "HSET", "LREM", "LSET", "RPUSH", "SADD", "SREM", "ZADD", "ZREM"],
+  members: ["HDEL", "HPEXPIRE", "HSET", "LINSERT", "LREM", "LSET", "RPUSH", "SADD", "SREM", "XDEL", "ZADD", "ZREM"],
 };
 const EDITS_IN_TRANSACTIONS = Object.values(IN_TRANSACTIONS).flat().sort();
 
@@ -35,21 +35,24 @@ export function allowEdits(): Permit {
 /** The permit for changes of a search's matches. In a transaction, each must be about one of the watched keys. */
 export const allowMatchChanges = (): Permit =>
   allowTransactions(
-    (changes, ...watched) =>
-      changes.every(
-        ([name, key]) => MATCH_CHANGES.has(name) && Buffer.isBuffer(key) && watched.some((one) => key.equals(one)),
-      ),
+    (changes, ...watched) => changes.every(([name]) => MATCH_CHANGES.has(name)) && isChange(changes, ...watched),
     (commands) => allowLooking(commands.filter(([name]) => !MATCH_CHANGES.has(name))),
   );
+
+/** The permit for an undo, which writes whole keys as an import does, and parts of them as an edit does. */
+export const allowUndo = (): Permit => allowTransactions(isChange, allowImports);
 
 const isAlone = (command: Command): boolean => {
   const keyAt = countNameWords(command[0]);
   return includes(EDITS_ALONE, command.slice(0, keyAt).join(" ")) && Buffer.isBuffer(command[keyAt]);
 };
 
-function isChange(changes: readonly Command[], watched: Buffer): boolean {
+function isChange(changes: readonly Command[], ...watched: Buffer[]): boolean {
+  const names = new Set(watched.map((key) => key.toString("latin1")));
+  const isWatched = (key: unknown) => Buffer.isBuffer(key) && names.has(key.toString("latin1"));
   return changes.every(
-    ([name, key]) => includes(EDITS_IN_TRANSACTIONS, name) && Buffer.isBuffer(key) && key.equals(watched),
+    ([name, key, to]) =>
+      includes(EDITS_IN_TRANSACTIONS, name) && isWatched(key) && (name !== "RENAME" || isWatched(to)),
   );
 }
 
@@ -153,9 +156,9 @@ export const ALLOWED_REQUESTS: readonly AllowedRequests[] = [
   { when: "for a line that you run in the console", names: [...CONSOLE_READS].filter((name) => !ALLOWED.has(name)) },
   { when: `for a line that you run in the console ${MAY_EDIT}`, names: CONSOLE_WRITES },
   { when: `in an edit ${MAY_EDIT}`, names: [...EDITS_ALONE, ...TRANSACTION] },
-  { when: `in a transaction of an edit, about the watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
-  { when: `in an import or a restore ${MAY_EDIT}`, names: KEY_WRITES },
-  { when: `in an import or a restore, about a temporary key ${MAY_EDIT}`, names: TEMPORARY_WRITES },
+  { when: `in a transaction of an edit, about a watched key ${MAY_EDIT}`, names: EDITS_IN_TRANSACTIONS },
+  { when: `in an import, a restore or an undo ${MAY_EDIT}`, names: KEY_WRITES },
+  { when: `in an import, a restore or an undo, about a temporary key ${MAY_EDIT}`, names: TEMPORARY_WRITES },
   { when: `in a change of jobs, with a fixed script ${MAY_EDIT}`, names: ["EVAL"] },
   { when: `in a change of a lock ${MAY_EDIT}`, names: [...LOCK_CHANGES, ...TRANSACTION] },
   {

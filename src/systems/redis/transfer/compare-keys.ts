@@ -4,19 +4,15 @@ import type { RestoreInput } from "../../../core/contract/restore";
 import { Differences, type RestoreAction, type RestoreGroup } from "../../../core/edits/restore-groups";
 import { isIdentifier } from "../../../core/names/name-patterns";
 import { type Text, text } from "../../../core/text";
-import { DigestMap } from "../../kit/transfer/digest-map";
 import { NumberList } from "../../kit/transfer/number-list";
 import type { RedisEditContext } from "../keys/edit-context";
 import { showName } from "../values/byte-text";
 import { fromLatin1 } from "../values/entries";
 import { findExisting } from "./existing-keys";
 import type { KeyLine } from "./key-line";
-import { type KeyState, visitKeyStates } from "./key-states";
+import { type KeyState, type SavedState, SavedStates, TTL_TOLERANCE_MS, visitKeyStates } from "./key-states";
 import { readKeyLines } from "./read-key-lines";
 import { FeatureNeeds, isTimeSeries } from "./target-features";
-
-/** TTLs that differ by less are equal. An export reads each at another moment, and the clocks may drift. */
-const TTL_TOLERANCE_MS = 1_000;
 
 const [MAY_BE_NEW, UNREADABLE] = [text("may be new"), text("cannot be read now")];
 
@@ -192,32 +188,3 @@ class KeyComparer {
 
 const findShortest = (ttls: KeyState["fieldTtls"]): number | undefined =>
   ttls?.reduce((shortest, ttl) => Math.min(shortest, ttl));
-
-type SavedState = Omit<KeyState, "line">;
-
-/** The states of a million keys in about 50 MB. */
-class SavedStates {
-  private readonly indexes = new DigestMap();
-  private readonly digests = new NumberList(Float64Array);
-  /** 0: no TTL */
-  private readonly ttls = new NumberList(Float64Array);
-  private readonly fieldTtls = new Map<number, KeyState["fieldTtls"]>();
-
-  add({ index, line, digest, ttlMs, fieldTtls }: KeyState, db: number): void {
-    this.indexes.set(line.key, index, db);
-    this.digests.set(index, digest);
-    if (ttlMs !== undefined) this.ttls.set(index, ttlMs);
-    if (fieldTtls) this.fieldTtls.set(index, fieldTtls);
-  }
-
-  find(key: string, db: number): SavedState | undefined {
-    const index = this.indexes.get(key, db);
-    if (index === undefined) return undefined;
-    const ttlMs = this.ttls.get(index) || undefined;
-    return { index, digest: this.digests.get(index), ttlMs, fieldTtls: this.fieldTtls.get(index) };
-  }
-
-  release(): void {
-    for (const part of [this.indexes, this.digests, this.ttls]) part.release();
-  }
-}

@@ -11,7 +11,7 @@ import type { ServerNode } from "../client/deployment";
 import { countKeys, findUsedDatabases } from "../keys/databases";
 import type { IdleTimeKeeper } from "../keys/idle-times";
 import { KEYS_MOVED, KeyWalk, planWalk, toPrefixPattern } from "../keys/key-walk";
-import { type KeyTarget, type RedisTarget, requireTarget } from "../keys/target";
+import { type KeyTarget, type NamedKey, type RedisTarget, requireTarget } from "../keys/target";
 import { BulkReader } from "../values/bulk-reader";
 import { countEvicted, findReplyRoom } from "../values/reply-room";
 import { SeenNames } from "../values/seen-names";
@@ -21,6 +21,9 @@ import { ExportScope } from "./export-scope";
 
 /** A batch lists keys until it is full, has this many bytes of names, or has taken this many milliseconds. */
 const [BATCH_BYTES, LISTING_MS] = [1024 * 1024, 200];
+
+const selectKeys = (targets: readonly RedisTarget[]): readonly KeyTarget[] =>
+  targets.filter((target) => target.kind === "key");
 
 /** One export: finds the keys of its places or hits, and has each read once. */
 export class KeyExport {
@@ -34,7 +37,7 @@ export class KeyExport {
 
   constructor(
     private readonly opened: Opened,
-    private readonly locks: IdleTimeKeeper,
+    private readonly locks: IdleTimeKeeper | undefined,
     private readonly request: ExportRequest,
     private readonly startedAt: number,
     private readonly signal: AbortSignal,
@@ -59,24 +62,29 @@ export class KeyExport {
     yield { lines: [], items: 0, gaps: [gap(why)] };
   }
 
+  /** Reads keys that it may have read before. Those that do not exist are left out. */
+  readAgain(keys: readonly NamedKey[]): AsyncGenerator<ExportPage> {
+    this.seen.clear();
+    return this.readNamed(keys, false);
+  }
+
   private async *readKeys(): AsyncGenerator<ExportPage> {
     const { hits, isCheckpoint } = this.request;
     if (hits) {
       // The hit of an entry stands for its key.
       for await (const page of hits)
         yield* this.readNamed(
-          page.map(({ address }) => requireTarget({ ...address, path: address.path.slice(0, 2) })),
+          selectKeys(page.map(({ address }) => requireTarget({ ...address, path: address.path.slice(0, 2) }))),
           false,
         );
       return;
     }
-    yield* this.readNamed(this.targets, !isCheckpoint);
+    yield* this.readNamed(selectKeys(this.targets), !isCheckpoint);
     for (const target of this.targets) if (target.kind !== "key") yield* this.readPlace(target);
   }
 
-  private async *readNamed(targets: readonly RedisTarget[], mustExist: boolean): AsyncGenerator<ExportPage> {
+  private async *readNamed(named: readonly NamedKey[], mustExist: boolean): AsyncGenerator<ExportPage> {
     const locate = await this.opened.deployment.locate(this.signal);
-    const named = targets.filter((target) => target.kind === "key");
     for (const [db, inDatabase] of groupBy(named, (target) => target.db))
       for (const [node, keys] of groupBy(
         inDatabase.map(({ key }) => key),
@@ -86,7 +94,7 @@ export class KeyExport {
           const scope = await this.openScope(node, db);
           yield* this.readBatches(scope, [ByteList.of(batch)]);
           const missing = mustExist ? scope.missing.map(keyNotFound) : [];
-          if (missing.length === targets.length) throw missing[0];
+          if (mustExist && missing.length === this.targets.length) throw missing[0];
           if (missing.length) yield { lines: [], items: 0, gaps: missing.map(({ what }) => gap(what)) };
         }
   }
@@ -134,7 +142,7 @@ export class KeyExport {
     const { db } = scope.bulk;
     const seen = getOrCreate(this.seen, db, () => new SeenNames(of));
     let batches = listed.map((keys) => seen.addKeys(keys));
-    for (const keys of batches) await this.locks.beforeReading(this.opened, db, keys, this.signal);
+    for (const keys of batches) await this.locks?.beforeReading(this.opened, db, keys, this.signal);
     while (batches.length) {
       const results = await Promise.all(batches.map((keys) => exportBatch(scope, keys)));
       for (const { page, alone } of results) {

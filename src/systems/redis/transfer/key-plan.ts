@@ -1,5 +1,6 @@
 import type { EditPlan } from "../../../core/contract/edit";
 import { knownLoss, NO_LOSS } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { plural, text } from "../../../core/text";
 import { showName } from "../values/byte-text";
 
@@ -29,7 +30,7 @@ export class KeyPlan {
     if (this.counts[action]++ < MAX_LISTED) this.names[action].push(`${db}/${showName(key)}`);
   }
 
-  describe(): Pick<EditPlan, "destroys" | "warnings" | "detail" | "review" | "skipsExisting"> {
+  describe(): Pick<EditPlan, "undo" | "destroys" | "warnings" | "detail" | "review" | "skipsExisting"> {
     const { counts, names } = this;
     const { add, replace, skip } = counts;
     const [first = ""] = names.replace;
@@ -39,6 +40,9 @@ export class KeyPlan {
     );
     const title = text("Keys (~ replaced, + added, = skipped)");
     return {
+      ...(replace > 0 && {
+        undo: noUndo(text("The keys that are replaced are not saved. A checkpoint would save them.")),
+      }),
       destroys: replace ? knownLoss(loss) : NO_LOSS,
       warnings: skip ? [plural(skip, "Skips 1 key that already exists.", "Skips {0} keys that already exist.")] : [],
       detail: add ? [plural(add, "Adds 1 key.", "Adds {0} keys.")] : [],

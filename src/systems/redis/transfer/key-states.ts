@@ -3,9 +3,14 @@
 import { createHash, type Hash, hash } from "node:crypto";
 import { mix } from "../../../core/binary/hash-bytes";
 import type { ImportInput } from "../../../core/contract/transfer";
+import { DigestMap } from "../../kit/transfer/digest-map";
+import { NumberList } from "../../kit/transfer/number-list";
 import type { KeyLine, LineType } from "./key-line";
 import { readKeyLines } from "./read-key-lines";
 import { formatStreamEntry, formatStreamState } from "./stream-line";
+
+/** TTLs that differ by less are equal. An export reads each at another moment, and the clocks may drift. */
+export const TTL_TOLERANCE_MS = 1_000;
 
 export interface KeyState {
   /** Its position among the keys of the file, from 0. Discarded keys count, too. */
@@ -121,5 +126,34 @@ class ValueDigest {
     }
     this.a = mix(a ^ b);
     this.b = mix(b + this.a);
+  }
+}
+
+export type SavedState = Omit<KeyState, "line">;
+
+/** The states of a million keys in about 50 MB. */
+export class SavedStates {
+  private readonly indexes = new DigestMap();
+  private readonly digests = new NumberList(Float64Array);
+  /** 0: no TTL */
+  private readonly ttls = new NumberList(Float64Array);
+  private readonly fieldTtls = new Map<number, KeyState["fieldTtls"]>();
+
+  add({ index, line, digest, ttlMs, fieldTtls }: KeyState, db: number): void {
+    this.indexes.set(line.key, index, db);
+    this.digests.set(index, digest);
+    if (ttlMs !== undefined) this.ttls.set(index, ttlMs);
+    if (fieldTtls) this.fieldTtls.set(index, fieldTtls);
+  }
+
+  find(key: string, db: number): SavedState | undefined {
+    const index = this.indexes.get(key, db);
+    if (index === undefined) return undefined;
+    const ttlMs = this.ttls.get(index) || undefined;
+    return { index, digest: this.digests.get(index), ttlMs, fieldTtls: this.fieldTtls.get(index) };
+  }
+
+  release(): void {
+    for (const part of [this.indexes, this.digests, this.ttls]) part.release();
   }
 }

@@ -13,7 +13,7 @@ import { createTemporaryNames } from "./temporary-names";
 import { WriteReport } from "./write-report";
 
 /** After this time, the server removes what an interrupted import has left behind. */
-const TEMPORARY_TTL_MS = "3600000";
+export const TEMPORARY_TTL_MS = "3600000";
 
 /** A key to write. Its name, like all arguments, has one character for each byte. */
 export interface KeyWrite {
@@ -23,6 +23,8 @@ export interface KeyWrite {
   readonly replaces: boolean;
   /** milliseconds since 1970 by this machine's clock, so that the server's clock does not matter */
   readonly expiresAt?: number;
+  /** Is called once the server has confirmed the write. */
+  readonly onWritten?: () => void;
 }
 
 /** A value that is built under a temporary name. */
@@ -220,11 +222,13 @@ export class KeyWriter {
     this.queue(db, ["EXEC"], (response) => take(Array.isArray(response) ? response.at(-1) : (refusal ?? response)));
   }
 
-  private settle({ key, replaces }: KeyWrite, response: unknown, isTaken: boolean): void {
+  private settle({ key, replaces, onWritten }: KeyWrite, response: unknown, isTaken: boolean): void {
     if (isFailure(response)) this.fail(key, response, isOutcomeUnknown(response));
     else if (isTaken) this.report.skipped++;
-    else if (replaces) this.report.replaced++;
-    else this.report.added++;
+    else {
+      this.report[replaces ? "replaced" : "added"]++;
+      onWritten?.();
+    }
   }
 
   private abandon(draft: KeyDraft, failure: Failure): void {

@@ -1,7 +1,7 @@
 import type { RedisEditContext } from "../keys/edit-context";
 import type { CheckedKeys } from "./check-keys";
 import type { KeyLine } from "./key-line";
-import { formatTimeLeft, type KeyDraft, type KeyWriter } from "./key-writer";
+import { formatTimeLeft, type KeyDraft, type KeyWrite, type KeyWriter } from "./key-writer";
 import { readKeyLines } from "./read-key-lines";
 import { StreamBuilder } from "./stream-builder";
 import { listFeatures, type TargetFeatures } from "./target-features";
@@ -10,10 +10,17 @@ const ADDITIONS = { hash: "HSET", list: "RPUSH", set: "SADD", zset: "ZADD" } as 
 /** The server blocks other clients while a command runs. An even number keeps pairs together. */
 const MAX_ARGUMENTS = 2_000;
 
+/** The keys of a file, and what to do with each. */
+export interface LinesToWrite extends Pick<CheckedKeys, "input" | "findDatabase"> {
+  readonly actions: { at(index: number): string | undefined };
+  /** Changes the write of the key at a position, for example its name. */
+  adapt?(write: KeyWrite, index: number): KeyWrite;
+}
+
 /** @param ttlsFrom the moment from which TTLs count; absent: when each key is written */
 export async function writeLines(
   { opened, signal }: RedisEditContext,
-  keys: Pick<CheckedKeys, "input" | "findDatabase"> & { readonly actions: { at(index: number): string | undefined } },
+  keys: LinesToWrite,
   writer: KeyWriter,
   flush: () => Promise<void>,
   ttlsFrom?: number,
@@ -30,8 +37,9 @@ export async function writeLines(
         if (action === "skip") writer.report.skipped++;
         if (action !== "add" && action !== "replace") continue;
         const expiresAt = line.ttlMs === undefined ? undefined : (ttlsFrom ?? now) + line.ttlMs;
-        const write = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
-        if (expiresAt !== undefined && expiresAt <= now) writer.report.expired++;
+        const plain = { db: keys.findDatabase(line), key: line.key, replaces: action === "replace", expiresAt };
+        const write = keys.adapt?.(plain, index - 1) ?? plain;
+        if (write.expiresAt !== undefined && write.expiresAt <= now) writer.report.expired++;
         else if (line.type === "string" && !line.more) writer.set(write, line.items[0] ?? "");
         else builder = new ValueBuilder(writer, writer.begin(write), features, ttlsFrom ?? now);
       }

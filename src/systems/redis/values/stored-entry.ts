@@ -1,5 +1,6 @@
 import type { CollectionType } from "../../../core/contract/entries";
-import { arrayIn, bytesIn, numberIn } from "../client/replies";
+import { arrayIn, bytesIn, bytesListIn, numberIn } from "../client/replies";
+import { encodeReply } from "../client/resp";
 import { fromLatin1, toTextEntries } from "./entries";
 import { shortestScore } from "./entry-target";
 import { type FieldValue, readFields } from "./hash-fields";
@@ -36,7 +37,10 @@ export function listStored(page: Page, isDescending = false): readonly StoredEnt
   });
 }
 
-/** The content of one entry, as in `StoredEntry`; undefined if it does not exist. */
+/** The fields of a stream's entry as one value. A stream that is created again may have other fields under the same ID. */
+export const encodeFields = (fields: readonly Buffer[]): Buffer => encodeReply([...fields]);
+
+/** The content of one entry, as in `StoredEntry` or for a stream from `encodeFields`; undefined if it does not exist. */
 export async function readContent(
   reader: KeyReader,
   type: CollectionType,
@@ -56,8 +60,10 @@ export async function readContent(
       const score = await reader.ask("ZSCORE", name);
       return score === null ? undefined : bytesIn(score);
     }
-    case "stream":
+    case "stream": {
       if (!/^\d{1,20}-\d{1,20}$/.test(name.toString())) return undefined;
-      return arrayIn(await reader.ask("XRANGE", name, name)).length ? NO_BYTES : undefined;
+      const [entry] = arrayIn(await reader.ask("XRANGE", name, name));
+      return entry === undefined ? undefined : encodeFields(bytesListIn(arrayIn(entry)[1] ?? []));
+    }
   }
 }

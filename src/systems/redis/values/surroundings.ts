@@ -84,6 +84,9 @@ export function moveSurroundings(surroundings: string, index: number, versionAt:
   return isSame ? [formatRange(index, versionAt), ...proof].join(".") : undefined;
 }
 
+/** The surroundings of an element that has an equal one. It can then be found only in its place. */
+export const withoutProof = (surroundings: string): string => `${surroundings.split(".", 3).join(".")}.`;
+
 /** @param versions those of adjacent elements, of which the first has the index `start` */
 function createFormatter(versions: readonly string[], start: number, isWholeList: boolean): (index: number) => string {
   const counts = countBy(versions, (version) => [version]);

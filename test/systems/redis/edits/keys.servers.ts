@@ -103,13 +103,8 @@ describe("changing the keys of a real Redis", () => {
       await assert.rejects(editor.plan("setTtl", both, { ttl }), { code: "invalid" }, ttl);
   });
 
-  it("renames, never onto another key", async () => {
+  it("renames, never onto a key that the plan has not named", async () => {
     await client.set("from", "v", "EX", 10_000);
-    await client.set("taken", "theirs");
-    assert.match(
-      await saidBy(editor.plan("rename", keyAt(DB, "from"), { name: "taken" })),
-      /^changed: The key .* already exists/,
-    );
     const plan = await editor.plan("rename", keyAt(DB, "from"), { name: "to:1" });
     await client.set("to:1", "theirs");
     await assert.rejects(
@@ -132,7 +127,7 @@ describe("changing the keys of a real Redis", () => {
     const [input] = await editor.form("deletePattern", below(DB, "app:"));
     assert.equal(input?.fallback, "app:*");
     const plan = await editor.plan("deletePattern", below(DB, "app:"), { pattern: "app:*" });
-    assert.match(planned(plan), /^Delete the 1,203 keys that match app:\*\?/);
+    assert.match(planned(plan), /^Delete the 1,203 keys that match app:\* from db\d+\?/);
     assert.deepEqual(plan.review?.text.split("\n").sort(), [...keys].sort());
     await client.set("app:later", "v");
     await client.del("app:7");

@@ -75,7 +75,7 @@ describe("what Redis edits destroy", () => {
       /with 1 entry and its consumer groups.*\nIts type changes from stream/,
     );
     const keys = ["set", "absent"].map((key) => keyAt(0, key));
-    assert.match(planned(await editor.plan("delete", keys)), /\?\nDeletes set \(set with 3 members\)\.\nThis cannot/);
+    assert.match(planned(await editor.plan("delete", keys)), /\?\nDeletes set \(set with 3 members\)\.\nKeys/);
     assert.match(planned(await editor.plan("setTtl", keys, { ttl: "1h" })), /\?\nThe server will delete 1 key in 1 h/);
   });
 

@@ -12,12 +12,11 @@ import { isRoutine } from "../../../../src/core/edits/edit-plan";
 import { isFailure } from "../../../../src/core/failure";
 import { CutProxy } from "../../../support/cut-proxy";
 import { NEVER, say } from "../../../support/session";
+import { applyUndoOf, applyWithCopy, planUndoOf } from "../../../support/undo";
 import { Editor, planned, saidBy, told } from "../edits/editing";
-import { keyAt } from "../opened";
+import { keyAt, ROOT } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
 import { allEntries, namesOf } from "./read-entries";
-
-const apply = (plan: EditPlan) => plan.apply(() => {}, NEVER);
 
 describe("edits of one entry", () => {
   let server: OwnServer;
@@ -44,6 +43,8 @@ describe("edits of one entry", () => {
     client?.disconnect();
     await server?.stop();
   });
+
+  const apply = (plan: EditPlan) => applyWithCopy(editor.edits, ROOT, plan);
 
   async function entry(key: string, name: string) {
     const entries = await allEntries(editor.session, key);
@@ -111,8 +112,7 @@ describe("edits of one entry", () => {
     execFileSync("redis-cli", ["-p", `${server.port}`, "--raw", ...command], { encoding: "latin1" }).slice(0, -1);
   const list = () => cli("LRANGE", "k", "0", "-1").split("\n");
   const series = (prefix: string, length: number) => Array.from({ length }, (_, n) => `${prefix}${n}`);
-  const change = async (target: Address, answers: Answers) =>
-    (await editor.do("changeEntry", target, answers)).undo ?? assert.fail("no undo");
+  const change = async (target: Address, answers: Answers) => apply(await editor.plan("changeEntry", target, answers));
 
   it("changes, undoes, saves and deletes an element that moves before each step", async () => {
     for (const [length, shift] of [
@@ -137,8 +137,8 @@ describe("edits of one entry", () => {
         return outcome;
       };
       const old = `e${index}`;
-      const { undo } = await applyMoved(await editor.plan("changeEntry", row, { value: "new" }), old, "new");
-      await applyMoved(undo ?? assert.fail(), "new", old);
+      const changed = await applyMoved(await editor.plan("changeEntry", row, { value: "new" }), old, "new");
+      await applyMoved(await planUndoOf(changed), "new", old);
       await applyMoved(await editor.save(document, "saved", Buffer.from(old)), old, "saved");
       await applyMoved(await editor.plan("deleteEntry", await entry("k", `${expected.indexOf("saved")}`)), "saved");
     }
@@ -163,10 +163,10 @@ describe("edits of one entry", () => {
   it("does not take the twin of a consumed element, whether on another page or made by the edit", async () => {
     await client.rpush("k", "X", "Y", ...series("e", 300), "X");
     const row = await entry("k", "0");
-    const undo = await change(await entry("k", "1"), { value: "e200" });
+    const changed = await change(await entry("k", "1"), { value: "e200" });
     await client.lpop("k", 2);
     await assert.rejects(editor.do("deleteEntry", row), /cannot be told apart/);
-    await assert.rejects(apply(undo), /cannot be told apart/);
+    await assert.rejects(applyUndoOf(changed), /cannot be told apart/);
     assert.deepEqual(list(), [...series("e", 300), "X"]);
   });
 
@@ -176,9 +176,9 @@ describe("edits of one entry", () => {
     await client.call("HEXPIRE", "h", 5_000, "FIELDS", 1, "a");
     await client.zadd("z", "0.30000000000000004", "low");
     for (const key of ["h", "s", "z"]) await client.expire(key, 9_000);
-    await apply((await apply(plan)).undo ?? assert.fail());
-    await apply(await change(await entry("s", "one"), { value: "two" }));
-    await apply(await change(await entry("z", "low"), { score: "inf" }));
+    await applyUndoOf(await apply(plan));
+    await applyUndoOf(await change(await entry("s", "one"), { value: "two" }));
+    await applyUndoOf(await change(await entry("z", "low"), { score: "inf" }));
     assert.deepEqual(
       [cli("HGET", "h", "a"), cli("SMEMBERS", "s"), cli("ZSCORE", "z", "low")],
       ["\xff\0\r", "one", "0.30000000000000004"],
@@ -195,30 +195,34 @@ describe("edits of one entry", () => {
       ["z", "low", () => client.zincrby("z", 1, "low")],
       ["s", "one", () => client.sadd("s", "one")],
     ] as const) {
-      const undo = await change(await entry(key, name), { value: "mine", score: "7" });
+      const changed = await change(await entry(key, name), { value: "mine", score: "7" });
       await interfere();
       const before = cli("DUMP", key);
-      assert.match(await saidBy(apply(undo)), /^changed.*not undone/);
+      assert.match(await saidBy(applyUndoOf(changed)), /^changed.*not undone/);
       assert.equal(cli("DUMP", key), before);
     }
   });
 
   it("undoes at a second attempt if the server refused the first, but only once", async () => {
-    const undo = await change(await entry("h", "a"), { value: "mine" });
+    const changed = await change(await entry("h", "a"), { value: "mine" });
     await client.config("SET", "min-replicas-to-write", 1);
-    await assert.rejects(apply(undo)).finally(() => client.config("SET", "min-replicas-to-write", 0));
-    await apply(undo);
+    await assert.rejects(applyUndoOf(changed)).finally(() => client.config("SET", "min-replicas-to-write", 0));
+    await applyUndoOf(changed);
     assert.equal(cli("HGET", "h", "a"), "1");
-    await assert.rejects(apply(undo), /already been done/);
+    await assert.rejects(applyUndoOf(changed), /already as it was/);
   });
 
-  it("needs a question after a conflict, for another format, and without Undo", async () => {
+  it("needs a question after a conflict, and for another format", async () => {
     const row = await entry("h", "a");
     const plan = (target: Address, value: string) => editor.plan("changeEntry", target, { value });
     const plans = [await plan(row, "2"), await plan({ ...row, part: ANY_VERSION }, "2"), await plan(row, "2\n")];
     assert.deepEqual(plans.map(isRoutine), [true, false, false]);
-    const large = await plan(row, "a b".repeat(400_000));
-    assert.deepEqual([plans[0]?.hasUndo, large.hasUndo, (await apply(large)).undo], [true, false, undefined]);
+  });
+
+  it("undoes the change of a value that is too long to be compared by its version", async () => {
+    await client.hset("h", "a", "old ".repeat(400_000));
+    await applyUndoOf(await change(await entry("h", "a"), { value: "new ".repeat(400_000) }));
+    assert.equal(await client.hget("h", "a"), "old ".repeat(400_000));
   });
 
   it("deletes many entries, except those that change before or after the plan", async () => {

@@ -17,6 +17,7 @@ import { filterByCell } from "../../../../src/vscode/panels/values/cell-filter";
 import { eventually } from "../../../support/eventually";
 import { ManualClock } from "../../../support/manual-clock";
 import { NEVER, say } from "../../../support/session";
+import { applyWithCopy } from "../../../support/undo";
 import { Editor, planned, saidBy } from "../edits/editing";
 import { keyAt } from "../opened";
 import { type OwnServer, ownServer, writer } from "../own-server";
@@ -72,7 +73,7 @@ describe("the page of a collection", () => {
           const plan = await editor.edits.plan(id, [target], answers, NEVER);
           seen.plans.push(planned(plan));
           await meanwhile?.();
-          return plan.apply(() => {}, NEVER);
+          return applyWithCopy(editor.edits, target, plan);
         });
     };
     page.list.select(query);
@@ -266,7 +267,7 @@ describe("the page of a collection", () => {
       await tick();
     }
     await client.hset("k", "b", "theirs");
-    const undo = () => history.undo((plan) => plan.apply(() => {}, NEVER));
+    const undo = () => history.undo(async (planUndo) => (await planUndo(NEVER)).apply(() => {}, NEVER));
     await assert.rejects(undo(), { code: "changed" });
     await history.undo(async () => undefined);
     for (const a of ["2", "1", "1"]) {

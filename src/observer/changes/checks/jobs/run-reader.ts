@@ -14,7 +14,7 @@ import {
 } from "../../../../core/contract/job-queues";
 import { gap, missingGap } from "../../../../core/coverage";
 import { inSlices, TimeSlice } from "../../../../core/deadline";
-import { isQueueClue, JOB_LIBRARIES, joinPatterns } from "../../../../core/frameworks/job-queues/libraries";
+import { DEFAULT_KEYS, isQueueClue } from "../../../../core/frameworks/job-queues/libraries";
 import { count, text } from "../../../../core/text";
 import type { Change } from "../../../../features/changes/change";
 import {
@@ -35,8 +35,6 @@ const MAX_JOBS = 1_000;
 const MAX_ALL_JOBS = 20_000;
 const PAGE_SIZE = 200;
 const MAX_EARLIER_VALUES = 50;
-
-export const DEFAULT_KEYS = joinPatterns(JOB_LIBRARIES.map(({ defaultKeys }) => defaultKeys));
 
 const TOO_MANY_CLUES = gap(text("Only {0} keys were examined for job queues.", count(MAX_CLUES)));
 const TOO_MANY_JOBS = gap(text("Not all jobs were checked, since there are too many."));

@@ -18,9 +18,11 @@ import { createReader, type RedisEditKind } from "../context";
 import { OVERWRITES_LATER } from "../effects";
 import { fieldTtlEffects, readFieldTtls } from "../field-ttls";
 import { mayEvict } from "../stored";
+import { measureEntry } from "../undo/deleted-entries";
+import { undoOfEntries } from "../undo/entries";
 import { assertAbsent, type EditedEntry, entryName, readEdited } from "./edited-entry";
 import { replaceJsonField } from "./json-field";
-import { fitsUndo, replaceEntry } from "./replace";
+import { replaceEntry } from "./replace";
 import { parseScore, SCORE_INPUT, timeUnitEffects } from "./score";
 
 type Draft = EditDraft<RedisEditContext>;
@@ -64,14 +66,10 @@ export async function saveEntryPlan(
   return {
     ...(await valuePlan(context, entry, build)),
     button: text("Save"),
-    // The editor has an Undo of its own.
-    hasUndo: false,
-    async run(context) {
-      const { undo, ...outcome } = await replaceEntry(context, entry, build, ({ name, version }) => {
+    run: (context, _progress, copy) =>
+      replaceEntry(context, entry, build, copy, ({ name, version }) => {
         if (pin) notePinnedSave({ ...address, part: pin }, { name, version });
-      });
-      return outcome;
-    },
+      }),
   };
 }
 
@@ -111,8 +109,8 @@ async function valuePlan(
     writes: [{ label: text("Value"), source: keyValue(key), bytes: value, replaces: old }],
     detail: [],
     button: text("Change"),
-    hasUndo: fitsUndo(content) && fitsUndo(value),
-    run: (context) => replaceEntry(context, entry, build),
+    undo: undoOfEntries(measureEntry(entry) + value.length),
+    run: (context, _progress, copy) => replaceEntry(context, entry, build, copy),
   };
 }
 
@@ -125,8 +123,8 @@ function scorePlan(entry: EditedEntry, score: string): Draft {
     writes: [{ label: text("Score"), text: score, changes: [{ before: shortestScore(`${content}`), after: score }] }],
     detail: [],
     button: text("Change"),
-    hasUndo: true,
-    run: (context) => replaceEntry(context, entry, () => Buffer.from(score)),
+    undo: undoOfEntries(measureEntry(entry)),
+    run: (context, _progress, copy) => replaceEntry(context, entry, () => Buffer.from(score), copy),
   };
 }
 
@@ -142,8 +140,8 @@ async function memberPlan(context: RedisEditContext, entry: EditedEntry, member:
     writes: [{ label: text("Member"), source: keyValue(key), bytes: member, replaces: name }],
     detail: [],
     button: text("Change"),
-    hasUndo: fitsUndo(name) && fitsUndo(member),
-    run: (context) => replaceEntry(context, entry, () => member),
+    undo: undoOfEntries(name.length + member.length),
+    run: (context, _progress, copy) => replaceEntry(context, entry, () => member, copy),
   };
 }
 

@@ -1,15 +1,12 @@
-import { randomUUID } from "node:crypto";
 import type { Address } from "../../../../core/address";
 import { clip, shown } from "../../../../core/bytes";
 import { chunks } from "../../../../core/collections/chunks";
-import { knownLoss } from "../../../../core/edits/edit-plan";
+import { obviousLoss } from "../../../../core/edits/edit-plan";
 import { asFailure, Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { COLLECTION_WORDS } from "../../../../core/wording/collection-words";
-import { type EditDraft, invalid, reviewNames, Tally, unsure } from "../../../kit/edits";
+import { type EditDraft, invalid, reviewNames, Tally } from "../../../kit/edits";
 import { keyChanged, shownKey } from "../../../kit/keys/edited-key";
-import type { Command } from "../../allowed";
-import { numberIn } from "../../client/replies";
 import type { RedisEditContext } from "../../keys/edit-context";
 import { computeVersion, parseEntry } from "../../values/entry-target";
 import { findElements, toSeen } from "../../values/find-elements";
@@ -17,12 +14,12 @@ import type { KeyReader } from "../../values/key-reader";
 import { readContent } from "../../values/stored-entry";
 import { createReader } from "../context";
 import { readStored } from "../stored";
-import { changeCollection, collectionType, type SeenEntry } from "./edited-entry";
+import { type FoundEntry, measureEntry, undoOfDeletion } from "../undo/deleted-entries";
+import { collectionType, type SeenEntry } from "./edited-entry";
+import { removeEntries } from "./remove";
 
 /** The entries of one transaction. The longer their comparison takes, the likelier another write aborts it. */
 const BATCH_SIZE = 100;
-
-type Collection = Omit<SeenEntry, "name" | "version">;
 
 /** Plans to delete several entries of one collection. Those that have changed since they were read are left alone. */
 export async function draftDeletions(
@@ -34,8 +31,14 @@ export async function draftDeletions(
   const reader = createReader(context, collection);
   // Deleting an element changes the surroundings of others, so a list has one transaction.
   const batchSize = type === "list" ? seen.length : BATCH_SIZE;
-  const entries: LabeledEntry[] = [];
-  for (const batch of chunks(seen, batchSize)) entries.push(...(await selectUnchanged(reader, batch)));
+  const entries: (SeenEntry & { readonly label: string; readonly bytes: number })[] = [];
+  for (const batch of chunks(seen, batchSize))
+    for (const { content, ...entry } of await selectUnchanged(reader, batch))
+      entries.push({
+        ...entry,
+        label: toLabel(type === "list" && typeof content !== "number" ? content : entry.name),
+        bytes: measureEntry({ ...entry, content }),
+      });
   if (entries.length === 0)
     throw new Failure({
       code: "changed",
@@ -46,7 +49,8 @@ export async function draftDeletions(
   const isAll = (await readStored(reader))?.length === entries.length;
   return {
     question: text("Delete {0} of {1}?", count(entries.length), shownKey(key)),
-    destroys: knownLoss(text("Deletes {0}.", count(entries.length))),
+    undo: await undoOfDeletion(context, collection, entries),
+    destroys: obviousLoss(text("Deletes {0}.", count(entries.length))),
     sideEffects:
       type === "stream"
         ? [text("Consumer groups that have not read or acknowledged them will not get them again.")]
@@ -61,15 +65,15 @@ export async function draftDeletions(
       entries.map(({ label }) => label),
     ),
     button: text("Delete"),
-    async run(context, progress) {
+    async run(context, progress, copy) {
       const tally = new Tally();
       let [deleted, passed] = [0, 0];
       const describe = () => text("Deleted {0} of {1}.", count(deleted), shownKey(key));
       await tally.each(
         chunks(entries, batchSize),
         context.signal,
-        async (batch) => {
-          deleted += await deleteUnchanged(context, collection, batch);
+        async (batch, id) => {
+          deleted += await removeEntries(context, collection, (own) => selectUnchanged(own, batch), copy, id);
           passed += batch.length;
           progress({ text: describe(), fraction: passed / entries.length });
         },
@@ -107,49 +111,23 @@ const describeSkipped = (skipped: number): readonly Text[] =>
       ]
     : [];
 
-type LabeledEntry = SeenEntry & { readonly label: string };
-
 const toLabel = (bytes: Buffer): string => clip(shown(bytes.subarray(0, 800)), 200);
 
-async function selectUnchanged(reader: KeyReader, entries: readonly SeenEntry[]): Promise<readonly LabeledEntry[]> {
+async function selectUnchanged(
+  reader: KeyReader,
+  entries: readonly SeenEntry[],
+): Promise<readonly (SeenEntry & FoundEntry)[]> {
   const [first] = entries;
   if (first?.type === "list") {
     const found = (await findElements(reader, entries)).filter((one) => typeof one !== "string");
     // A list that shifted between two pages has some elements in two rows.
     const distinct = new Map(found.map((one) => [one.index, one]));
-    return [...distinct.values()].map((one) => ({ ...first, ...toSeen(one), label: toLabel(one.content) }));
+    return [...distinct.values()].map((one) => ({ ...first, ...toSeen(one), content: one.content }));
   }
   const compare = async (entry: SeenEntry) => {
     const { type, name, version } = entry;
     const content = await readContent(reader, type, name);
-    return content !== undefined && computeVersion(content, type) === version
-      ? [{ ...entry, label: toLabel(name) }]
-      : [];
+    return content !== undefined && computeVersion(content, type) === version ? [{ ...entry, content }] : [];
   };
   return (await Promise.all(entries.map(compare))).flat();
-}
-
-/** Resolves with the number of deleted entries. */
-async function deleteUnchanged(
-  context: RedisEditContext,
-  collection: Collection,
-  entries: readonly SeenEntry[],
-): Promise<number> {
-  let names = entries.map(({ name }) => name);
-  if (collection.type === "stream")
-    return createReader(context, collection)
-      .ask("XDEL", ...names)
-      .then(numberIn, (error: unknown) => Promise.reject(unsure(error, shownKey(collection.key))));
-  await changeCollection(context, collection, async (reader) => {
-    names = (await selectUnchanged(reader, entries)).map(({ name }) => name);
-    return names.length ? buildRemoval(collection, names) : [];
-  });
-  return names.length;
-}
-
-export function buildRemoval({ type, key }: Collection, names: readonly Buffer[]): readonly Command[] {
-  if (type !== "list") return [[type === "hash" ? "HDEL" : type === "set" ? "SREM" : "ZREM", key, ...names]];
-  // Redis removes elements only by value, which may occur several times.
-  const marker = randomUUID();
-  return [...names.map((index): Command => ["LSET", key, index, marker]), ["LREM", key, `${names.length}`, marker]];
 }

@@ -1,16 +1,15 @@
 import { clip, shown } from "../../../../core/bytes";
 import { knownLoss } from "../../../../core/edits/edit-plan";
-import { Failure } from "../../../../core/failure";
 import { size, type Text, text } from "../../../../core/text";
-import { unsure } from "../../../kit/edits";
-import { shownKey } from "../../../kit/keys/edited-key";
-import { numberIn } from "../../client/replies";
-import type { RedisEditContext } from "../../keys/edit-context";
+import { changedMeanwhile } from "../../../kit/keys/edited-key";
 import { shortestScore } from "../../values/entry-target";
+import type { KeyReader } from "../../values/key-reader";
 import { createReader, type RedisEditKind } from "../context";
 import { readStored } from "../stored";
-import { buildRemoval, draftDeletions } from "./delete-many";
-import { changeChecked, type EditedEntry, entryChanged, entryName, readEdited } from "./edited-entry";
+import { measureEntry, undoOfDeletion } from "../undo/deleted-entries";
+import { draftDeletions } from "./delete-many";
+import { type EditedEntry, entryChanged, entryName, findUnchanged, readEdited } from "./edited-entry";
+import { removeEntries } from "./remove";
 
 /** Deletes entries of one collection. */
 export const entryDeletion: RedisEditKind = {
@@ -27,9 +26,10 @@ export const entryDeletion: RedisEditKind = {
       writes: [],
       detail: [],
       button: text("Delete"),
-      async run(context) {
-        if (entry.type === "stream") await deleteStreamEntry(context, entry);
-        else await changeChecked(context, entry, async ({ name }) => buildRemoval(entry, [name]));
+      undo: await undoOfDeletion(context, entry, [{ name: entry.name, bytes: measureEntry(entry) }]),
+      async run(context, _progress, copy) {
+        const find = (reader: KeyReader) => findUnchanged(reader, entry).then((found) => [found]);
+        if ((await removeEntries(context, entry, find, copy)) === 0) throw changedMeanwhile(entry.key);
         return entryChanged(context, entry, entry.name, text("Deleted {0}.", entryName(entry)));
       },
     };
@@ -51,12 +51,4 @@ function listSideEffects({ type }: EditedEntry, length: number | undefined): rea
   if (type === "stream") return [text("Consumer groups that have not read or acknowledged it will not get it again.")];
   if (length === 1) return [text("It is the last entry, so the key is deleted with its time to live.")];
   return type === "list" ? [text("The elements after it move up by one index.")] : [];
-}
-
-async function deleteStreamEntry(context: RedisEditContext, entry: EditedEntry): Promise<void> {
-  const deleted = await createReader(context, entry)
-    .ask("XDEL", entry.name)
-    .catch((error: unknown) => Promise.reject(unsure(error, shownKey(entry.key))));
-  if (numberIn(deleted) === 0)
-    throw new Failure({ code: "changed", what: text("Nothing was changed: {0} no longer exists.", entryName(entry)) });
 }

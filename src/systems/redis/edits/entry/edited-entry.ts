@@ -3,6 +3,8 @@ import type { EditOutcome } from "../../../../core/contract/edit";
 import { ANY_VERSION, type CollectionType } from "../../../../core/contract/entries";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
+import { COLLECTION_WORDS } from "../../../../core/wording/collection-words";
+import { inSense } from "../../../../core/wording/in-sense";
 import { invalid } from "../../../kit/edits";
 import { gone, keyChanged, shownKey } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
@@ -49,7 +51,7 @@ type Named = Pick<EditedEntry, "type" | "key" | "name">;
 export type SeenEntry = Omit<EditedEntry, "content">;
 
 /** An element that has moved is returned with its new index. */
-async function findUnchanged(reader: KeyReader, entry: SeenEntry): Promise<EditedEntry> {
+export async function findUnchanged(reader: KeyReader, entry: SeenEntry): Promise<EditedEntry> {
   const { type, name, version } = entry;
   if (type === "list") {
     const found = await findElement(reader, entry);
@@ -131,6 +133,10 @@ export function entryName({ type, key, name }: Named): Text {
   if (type === "list") return text("element {0} of {1}", ...names);
   return type === "stream" ? text("the entry {0} of {1}", ...names) : text("the member {0} of {1}", ...names);
 }
+
+/** "3 fields of user:42" */
+export const countEntriesOf = (type: CollectionType, amount: number, key: Buffer): Text =>
+  inSense("entries", text("{0} of {1}", COLLECTION_WORDS[type].count(amount), shownKey(key)));
 
 export function entryChanged(context: RedisEditContext, target: KeyTarget, name: Buffer, done: Text): EditOutcome {
   const outcome = keyChanged(context, target, done);

@@ -1,51 +1,112 @@
-// Writes a new value, score or member, and plans the way back, which is the same checked write with the old bytes.
-import { oldValueLoss } from "../../../../core/edits/edit-plan";
-import { listChanges } from "../../../../core/edits/value-changes";
-import { asFailure, Failure, hasCode } from "../../../../core/failure";
+// Writes a new value, score or member.
+import { isDeepStrictEqual } from "node:util";
+import type { EditOutcome } from "../../../../core/contract/edit";
+import type { UndoCopy } from "../../../../core/contract/undo";
 import { text } from "../../../../core/text";
-import type { CheckedDraft, DraftOutcome } from "../../../kit/edits";
+import { changedMeanwhile } from "../../../kit/keys/edited-key";
 import type { Command } from "../../allowed";
 import type { RedisEditContext } from "../../keys/edit-context";
-import { computeVersion, shortestScore } from "../../values/entry-target";
-import { type FieldValue, MAX_FIELD_BYTES } from "../../values/hash-fields";
+import { computeVersion } from "../../values/entry-target";
+import { findElements } from "../../values/find-elements";
+import type { FieldValue } from "../../values/hash-fields";
 import type { KeyReader } from "../../values/key-reader";
-import { readSurrounded } from "../../values/surroundings";
-import { MAX_ATTEMPTS } from "../commands";
+import { NO_BYTES } from "../../values/stored-entry";
+import { readSurrounded, withoutProof } from "../../values/surroundings";
+import { createReader } from "../context";
 import { readFieldTtls, restoreFieldTtls } from "../field-ttls";
-import { assertAbsent, changeChecked, type EditedEntry, entryChanged, entryName } from "./edited-entry";
+import { describeChangedElement } from "../undo/elements";
+import { describeEntries, readWholeContent } from "../undo/entries";
+import { correctNote, type Note, writeNote } from "../undo/notes";
+import {
+  assertAbsent,
+  assertType,
+  changeChecked,
+  type EditedEntry,
+  entryChanged,
+  entryName,
+  findUnchanged,
+} from "./edited-entry";
 
-/** A longer value is compared only by its length, which is not enough for Undo. */
-export const fitsUndo = (value: FieldValue): value is Buffer =>
-  typeof value !== "number" && value.length <= MAX_FIELD_BYTES;
+/** An entry before and after its write. */
+interface Replacement {
+  readonly old: EditedEntry;
+  readonly written: EditedEntry;
+  readonly value: Buffer;
+}
 
 /** @param build makes the new value from the one that is stored at the write */
 export async function replaceEntry(
   context: RedisEditContext,
   entry: EditedEntry,
   build: (old: FieldValue) => Buffer,
+  copy: UndoCopy | undefined,
   onWritten?: (written: EditedEntry) => void,
-): Promise<DraftOutcome<RedisEditContext>> {
-  let written = entry;
-  const replaced = await changeChecked(context, entry, async (latest, reader) => {
-    const value = build(getValue(latest));
-    written = await withValue(reader, latest, value);
-    return prepareWrite(reader, latest, value);
+): Promise<EditOutcome> {
+  const reader = createReader(context, entry);
+  // What takes long comes before the transaction, which any write to the key would abort.
+  await assertType(reader, entry.type);
+  const found = await findUnchanged(reader, entry);
+  const hasTwin = entry.type === "list" && (await hasElement(reader, found.name, build(found.content)));
+  const replace = async (old: EditedEntry): Promise<Replacement> => {
+    const value = build(getValue(old));
+    return { old, value, written: await withValue(reader, old, value, hasTwin) };
+  };
+  const planned = await replace(found);
+  const readLong = ({ name, content }: EditedEntry) =>
+    copy && typeof content === "number" ? readWholeContent(reader, "hash", name) : undefined;
+  const long = await readLong(found);
+  if (copy) await writeNote(copy, await describe(context, planned, long));
+  let actual = planned;
+  await changeChecked(context, found, async (latest) => {
+    // The version of a long value is only its length.
+    const now = await readLong(latest);
+    if (now && !long?.equals(now)) throw changedMeanwhile(entry.key);
+    actual = await replace(latest);
+    return prepareWrite(reader, latest, actual.value);
   });
-  onWritten?.(written);
-  const [old, now] = [getValue(replaced), getValue(written)];
-  const outcome = entryChanged(context, entry, replaced.name, text("Changed {0}.", entryName(replaced)));
-  return fitsUndo(old) && fitsUndo(now) ? { ...outcome, undo: draftUndo(written, now, Buffer.from(old)) } : outcome;
+  onWritten?.(actual.written);
+  // An element may have moved, or the user has chosen to overwrite whatever another client writes.
+  if (copy && !isDeepStrictEqual(actual, planned))
+    await describe(context, actual, long).then(
+      (note) => correctNote(copy, note),
+      () => {},
+    );
+  return entryChanged(context, entry, actual.old.name, text("Changed {0}.", entryName(actual.old)));
 }
 
 const getValue = ({ type, name, content }: EditedEntry): FieldValue => (type === "set" ? name : content);
 
-/** The entry as it will be after the write. */
-async function withValue(reader: KeyReader, entry: EditedEntry, value: Buffer): Promise<EditedEntry> {
+const hasElement = async (reader: KeyReader, index: Buffer, value: Buffer): Promise<boolean> =>
+  (await findElements(reader, [{ name: index, version: computeVersion(value) }]))[0] !== "missing";
+
+/**
+ * The entry as it will be after the write.
+ * @param hasTwin true if the list has an equal element, which must not be taken for this one after a shift
+ */
+async function withValue(reader: KeyReader, entry: EditedEntry, value: Buffer, hasTwin: boolean): Promise<EditedEntry> {
   const { type, name } = entry;
   if (type === "set") return { ...entry, name: value };
   const own = computeVersion(value, type);
   const element = type === "list" && (await readSurrounded(reader, Number(`${name}`), value));
-  return { ...entry, content: value, version: element ? `${own}@${element.surroundings}` : own };
+  const surroundings = element && (hasTwin ? withoutProof(element.surroundings) : element.surroundings);
+  return { ...entry, content: value, version: surroundings ? `${own}@${surroundings}` : own };
+}
+
+/** @param long the old value of a field that is too long to be part of its entry */
+async function describe(
+  context: RedisEditContext,
+  { old, written, value }: Replacement,
+  long: Buffer = NO_BYTES,
+): Promise<Note> {
+  const { type, name, content } = old;
+  const before = typeof content === "number" ? long : content;
+  if (type === "list") return describeChangedElement(written, before, value);
+  if (type !== "set") return describeEntries(context, old, type, [{ name, before, after: value }]);
+  const members = [
+    { name, before: NO_BYTES },
+    { name: value, after: NO_BYTES },
+  ];
+  return { ...(await describeEntries(context, old, type, members)), isOneChange: true };
 }
 
 async function prepareWrite(reader: KeyReader, entry: EditedEntry, value: Buffer): Promise<readonly Command[]> {
@@ -60,36 +121,4 @@ async function prepareWrite(reader: KeyReader, entry: EditedEntry, value: Buffer
     ["SADD", key, value],
     ["SREM", key, name],
   ];
-}
-
-function draftUndo(written: EditedEntry, now: Buffer, old: Buffer): CheckedDraft<RedisEditContext> {
-  return {
-    question: text("Undo the change to {0}?", entryName(written)),
-    destroys: oldValueLoss(text("Overwrites the current value.")),
-    sideEffects: [],
-    writes: [
-      written.type === "zset"
-        ? { label: text("Score"), text: "", changes: [{ before: shortestScore(now), after: shortestScore(old) }] }
-        : { label: text("Value"), text: "", changes: listChanges(now, old) },
-    ],
-    detail: [],
-    button: text("Undo"),
-    async run(context) {
-      let passedChecks = 0;
-      const found = await changeChecked(context, written, async (latest, reader) => {
-        const commands = await prepareWrite(reader, latest, old);
-        passedChecks++;
-        return commands;
-      }).catch((error: unknown) => explainRefusal(error, passedChecks === MAX_ATTEMPTS));
-      return entryChanged(context, found, found.name, text("Undid the change to {0}.", entryName(found)));
-    },
-  };
-}
-
-/** The usual advice, to refresh and try again, does not help an undo. Only a busy key is worth another attempt. */
-function explainRefusal(error: unknown, isOnlyBusy: boolean): never {
-  if (!hasCode(error, "changed")) throw error;
-  const { what: why, fix } = asFailure(error);
-  const what = text("The change was not undone.");
-  throw new Failure(isOnlyBusy ? { code: "unavailable", what, why, fix } : { code: "changed", what, why });
 }

@@ -3,6 +3,7 @@ import { chunks } from "../../../../core/collections/chunks";
 import type { EditOutcome } from "../../../../core/contract/edit";
 import type { PendingRow } from "../../../../core/contract/pending";
 import { knownLoss, NO_LOSS } from "../../../../core/edits/edit-plan";
+import { noUndo } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { required, Tally, unsure } from "../../../kit/edits";
@@ -27,6 +28,7 @@ export const acknowledgment: RedisEditKind = {
     const { entries } = chosen;
     return {
       question: plural(entries.length, "Acknowledge 1 entry?", "Acknowledge {0} entries?"),
+      undo: noUndo(text("Redis forgets the deliveries of an acknowledged entry.")),
       destroys: knownLoss(
         plural(
           entries.length,

@@ -1,6 +1,7 @@
 import { child } from "../../../../core/address";
 import type { EditInput, Loss } from "../../../../core/contract/edit";
 import { knownLoss, NO_LOSS, unknownLoss } from "../../../../core/edits/edit-plan";
+import { noUndo } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { plural, type Text, text } from "../../../../core/text";
 import { allDone, checked, invalid, required, unsure } from "../../../kit/edits";
@@ -65,6 +66,7 @@ export const positionChange: RedisEditKind = {
     const isForward = to > from;
     return {
       question: text("Set the position of {0} to {1}?", shownKey(group.name), formatEntryId(to)),
+      undo: noUndo(text("To go back, set the position to {0} again.", formatEntryId(from))),
       destroys: isForward ? describeSkipped(between) : NO_LOSS,
       sideEffects: [
         ...(isForward ? [] : [describeRepeated(between)]),

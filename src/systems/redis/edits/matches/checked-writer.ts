@@ -21,44 +21,49 @@ import type { Verdict } from "./recheck";
 /** "unaffected": the command returned 0. A failure without `unconfirmed` has changed nothing. */
 export type KeyResult = "changed" | "unaffected" | "differs" | "gone" | Failure;
 
-export interface CheckedChange {
+/** What keys must still meet at the write. */
+export interface KeyCheck<Key extends KeyTarget = KeyTarget> {
   /** The number of keys that are tested at the same time. */
   readonly batchSize: number;
   /** No write can change a name, so such a key needs no transaction, which would fail if it is busy. */
-  passesByName(key: KeyTarget): boolean;
-  test(key: KeyTarget): Promise<Verdict>;
+  passesByName(key: Key): boolean;
+  /** A key with a failure is left alone. */
+  test(keys: readonly Key[]): Promise<readonly (Verdict | Failure)[]>;
+}
+
+export interface CheckedChange<Key extends KeyTarget> extends KeyCheck<Key> {
   /** Ways to change a key. The next is used if the server or the user lacks a command. */
-  readonly commands: readonly ((key: Buffer) => Command)[];
+  readonly commands: readonly ((key: Key) => Command)[];
 }
 
 const UNCHECKED_AT_ONCE = 500;
 
-const TOO_BUSY = {
+export const TOO_BUSY = new Failure({
   code: "changed",
   what: text("Other clients write too often for a checked change."),
   fix: text("Try again later, or search by name alone."),
-} as const;
+});
 
-export class CheckedWriter {
+export class CheckedWriter<Key extends KeyTarget> {
   /** Lacks the keys that were not reached. */
-  readonly results = new Map<KeyTarget, KeyResult>();
-  private commands: CheckedChange["commands"];
+  readonly results = new Map<Key, KeyResult>();
+  private commands: CheckedChange<Key>["commands"];
   private hasFailed = false;
   /** Is never aborted: Cancel waits for the changes that are under way, so that their result is known. */
   private readonly sending = new AbortController().signal;
 
   constructor(
     private readonly context: RedisEditContext,
-    private readonly change: CheckedChange,
+    private readonly change: CheckedChange<Key>,
   ) {
     this.commands = change.commands;
   }
 
-  async writeAll(keys: readonly KeyTarget[], onBatch: (keys: number) => void): Promise<void> {
+  async writeAll(keys: readonly Key[], onBatch: (keys: number) => void): Promise<void> {
     const isCluster = this.context.opened.deployment.mode === "cluster";
     for (const [isUnchecked, own] of groupBy(keys, this.change.passesByName)) {
       // In a cluster, a transaction stays within one slot.
-      const findGroup = ({ db, key }: KeyTarget) => `${db} ${isCluster && !isUnchecked ? computeSlot(key) : ""}`;
+      const findGroup = ({ db, key }: Key) => `${db} ${isCluster && !isUnchecked ? computeSlot(key) : ""}`;
       const size = isUnchecked ? UNCHECKED_AT_ONCE : this.change.batchSize;
       for (const batch of [...groupBy(own, findGroup).values()].flatMap((group) => chunks(group, size))) {
         if (this.isStopped) return;
@@ -68,14 +73,14 @@ export class CheckedWriter {
     }
   }
 
-  private async writeUnchecked(keys: readonly KeyTarget[]): Promise<void> {
+  private async writeUnchecked(keys: readonly Key[]): Promise<void> {
     const [[first], [toCommand, ...fallbacks]] = [keys, this.commands];
     if (!first || !toCommand) return;
-    const commands = keys.map(({ key }) => ({ key, command: toCommand(key) }));
+    const commands = keys.map((one) => ({ key: one.key, command: toCommand(one) }));
     const outcomes = await this.context.opened.deployment
       .batch(first.db, commands, this.sending)
       .catch((error: unknown) => keys.map(() => requireFailure(error)));
-    const refused: KeyTarget[] = [];
+    const refused: Key[] = [];
     for (const [at, key] of keys.entries()) {
       const outcome = outcomes[at];
       if (!isFailure(outcome)) this.results.set(key, toResult(outcome));
@@ -93,7 +98,7 @@ export class CheckedWriter {
     return this.hasFailed || this.context.signal.aborted;
   }
 
-  private async write(keys: readonly KeyTarget[], attempts = MAX_ATTEMPTS): Promise<void> {
+  private async write(keys: readonly Key[], attempts = MAX_ATTEMPTS): Promise<void> {
     if (this.isStopped) return;
     const result = await this.attempt(keys).catch(requireFailure);
     const rest = keys.filter((key) => !this.results.has(key));
@@ -104,24 +109,23 @@ export class CheckedWriter {
       for (const key of rest) this.results.set(key, result);
     } else if (keys.length > 1) for (const half of chunks(rest, Math.ceil(keys.length / 2))) await this.write(half);
     else if (!result && attempts > 1) await this.write(rest, attempts - 1);
-    else for (const key of rest) this.results.set(key, result || new Failure(TOO_BUSY));
+    else for (const key of rest) this.results.set(key, result || TOO_BUSY);
   }
 
   /** Returns false if nothing was changed, but another attempt may succeed. */
-  private async attempt(keys: readonly KeyTarget[]): Promise<boolean> {
+  private async attempt(keys: readonly Key[]): Promise<boolean> {
     const { context, results } = this;
     const [[first], [toCommand, ...fallbacks]] = [keys, this.commands];
     if (!first || !toCommand) return true;
     await sendStep(context, first.db, first.key, ["WATCH", ...keys.map(({ key }) => key)]);
-    const tested = await Promise.all(
-      keys.map(async (key) => ({ key, verdict: await this.change.test(key).catch(requireFailure) })),
-    );
-    for (const { key, verdict } of tested) {
+    const verdicts = await this.change.test(keys);
+    for (const [at, key] of keys.entries()) {
+      const verdict = verdicts[at] ?? "differs";
       if (isFailure(verdict) && endsAll(verdict)) throw verdict;
       if (verdict !== "matches") results.set(key, verdict);
     }
     const passed = keys.filter((key) => !results.has(key));
-    const commands = passed.map(({ key }) => toCommand(key));
+    const commands = passed.map((key) => toCommand(key));
     if (context.signal.aborted) return false;
     try {
       // An empty transaction ends the WATCH.
@@ -131,7 +135,7 @@ export class CheckedWriter {
       return true;
     } catch (error) {
       const refused = isFailure(error) && isCommandRefused(error) ? error.message.toUpperCase() : "";
-      if (!fallbacks.length || !refused.includes(toCommand(first.key)[0])) throw error;
+      if (!fallbacks.length || !refused.includes(toCommand(first)[0])) throw error;
       this.commands = fallbacks;
       return false;
     }
@@ -140,7 +144,7 @@ export class CheckedWriter {
 
 const toResult = (reply: Reply | undefined): KeyResult => (Number(reply) === 0 ? "unaffected" : "changed");
 
-function requireFailure(error: unknown): Failure {
+export function requireFailure(error: unknown): Failure {
   if (isFailure(error)) return error;
   throw error;
 }

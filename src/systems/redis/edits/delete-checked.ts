@@ -1,0 +1,139 @@
+// Deletes keys that are tested at the write, because they are a search's matches or have a copy for Undo:
+// 1. With a copy, all keys are saved, and nothing is deleted unless that succeeds.
+// 2. A batch of keys is watched, tested and compared with the copy. Those that pass are deleted in one transaction.
+// 3. The keys that the copy does not cover are offered again, without Undo.
+import { groupBy } from "../../../core/collections/group-by";
+import type { EditStep } from "../../../core/contract/edit";
+import type { UndoCopy } from "../../../core/contract/undo";
+import { obviousLoss } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
+import { Failure, formatReason, isFailure } from "../../../core/failure";
+import { count, plural, type Text, text, verbatim } from "../../../core/text";
+import { type CheckedDraft, type DraftOutcome, reviewNames } from "../../kit/edits";
+import { shownKey, wholeKey } from "../../kit/keys/edited-key";
+import { isCommandRefused } from "../client/refusals";
+import type { RedisEditContext } from "../keys/edit-context";
+import type { KeyTarget } from "../keys/target";
+import { findExisting } from "../transfer/existing-keys";
+import { type KeyCheck, type KeyResult, TOO_BUSY } from "./matches/checked-writer";
+import { type KeyChange, mayBeChanged, runKeyChange } from "./matches/key-change";
+import { correctNote, writeNote } from "./undo/notes";
+import { SavedKeys } from "./undo/saved-keys";
+
+/** WATCH compares each key with all earlier ones of its batch. */
+const SAVED_AT_ONCE = 250;
+
+/** Makes the test of a search's matches, on the connection that writes. */
+export type CheckKeys = (context: RedisEditContext) => KeyCheck;
+
+const UNTESTED: KeyCheck = {
+  batchSize: SAVED_AT_ONCE,
+  passesByName: () => true,
+  test: async (keys) => keys.map(() => "matches"),
+};
+
+const CHANGED = new Failure({
+  code: "changed",
+  what: text("Only what the copy for Undo has is deleted, and this has changed since it was saved."),
+});
+
+export async function deleteChecked(
+  context: RedisEditContext,
+  keys: readonly KeyTarget[],
+  progress: (step: EditStep) => void,
+  { copy, checkKeys }: { readonly copy?: UndoCopy; readonly checkKeys?: CheckKeys },
+): Promise<DraftOutcome<RedisEditContext>> {
+  const check = checkKeys?.(context) ?? UNTESTED;
+  const [only, other] = keys;
+  const change: KeyChange = {
+    ...check,
+    commands: [({ key }) => ["UNLINK", key], ({ key }) => ["DEL", key]],
+    describeDone: (deleted, all) =>
+      only && !other && !checkKeys
+        ? text("{0} was deleted.", shownKey(only.key))
+        : plural(deleted, "1 of {1} keys was deleted.", "{0} of {1} keys were deleted.", count(all)),
+    describeDiffering: describeUnmatched,
+  };
+  if (!copy) return (await runKeyChange(context, keys, change, progress)).outcome;
+  const saved = await SavedKeys.save(context, copy, keys, progress);
+  await writeNote(copy, { kind: "deleted", except: [] });
+  const unsaved = describeUnsaved(saved);
+  const { outcome, results } = await runKeyChange(
+    context,
+    keys,
+    { ...change, passesByName: () => false, test: (batch) => testSaved(context, batch, { check, saved, unsaved }) },
+    ({ text, fraction = 0 }) => progress({ text, fraction: (1 + fraction) / 2 }),
+  );
+  const except = keys.flatMap((key) => (mayBeChanged(results.get(key)) ? [] : (saved.find(key)?.index ?? [])));
+  if (except.length) await correctNote(copy, { kind: "deleted", except });
+  const isInTheWay = (result: KeyResult | undefined): result is Failure =>
+    isFailure(result) && ([CHANGED, TOO_BUSY, unsaved].includes(result) || isCommandRefused(result));
+  const obstacle = [...results.values()].find(isInTheWay);
+  if (!obstacle) return outcome;
+  // A refused command ends the edit, so the keys that it has not reached belong to the rest too.
+  const rest = keys.filter((key) =>
+    isInTheWay(results.get(key) ?? (isCommandRefused(obstacle) ? obstacle : undefined)),
+  );
+  return { ...outcome, rest: draftWithoutUndo(rest, obstacle, checkKeys) };
+}
+
+export const describeUnmatched = (keys: number, names: Text): Text =>
+  plural(
+    keys,
+    "1 key no longer matched, and was left alone: {1}.",
+    "{0} keys no longer matched, and were left alone: {1}.",
+    names,
+  );
+
+function describeUnsaved({ items }: SavedKeys): Failure {
+  const [gap] = items.summary?.gaps ?? [];
+  return gap === undefined
+    ? CHANGED
+    : new Failure({ code: "changed", what: text("The value could not be saved."), why: verbatim(gap) });
+}
+
+async function testSaved(
+  context: RedisEditContext,
+  keys: readonly KeyTarget[],
+  { check, saved, unsaved }: { readonly check: KeyCheck; readonly saved: SavedKeys; readonly unsaved: Failure },
+): ReturnType<KeyCheck["test"]> {
+  const tested = keys.filter((key) => !check.passesByName(key));
+  const answers = await check.test(tested);
+  const verdicts = new Map(tested.map((key, at) => [key, answers[at]]));
+  const same = await saved.compare(keys);
+  const unread = keys.filter((_, at) => same[at] === undefined);
+  const gone = new Set<KeyTarget>();
+  for (const [db, own] of groupBy(unread, (key) => key.db)) {
+    const names = own.map(({ key }) => key.toString("latin1"));
+    const existing = await findExisting(context, db, names);
+    for (const [at, key] of own.entries()) if (existing[at] === false) gone.add(key);
+  }
+  return keys.map((key, at) => {
+    const verdict = verdicts.get(key) ?? "matches";
+    if (verdict !== "matches" || same[at]) return verdict;
+    return gone.has(key) ? "gone" : saved.find(key) ? CHANGED : unsaved;
+  });
+}
+
+function draftWithoutUndo(
+  keys: readonly KeyTarget[],
+  obstacle: Failure,
+  checkKeys: CheckKeys | undefined,
+): CheckedDraft<RedisEditContext> {
+  const [only, other] = keys;
+  const isBusy = obstacle === CHANGED || obstacle === TOO_BUSY;
+  return {
+    question: only && !other ? text("Delete {0}?", shownKey(only.key)) : text("Delete {0} keys?", count(keys.length)),
+    undo: noUndo(isBusy ? text("Another client writes faster than a copy can be saved.") : formatReason(obstacle)),
+    destroys: obviousLoss(plural(keys.length, "Deletes 1 key and its value.", "Deletes {0} keys and their values.")),
+    sideEffects: [],
+    writes: [],
+    detail: [],
+    button: text("Delete"),
+    review: reviewNames(
+      text("Keys to delete"),
+      keys.map(({ key }) => wholeKey(key)),
+    ),
+    run: (context, progress) => deleteChecked(context, keys, progress, { checkKeys }),
+  };
+}

@@ -1,0 +1,57 @@
+import { randomUUID } from "node:crypto";
+import type { UndoCopy } from "../../../../core/contract/undo";
+import { unsure } from "../../../kit/edits";
+import { shownKey } from "../../../kit/keys/edited-key";
+import type { Command } from "../../allowed";
+import type { RedisEditContext } from "../../keys/edit-context";
+import type { KeyReader } from "../../values/key-reader";
+import { REMOVALS, TooBusy } from "../commands";
+import { createReader } from "../context";
+import { deleteSavedEntries, type FoundEntry } from "../undo/deleted-entries";
+import { assertType, changeCollection, type SeenEntry } from "./edited-entry";
+
+type Collection = Omit<SeenEntry, "name" | "version">;
+
+/**
+ * Deletes entries in one transaction, and resolves with their number.
+ * @param find gives those that are still as the user saw them
+ * @param id tells the batches of one edit apart in its copy
+ */
+export async function removeEntries(
+  context: RedisEditContext,
+  collection: Collection,
+  find: (reader: KeyReader) => Promise<readonly FoundEntry[]>,
+  copy: UndoCopy | undefined,
+  id?: number,
+): Promise<number> {
+  const reader = createReader(context, collection);
+  const remove = async (isSaved?: (entry: FoundEntry) => Promise<boolean>): Promise<readonly FoundEntry[]> => {
+    let entries: FoundEntry[] = [];
+    const prepare = async (): Promise<readonly Command[]> => {
+      entries = [];
+      for (const entry of await find(reader)) if (!isSaved || (await isSaved(entry))) entries.push(entry);
+      return entries.length ? buildRemoval(collection, entries) : [];
+    };
+    await changeCollection(context, collection, prepare).catch(async (error: unknown) => {
+      // Additions abort every transaction of a busy stream, but cannot change an entry between two commands.
+      if (collection.type !== "stream" || !(error instanceof TooBusy)) throw error;
+      if ((await prepare()).length === 0) return;
+      await reader
+        .ask("XDEL", ...entries.map(({ name }) => name))
+        .catch((failure: unknown) => Promise.reject(unsure(failure, shownKey(collection.key))));
+    });
+    return entries;
+  };
+  if (!copy) return (await remove()).length;
+  await assertType(reader, collection.type);
+  const entries = await find(reader);
+  return entries.length && (await deleteSavedEntries(context, collection, { entries, copy, id }, remove)).length;
+}
+
+function buildRemoval({ type, key }: Collection, entries: readonly FoundEntry[]): readonly Command[] {
+  const names = entries.map(({ name }) => name);
+  if (type !== "list") return [[REMOVALS[type], key, ...names]];
+  // Redis removes elements only by value, which may occur several times.
+  const marker = randomUUID();
+  return [...names.map((index): Command => ["LSET", key, index, marker]), ["LREM", key, `${names.length}`, marker]];
+}

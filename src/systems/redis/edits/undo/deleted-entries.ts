@@ -1,0 +1,91 @@
+import type { CollectionType } from "../../../../core/contract/entries";
+import type { UndoCopy, UndoNeed } from "../../../../core/contract/undo";
+import { isFailure } from "../../../../core/failure";
+import type { RedisEditContext } from "../../keys/edit-context";
+import type { KeyTarget } from "../../keys/target";
+import { computeVersion, digest } from "../../values/entry-target";
+import { type FieldValue, MAX_FIELD_BYTES } from "../../values/hash-fields";
+import { createReader } from "../context";
+import { readStored } from "../stored";
+import { describeElements, undoOfElements } from "./elements";
+import { describeEntries, readWholeContent, undoOfEntries } from "./entries";
+import { correctNote, type Note, toBase64, VOID, writeNote } from "./notes";
+import { undoOfStreamEntries } from "./stream-entries";
+
+type Collection = KeyTarget & { readonly type: CollectionType };
+
+/** An entry as it was found. An element's name is its index. */
+export interface FoundEntry {
+  readonly name: Buffer;
+  readonly content: FieldValue;
+}
+
+export const measureEntry = ({ name, content }: FoundEntry): number =>
+  name.length + (typeof content === "number" ? content : content.length);
+
+export async function undoOfDeletion(
+  context: RedisEditContext,
+  collection: Collection,
+  entries: readonly { readonly name: Buffer; readonly bytes: number }[],
+): Promise<UndoNeed> {
+  const bytes = entries.reduce((sum, entry) => sum + entry.bytes, 0);
+  if (collection.type === "stream") return undoOfStreamEntries(context, collection, bytes);
+  const indexes = entries.map(({ name }) => Number(`${name}`));
+  return collection.type === "list" ? undoOfElements(indexes, bytes) : undoOfEntries(bytes);
+}
+
+/**
+ * Saves entries, and then lets `remove` delete them. That gets a test for what it finds, since it may delete only what
+ * was saved, and resolves with what it has deleted.
+ * @param id tells the notes of several batches apart
+ */
+export async function deleteSavedEntries(
+  context: RedisEditContext,
+  collection: Collection,
+  { entries, copy, id = 0 }: { readonly entries: readonly FoundEntry[]; readonly copy: UndoCopy; readonly id?: number },
+  remove: (isSaved: (entry: FoundEntry) => Promise<boolean>) => Promise<readonly FoundEntry[]>,
+): Promise<readonly FoundEntry[]> {
+  const { type } = collection;
+  const reader = createReader(context, collection);
+  const readWhole = async ({ name, content }: FoundEntry) =>
+    typeof content === "number" ? readWholeContent(reader, "hash", name) : content;
+  // An element is known by its content, since its index may change.
+  const identify = (name: Buffer, content: Buffer) =>
+    `${type === "list" ? "" : toBase64(name)} ${content.length > MAX_FIELD_BYTES ? digest(content) : computeVersion(content, type)}`;
+  const saved: { readonly name: Buffer; readonly before: Buffer }[] = [];
+  for (const entry of entries) {
+    const before = await readWhole(entry);
+    if (before) saved.push({ name: entry.name, before });
+  }
+  const known = new Set(saved.map(({ name, before }) => identify(name, before)));
+  const described =
+    type === "list"
+      ? await describeElements(
+          context,
+          collection,
+          saved.map(({ name, before }) => ({ index: Number(`${name}`), content: before })),
+        )
+      : await describeEntries(context, collection, type, saved);
+  const note = { ...described, isEmptied: (await readStored(reader))?.length === saved.length || undefined };
+  await writeNote(copy, note, id);
+  const deleted = await remove(async (entry) => {
+    const whole = await readWhole(entry);
+    return whole !== undefined && known.has(identify(entry.name, whole));
+  }).catch(async (error: unknown) => {
+    if (isFailure(error) && !error.unconfirmed) await correctNote(copy, VOID, id);
+    throw error;
+  });
+  if (deleted.length < saved.length) await correctNote(copy, selectDeleted(note, deleted), id);
+  return deleted;
+}
+
+function selectDeleted(note: Extract<Note, { kind: "entries" | "elements" }>, deleted: readonly FoundEntry[]): Note {
+  if (note.kind === "entries") {
+    const names = new Set(deleted.map(({ name }) => toBase64(name)));
+    return { ...note, isEmptied: undefined, entries: note.entries.filter(({ name }) => names.has(name)) };
+  }
+  const values = deleted.map(({ content }) => (typeof content === "number" ? "" : toBase64(content)));
+  // Of equal elements, as many count as were deleted.
+  const take = (value: string) => values.includes(value) && values.splice(values.indexOf(value), 1);
+  return { ...note, isEmptied: undefined, elements: note.elements.filter(({ value }) => take(value)) };
+}

@@ -1,0 +1,147 @@
+// Saves whole keys as an export, and tells later whether they still are what was saved.
+import type { EditStep } from "../../../../core/contract/edit";
+import type { ExportPage, ImportInput } from "../../../../core/contract/transfer";
+import type { UndoCopy, UndoNeed } from "../../../../core/contract/undo";
+import { CopyFailure, undoFromValues } from "../../../../core/edits/undo";
+import { isFailure } from "../../../../core/failure";
+import { count, plural, text, verbatim } from "../../../../core/text";
+import { Meter } from "../../../kit/edits";
+import { changedMeanwhile, gone } from "../../../kit/keys/edited-key";
+import { numberIn } from "../../client/replies";
+import type { RedisEditContext } from "../../keys/edit-context";
+import { MEASURE_MEMORY } from "../../keys/summaries";
+import type { NamedKey } from "../../keys/target";
+import { KeyExport } from "../../transfer/key-export";
+import {
+  type KeyState,
+  type SavedState,
+  SavedStates,
+  TTL_TOLERANCE_MS,
+  visitKeyStates,
+} from "../../transfer/key-states";
+import { askEach } from "../context";
+
+/** Of more keys, an even sample is measured. The limit of the copy is checked again when it is written. */
+const MAX_MEASURED_KEYS = 2_000;
+
+/** About the size of a copy of these keys. Measuring does not count as a use of them. */
+export async function measureKeys(context: RedisEditContext, keys: readonly NamedKey[]): Promise<UndoNeed> {
+  const step = Math.ceil(keys.length / MAX_MEASURED_KEYS);
+  const sample = keys.filter((_, at) => at % step === 0);
+  const sizes = await askEach(context, MEASURE_MEMORY, sample);
+  const bytes = sizes.reduce<number>((sum, size) => sum + (size === null || isFailure(size) ? 0 : numberIn(size)), 0);
+  return undoFromValues(Math.round((bytes * keys.length) / Math.max(1, sample.length)));
+}
+
+/** Lines in memory, for the readers of exports. */
+export const toInput = (
+  pages: () => AsyncIterable<Pick<ExportPage, "lines">> | Iterable<Pick<ExportPage, "lines">>,
+): ImportInput => ({
+  name: "",
+  async *readLines() {
+    for await (const { lines } of pages())
+      yield lines.map((line, at) => ({ number: at + 1, bytes: Buffer.from(`${line}`) }));
+  },
+  async *readChunks() {},
+});
+
+/** Reads keys as a checkpoint does. The times to live of their lines count from `startedAt`. */
+export class KeyReads {
+  private readonly keys: KeyExport;
+
+  constructor(
+    private readonly context: RedisEditContext,
+    readonly startedAt = Date.now(),
+  ) {
+    this.keys = new KeyExport(context.opened, undefined, { places: [], isCheckpoint: true }, startedAt, context.signal);
+  }
+
+  readPages(keys: readonly NamedKey[]): AsyncIterable<ExportPage> {
+    return this.keys.readAgain(keys);
+  }
+
+  /** Undefined for a key that does not exist, or cannot be read. */
+  async readStates(keys: readonly NamedKey[]): Promise<readonly (KeyState | undefined)[]> {
+    const states = new Map<string, KeyState>();
+    await visitKeyStates(
+      toInput(() => this.readPages(keys)),
+      this.context.signal,
+      (state) => states.set(`${state.line.db} ${state.line.key}`, state),
+    );
+    return keys.map(({ db, key }) => states.get(`${db} ${key.toString("latin1")}`));
+  }
+}
+
+/** The keys of an edit's copy. */
+export class SavedKeys {
+  private readonly states = new SavedStates();
+  readonly reads: KeyReads;
+
+  private constructor(
+    context: RedisEditContext,
+    readonly items: ImportInput,
+  ) {
+    this.reads = new KeyReads(context, items.summary?.exportedAt);
+  }
+
+  /** A key that does not exist or cannot be read is left out. */
+  static async save(
+    context: RedisEditContext,
+    copy: UndoCopy,
+    keys: readonly NamedKey[],
+    progress: (step: EditStep) => void,
+  ): Promise<SavedKeys> {
+    const meter = new Meter(progress, keys.length * 2);
+    async function* readPages(): AsyncGenerator<ExportPage> {
+      let saved = 0;
+      for await (const page of new KeyReads(context).readPages(keys)) {
+        yield page;
+        saved += page.items;
+        meter.add(page.items, () => plural(keys.length, "Saving 1 key", "Saving {1} of {0} keys", count(saved)));
+      }
+    }
+    return SavedKeys.open(context, await copy.saveItems(readPages()));
+  }
+
+  /** Like `save`, for an edit that needs all of its few keys. */
+  static async saveAll(context: RedisEditContext, copy: UndoCopy, keys: readonly NamedKey[]): Promise<SavedKeys> {
+    const saved = await SavedKeys.save(context, copy, keys, () => {});
+    const lacking = keys.find((key) => !saved.find(key));
+    const [gap] = saved.items.summary?.gaps ?? [];
+    if (!lacking) return saved;
+    if (gap === undefined) throw gone(lacking.key);
+    throw new CopyFailure({ code: "changed", what: text("The value could not be saved."), why: verbatim(gap) });
+  }
+
+  static async open(context: RedisEditContext, items: ImportInput): Promise<SavedKeys> {
+    const saved = new SavedKeys(context, items);
+    await visitKeyStates(items, context.signal, (state) => saved.states.add(state, state.line.db ?? 0));
+    return saved;
+  }
+
+  find({ db, key }: NamedKey): SavedState | undefined {
+    return this.states.find(key.toString("latin1"), db);
+  }
+
+  /** When a saved or a newly read key expires. */
+  findExpiry({ ttlMs }: Pick<KeyState, "ttlMs">): number | undefined {
+    return ttlMs === undefined ? undefined : this.reads.startedAt + ttlMs;
+  }
+
+  /** For each key, whether it has its saved value and expiry. Undefined if it does not exist, or cannot be read. */
+  async compare(keys: readonly NamedKey[]): Promise<readonly (boolean | undefined)[]> {
+    return (await this.reads.readStates(keys)).map((now, at) => {
+      const old = this.find(keys[at] as NamedKey);
+      return now && old?.digest === now.digest && isSameTime(old.ttlMs, now.ttlMs);
+    });
+  }
+
+  /** Call it after WATCH. */
+  async assertUnchanged(keys: readonly NamedKey[]): Promise<void> {
+    const changed = keys[(await this.compare(keys)).findIndex((isSame) => !isSame)];
+    if (changed) throw changedMeanwhile(changed.key);
+  }
+}
+
+export const isSameTime = (one: number | undefined, other: number | undefined): boolean =>
+  one === undefined || other === undefined ? one === other : Math.abs(one - other) <= TTL_TOLERANCE_MS;
