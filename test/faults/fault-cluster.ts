@@ -49,7 +49,7 @@ export class FaultCluster {
     }
     this.right.sign("localhost");
     this.right.sign("elsewhere");
-    this.right.sign("expired", { days: -1 });
+    this.right.signExpired("expired");
     process.on("uncaughtException", this.stray);
     process.on("unhandledRejection", this.stray);
     const bystander = new Bystander({ system: redis, values: { url: `redis://127.0.0.1:${servers.unharmed.port}` } });

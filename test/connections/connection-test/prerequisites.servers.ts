@@ -44,8 +44,8 @@ describe("Test Connection before the login", () => {
   });
 
   it("warns of an expired client certificate, and of several keys", async () => {
-    company.issue("old", { sign: "-days -1" });
-    const [expired] = await test({ keyStore: company.concat("old.pem", "old.key", "old.chain") });
+    company.signExpired("old", "middle");
+    const [expired] = await test({ keyStore: company.concat("old.pem", "old.key", "old.crt", "middle.crt") });
     assert.match(said(expired), /client certificate has expired/);
     const keyStore = company.concat("all.pem", "old.pem", "ec.key", "ec.crt", "rsa.key", "rsa.crt");
     const [several] = await test({ keyStore });

@@ -33,7 +33,7 @@ describe("examine", () => {
     authority.sign("localhost");
     authority.sign("elsewhere.example.com");
     authority.sign("soon.localhost", { days: 3 });
-    authority.sign("old.localhost", { days: -1 });
+    authority.signExpired("old.localhost");
   });
   after(() => authority.remove());
   afterEach(() => {

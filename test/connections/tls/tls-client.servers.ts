@@ -77,7 +77,7 @@ describe("TlsClient", () => {
   });
 
   it("skips an expired copy of the authority, and blames it only if there is no other", async () => {
-    company.run("openssl x509 -in ca.crt -signkey ca.key -days -1 -out expired.crt");
+    company.copyExpired("expired");
     assert.equal(await whoAmI(port, { ...pem, ca: company.concat("both.crt", "expired.crt", "ca.crt") }), "ec");
     const alone = { ...pem, ca: company.file("expired.crt") };
     assert.match(await whoAmI(port, alone).catch(explain), /^An authority in the certificate chain of S has expired/);
