@@ -1,0 +1,5 @@
+// @needs own:rabbitmq openssl conda
+
+import { describeOneNode } from "./one-node";
+
+describeOneNode("4.2.5");
