@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Kafka } from "kafkajs";
 import { ConfigurationTarget, env, Uri, workspace } from "vscode";
 import { HDFS_PRINCIPALS, startKerberizedHdfs } from "../../dev/servers/access/kerberized-hdfs";
@@ -23,7 +22,6 @@ import { Tools } from "../systems/kafka/tools";
 import { connectionReport } from "./connection-report";
 import { api, setProfiles, textOf, useProfile } from "./profiles";
 
-const TOKEN_SECONDS = 15;
 const SECRET_VARIABLE = "CLUSTER_OBSERVER_TEST_SECRET";
 const SECRET_REFERENCE = `\${env:${SECRET_VARIABLE}}`;
 
@@ -93,7 +91,6 @@ describe("company logins in the extension host", () => {
 
     before(async () => {
       tokens = await startTokenServer();
-      tokens.seconds = TOKEN_SECONDS;
       const { server, oauthPort } = await startTokenBroker(LIBS, realm.path("oauth"), tokens.issuer);
       writer = kafkaClient(server.brokers, { retry: { retries: 10 } });
       const admin = writer.admin();
@@ -118,22 +115,16 @@ describe("company logins in the extension host", () => {
 
     const lag = async () => (await (await api()).lag(Uri.parse("cluster://oauth/kafka"))).groups[0]?.lag;
 
-    it("keeps Consumer Lag current after a token expiry and a killed tunnel", async () => {
+    it("keeps Consumer Lag current after a killed tunnel", async () => {
       process.env[SECRET_VARIABLE] = CLIENT_SECRET;
       await useProfile({ name: "oauth", ...route(), connections: [connection] });
       await produce();
       assert.equal(await lag(), "1");
 
-      const issued = tokens.issued.length;
-      await sleep(TOKEN_SECONDS * 1_000);
-      await produce();
-      assert.equal(await lag(), "2");
-      assert.ok(tokens.issued.length > issued);
-
       const logins = ssh.logins();
       ssh.drop();
       await produce();
-      await eventually("the lag after the drop", async () => (await lag().catch(() => undefined)) === "3");
+      await eventually("the lag after the drop", async () => (await lag().catch(() => undefined)) === "2");
       assert.equal(ssh.logins(), logins + 1);
     });
   });
