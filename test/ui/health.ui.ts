@@ -109,4 +109,17 @@ describe("Cluster Health", () => {
     await workbench.dismiss(`mine › cache · ${AVAILABLE}`, "Stop Watching");
     await fallsSilent();
   });
+
+  it("puts a change on the timeline, and links a further finding to its row of the tree", async () => {
+    await workbench.runCommand("Cluster Observer: Cluster Health");
+    await panel.shows(/^away/, /^cache \| Available/);
+    await panel.open("cache");
+    await redisCli(redis, ["CONFIG", "SET", "min-replicas-to-write", "1"]);
+    await panel.details.locator(".timeline").getByText("has too few replicas and refuses writes").waitFor();
+    // One finding is shown as the cause, and the other in the list.
+    await setMaxMemory("1");
+    await panel.details.locator(".sentences li").getByRole("button", { name: "Show in Tree" }).click();
+    await workbench.page.locator(".monaco-list-row.selected", { hasText: "Info" }).waitFor();
+    await workbench.picture("health");
+  });
 });

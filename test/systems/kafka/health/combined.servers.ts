@@ -33,6 +33,7 @@ describe("the health of three Kafka nodes that are brokers and controllers", () 
   it("has the quorum, the leaders and the bytes that Kafka's tools print", async () => {
     await expectAvailable();
     await expectHealth(session, async (health) => {
+      assert.equal(health.failureUnit, "node", "all nodes are on one machine");
       await assertSameQuorum(health, cluster.tools);
       const topics = await cluster.tools.tool("TopicCommand", ["--describe"]);
       const leaders = countBy(topics.matchAll(/Leader: (\d+)/g), ([, id = ""]) => [id]);

@@ -118,6 +118,7 @@ describe("the health of a master with Sentinels", () => {
     assert.deepEqual(withRole("replica").sort(), (await listed("REPLICAS")).sort());
     assert.deepEqual(withRole("sentinel"), [idOf(at(sentinels, 0)), ...(await listed("SENTINELS"))].sort());
     assert.deepEqual([health.critical, health.findings, health.missing], [[], [], []]);
+    assert.equal(health.failureUnit, "node", "all nodes are on one machine");
   });
 
   it("is unavailable when the master is out of memory", async () => {
