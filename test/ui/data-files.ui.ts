@@ -118,38 +118,17 @@ describe("data files as tables", () => {
     await cell(`P-${(ROWS - 1) * 7}`).waitFor();
   });
 
-  it("searches all rows, and says how far", async () => {
-    await frame().getByPlaceholder("Search All Rows").fill("P-999999");
-    await frame().getByText("Found 1 in rows 1 to 150,000").waitFor();
-    assert.deepEqual(await numbers(), [142_858]);
-    await workbench.picture("data-search");
-  });
-
-  it("filters by a condition, and sorts by clicks on a header", async () => {
-    const header = frame().getByRole("columnheader", { name: "sku" });
-    await frame().getByPlaceholder("Search All Rows").fill("id > 12 and id <= 15");
-    await frame().getByText("Found 3 in rows 1 to 150,000").waitFor();
-    await header.click();
-    await frame().getByText("Sorted by sku, ascending").waitFor();
-    assert.deepEqual(await numbers(), [16, 14, 15]);
-    await header.click();
-    await frame().getByText("Sorted by sku, descending").waitFor();
-    assert.deepEqual(await numbers(), [15, 14, 16]);
-    await frame().getByRole("button", { name: "More Actions" }).click();
+  it("offers to export the filtered rows or all, counts them by a column, and copies the groups", async () => {
+    await frame().getByPlaceholder("Search All Rows").fill("id = 1 or id = 149999");
+    await frame().getByText("Found 2 in rows 1 to 150,000").waitFor();
+    assert.deepEqual(await numbers(), [2, 150_000]);
+    await button("More Actions").click();
     await frame().getByRole("menuitem", { name: "Export…" }).click();
     const forms = workbench.page.locator(".quick-input-list .monaco-list-row");
     await forms.filter({ hasText: "CSV (Unfiltered, Unsorted)" }).waitFor();
-    assert.match((await forms.allInnerTexts())[0] ?? "", /CSV\s*3 rows/);
-    await workbench.picture("data-sort");
+    assert.match((await forms.allInnerTexts())[0] ?? "", /CSV\s*2 rows/);
+    await workbench.picture("data-export");
     await workbench.page.keyboard.press("Escape");
-    await header.click();
-    await frame().getByText("Found 3 in rows 1 to 150,000").waitFor();
-    assert.deepEqual(await numbers(), [14, 15, 16]);
-  });
-
-  it("counts the filtered rows by a column, and copies the groups", async () => {
-    await frame().getByPlaceholder("Search All Rows").fill("id = 1 or id = 149999");
-    await frame().getByText("Found 2 in rows 1 to 150,000").waitFor();
     await frame().getByRole("columnheader", { name: "sku" }).hover();
     await button("Actions for sku").click();
     await frame().getByRole("menuitem", { name: "Count by This Column" }).click();

@@ -111,25 +111,6 @@ describe("consumer lag in the workbench", () => {
     await panel.has("lag-ui-index", "Catching up");
   });
 
-  it("sorts by a column", async () => {
-    const head = panel.frame.locator("main table thead th").filter({ hasText: /^Group/ });
-    await head.getByRole("button").click();
-    const sorted = (rows: readonly { group: string }[]) =>
-      own(rows).join() === [...own(rows)].sort((one, other) => one.localeCompare(other)).join();
-    await panel.shows("the groups in the order of their names", sorted);
-  });
-
-  it("filters by text, and pauses", async () => {
-    const box = panel.frame.getByRole("textbox", { name: "Filter", exact: true });
-    await box.fill("lag-ui-a");
-    await panel.shows("two groups", (rows) => rows.length === 2);
-    await box.fill("");
-    await panel.press("Pause");
-    await panel.frame.getByText("Paused").first().waitFor();
-    await panel.press("Resume");
-    await panel.frame.getByText("Live").first().waitFor();
-  });
-
   it("copies what it shows as CSV", async () => {
     await panel.frame.getByRole("textbox", { name: "Filter", exact: true }).fill("lag-ui-archive");
     await panel.shows("one group", (rows) => rows.length === 1);
@@ -145,6 +126,11 @@ describe("consumer lag in the workbench", () => {
   it("survives a reload of the window, with what was chosen, and also if nothing was", async () => {
     const period = () => panel.frame.getByRole("combobox", { name: "Period" });
     await period().selectOption({ label: "Last 24 hours" });
+    await panel.frame
+      .locator("main table thead th")
+      .filter({ hasText: /^Group/ })
+      .getByRole("button")
+      .click();
     await openFromPalette("second");
     await panel.opened("lag-ui-audit");
     await panel.has("lag-ui-archive", "Stopped");

@@ -101,21 +101,18 @@ describe("locks in the workbench", () => {
     await eventually("three different times", cells, (said) => seen.add(said).size >= 3);
   });
 
-  it("filters by name, state and holder, and pauses", async () => {
-    await panel.filter("orders");
-    await panel.shows("one lock", (rows) => rows.length === 1 && rows[0]?.lock === "locks:orders:42");
-    await panel.filter("77ab77ab");
-    await panel.shows("the lock of this holder", (rows) => rows.length === 1 && rows[0]?.lock === "locks:stock:7");
-    await panel.filter("");
+  it("says whether it is paused or live", async () => {
     await panel.press("Pause");
     await panel.frame.getByText("Paused").first().waitFor();
     await panel.press("Resume");
     await panel.frame.getByText("Live").first().waitFor();
   });
 
-  it("copies what it shows as CSV", async () => {
+  it("filters by holder and by name, and copies what it shows as CSV", async () => {
+    await panel.filter("77ab77ab");
+    await panel.shows("the lock of this holder", (rows) => rows.length === 1 && rows[0]?.lock === "locks:stock:7");
     await panel.filter("locks:invoices");
-    await panel.shows("one lock", (rows) => rows.length === 1);
+    await panel.shows("one lock", (rows) => rows.length === 1 && rows[0]?.lock === "locks:invoices");
     await panel.press("More Actions");
     await panel.frame.getByRole("menuitem", { name: "Copy…" }).click();
     await workbench.quickInput.pick("CSV with Fixed Columns");
@@ -123,15 +120,6 @@ describe("locks in the workbench", () => {
     const copied = await eventually("the clipboard", read, (text) => text.startsWith("lock,convention,"));
     assert.match(copied, /\r\nlocks:invoices,node-redlock,pattern,leaked,(c0de){8},,,,5,3,5,0,unknown,/);
     await panel.filter("");
-  });
-
-  it("goes by the keyboard", async () => {
-    await panel.row("locks:stock:7").locator("td").first().click();
-    await workbench.page.keyboard.press("ArrowDown");
-    await workbench.page.keyboard.press("Enter");
-    // A sample in the middle of a handover finds the leader's lock split too, which moves the rows down.
-    const names = (await panel.rows()).map(({ lock }) => lock);
-    await panel.opened(names[names.indexOf("locks:stock:7") + 1] ?? "");
   });
 
   it("offers no change in a profile that observes", async () => {

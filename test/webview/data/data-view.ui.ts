@@ -175,6 +175,25 @@ describe("the Data view", () => {
     await panel.picture("data-invalid-condition");
   });
 
+  it("sorts the matches by two clicks on a header, and no longer after a third", async () => {
+    await open(tableOf(100, columnsOf(5)));
+    const { page } = panel;
+    const hasRows = (...numbers: string[]) =>
+      eventually(async () => assert.deepEqual(await page.locator(".data-row .data-number").allInnerTexts(), numbers));
+    const header = page.getByRole("columnheader", { name: "c1" });
+    await page.getByPlaceholder("Search All Rows").fill("c0 > 70 and c0 <= 100");
+    await hasRows("9", "10", "11");
+    await header.click();
+    await page.getByText("Sorted by c1, ascending").waitFor();
+    // As a text, “r10 c1” comes before “r8 c1”.
+    await hasRows("11", "9", "10");
+    await header.click();
+    await page.getByText("Sorted by c1, descending").waitFor();
+    await hasRows("10", "9", "11");
+    await header.click();
+    await hasRows("9", "10", "11");
+  });
+
   it("switches the meaning of its search, adds the value of a cell, and exports the matches", async () => {
     await open(tableOf(100, columnsOf(5)));
     const { page } = panel;
