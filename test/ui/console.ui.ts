@@ -161,7 +161,7 @@ describe("the Redis console", () => {
     await workbench.panelFrame().getByText("event-2", { exact: true }).waitFor();
   });
 
-  it("keeps its target in a saved file, which contacts no server after a reload", async () => {
+  it("keeps its target in a saved file, which contacts no server after a restart", async () => {
     const { quickInput } = workbench;
     await addLine("# saved");
     await workbench.runCommand("View: Close Editors in Other Groups");
@@ -183,7 +183,7 @@ describe("the Redis console", () => {
     await workbench.runCommand("View: Show Explorer");
     const countConnections = async () => /total_connections_received:\d+/.exec(await client.info("stats"))?.[0];
     const before = await countConnections();
-    await workbench.reload();
+    await workbench.restartExtension();
     await waitForTarget("live › redis › db3");
     await complete("dbsi", "DBSIZE");
     assert.equal(await countConnections(), before);
