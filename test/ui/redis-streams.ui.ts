@@ -115,7 +115,32 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     await workbench.runCommand("View: Close Editor");
   });
 
+  const publish = (channel: string, message: string) => redisCli(server, ["PUBLISH", channel, message]);
+  const subscribers = (wanted: number, ...command: string[]) =>
+    eventually(
+      `${wanted} subscribers`,
+      async () => Number((await redisCli(server, ["PUBSUB", ...command])).trim().split("\n").at(-1)),
+      (found) => found === wanted,
+    );
+  const shows = (text: string) => new SearchPanel(workbench).has(text, (rows) => rows.join().includes(text));
+
+  /** Leaves a paused channel behind the jobs, so that one reload serves both. */
+  async function pauseChannel(): Promise<void> {
+    await workbench.runCommand("Redis: Listen to Channel…");
+    await workbench.quickInput.asks("Listen to Channel as a Subscriber: mine › redis");
+    await workbench.quickInput.type("orders.*");
+    await workbench.quickInput.says("PSUBSCRIBE · counts as a subscriber");
+    await workbench.picture("channel-prompt");
+    await workbench.quickInput.accept();
+    await subscribers(1, "NUMPAT");
+    await new SearchPanel(workbench).button("Pause").click();
+    await subscribers(0, "NUMPAT");
+    await workbench.page.getByRole("tab", { name: /^Jobs/ }).click();
+    await tab(/^Failed\s*12/, true).waitFor();
+  }
+
   it("keeps the queue, its tab, the open job and the age of a wait after a reload", async () => {
+    await pauseChannel();
     const before = await workbench.waitForHistory<GroupMemory>("lag", ({ waits }) => waits.length > 0);
     await workbench.reload();
     const reloadedAt = Date.now();
@@ -128,6 +153,27 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
     );
     assert.equal(after?.waits[0]?.since, before?.waits[0]?.since);
     assert.deepEqual(after?.timeline.points[0], before?.timeline.points[0]);
+  });
+
+  it("has kept a typed pattern of channels paused over that reload, then hears it, and shows the gap of a pause", async () => {
+    const search = new SearchPanel(workbench);
+    await workbench.page.getByRole("tab", { name: /^Channel/ }).click();
+    await search.button("Resume").waitFor();
+    await search.frame.getByText("Paused").first().waitFor();
+    await subscribers(0, "NUMPAT");
+    for (const [index, channel] of ["orders.eu", "orders.us"].entries()) {
+      if (index) {
+        await search.button("Pause").click();
+        await subscribers(0, "NUMPAT");
+      }
+      await search.button("Resume").click();
+      await subscribers(1, "NUMPAT");
+      await publish(channel, '{"id":9007199254740993}');
+      await shows(channel);
+    }
+    await search.frame.getByText(/Messages between .* may be missing/).waitFor();
+    await workbench.picture("channel-gap");
+    await workbench.runCommand("View: Close Editor");
   });
 
   it("retries the checked jobs after editing was allowed, and removes the matching ones and then all", async () => {
@@ -297,15 +343,6 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
   });
 
   describe("a channel", () => {
-    const publish = (channel: string, message: string) => redisCli(server, ["PUBLISH", channel, message]);
-    const subscribers = (wanted: number, ...command: string[]) =>
-      eventually(
-        `${wanted} subscribers`,
-        async () => Number((await redisCli(server, ["PUBSUB", ...command])).trim().split("\n").at(-1)),
-        (found) => found === wanted,
-      );
-    const shows = (text: string) => new SearchPanel(workbench).has(text, (rows) => rows.join().includes(text));
-
     it("is listed without a subscription, and heard from its row, also while the panel is hidden", async () => {
       const search = new SearchPanel(workbench);
       const application = writer(server);
@@ -345,35 +382,6 @@ describe("Redis streams, job queues, reports and channels in the workbench", () 
       } finally {
         application.disconnect();
       }
-    });
-
-    it("is heard by a typed pattern, stays paused after a reload, and shows the gap of a pause", async () => {
-      const search = new SearchPanel(workbench);
-      await workbench.runCommand("Redis: Listen to Channel…");
-      await workbench.quickInput.asks("Listen to Channel as a Subscriber: mine › redis");
-      await workbench.quickInput.type("orders.*");
-      await workbench.quickInput.says("PSUBSCRIBE · counts as a subscriber");
-      await workbench.picture("channel-prompt");
-      await workbench.quickInput.accept();
-      await subscribers(1, "NUMPAT");
-      await search.button("Pause").click();
-      await subscribers(0, "NUMPAT");
-      await workbench.reload();
-      await search.button("Resume").waitFor();
-      await search.frame.getByText("Paused").first().waitFor();
-      await subscribers(0, "NUMPAT");
-      for (const [index, channel] of ["orders.eu", "orders.us"].entries()) {
-        if (index) {
-          await search.button("Pause").click();
-          await subscribers(0, "NUMPAT");
-        }
-        await search.button("Resume").click();
-        await subscribers(1, "NUMPAT");
-        await publish(channel, '{"id":9007199254740993}');
-        await shows(channel);
-      }
-      await search.frame.getByText(/Messages between .* may be missing/).waitFor();
-      await workbench.picture("channel");
     });
   });
 });
