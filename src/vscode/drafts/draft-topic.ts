@@ -41,9 +41,20 @@ export function listOtherFormats(content: string, template: string): Formats {
   for (const role of ["key", "value"] as const) {
     const [before, after] = [find(own, "format", role), find(other, "format", role)];
     const isUsed = (find(own, role)?.type ?? "null") !== "null";
-    if (isUsed && before && after && toLine(before) !== toLine(after)) formats.set(role, toLine(after));
+    if (isUsed && before && after && toLine(before) !== toLine(after) && !keepsFormat(find(own, role), before, after))
+      formats.set(role, toLine(after));
   }
   return formats;
+}
+
+/**
+ * Whether a part is shown as bytes, or only looks so. Another format would write its Base64 or hex digits as content, or
+ * such content as bytes. Only two schemas read it alike.
+ */
+function keepsFormat(part: Node | undefined, before: Node, after: Node): boolean {
+  if (before.type === "string" && /(^|>)\s*(bytes|hex)\s*$/.test(before.value)) return true;
+  const isBase64 = part?.type === "object" && part.children?.length === 1 && find(part, "base64")?.type === "string";
+  return isBase64 && (before.type !== "object" || after.type !== "object");
 }
 
 const toLine = (node: Node): string => JSON.stringify(getNodeValue(node));

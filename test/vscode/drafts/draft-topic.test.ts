@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parse } from "jsonc-parser";
 import { child, root } from "../../../src/core/address";
-import { findOriginalTopic, resolveTopic, withTopic } from "../../../src/vscode/drafts/draft-topic";
+import { findOriginalTopic, listOtherFormats, resolveTopic, withTopic } from "../../../src/vscode/drafts/draft-topic";
 
 const RECORD = child(root("p", "kafka"), "topics", "payments.dlq", "0", "7");
 
@@ -24,6 +24,20 @@ describe("the topic of a draft", () => {
   it("changes in a draft that is not finished", () => {
     assert.equal(withTopic('{ "value": { "a": ', "b"), '{\n  "topic": "b", "value": { "a": ');
     assert.throws(() => withTopic("", "b"), /not a JSON object/);
+  });
+
+  it("offers another format only if the part means the same in it", () => {
+    const offer = (value: unknown, own: unknown, other: unknown) =>
+      listOtherFormats(JSON.stringify({ value, format: { value: own } }), JSON.stringify({ format: { value: other } }))
+        .size;
+    const bytes = { base64: "gaFhAQ==" };
+    for (const own of ["bytes", "plain", "gzip > bytes"])
+      for (const other of ["gzip > json", "json", { subject: "a-value" }]) assert.equal(offer(bytes, own, other), 0);
+    assert.equal(offer(bytes, { id: 1 }, "json"), 0);
+    assert.equal(offer(bytes, "json", "plain"), 0);
+    assert.equal(offer("81a16101", "hex", "plain"), 0);
+    assert.equal(offer(bytes, { id: 1 }, { id: 2 }), 1);
+    assert.equal(offer({ ...bytes, a: 1 }, "plain", "gzip > json"), 1);
   });
 
   it("is suggested by the last header that names the origin", () => {

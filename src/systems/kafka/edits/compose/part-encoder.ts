@@ -90,7 +90,11 @@ function simpleEncoder(name: string): PartEncoder | undefined {
   if (name === PLAIN)
     return of("{}", (input) => (isBytes(input) ? requireBinary : input.type === "string" ? string : json)(input));
   if (name === "text") return of('""', string);
-  if (name === "json") return of("{}", json);
+  if (name === "json")
+    return of("{}", (input, problems) => {
+      warnOfBase64(input, problems);
+      return json(input);
+    });
   if (name === BYTES) return of(BYTES_EXAMPLE, requireBinary);
   const scalar = scalarEncoder(name);
   if (!scalar) return undefined;
@@ -101,6 +105,15 @@ function simpleEncoder(name: string): PartEncoder | undefined {
     for (const warning of describeScalarRounding(name, typed)) problems.warn(input, warning);
     return result;
   });
+}
+
+/** Everywhere else in a draft, this object stands for bytes. */
+function warnOfBase64(input: Input, problems: Problems): void {
+  if (isBytes(input))
+    problems.warn(
+      input,
+      text("This is written as JSON text. To write the bytes that it stands for, use the format “bytes”."),
+    );
 }
 
 /** Stands for the data behind a prefix, so that the frame alone decides whose it is. */
@@ -115,6 +128,7 @@ async function withSchema(format: SchemaFormat, source: PartSource): Promise<Par
   return {
     ...(!schema.file && { registered: schema }),
     async encode(input, problems) {
+      if (schema.type === "JSON") warnOfBase64(input, problems);
       const bytes = Buffer.concat([prefix, await encoder.encode(input, problems, source.signal)]);
       if (problems.errorCount || !hasRawBytes(schema, namedSchema(Buffer.concat([prefix, PADDING]), source)?.writer))
         return bytes;

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { LIBS } from "../../../../../dev/servers/folders";
 import { freePort } from "../../../../../dev/servers/process";
 import { startRegistry, stopRegistry } from "../../../../../dev/servers/registry";
@@ -136,6 +136,21 @@ describe("producing from a document", () => {
     assert.deepEqual([contentOf(sent).key, contentOf(sent).headers, others], ["6b", original?.headers, []]);
     // Avro writes 21 as the byte 42.
     assert.deepEqual(await client.values(home), ["*"]);
+  });
+
+  it("sends a dead letter that is shown as bytes unchanged to a topic of gzipped JSON", async () => {
+    const [home, dead] = [`${PREFIX}packed-home`, `${PREFIX}packed-home.dlq`];
+    await tools.createTopics({ topic: home, numPartitions: 1 }, { topic: dead, numPartitions: 1 });
+    await tools.produce(home, [{ value: gzipSync('{"a":1}') }]);
+    await tools.produce(dead, [{ value: Buffer.from("gaFhAQ==", "base64") }]);
+    const record = at("topics", dead, "0", "0");
+    const [draft, usual] = [await template(record), await template(at("topics", home))];
+    assert.match(usual, /gzip > json/);
+    const moved = withTopic(draft, home, listOtherFormats(draft, usual));
+    await apply(await plan(resolveTopic(record, moved), moved));
+    assert.equal((await client.values(home))[1], "\x81\xa1a\x01");
+    const withoutFormat = await plan(at("topics", home), '{ "value": { "base64": "gaFhAQ==" } }');
+    assert.match(planned(withoutFormat), /This is written as JSON text\./);
   });
 
   it("resends what Confluent's serializers wrote as the same bytes, from its decoded form", async () => {
