@@ -49,6 +49,7 @@ public class Schemas {
     WANTED.put("CREATE_TOPICS", null);
     WANTED.put("DELETE_TOPICS", 5);
     WANTED.put("OFFSET_COMMIT", 9);
+    WANTED.put("OFFSET_DELETE", null);
     WANTED.put("DELETE_GROUPS", null);
     WANTED.put("DELETE_RECORDS", null);
     WANTED.put("INCREMENTAL_ALTER_CONFIGS", null);

@@ -172,7 +172,7 @@ describe("edits of Kafka in the workbench", () => {
     await workbench.quickInput.pick("All partitions with committed offsets");
     await workbench.quickInput.pick("Earliest");
     const question = `Reset the offset of ${GROUP} in 1 partition?`;
-    assert.match(await workbench.dialog("Show Details"), /Rewinds 1 partition\.[\s\S]*shop › Kafka/);
+    assert.match(await workbench.dialog("Show Details"), /Up to 2 records will be read again\.[\s\S]*shop › Kafka/);
     await workbench.quickInput.asks(question);
     const plan = await workbench.editorText("NEW-OFFSET");
     assert.match(plan, /in 1 partition\?\nshop › Kafka\n[\s\S]*edits\.ui-orders\s+1\s+2\s+0\s+-2/);
@@ -226,7 +226,7 @@ describe("edits of Kafka in the workbench", () => {
     await view.collapse("shop", "Topics");
     await view.expand("shop", "Consumer Groups");
     await view.menu(["shop", "Consumer Groups", GROUP], "Delete…");
-    assert.match(await workbench.dialog("Show Details"), /Deletes 1 committed offset in/);
+    assert.match(await workbench.dialog("Show Details"), /Delete the group \S+ with 1 offset in/);
     assert.match(await workbench.editorText("LOG-END-OFFSET"), /edits\.ui-orders\s+1\s+0\s+3\s+3/);
     await workbench.quickInput.pick("Delete");
     await workbench.quickInput.answer("shop");
@@ -393,7 +393,7 @@ describe("edits of Kafka in the workbench", () => {
 
   it("deletes a topic, and takes its row away", async () => {
     await view.menu(["shop", "Topics", NEW], "Delete…");
-    assert.match(await workbench.dialog("Delete"), /Delete the topic edits\.ui-new\?[\s\S]*cannot be recovered/);
+    assert.match(await workbench.dialog("Delete"), /Delete the topic edits\.ui-new\?[\s\S]*This cannot be undone/);
     await workbench.quickInput.answer("shop");
     await eventually(
       "the topic to be gone",

@@ -3,7 +3,8 @@ import { notAllowed } from "../kit/allowed";
 import type { ApiName } from "./client/protocol/schema";
 
 /**
- * All requests that edits may send. Group coordinators are found by ListGroups, so FindCoordinator is not among them.
+ * All requests that edits may send. Group coordinators are found by ListGroups or DescribeGroups,
+ * so FindCoordinator is not among them.
  */
 export const EDITS = [
   "CreatePartitions",
@@ -13,6 +14,7 @@ export const EDITS = [
   "DeleteTopics",
   "IncrementalAlterConfigs",
   "OffsetCommit",
+  "OffsetDelete",
   "Produce",
 ] as const satisfies readonly ApiName[];
 

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import type { ImportInput } from "../../../core/contract/transfer";
 import { text } from "../../../core/text";
 import { badLine, parseLine } from "../../kit/transfer/lines";
+import { formatPartition, offsetSchema } from "../edits/offsets/offset-text";
 
 export interface SavedPartition {
   readonly topic: string;
@@ -13,12 +14,6 @@ export interface SavedPartition {
   /** Committed offsets by group. */
   readonly commits: ReadonlyMap<string, bigint>;
 }
-
-const offsetSchema = v.pipe(
-  v.string(),
-  v.regex(/^\d{1,19}$/),
-  v.transform((digits) => BigInt(digits)),
-);
 
 const lineSchema = v.strictObject({
   topic: v.string(),
@@ -35,8 +30,6 @@ export const toLine = ({ start, end, commits, ...name }: SavedPartition): v.Infe
   end: `${end}`,
   commits: [...commits].map(([group, offset]) => [group, `${offset}`]),
 });
-
-export const formatPartition = (topic: string, partition: number): string => `${topic}/${partition}`;
 
 /** The partitions by `formatPartition`. */
 export async function readPartitions(

@@ -75,7 +75,7 @@ async function planPosition(
   { saved, current }: LogPair,
   { isComplete, skips }: MoveOptions,
 ): Promise<RestoredPosition | undefined> {
-  const { topic, partition, start, end } = current;
+  const { topic, topicId, partition, start, end } = current;
   const [before, now] = [saved.commits.get(group), current.commits.get(group)];
   if (!isComplete && (before === undefined || now === undefined)) return undefined;
   const from = before ?? saved.start;
@@ -85,6 +85,7 @@ async function planPosition(
   return {
     group,
     topic,
+    topicId,
     partition,
     now,
     then,

@@ -1,23 +1,23 @@
 import { shown } from "../../../core/bytes";
 import { groupBy } from "../../../core/collections/group-by";
-import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import type { RestoreInput } from "../../../core/contract/restore";
-import { joinOutcomes, NO_OUTCOME, toWarnings } from "../../../core/edits/edit-plan";
+import { toWarnings } from "../../../core/edits/edit-plan";
 import { Differences, type DifferingItem } from "../../../core/edits/restore-groups";
 import { type Failure, formatReason, isFailure, isUnanswered, orFailure, orUnknown } from "../../../core/failure";
 import { plural, type Text, text, verbatim } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
 import type { RestoreDraft } from "../../kit/edits";
 import { addressIn } from "../call-context";
-import { fetchMetadata } from "../client/metadata";
 import { greater } from "../client/offsets";
 import type { KafkaEditContext } from "../edits/context";
 import { type GroupState, isEmpty, readGroup } from "../edits/offsets/commit-offsets";
 import { adviseSinkStop, warnOfHiddenConsumers } from "../edits/offsets/consumer-advice";
+import { moveGroups } from "../edits/offsets/move-groups";
+import { formatPartition } from "../edits/offsets/offset-text";
 import { applyMoves } from "../edits/offsets/reset-offsets";
 import { describeStreamsState } from "../edits/topic-owner";
 import { readPage } from "../records/read-page";
-import { formatPartition, readPartitions, type SavedPartition } from "./offset-lines";
+import { readPartitions, type SavedPartition } from "./offset-lines";
 import { hasLostAllTopics, type LogPair, pairLogs, planPositions, type RestoredPosition } from "./plan-moves";
 
 /** The largest lag that is read to see whether it has only transaction markers. */
@@ -87,12 +87,11 @@ export async function draftRestore(
         )
       : undefined,
     hasNewRecords: skipping.some(({ group, newBehind }) => newBehind > 0n && !obstacles.has(group)),
-    run: (fresh, progress) => moveGroups(fresh, [...moved], progress),
+    run: (fresh, progress) => moveGroups(fresh, [...moved], (id, own) => applyMoves(fresh, id, own, progress)),
   };
 }
 
-export const identifyServer = async (context: KafkaEditContext): Promise<string | undefined> =>
-  (await context.look((cluster) => fetchMetadata(cluster, []))).clusterId;
+export const identifyServer = (context: KafkaEditContext): Promise<string | undefined> => context.identify();
 
 const describeMove = ({ topic, partition, now, then }: RestoredPosition): DifferingItem => ({
   name: formatPartition(shown(topic), partition),
@@ -214,26 +213,4 @@ function describeNewRecords(pairs: readonly LogPair[]): readonly Text[] {
       (names) => text("Cannot be brought back: the deleted records of {0}.", names),
     ),
   ];
-}
-
-async function moveGroups(
-  context: KafkaEditContext,
-  groups: readonly (readonly [string, Positions])[],
-  progress: (step: EditStep) => void,
-): Promise<EditOutcome> {
-  const outcomes: EditOutcome[] = [];
-  let isStopped = false;
-  for (const [id, moves] of groups) {
-    const left = [text("The offsets of {0} were not reset.", shown(id))];
-    try {
-      outcomes.push(
-        isStopped || context.signal.aborted ? { ...NO_OUTCOME, left } : await applyMoves(context, id, moves, progress),
-      );
-    } catch (error) {
-      if (!isFailure(error)) throw error;
-      outcomes.push({ ...NO_OUTCOME, failed: [error] });
-      isStopped = isUnanswered(error);
-    }
-  }
-  return joinOutcomes(outcomes);
 }

@@ -12,9 +12,10 @@ import type { Cluster } from "../client/cluster";
 import { listGroups } from "../client/groups";
 import { isRestricted } from "../client/metadata";
 import { ErrorCode } from "../client/protocol/errors";
+import { formatPartition } from "../edits/offsets/offset-text";
 import { indexCommits } from "../edits/offsets/reset-plan";
 import { readCommits } from "../edits/topic-groups";
-import { formatPartition, toLine } from "./offset-lines";
+import { toLine } from "./offset-lines";
 
 /** The offsets of the topics at these places, and of their groups. Records are left out, since none can be put back. */
 export async function* readCheckpoint(

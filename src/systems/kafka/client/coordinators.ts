@@ -1,6 +1,8 @@
+import { shown } from "../../../core/bytes";
+import { text } from "../../../core/text";
 import type { Cluster } from "./cluster";
 import { fetchMetadata, GROUPS_TOPIC } from "./metadata";
-import { ErrorCode } from "./protocol/errors";
+import { ErrorCode, responseFailure } from "./protocol/errors";
 
 /** Whether an error code means that a broker does not serve a group yet, or not any more. */
 export const isLoading = (error: number): boolean =>
@@ -18,16 +20,28 @@ export async function isCoordinatorStarting(cluster: Cluster, id: number): Promi
   const led = partitions.find(({ leader }) => leader === id);
   const probe = led && findProbeGroup(led.index, partitions.length);
   if (!probe) return false;
-  const serves = async (broker: number, inner: Cluster): Promise<boolean> => {
-    const fields = { groups: [probe], includeAuthorizedOperations: false };
-    const response = await inner.askNode(broker, "DescribeGroups", fields);
-    return !response.list("groups").some((group) => isLoading(group.number("errorCode")));
-  };
+  const serves = (broker: number, inner: Cluster) => servesGroup(inner, broker, probe);
   if (await serves(id, cluster)) return false;
   // Another implementation of the protocol may hash the ID differently, and so choose another broker.
   const others = cluster.brokers.filter((broker) => broker !== id);
   const { responses } = await cluster.each(others, serves);
   return ![...responses.values()].includes(true);
+}
+
+async function servesGroup(cluster: Cluster, broker: number, id: string): Promise<boolean> {
+  const fields = { groups: [id], includeAuthorizedOperations: false };
+  const response = await cluster.askNode(broker, "DescribeGroups", fields);
+  return !response.list("groups").some((group) => isLoading(group.number("errorCode")));
+}
+
+/** The coordinator of a group that no broker lists, such as a deleted one. All others respond that they are not it. */
+export async function findCoordinator(cluster: Cluster, id: string): Promise<number> {
+  const { responses, failures } = await cluster.each(cluster.brokers, (broker, inner) =>
+    servesGroup(inner, broker, id),
+  );
+  for (const [broker, serves] of responses) if (serves) return broker;
+  const [failure] = failures.values();
+  throw failure ?? responseFailure(ErrorCode.coordinatorNotAvailable, text("The group {0}", shown(id)));
 }
 
 /** The most IDs to try. Far fewer cover the default of 50 partitions. */

@@ -127,6 +127,9 @@ export interface TopicCommits {
   readonly errors?: ReadonlyMap<number, number>;
   /** number of undelivered records, if the broker counts them (share groups); -1: unknown */
   readonly lags?: readonly bigint[];
+  /** What a consumer has stored beside each offset. Only `readWholeCommits` reads these two. */
+  readonly metadata?: readonly (string | null)[];
+  readonly leaderEpochs?: readonly number[];
 }
 
 /** The commits of one group, or Kafka's error code. */
@@ -149,9 +152,10 @@ export async function fetchCommits(
   coordinator: number,
   groups: readonly string[],
   take: TakeCommits,
+  read = readCommits,
 ): Promise<void> {
   const maxVersion = cluster.supportedVersions(coordinator, "OffsetFetch")?.maxVersion;
-  if (maxVersion !== undefined && maxVersion < MANY_GROUPS) return oneByOne(cluster, coordinator, groups, take);
+  if (maxVersion !== undefined && maxVersion < MANY_GROUPS) return oneByOne(cluster, coordinator, groups, take, read);
   const fields = {
     groups: groups.map((groupId) => ({ groupId, memberId: null, memberEpoch: -1, topics: null })),
     requireStable: false,
@@ -159,8 +163,7 @@ export async function fetchCommits(
   const pieces = {
     list: "groups",
     columns: "partitions",
-    take: (group: Fields) =>
-      take(group.string("groupId"), toGroupCommits(group, group.list("topics").map(readCommits))),
+    take: (group: Fields) => take(group.string("groupId"), toGroupCommits(group, group.list("topics").map(read))),
   };
   const response = await cluster.askNode(coordinator, "OffsetFetch", fields, MANY_GROUPS, pieces);
   const error = response.number("errorCode", 0);
@@ -177,6 +180,7 @@ async function oneByOne(
   coordinator: number,
   groups: readonly string[],
   take: TakeCommits,
+  read: typeof readCommits,
 ): Promise<void> {
   const left = [...groups];
   const ask = async () => {
@@ -186,7 +190,7 @@ async function oneByOne(
       const pieces = {
         list: "topics",
         columns: "partitions",
-        take: (topic: Fields) => void commits.push(readCommits(topic)),
+        take: (topic: Fields) => void commits.push(read(topic)),
       };
       const response = await cluster.askNode(coordinator, "OffsetFetch", fields, ALL_PARTITIONS, pieces);
       take(groupId, toGroupCommits(response, commits));
@@ -221,6 +225,12 @@ function toGroupCommits(group: Fields, commits: readonly TopicCommits[]): GroupC
 }
 
 const readCommits = (topic: Fields): TopicCommits => readOffsets(topic, "name", "committedOffset");
+
+export const readWholeCommits = (topic: Fields): TopicCommits => ({
+  ...readCommits(topic),
+  metadata: topic.columns("partitions").nullableStrings("metadata"),
+  leaderEpochs: topic.columns("partitions").numbers("committedLeaderEpoch", -1),
+});
 
 const readShareOffsets = (topic: Fields): TopicCommits => ({
   ...readOffsets(topic, "topicName", "startOffset"),

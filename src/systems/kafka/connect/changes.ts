@@ -2,6 +2,7 @@
 import { shown } from "../../../core/bytes";
 import type { EditOutcome, EditPlan } from "../../../core/contract/edit";
 import type { ConnectorEditId } from "../../../core/contract/lag";
+import { noUndo } from "../../../core/edits/undo";
 import { Failure } from "../../../core/failure";
 import { plural, type Text, text } from "../../../core/text";
 import type { ConnectEditRequest } from "../connection/connect-service";
@@ -14,7 +15,9 @@ export interface ConnectorChange {
   /** Says that it does not fit this connector, or any. */
   refuse(name: string): Text;
   readonly none: Text;
-  describe(connector: Connector): Pick<EditPlan, "question" | "sideEffects" | "warnings" | "detail" | "button">;
+  describe(
+    connector: Connector,
+  ): Pick<EditPlan, "question" | "undo" | "sideEffects" | "warnings" | "detail" | "button">;
   /** The outcome, if the response already shows that the state will not be reached. */
   explainResponse?(before: Connector, response: string): Pick<EditOutcome, "done" | "failed"> | undefined;
   isReached(now: Connector, before: Connector): boolean;
@@ -28,6 +31,8 @@ const hasUnit = (connector: Connector, state: string) => listUnits(connector).so
 /** A failed task stays FAILED when its connector is paused or resumed. */
 const isAll = (connector: Connector, state: string): boolean =>
   hasUnit(connector, state) && listUnits(connector).every((unit) => unit.state === state || unit.state === "FAILED");
+
+const NO_UNDO_OF_DELIVERIES = noUndo(text("What a connector has delivered cannot be taken back."));
 
 const restart: ConnectorChange = {
   request: "POST /connectors/{name}/restart?includeTasks=true&onlyFailed=true",
@@ -44,6 +49,7 @@ const restart: ConnectorChange = {
             "Restart {0} failed tasks of {1}?",
             shown(connector.name),
           ),
+    undo: NO_UNDO_OF_DELIVERIES,
     sideEffects: [text("A task continues from its last commit, so it may deliver some records again.")],
     warnings: [explainConnectorFailure(connector) ?? []].flat(),
     detail: [text("Other tasks keep running.")],
@@ -72,6 +78,7 @@ const pause: ConnectorChange = {
   none: text("No connector is running."),
   describe: ({ name }) => ({
     question: text("Pause the connector {0}?", shown(name)),
+    undo: noUndo(text("The connector stays paused until you choose “Resume…”.")),
     sideEffects: [],
     warnings: [
       text("It copies nothing until it is resumed. Meanwhile, its source may delete data that it has not read."),
@@ -89,6 +96,7 @@ const resume: ConnectorChange = {
   none: text("No connector is paused or stopped."),
   describe: ({ name }) => ({
     question: text("Resume the connector {0}?", shown(name)),
+    undo: NO_UNDO_OF_DELIVERIES,
     sideEffects: [],
     detail: [text("Its tasks continue where they left off.")],
     button: text("Resume"),

@@ -1,5 +1,6 @@
 import type { EditInput } from "../../../core/contract/edit";
 import { ONLY_ADDS } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { findSinglePartitionOwner } from "../../../core/frameworks/kafka-services";
 import { count, type Text, text } from "../../../core/text";
 import { allDone, checked, invalid } from "../../kit/edits";
@@ -48,6 +49,7 @@ export const partitionAddition: KafkaEditKind = {
     return {
       question: text("Increase the partitions of {0} from {1} to {2}?", name, count(current), count(total)),
       destroys: ONLY_ADDS,
+      undo: noUndo(text("Kafka cannot remove partitions.")),
       sideEffects: [
         ...(await describeOwners(context, [name])),
         ...(applications
@@ -66,7 +68,6 @@ export const partitionAddition: KafkaEditKind = {
         text("Consumers with auto.offset.reset=latest can miss the first records of a new partition."),
       ],
       writes: [],
-      warnings: [text("Partitions cannot be removed again.")],
       detail: [],
       button: text("Add Partitions"),
       async run(now) {

@@ -2,14 +2,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../core/address";
 import { getOrCreate } from "../../../core/collections/group-by";
 import type { SchemaRegistry } from "../../../core/contract/decoding";
+import { ServerChanged } from "../../../core/edits/server-changed";
+import { CopyFailure } from "../../../core/edits/undo";
 import { Failure, type FailureCode, hasCode, isFailure } from "../../../core/failure";
 import { type Text, text, verbatim } from "../../../core/text";
-import { type EditKind, invalid } from "../../kit/edits";
+import { type EditKind, type EditUse, invalid } from "../../kit/edits";
 import { serverWords } from "../../kit/network-failure";
 import type { CallContext, RunCall } from "../call-context";
 import type { Cluster, Recipient } from "../client/cluster";
-import { fetchMetadata, findTopic, METADATA_OF_NOTHING, type Topic } from "../client/metadata";
+import { fetchMetadata, findTopic, type Topic } from "../client/metadata";
 import { classifyError, errorName, KINDS_OF_ERRORS, ResponseError } from "../client/protocol/errors";
+import { buildMetadataRequest, readTopicId, WITHOUT_CREATING } from "../client/protocol/metadata-request";
 import type { Fields, Struct } from "../client/protocol/schema";
 import type { Connector } from "../connect/connector";
 import { findSink } from "../connect/edits";
@@ -27,6 +30,13 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
   readonly signal: AbortSignal;
   /** Runs one call that only reads, with the full timeout. */
   look<T>(call: (cluster: Cluster) => Promise<T>): Promise<T>;
+  /** Reads the cluster ID. From then on, `send` refuses a broker that has another one. */
+  identify(): Promise<string | undefined>;
+  /**
+   * Makes `send` refuse a broker that does not know this topic under its ID. That tells apart clusters with the same
+   * ID, as all containers of Apache's image have by default.
+   */
+  tieTo(topic: TopicIdentity): void;
   /**
    * Sends a change to one broker, once. If it fails before it is sent, nothing has changed. Later failures reject with
    * an `UncertainFailure`.
@@ -46,6 +56,8 @@ export interface KafkaEditContext extends Pick<KafkaEditOptions, "connection" | 
   readonly brokerTimeout: number;
 }
 
+export type TopicIdentity = Pick<Topic, "name" | "id">;
+
 export type KafkaEditKind = EditKind<KafkaEditContext>;
 
 /** Opens connections of their own for an edit, and closes them afterwards. */
@@ -53,7 +65,9 @@ export async function withEditContext<T>(
   { connection, context, decoder, registry, clusterFor, run: runCall }: KafkaEditOptions,
   signal: AbortSignal,
   run: (context: KafkaEditContext) => Promise<T>,
+  step?: EditUse["step"],
 ): Promise<T> {
+  const expected: ExpectedCluster = {};
   const clusters = new Map<EditApi, Cluster>();
   const getCluster = (api: EditApi): Cluster =>
     getOrCreate(clusters, api, () => clusterFor(permitFor(connection.profile.access, api)));
@@ -65,13 +79,25 @@ export async function withEditContext<T>(
       signal,
       brokerTimeout: Math.round(context.timeout() * BROKER_SHARE),
       look: (call) => runCall(signal, ({ cluster }) => call(cluster)),
+      async identify() {
+        const { clusterId } = await runCall(signal, ({ cluster }) => fetchMetadata(cluster, [])).catch(
+          (error: unknown) => {
+            throw step === "apply" ? notDone(error, text("Nothing was changed.")) : error;
+          },
+        );
+        expected.clusterId = clusterId;
+        return clusterId;
+      },
+      tieTo(topic) {
+        expected.topic = topic.id === undefined ? undefined : topic;
+      },
       findSink: (group) => findSink({ connection, context }, group, signal),
       async send(broker, api, fields, read, minVersion) {
         const sending = getCluster(api);
         // Once the broker has answered on this connection, only the change itself can still fail.
         await runCall(signal, async ({ cluster }) => {
           await fetchMetadata(sending.with(cluster.signal), []);
-          await sending.with(cluster.signal).askNode(broker, "Metadata", METADATA_OF_NOTHING);
+          await assertCluster(sending.with(cluster.signal), broker, expected);
         });
         try {
           return await runCall(signal, async ({ cluster }) =>
@@ -86,6 +112,25 @@ export async function withEditContext<T>(
   } finally {
     for (const cluster of clusters.values()) cluster.close();
   }
+}
+
+/** What an edit has read about its cluster. */
+interface ExpectedCluster {
+  clusterId?: string;
+  topic?: TopicIdentity;
+}
+
+/** A change has a new connection, which a tunnel may have led to another cluster than the connections that read. */
+async function assertCluster(
+  sending: Cluster,
+  broker: Recipient,
+  { clusterId, topic }: ExpectedCluster,
+): Promise<void> {
+  const request = buildMetadataRequest(topic ? [topic.name] : []);
+  const response = await sending.askNode(broker, "Metadata", request, WITHOUT_CREATING);
+  const hasId = clusterId === undefined || response.optionalString("clusterId") === clusterId;
+  const hasTopic = !topic || response.list("topics").some((found) => readTopicId(found) === topic.id);
+  if (!hasId || !hasTopic) throw new ServerChanged();
 }
 
 const BROKER_SHARE = 0.7;
@@ -123,7 +168,7 @@ export class UncertainFailure extends Failure {
 
 /** Adds to a failure that nothing was changed, unless it already says so. */
 export function notDone(error: unknown, what: Text): unknown {
-  if (!isFailure(error) || error instanceof UncertainFailure) return error;
+  if (!isFailure(error) || error instanceof UncertainFailure || error instanceof CopyFailure) return error;
   if (error.what === what || error.code === "changed") return error;
   const { code, fix } = error;
   const why = error.why ? text("{0} ({1})", error.what, error.why) : error.what;

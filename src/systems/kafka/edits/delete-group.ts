@@ -1,11 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { shown } from "../../../core/bytes";
-import type { EditOutcome, EditStep, Loss } from "../../../core/contract/edit";
-import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
-import { Failure, isFailure, orFailure } from "../../../core/failure";
+import type { EditOutcome, EditStep } from "../../../core/contract/edit";
+import type { UndoCopy } from "../../../core/contract/undo";
+import { knownLoss, obviousLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { CopyFailure, noUndo, UNDO_FROM_STATE } from "../../../core/edits/undo";
+import { Failure, formatReason, isFailure, orFailure } from "../../../core/failure";
 import { count, joinSentences, plural, type Text, text } from "../../../core/text";
 import { abbreviateNames } from "../../../core/wording/abbreviate-names";
-import { portion } from "../../../core/wording/quantity";
+import { portion, quantity } from "../../../core/wording/quantity";
 import { Tally } from "../../kit/edits";
 import { addressIn } from "../call-context";
 import type { Cluster } from "../client/cluster";
@@ -27,12 +29,13 @@ import {
   uncertainResponse,
   type Verdict,
 } from "./context";
-import { isIdle } from "./offsets/commit-offsets";
+import { fetchGroupCommits, findCommit, groupResource, isIdle, takesCommits } from "./offsets/commit-offsets";
 import { adviseSinkStop, warnOfHiddenConsumers } from "./offsets/consumer-advice";
 import { indexCommits } from "./offsets/reset-plan";
-import { outdatedPlan } from "./planned-topic";
+import { assertSameTopics, outdatedPlan } from "./planned-topic";
 import { readCommits } from "./topic-groups";
 import { describeStreamsState } from "./topic-owner";
+import { noteChanges, noteSettled, type OffsetChange } from "./undo/notes";
 
 /** Deletes groups without members, with their committed offsets. */
 export const groupDeletion: KafkaEditKind = {
@@ -47,28 +50,36 @@ export const groupDeletion: KafkaEditKind = {
       context.look(isRestricted),
     ]);
     const topics = [...new Set(groups.flatMap(({ commits }) => [...commits.keys()]))].sort();
-    const extents = await context
-      .look(async (cluster) => fetchExtents(cluster, (await fetchMetadata(cluster, topics)).topics))
-      .catch(orFailure(context.signal));
+    const { topics: found } = await context.look((cluster) => fetchMetadata(cluster, topics));
+    const topicIds = new Map(found.map(({ name, id }) => [name, id]));
+    const extents = await context.look((cluster) => fetchExtents(cluster, found)).catch(orFailure(context.signal));
     const commits = groups.flatMap((group) => listCommits(group, isFailure(extents) ? undefined : extents));
-    const [first = "", other] = ids;
+    const [, other] = ids;
+    const deleted = describeCommits(commits, topics);
+    const hasUndo = groups.some(canComeBack);
+    // Without an undo behind it, the question has more to say.
+    const isBrief = groups.every(canComeBack) && !mayHaveMore;
+    const lost = groups.filter((group) => !canComeBack(group)).map(({ listing }) => shown(listing.id));
+    const restart = commits.length ? [STARTS_ANEW] : [];
     return {
-      question:
-        other === undefined
-          ? text("Delete the group {0}?", shown(first))
-          : text("Delete {0} groups?", count(ids.length)),
-      destroys: describeLoss(commits, topics, mayHaveMore),
+      question: formatQuestion(ids, isBrief ? commits.length : 0, topics),
+      destroys: mayHaveMore ? unknownLoss(deleted, UNLISTED) : isBrief ? obviousLoss(deleted) : knownLoss(deleted),
+      undo: hasUndo ? UNDO_FROM_STATE : noUndo(ONLY_OFFSETS),
       sideEffects: commits.length
         ? [
             ...warnOfHiddenConsumers(groups.map(({ listing }) => listing)),
-            text(
-              "A consumer that uses the group ID again starts at its auto.offset.reset: it skips or rereads records.",
-            ),
+            ...(isBrief ? [] : restart),
             ...(await describeStreamsState(context, ids)),
           ]
         : [],
+      warnings: [
+        ...(hasUndo && lost.length
+          ? [joinSentences(text("Undo cannot bring back {0}.", abbreviateNames(lost)), ONLY_OFFSETS)]
+          : []),
+        ...(hasUndo && mayHaveMore ? [text("Undo brings back only the listed offsets.")] : []),
+      ],
       writes: [],
-      detail: [text("Topics and their records are not deleted.")],
+      detail: [...(isBrief ? [deleted, ...restart] : []), text("Topics and their records are not deleted.")],
       button: text("Delete"),
       ...((commits.length > 0 || other !== undefined) && {
         review: {
@@ -77,10 +88,24 @@ export const groupDeletion: KafkaEditKind = {
           names: other === undefined ? undefined : ids,
         },
       }),
-      run: (now, progress) => deleteAll(now, groups, progress),
+      run: (now, progress, copy) => deleteAll(now, { groups, topicIds }, progress, copy),
     };
   },
 };
+
+const STARTS_ANEW = text(
+  "A consumer that uses the group ID again starts at its auto.offset.reset: it skips or rereads records.",
+);
+const UNLISTED = text("Offsets in topics that your user may not describe are not listed, but also deleted.");
+const ONLY_OFFSETS = text("Only the committed offsets of classic and consumer groups can be restored.");
+
+/** A commit would create a group of the wrong type in place of a share or streams group. */
+const canComeBack = ({ listing, commits }: EmptyGroup): boolean => takesCommits(listing) && commits.size > 0;
+
+interface PlannedDeletion {
+  readonly groups: readonly EmptyGroup[];
+  readonly topicIds: ReadonlyMap<string, string | undefined>;
+}
 
 interface EmptyGroup {
   readonly listing: GroupListing;
@@ -146,8 +171,6 @@ const hasMembers = (id: string, code: "invalid" | "changed", why: Text | undefin
     fix: fix ?? text("Stop its consumers first. One that was killed remains a member until its session times out."),
   });
 
-const groupResource = (id: string): Text => text("the group {0}", shown(id));
-
 interface Commit {
   readonly group: string;
   readonly topic: string;
@@ -172,10 +195,10 @@ const listCommits = ({ listing, commits }: EmptyGroup, extents: Extents | undefi
 const computeLag = ({ offset, end }: Commit): bigint | undefined =>
   end === undefined ? undefined : greater(end - offset, 0n);
 
-function describeLoss(commits: readonly Commit[], topics: readonly string[], mayHaveMore: boolean): Loss {
+function describeCommits(commits: readonly Commit[], topics: readonly string[]): Text {
   const lags = commits.map(computeLag).filter((lag) => lag !== undefined);
   const lag = lags.length === commits.length ? count(lags.reduce((sum, one) => sum + one, 0n)) : text("unknown");
-  const what = commits.length
+  return commits.length
     ? plural(
         commits.length,
         "Deletes 1 committed offset in {1}. The total lag is {2}.",
@@ -184,9 +207,19 @@ function describeLoss(commits: readonly Commit[], topics: readonly string[], may
         lag,
       )
     : text("No committed offsets were found.");
-  return mayHaveMore
-    ? unknownLoss(what, text("Offsets in topics that your user may not describe are not listed, but also deleted."))
-    : knownLoss(what);
+}
+
+/** @param offsets 0 if the question does not count them */
+function formatQuestion(ids: readonly string[], offsets: number, topics: readonly string[]): Text {
+  const [first = "", other] = ids;
+  const [amount, names] = [quantity(offsets, "offsets"), abbreviateNames(topics)];
+  if (other === undefined)
+    return offsets
+      ? text("Delete the group {0} with {1} in {2}?", shown(first), amount, names)
+      : text("Delete the group {0}?", shown(first));
+  return offsets
+    ? text("Delete {0} groups with {1} in {2}?", count(ids.length), amount, names)
+    : text("Delete {0} groups?", count(ids.length));
 }
 
 function formatReview(groups: readonly EmptyGroup[], commits: readonly Commit[]): string {
@@ -200,22 +233,32 @@ function formatReview(groups: readonly EmptyGroup[], commits: readonly Commit[])
 
 async function deleteAll(
   context: KafkaEditContext,
-  groups: readonly EmptyGroup[],
+  { groups, topicIds }: PlannedDeletion,
   progress: (step: EditStep) => void,
+  copy: UndoCopy | undefined,
 ): Promise<EditOutcome> {
   const tally = new Tally();
+  let isUncertain = false;
   const deleted: string[] = [];
   await tally.each(
     groups,
     context.signal,
     async (group, index) => {
       progress({ text: text("Deleting {0}", shown(group.listing.id)), fraction: index / groups.length });
-      await deleteOne(context, group);
+      await deleteOne(context, group, topicIds, copy);
       deleted.push(shown(group.listing.id));
     },
     (error, { listing: { id } }) => {
-      if (error instanceof UncertainFailure)
+      if (error instanceof UncertainFailure) {
+        isUncertain = true;
         return error.about(text("It is not known whether the group {0} was deleted.", shown(id)));
+      }
+      if (error instanceof CopyFailure) {
+        // While nothing has changed, the user may go on without the copy.
+        if (!deleted.length && !isUncertain) throw error;
+        const what = text("The group {0} was not deleted.", shown(id));
+        return new Failure({ code: error.code, what, why: formatReason(error) });
+      }
       if (isFailure(error)) return error;
       throw error;
     },
@@ -243,7 +286,12 @@ const NON_EMPTY_GROUP = 68;
 /** UNKNOWN_SERVER_ERROR, REQUEST_TIMED_OUT, and those of a coordinator that could not wait for its replicas. */
 const MAY_BE_DONE: readonly number[] = [-1, 7, ErrorCode.coordinatorNotAvailable, ErrorCode.notCoordinator];
 
-async function deleteOne(context: KafkaEditContext, planned: EmptyGroup): Promise<void> {
+async function deleteOne(
+  context: KafkaEditContext,
+  planned: EmptyGroup,
+  topicIds: PlannedDeletion["topicIds"],
+  copy: UndoCopy | undefined,
+): Promise<void> {
   const { id } = planned.listing;
   const refused = text("The group {0} was not deleted.", shown(id));
   const read = (response: Fields): Verdict => {
@@ -251,16 +299,30 @@ async function deleteOne(context: KafkaEditContext, planned: EmptyGroup): Promis
     if (!result) throw new MalformedError("no group in the response to DeleteGroups");
     return { error: result.number("errorCode"), message: result.optionalString("errorMessage") };
   };
+  const moved = () => outdatedPlan(refused, text("Its committed offsets have changed in the meantime."));
+  let changes: readonly OffsetChange[] = [];
   try {
+    const topics = [...planned.commits.keys()].map((name) => ({ name, id: topicIds.get(name) }));
+    await assertSameTopics(context, topics, refused);
     const [now] = await context.look((cluster) => emptyGroups(cluster, [id], "changed"));
-    if (!now || !isDeepStrictEqual(now.commits, planned.commits))
-      throw outdatedPlan(refused, text("Its committed offsets have changed in the meantime."));
+    if (!now || !isDeepStrictEqual(now.commits, planned.commits)) throw moved();
+    if (copy && canComeBack(now)) {
+      const stored = await context.look((cluster) => fetchGroupCommits(cluster, now.listing));
+      if (!isDeepStrictEqual(stored.commits, planned.commits)) throw moved();
+      const noted = listCommits(now, undefined).map(({ topic, partition }): OffsetChange => {
+        const before = findCommit(stored, { topic, partition });
+        return { kind: "offset", group: id, topic, topicId: topicIds.get(topic), partition, before };
+      });
+      await noteChanges(copy, noted);
+      changes = noted;
+    }
     const { error, message } = await context.send(now.listing.coordinator, "DeleteGroups", { groupsNames: [id] }, read);
     if (!error) return;
     if (MAY_BE_DONE.includes(error)) throw uncertainResponse(error, message);
     const failure = refusal(error, refused, message);
     throw error === NON_EMPTY_GROUP ? hasMembers(id, "changed", failure.why) : failure;
   } catch (error) {
+    if (!(error instanceof UncertainFailure)) await noteSettled(copy, changes);
     throw namingAcl(notDone(error, refused), "Delete", groupResource(id));
   }
 }

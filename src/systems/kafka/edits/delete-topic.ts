@@ -1,5 +1,6 @@
 import type { EditOutcome, EditStep } from "../../../core/contract/edit";
 import { knownLoss, unknownLoss } from "../../../core/edits/edit-plan";
+import { noUndo } from "../../../core/edits/undo";
 import { Failure, isFailure } from "../../../core/failure";
 import { count, plural, type Text, text } from "../../../core/text";
 import { abbreviateNames, MAX_NAMES } from "../../../core/wording/abbreviate-names";
@@ -49,6 +50,7 @@ export const topicDeletion: KafkaEditKind = {
         maxRecords === undefined
           ? unknownLoss(ALL_DELETED, text("The offsets of some partitions could not be read."))
           : knownLoss(sizeText(partitions, maxRecords), ALL_DELETED),
+      undo: noUndo(text("No copy of a topic is kept.")),
       sideEffects: await describeOwners(context, names),
       writes: [],
       warnings: [groupsText(groups, commits.partial), ...activeText(active)],
@@ -63,7 +65,7 @@ export const topicDeletion: KafkaEditKind = {
 };
 
 const ALL_DELETED = text(
-  "Deletes all records, including those written from now on, the settings and the committed offsets. They cannot be recovered.",
+  "Deletes all records, including those written from now on, the settings and the committed offsets.",
 );
 
 const sizeText = (partitions: number, maxRecords: bigint): Text =>
@@ -169,6 +171,7 @@ async function deleteOne(context: KafkaEditContext, topic: Topic): Promise<void>
       code: "changed",
       what: text("{0} has been replaced by another topic of the same name, which was not deleted.", name),
     });
+  context.tieTo(now);
   const read = (response: Fields) => readDeleted(response, name);
   await askController(context, "DeleteTopics", { topicNames: [name] }, read, refused);
 }

@@ -2,8 +2,8 @@ import type { EditOutcome } from "../../../core/contract/edit";
 import { Failure } from "../../../core/failure";
 import { type Text, text } from "../../../core/text";
 import { invalid } from "../../kit/edits";
-import { isInternal, needTopic, type Topic } from "../client/metadata";
-import { type KafkaEditContext, notDone, UncertainFailure } from "./context";
+import { fetchMetadata, isInternal, needTopic, type Topic } from "../client/metadata";
+import { type KafkaEditContext, notDone, type TopicIdentity, UncertainFailure } from "./context";
 
 /** The topic that an edit changes. Internal topics are refused. */
 export async function editableTopic(context: KafkaEditContext, name: string): Promise<Topic> {
@@ -22,9 +22,30 @@ export async function sameTopic(context: KafkaEditContext, planned: Topic, refus
     .catch((error: unknown) => {
       throw notDone(error, refused);
     });
-  if (topic.id === planned.id) return topic;
-  throw outdatedPlan(refused, text("The topic was deleted and created again in the meantime."));
+  if (topic.id !== planned.id)
+    throw outdatedPlan(refused, text("The topic was deleted and created again in the meantime."));
+  context.tieTo(topic);
+  return topic;
 }
+
+/** Rejects if a topic whose ID the plan knows is gone or has another one. */
+export async function assertSameTopics(
+  context: KafkaEditContext,
+  planned: readonly TopicIdentity[],
+  refused: Text,
+): Promise<void> {
+  const ids = new Map(planned.flatMap(({ name, id }) => (id === undefined ? [] : [[name, id] as const])));
+  if (!ids.size) return;
+  const { topics } = await context.look((cluster) => fetchMetadata(cluster, [...ids.keys()]));
+  const current = new Map(topics.map(({ name, id }) => [name, id]));
+  for (const [name, id] of ids) {
+    if (current.get(name) !== id) throw outdatedPlan(refused, describeReplacedTopics(name));
+    context.tieTo({ name, id });
+  }
+}
+
+export const describeReplacedTopics = (names: string): Text =>
+  text("The topic was deleted or replaced, or this is another cluster: {0}.", names);
 
 export const outdatedPlan = (what: Text, why: Text): Failure =>
   new Failure({ code: "changed", what, why, fix: text("Start again to see a new plan.") });

@@ -13,6 +13,7 @@ import { partitionReset, recordSkip } from "./offsets/partition-offset";
 import { offsetReset } from "./offsets/reset-offsets";
 import { producing } from "./produce/produce";
 import { recordDeletion } from "./records/delete-records";
+import { draftUndo } from "./undo/draft-undo";
 
 const KINDS: Readonly<Record<string, KafkaEditKind>> = {
   createTopic: topicCreation,
@@ -39,7 +40,9 @@ export const kafkaEdits = (options: KafkaEditOptions, transfers: Transfers): Edi
     decoder: options.decoder,
     edits: EDITS_OF_KAFKA,
     kinds: { ...KINDS, ...connectorEdits(options) },
-    withContext: (_, signal, run) => withEditContext(options, signal, run),
+    withContext: ({ step }, signal, run) => withEditContext(options, signal, run, step),
+    identify: (context) => context.identify(),
+    undo: draftUndo,
     forget: () => options.caches.clear(),
     ...transfers,
     editor: recordEditor(options),

@@ -20,6 +20,11 @@ const GROUP = "edits-cut";
 
 const isUnconfirmed = ({ failed }: Pick<EditOutcome, "failed">) => failed.some(({ unconfirmed }) => unconfirmed);
 
+/** An edit first asks for the cluster's ID, and rejects if that fails. */
+function assertUnchanged(error: unknown): undefined {
+  assert.match(isFailure(error) ? error.message : "", /^Nothing was changed\./);
+}
+
 describe("Kafka edits with a connection that is cut at each step", () => {
   const [broker = ""] = kafka.brokers;
   const proxy = new CutProxy(Number(broker.split(":")[1]));
@@ -50,12 +55,18 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       const topic = await newTopic(`import-${staysDown}`, 2, { "max.message.bytes": "1000" });
       const values = [..."abcdef"].map((letter) => letter.repeat(350));
       const lost: string[][] = [];
+      const refused = new Set<number>();
       let unconfirmed = 0;
       await atEachStep(staysDown, async (editor, arm, step) => {
         const file = toExport(values.map((value, nth) => ({ partition: nth < 4 ? 0 : 1, key: `${step}`, value })));
         const plan = await editor.planImport(file, topic);
         arm();
-        const outcome = await apply(plan);
+        const outcome = await apply(plan).catch(assertUnchanged);
+        if (!outcome) {
+          refused.add(step);
+          lost.push([]);
+          return;
+        }
         const report = told(outcome).join(" ");
         const sent = Number(/Sent (\d+) /.exec(report)?.[1] ?? 0);
         const unsent = Number(/Did not send (\d+)/.exec(report)?.[1] ?? 0);
@@ -78,6 +89,10 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       const all = (await client.consume(topic)).toSorted((one, other) => one.partition - other.partition);
       for (const [step, doubtful] of lost.entries()) {
         const written = all.filter(({ key }) => key === `${step}`).map(({ value }) => value);
+        if (refused.has(step)) {
+          assert.deepEqual(written, [], `step ${step}`);
+          continue;
+        }
         const expected = written.length === 6 ? values : values.filter((value) => !doubtful.includes(value));
         assert.deepEqual(written, expected, `step ${step}`);
       }
@@ -112,7 +127,7 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       const plan = await editor.plan("resetOffsets", at("groups", GROUP), { to: "latest" });
       assert.match(
         planned(plan),
-        /\? To the end of each partition\. Advances 1 partition\. Skips up to 2 unread records\./,
+        /\? To the end of each partition\. Skips up to 2 unread records\. Advances 1 partition\./,
       );
       arm();
       const outcome = await apply(plan).catch((error: unknown) => {
@@ -131,7 +146,7 @@ describe("Kafka edits with a connection that is cut at each step", () => {
       const topic = await newTopic(`deleted-${step}`);
       const plan = await editor.plan("deleteTopic", at("topics", topic));
       arm();
-      const outcome = await apply(plan);
+      const outcome = (await apply(plan).catch(assertUnchanged)) ?? { done: [], failed: [] };
       if (isUnconfirmed(outcome)) unconfirmed.push(topic);
       else await eventually(async () => assert.equal((await admin.listTopics()).includes(topic), !outcome.done.length));
     });

@@ -139,7 +139,7 @@ describe("changing a real Kafka", () => {
     const deletion = await plan("deleteTopic", at("topics", OTHER));
     assert.match(
       planned(deletion),
-      /Delete the topic edits\.servers-new\?\nDeletes 2 partitions with up to 2 records\./,
+      /Delete the topic edits\.servers-new\?\nThis cannot be undone\. .*\nDeletes 2 partitions with up to 2 records\./,
     );
     await deletion.apply(() => {}, NEVER);
     await eventually(async () =>

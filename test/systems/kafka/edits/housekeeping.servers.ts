@@ -64,7 +64,7 @@ describe("Kafka housekeeping", () => {
       await fill(topic, 0, 0, 0, 0);
       for (const id of ["a", "b", "kept"]) await commit(`housekeeping-${id}`, topic, 1, 0);
       const plan = await editor.plan("deleteGroup", [at("groups", "housekeeping-a"), at("groups", "housekeeping-b")]);
-      assert.match(planned(plan), /^Delete 2 groups\? Deletes 4 committed offsets in \S+groups\. The total lag is 4\./);
+      assert.match(planned(plan), /^Delete 2 groups with 4 offsets in \S+groups\?.* The total lag is 4\./);
       assert.match(plan.review?.text ?? "", /^housekeeping-b +housekeeping-groups +0 +1 +3 +2$/m);
       assert.match(told(await apply(plan)).join(), /^2 of 2 groups were deleted/);
       const listed = await tools.tool("consumer.group.ConsumerGroupCommand", ["--list"]);
@@ -151,7 +151,10 @@ describe("Kafka housekeeping", () => {
       await assert.rejects(apply(outdated), { code: "changed" });
       await apply(await change("segment.ms", "default"));
       assert.deepEqual(await ownConfig(topic), ["max.message.bytes=2000", "retention.ms=86400000"]);
-      assert.match(planned(await change("retention.ms", "default")), /Nothing is deleted.* Default: unlimited/);
+      assert.match(
+        planned(await change("retention.ms", "default")),
+        /to the default, unlimited.*\? Nothing is deleted/,
+      );
       assert.match(planned(await change("retention.ms", "2 d")), /Nothing is deleted/);
       await assert.rejects(change("retention.ms", "24 h"), { message: /already 1 d/ });
       await assert.rejects(change("min.insync.replicas", "0"), { code: "invalid", message: /INVALID_CONFIG/ });

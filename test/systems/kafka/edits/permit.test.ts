@@ -12,6 +12,7 @@ const APIS = [
   "DeleteTopics",
   "IncrementalAlterConfigs",
   "OffsetCommit",
+  "OffsetDelete",
   "Produce",
 ] as const;
 

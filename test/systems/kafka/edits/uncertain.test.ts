@@ -108,7 +108,7 @@ describe("an edit of Kafka", () => {
     );
     assert.equal(
       planned(plan),
-      "Write a record to orders, partition 0? Value: x It has no key. The encoding of the newest records there could not be determined.",
+      "Write a record to orders, partition 0? This cannot be undone. Kafka cannot take back a record that was written. Value: x It has no key. The encoding of the newest records there could not be determined.",
     );
     assert.deepEqual(sent(), []);
     const outcome = await plan.apply(() => {}, NEVER);
@@ -177,13 +177,28 @@ describe("an edit of Kafka", () => {
     const gone = (words: RegExp) => ({ code: "refused", message: words });
     await assert.rejects(
       writing.apply(() => {}, NEVER),
-      gone(/^Nothing was written to orders, partition 0\. .*refused the connection/),
+      gone(/^Nothing was changed\. .*refused the connection/),
     );
     await assert.rejects(
       creating.apply(() => {}, NEVER),
-      gone(/^The topic new was not created\. .*refused the connection/),
+      gone(/^Nothing was changed\. .*refused the connection/),
     );
     assert.equal(sent().length, before);
+  });
+
+  // Apache Kafka has no sensitive setting of a topic, but other brokers do.
+  it("never notes a sensitive setting, and says that there is no undo", async () => {
+    const resource = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: "orders" };
+    const secret = { name: "token", value: null, readOnly: false, isSensitive: true, synonyms: [] };
+    const configs = [{ ...secret, configSource: 5, configType: 9, documentation: null }];
+    const edits = await open({
+      DescribeConfigs: () => ({ throttleTimeMs: 0, results: [{ ...resource, configs }] }),
+      IncrementalAlterConfigs: () => ({ throttleTimeMs: 0, responses: [resource] }),
+    });
+    const plan = await edits.plan("changeConfig", at("topics", "orders"), { setting: "token", token: "Zq85" });
+    assert.match(planned(plan), /\? This cannot be undone\. Kafka does not reveal/);
+    const refuse = () => assert.fail("Something was saved.");
+    assert.equal((await plan.apply(() => {}, NEVER, { saveItems: refuse, note: refuse })).done.length, 1);
   });
 
   it("needs good answers", async () => {

@@ -181,8 +181,14 @@ export class Columns {
     private readonly columns: ReadonlyMap<string, readonly Value[]>,
   ) {}
 
-  numbers(name: string): readonly number[] {
+  /** @param fallback used if the version of the message does not have the field */
+  numbers(name: string, fallback?: number): readonly number[] {
+    if (fallback !== undefined && !this.columns.has(name)) return new Array<number>(this.length).fill(fallback);
     return this.of(name, (value) => typeof value === "number");
+  }
+
+  nullableStrings(name: string): readonly (string | null)[] {
+    return this.of(name, (value) => value === null || typeof value === "string");
   }
 
   /** @param fallback used if the version of the message does not have the field */

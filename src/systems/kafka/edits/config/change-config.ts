@@ -1,8 +1,10 @@
 import type { EditInput } from "../../../../core/contract/edit";
+import { noUndo, UNDO_FROM_STATE } from "../../../../core/edits/undo";
 import { joinSentences, type Text, text, verbatim } from "../../../../core/text";
-import { allDone, invalid, required, typed, unusable } from "../../../kit/edits";
+import { allDone, type EditDraft, invalid, required, typed, unusable } from "../../../kit/edits";
 import { addressIn } from "../../call-context";
 import { fetchTopicConfig, fetchTopicSettings, TOPIC, type TopicSetting } from "../../client/configs";
+import type { Topic } from "../../client/metadata";
 import { type Fields, MalformedError } from "../../client/protocol/schema";
 import {
   DEFAULT,
@@ -32,6 +34,7 @@ import {
   validationFailed,
 } from "../planned-topic";
 import { describeOwners } from "../topic-owner";
+import { noteChanges } from "../undo/notes";
 import { CLEANUP_SETTINGS, type Config, configLoss, readPolicy } from "./config-loss";
 import { describeProducerEffects } from "./producer-effects";
 
@@ -58,53 +61,82 @@ export const configChange: KafkaEditKind = {
     if (!setting) throw invalid(text("The topic {0} has no setting {1}.", topic.name, name));
     const value = requestedValue(name, typed(answers, name));
     if (value === ownValue(setting)) throw invalid(text("{0} is already {1}.", name, currentText(setting)));
-    await alterConfig(context, topic.name, name, value, true).catch(validationFailed);
-    const before = toConfig(settings);
-    const after = new Map(before).set(name, value ?? setting.inherited);
-    const shownValue = describeSetting(name, after.get(name));
-    return {
-      question:
-        value === null
-          ? text("Reset {0} of {1} to the default?", name, topic.name)
-          : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
-      destroys: await configLoss(context, topic, name, before, after),
-      sideEffects: [
-        ...(CLEANUP_SETTINGS.includes(name) ? await describeOwners(context, [topic.name]) : []),
-        ...(await describeProducerEffects(context, topic, name, before, after)),
-        ...listSideEffects(name, after),
-      ],
-      writes: [],
-      warnings: [
-        text("Now: {0}.", currentText(setting)),
-        ...(value === null ? [text("Default: {0}.", shownValue)] : []),
-      ],
-      detail: [text("The other settings do not change.")],
-      button: text("Change Configuration"),
-      async run(now) {
-        const refused = notChanged(topic.name);
-        await sameTopic(now, topic, refused);
-        const current = toConfig(await readSettings(now, topic.name));
-        const outdated = [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
-        if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
-        const changed = [addressIn(now, "topics", topic.name), addressIn(now, "topics", topic.name, CONFIGURATION)];
-        try {
-          await alterConfig(now, topic.name, name, value, false);
-        } catch (error) {
-          const what = text("It is not known whether {0} of {1} was changed.", name, topic.name);
-          return unconfirmedOutcome(error, what, changed);
-        }
-        await waitUntil(now, async (cluster) =>
-          (await fetchTopicConfig(cluster, topic.name, [name])).some((entry) => ownValue(entry) !== ownValue(setting)),
-        );
-        const done =
-          value === null
-            ? text("{0} of {1} was reset to the default.", name, topic.name)
-            : text("{0} of {1} is now {2}.", name, topic.name, shownValue);
-        return allDone(done, changed);
-      },
-    };
+    const draft = await draftSetting(context, { topic, settings, setting, value });
+    // Kafka withholds the value of a sensitive setting, and the new one must not be saved either.
+    if (setting.value === undefined)
+      return { ...draft, undo: noUndo(text("Kafka does not reveal the value of this setting.")) };
+    return { ...draft, undo: UNDO_FROM_STATE, warnings: draft.destroys.kind === "nothing" ? [] : [ONLY_THE_SETTING] };
   },
 };
+
+const ONLY_THE_SETTING = text("Undo brings back the setting, but no deleted records.");
+
+interface NewSetting {
+  readonly topic: Topic;
+  /** All settings of the topic, as they were just read. */
+  readonly settings: readonly TopicSetting[];
+  readonly setting: TopicSetting;
+  /** Null resets it to the default. */
+  readonly value: string | null;
+}
+
+/** Plans to change one setting, for an edit or its undo. */
+export async function draftSetting(
+  context: KafkaEditContext,
+  { topic, settings, setting, value }: NewSetting,
+): Promise<EditDraft<KafkaEditContext>> {
+  const { name } = setting;
+  await alterConfig(context, topic.name, name, value, true).catch(validationFailed);
+  const before = toConfig(settings);
+  const after = new Map(before).set(name, value ?? setting.inherited);
+  const shownValue = describeSetting(name, after.get(name));
+  return {
+    question:
+      value === null
+        ? text("Reset {0} of {1} to the default, {2}?", name, topic.name, shownValue)
+        : text("Set {0} of {1} to {2}?", name, topic.name, shownValue),
+    destroys: await configLoss(context, topic, name, before, after),
+    sideEffects: [
+      ...(CLEANUP_SETTINGS.includes(name) ? await describeOwners(context, [topic.name]) : []),
+      ...(await describeProducerEffects(context, topic, name, before, after)),
+      ...listSideEffects(name, after),
+    ],
+    writes: [],
+    detail: [text("Now: {0}.", currentText(setting)), text("The other settings do not change.")],
+    button: text("Change Configuration"),
+    async run(now, _progress, copy) {
+      const refused = notChanged(topic.name);
+      await sameTopic(now, topic, refused);
+      const fresh = await readSettings(now, topic.name);
+      const current = toConfig(fresh);
+      const own = ownValue(setting);
+      // An override that equals the default changes no value, but an undo must know of it.
+      const outdated = fresh.some((one) => one.name === name && ownValue(one) !== own)
+        ? name
+        : [name, ...CLEANUP_SETTINGS].find((one) => current.get(one) !== before.get(one));
+      if (outdated) throw outdatedPlan(refused, text("{0} has changed in the meantime.", outdated));
+      if (own !== undefined && setting.value !== undefined)
+        await noteChanges(copy, [
+          { kind: "setting", topic: topic.name, topicId: topic.id, name, before: own, after: value },
+        ]);
+      const changed = [addressIn(now, "topics", topic.name), addressIn(now, "topics", topic.name, CONFIGURATION)];
+      try {
+        await alterConfig(now, topic.name, name, value, false);
+      } catch (error) {
+        const what = text("It is not known whether {0} of {1} was changed.", name, topic.name);
+        return unconfirmedOutcome(error, what, changed);
+      }
+      await waitUntil(now, async (cluster) =>
+        (await fetchTopicConfig(cluster, topic.name, [name])).some((entry) => ownValue(entry) !== own),
+      );
+      const done =
+        value === null
+          ? text("{0} of {1} was reset to the default.", name, topic.name)
+          : text("{0} of {1} is now {2}.", name, topic.name, shownValue);
+      return allDone(done, changed);
+    },
+  };
+}
 
 const CHOICES: ReadonlyMap<string, readonly string[]> = new Map([
   ["cleanup.policy", ["delete", "compact", "compact,delete"]],
@@ -162,12 +194,13 @@ function requestedValue(name: string, input: string): string | null {
 }
 
 /** null: the topic inherits the value */
-const ownValue = ({ source, value }: TopicSetting): string | null | undefined => (source === "topic" ? value : null);
+export const ownValue = ({ source, value }: TopicSetting): string | null | undefined =>
+  source === "topic" ? value : null;
 
-const currentText = ({ name, value, source }: TopicSetting): Text =>
+export const currentText = ({ name, value, source }: TopicSetting): Text =>
   source === "topic" ? describeSetting(name, value) : text("{0}, the default", describeSetting(name, value));
 
-const toConfig = (settings: readonly TopicSetting[]): Config =>
+export const toConfig = (settings: readonly TopicSetting[]): Config =>
   new Map(settings.map(({ name, value }) => [name, value]));
 
 function listSideEffects(name: string, after: Config): readonly Text[] {
@@ -181,7 +214,7 @@ function listSideEffects(name: string, after: Config): readonly Text[] {
 const notChanged = (topic: string): Text => text("The configuration of {0} was not changed.", topic);
 
 /** AlterConfigs includes the permission to read the settings. */
-const readSettings = (context: KafkaEditContext, topic: string): Promise<readonly TopicSetting[]> =>
+export const readSettings = (context: KafkaEditContext, topic: string): Promise<readonly TopicSetting[]> =>
   context
     .look((cluster) => fetchTopicSettings(cluster, topic))
     .catch((error: unknown) => {

@@ -1,17 +1,30 @@
 import { shown } from "../../../../core/bytes";
+import { chunks } from "../../../../core/collections/chunks";
 import { groupBy } from "../../../../core/collections/group-by";
 import type { EditOutcome } from "../../../../core/contract/edit";
+import type { UndoCopy } from "../../../../core/contract/undo";
 import { Failure, isFailure, orFailure } from "../../../../core/failure";
 import { plural, type Text, text, verbatim } from "../../../../core/text";
 import { portion, quantity } from "../../../../core/wording/quantity";
 import type { Cluster } from "../../client/cluster";
+import { findCoordinator } from "../../client/coordinators";
 import { describeGroup, type Member } from "../../client/group-details";
-import { fetchCommits, type GroupCommits, type GroupListing, lookUpGroup, noGroup } from "../../client/groups";
-import { fetchMetadata, isAbsent } from "../../client/metadata";
+import {
+  fetchCommits,
+  type GroupCommits,
+  type GroupListing,
+  lookUpGroup,
+  noGroup,
+  readWholeCommits,
+  type TopicCommits,
+} from "../../client/groups";
+import { fetchMetadata, isAbsent, type PartitionName } from "../../client/metadata";
 import { fetchExtents, listOffsets } from "../../client/offsets";
-import { responseFailure } from "../../client/protocol/errors";
+import { ErrorCode, responseFailure } from "../../client/protocol/errors";
 import type { Fields, Struct } from "../../client/protocol/schema";
-import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
+import { type KafkaEditContext, namingAcl, notDone, refusal, UncertainFailure } from "../context";
+import { assertSameTopics } from "../planned-topic";
+import { noteChanges, noteSettled, type OffsetChange } from "../undo/notes";
 import { adviseSinkStop } from "./consumer-advice";
 import { indexCommits, type Move, type PartitionOffsets, type ResetTo } from "./reset-plan";
 
@@ -20,26 +33,52 @@ const AT_ONCE = 1_000;
 /** the partition is missing in the answer */
 const NO_RESPONSE = -1;
 
+/** As the new offset, this removes the commit of a partition. */
+export const NO_COMMIT = -1n;
+
+/** What a group has stored for one partition. Empty metadata and an unknown leader epoch are absent. */
+export interface Commit {
+  readonly offset: bigint;
+  readonly metadata?: string;
+  readonly leaderEpoch?: number;
+}
+
+export type NewCommit = Pick<Move, "topic" | "partition" | "then"> & Omit<Commit, "offset">;
+
+export interface CommitOutcome<T> extends Omit<EditOutcome, "changed"> {
+  readonly confirmed: readonly T[];
+  /** The commits that were refused or never sent. The others may have been made. */
+  readonly untouched: readonly T[];
+}
+
 /** Commits offsets for a group without members. Throws if nothing was changed. */
-export async function commitOffsets(
+export async function commitOffsets<T extends NewCommit>(
   context: KafkaEditContext,
   { id, coordinator }: IdleGroup,
-  moves: readonly Move[],
+  moves: readonly T[],
   progress: (done: number) => void,
-): Promise<Omit<EditOutcome, "changed">> {
+): Promise<CommitOutcome<T>> {
+  const isRemoval = ({ then }: T) => then === NO_COMMIT;
+  const [commits, removals] = [moves.filter((move) => !isRemoval(move)), moves.filter(isRemoval)];
   const failed: Failure[] = [];
-  let done = 0;
+  const confirmed: T[] = [];
+  const refused: T[] = [];
   let begun = 0;
-  while (begun < moves.length) {
+  for (const chunk of [...chunks(commits, AT_ONCE), ...chunks(removals, AT_ONCE)]) {
     if (context.signal.aborted) break;
-    const chunk = moves.slice(begun, begun + AT_ONCE);
     progress(begun);
+    const removes = chunk.some(isRemoval);
     try {
-      const errors = await context.send(coordinator, "OffsetCommit", requestFor(id, chunk), readErrors);
+      const errors = removes
+        ? await context.send(coordinator, "OffsetDelete", buildRemoval(id, chunk), readErrors)
+        : await context.send(coordinator, "OffsetCommit", requestFor(id, chunk), readErrors);
       begun += chunk.length;
-      const bad = chunk.filter((move) => findError(errors, move) !== 0);
-      done += chunk.length - bad.length;
-      failed.push(...groupFailures(bad, errors));
+      const bad = chunk.filter((move) => errors(move) !== 0);
+      confirmed.push(...chunk.filter((move) => errors(move) === 0));
+      refused.push(...bad.filter((move) => !MAY_BE_DONE.includes(errors(move))));
+      const failures = groupFailures(bad, errors);
+      const needsDelete = removes && bad.some((move) => errors(move) === ErrorCode.groupDenied);
+      failed.push(...(needsDelete ? failures.map((one) => namingAcl(one, "Delete", groupResource(id))) : failures));
       // A group that is no longer empty, or has moved, refuses the rest as well.
       if (bad.length === chunk.length) break;
     } catch (error) {
@@ -52,22 +91,63 @@ export async function commitOffsets(
       break;
     }
   }
-  const left = moves.slice(begun);
+  const left = [...commits, ...removals].slice(begun);
   return {
-    done: done
-      ? [text("The offsets of {0} were reset in {1}.", shown(id), portion(done, moves.length, "partitions"))]
+    done: confirmed.length
+      ? [
+          text(
+            "The offsets of {0} were reset in {1}.",
+            shown(id),
+            portion(confirmed.length, moves.length, "partitions"),
+          ),
+        ]
       : [],
     failed,
     left: [...groupBy(left, ({ topic }) => topic)].map(([topic, list]) =>
       text("Not started in {0}: partition {1}.", topic, formatPartitions(list)),
     ),
+    confirmed,
+    untouched: [...refused, ...left],
   };
 }
+
+/**
+ * Commits the moves of a plan, after it has checked their topics and noted what they replace.
+ * @param group as it was just read
+ */
+export async function commitMoves(
+  context: KafkaEditContext,
+  group: GroupState,
+  moves: readonly Move[],
+  progress: (done: number) => void,
+  copy?: UndoCopy,
+): Promise<Omit<EditOutcome, "changed">> {
+  const refused = text("The offsets of {0} were not reset.", shown(group.id));
+  const topics = moves.map(({ topic, topicId }) => ({ name: topic, id: topicId }));
+  await assertSameTopics(context, topics, refused).catch((error: unknown) => {
+    throw notDone(error, refused);
+  });
+  const toChange = ({ topic, topicId, partition, then }: Move): OffsetChange => ({
+    kind: "offset",
+    group: group.id,
+    topic,
+    topicId,
+    partition,
+    before: findCommit(group, { topic, partition }),
+    after: { offset: then },
+  });
+  if (copy) await noteChanges(copy, moves.map(toChange));
+  const { done, failed, left, untouched } = await commitOffsets(context, group, moves, progress);
+  if (copy) await noteSettled(copy, untouched.map(toChange));
+  return { done, failed, left };
+}
+
+export const groupResource = (id: string): Text => text("the group {0}", shown(id));
 
 const unknownText = (id: string, partitions: number): Text =>
   text("It is not known whether the offsets of {0} were reset in {1}.", shown(id), quantity(partitions, "partitions"));
 
-function requestFor(groupId: string, moves: readonly Move[]): Struct {
+function requestFor(groupId: string, moves: readonly NewCommit[]): Struct {
   const topics = groupBy(moves, ({ topic }) => topic);
   return {
     groupId,
@@ -79,34 +159,46 @@ function requestFor(groupId: string, moves: readonly Move[]): Struct {
     retentionTimeMs: -1n,
     topics: [...topics].map(([name, list]) => ({
       name,
-      partitions: list.map(({ partition, then }) => ({
+      partitions: list.map(({ partition, then, metadata = "", leaderEpoch = -1 }) => ({
         partitionIndex: partition,
         committedOffset: then,
-        committedLeaderEpoch: -1,
-        committedMetadata: "",
+        committedLeaderEpoch: leaderEpoch,
+        committedMetadata: metadata,
       })),
     })),
   };
 }
 
-type Errors = ReadonlyMap<string, ReadonlyMap<number, number>>;
+const buildRemoval = (groupId: string, moves: readonly NewCommit[]): Struct => ({
+  groupId,
+  topics: [...groupBy(moves, ({ topic }) => topic)].map(([name, list]) => ({
+    name,
+    partitions: list.map(({ partition }) => ({ partitionIndex: partition })),
+  })),
+});
 
-const readErrors = (response: Fields): Errors =>
-  new Map(response.list("topics").map((topic) => [topic.string("name"), parseErrors(topic.list("partitions"))]));
+/** Gives Kafka's error code for a partition, or 0. */
+type Errors = (partition: PartitionName) => number;
+
+/** Only the response to a removal has an error for the whole group. */
+function readErrors(response: Fields): Errors {
+  const ofGroup = response.number("errorCode", 0);
+  const byTopic = new Map(
+    response.list("topics").map((topic) => [topic.string("name"), parseErrors(topic.list("partitions"))]),
+  );
+  return ({ topic, partition }) => ofGroup || (byTopic.get(topic)?.get(partition) ?? NO_RESPONSE);
+}
 
 const parseErrors = (partitions: readonly Fields[]): ReadonlyMap<number, number> =>
   new Map(partitions.map((partition) => [partition.number("partitionIndex"), partition.number("errorCode")]));
 
-const findError = (errors: Errors, { topic, partition }: Move): number =>
-  errors.get(topic)?.get(partition) ?? NO_RESPONSE;
-
 /** One failure for all partitions of a topic that failed for the same reason. */
-function groupFailures(moves: readonly Move[], errors: Errors): readonly Failure[] {
-  const groups = groupBy(moves, (move) => `${findError(errors, move)} ${move.topic}`);
+function groupFailures(moves: readonly NewCommit[], errors: Errors): readonly Failure[] {
+  const groups = groupBy(moves, (move) => `${errors(move)} ${move.topic}`);
   return [...groups.values()].flatMap((list) => {
     const [first] = list;
     if (!first) return [];
-    return buildFailure(findError(errors, first), first.topic, formatPartitions(list));
+    return buildFailure(errors(first), first.topic, formatPartitions(list));
   });
 }
 
@@ -144,11 +236,11 @@ const MAY_BE_DONE: readonly number[] = [NO_RESPONSE, 7, 15, 16];
 
 /**
  * Errors for a commit without a member id when the group has members: UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION,
- * REBALANCE_IN_PROGRESS.
+ * REBALANCE_IN_PROGRESS. For a removal, they are NON_EMPTY_GROUP and GROUP_SUBSCRIBED_TO_TOPIC.
  */
-const JOINED: readonly number[] = [22, 25, 27];
+const JOINED: readonly number[] = [22, 25, 27, 68, 86];
 
-const formatPartitions = (moves: readonly Move[]): string => moves.map(({ partition }) => partition).join(", ");
+const formatPartitions = (moves: readonly NewCommit[]): string => moves.map(({ partition }) => partition).join(", ");
 
 /** A group without members, with its committed offsets. */
 export interface IdleGroup {
@@ -167,8 +259,13 @@ const TOOLS: ReadonlyMap<string, string> = new Map([
   ["streams", "kafka-streams-groups --reset-offsets"],
 ]);
 
+/** All that a group has committed; see `findCommit`. */
+export interface StoredCommits extends Pick<IdleGroup, "commits"> {
+  readonly extras: ReadonlyMap<string, Omit<Commit, "offset">>;
+}
+
 /** A group whose offsets can be set once it is empty. */
-export interface GroupState extends IdleGroup {
+export interface GroupState extends IdleGroup, StoredCommits {
   readonly listing: GroupListing;
   readonly state: string;
   readonly members: readonly Member[];
@@ -187,21 +284,63 @@ export async function readGroup(context: KafkaEditContext, id: string, known?: G
     const isKnown = current !== undefined && !isFailure(current);
     const listing = isKnown ? known : await lookUpGroup(cluster, id);
     if (!listing) throw noGroup(id);
-    const { coordinator, type = "classic" } = listing;
-    if (!TYPES.includes(type))
-      throw new Failure({
-        code: "unsupported",
-        what: text("{0} is a group of type {1}, whose offsets cannot be reset here.", shown(id), type),
-        fix: TOOLS.has(type) ? text("Use Kafka's {0} instead.", TOOLS.get(type) ?? "") : undefined,
-      });
-    const { state = "Dead", members = [] } = (isKnown ? current : await describeGroup(cluster, listing)) ?? {};
-    let found: GroupCommits | undefined;
-    const take = (group: string, commits: GroupCommits) => {
-      if (group === id) found = commits;
-    };
-    await fetchCommits(cluster, coordinator, [id], take);
-    return { id, coordinator, listing, state, members, commits: indexCommits(commitsIn(found, id)) };
+    return completeGroup(cluster, listing, isKnown ? current : undefined);
   });
+}
+
+/** Like `readGroup`, but a group that does not exist is empty, and has the coordinator that would create it. */
+export const readPossibleGroup = (context: KafkaEditContext, id: string): Promise<GroupState> =>
+  context.look(async (cluster) => {
+    const listing = await lookUpGroup(cluster, id);
+    if (listing) return completeGroup(cluster, listing);
+    const absent = { id, protocolType: "consumer", coordinator: await findCoordinator(cluster, id) };
+    return completeGroup(cluster, absent, { state: "Dead", members: [] });
+  });
+
+/** Whether a commit can set the offsets of a group. The other types store more than offsets. */
+export const takesCommits = ({ type = "classic" }: GroupListing): boolean => TYPES.includes(type);
+
+async function completeGroup(
+  cluster: Cluster,
+  listing: GroupListing,
+  described?: Pick<GroupState, "state" | "members">,
+): Promise<GroupState> {
+  const { id, coordinator, type = "classic" } = listing;
+  if (!takesCommits(listing))
+    throw new Failure({
+      code: "unsupported",
+      what: text("{0} is a group of type {1}, whose offsets cannot be reset here.", shown(id), type),
+      fix: TOOLS.has(type) ? text("Use Kafka's {0} instead.", TOOLS.get(type) ?? "") : undefined,
+    });
+  const { state = "Dead", members = [] } = described ?? (await describeGroup(cluster, listing)) ?? {};
+  return { id, coordinator, listing, state, members, ...(await fetchGroupCommits(cluster, listing)) };
+}
+
+export async function fetchGroupCommits(cluster: Cluster, { id, coordinator }: GroupListing): Promise<StoredCommits> {
+  let found: GroupCommits | undefined;
+  const take = (group: string, commits: GroupCommits) => {
+    if (group === id) found = commits;
+  };
+  await fetchCommits(cluster, coordinator, [id], take, readWholeCommits);
+  const topics = commitsIn(found, id);
+  const extras = new Map<string, Omit<Commit, "offset">>();
+  for (const { topic, partitions, metadata, leaderEpochs } of topics)
+    for (const [index, partition] of partitions.entries()) {
+      const [stored, leaderEpoch] = [metadata?.[index], leaderEpochs?.[index] ?? -1];
+      extras.set(`${topic}/${partition}`, {
+        ...(stored && { metadata: stored }),
+        ...(leaderEpoch >= 0 && { leaderEpoch }),
+      });
+    }
+  return { commits: indexCommits(topics), extras };
+}
+
+export function findCommit(
+  { commits, extras }: StoredCommits,
+  { topic, partition }: PartitionName,
+): Commit | undefined {
+  const offset = commits.get(topic)?.get(partition);
+  return offset === undefined ? undefined : { offset, ...extras.get(`${topic}/${partition}`) };
 }
 
 /**
@@ -230,10 +369,14 @@ export async function idleGroup(
   });
 }
 
-function commitsIn(found: GroupCommits | undefined, id: string) {
-  if (found && "commits" in found) return found.commits;
-  if (found) throw responseFailure(found.error, text("The group {0}", shown(id)), found.message);
-  return [];
+/** A partition with an error must not pass for one without a commit, which an undo would then remove. */
+function commitsIn(found: GroupCommits | undefined, id: string): readonly TopicCommits[] {
+  if (!found) return [];
+  const subject = text("The group {0}", shown(id));
+  if (!("commits" in found)) throw responseFailure(found.error, subject, found.message);
+  const [error] = found.commits.flatMap(({ errors }) => [...(errors?.values() ?? [])]);
+  if (error) throw responseFailure(error, subject);
+  return found.commits;
 }
 
 /**
@@ -255,12 +398,13 @@ export async function fetchPartitionOffsets(
   const times = aim.to === "time" ? await listOffsets(cluster, topics, aim.at, 0) : undefined;
   return names.flatMap((name) => {
     const committed = commits.get(name) ?? new Map<number, bigint>();
-    const known = topics.find((candidate) => candidate.name === name)?.partitions.map(({ index }) => index) ?? [];
+    const found = topics.find((candidate) => candidate.name === name);
+    const known = found?.partitions.map(({ index }) => index) ?? [];
     const partitions = topic === "" ? [...committed.keys()] : [...new Set([...known, ...committed.keys()])];
     return partitions.map((partition) => {
       const { start, end } = extent(name, partition);
       const ofTime = times?.found.get(name)?.get(partition)?.offset;
-      return { topic: name, partition, now: committed.get(partition), start, end, ofTime };
+      return { topic: name, topicId: found?.id, partition, now: committed.get(partition), start, end, ofTime };
     });
   });
 }

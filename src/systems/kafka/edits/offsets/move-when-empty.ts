@@ -3,12 +3,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { clip, shown } from "../../../../core/bytes";
 import type { EditOutcome, EditPlan, EditStep } from "../../../../core/contract/edit";
+import type { UndoCopy } from "../../../../core/contract/undo";
 import { Failure, isFailure } from "../../../../core/failure";
 import { count, joinSentences, type Text, text, verbatim } from "../../../../core/text";
 import { addressIn } from "../../call-context";
 import type { Member } from "../../client/group-details";
 import { type KafkaEditContext, notDone } from "../context";
-import { commitOffsets, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
+import { commitMoves, type GroupState, isEmpty, JoinedFailure, readGroup } from "./commit-offsets";
 import { adviseSinkStop } from "./consumer-advice";
 import type { Move } from "./reset-plan";
 
@@ -74,6 +75,7 @@ export async function moveWhenEmpty(
   context: KafkaEditContext,
   { planned, move, success, refused }: WaitingMove,
   progress: (step: EditStep) => void,
+  copy?: UndoCopy,
 ): Promise<EditOutcome> {
   const { signal } = context;
   let group = planned;
@@ -82,7 +84,7 @@ export async function moveWhenEmpty(
       group = await readGroup(context, planned.id, group.listing);
       assertUnmoved(group, move, refused);
       if (isEmpty(group)) {
-        const outcome = await commitOffsets(context, group, [move], () => {});
+        const outcome = await commitMoves(context, group, [move], () => {}, copy);
         const changed = [addressIn(context, "groups", group.id)];
         if (outcome.done.length) return { ...outcome, done: [success], changed };
         // If a consumer has joined since the read, the coordinator has refused the commit, and the wait goes on.

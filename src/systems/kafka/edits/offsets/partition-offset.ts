@@ -3,7 +3,8 @@
 import type { Address } from "../../../../core/address";
 import { shown } from "../../../../core/bytes";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edits/edit-plan";
+import { obviousLoss } from "../../../../core/edits/edit-plan";
+import { UNDO_FROM_STATE } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text } from "../../../../core/text";
 import { invalid, typed } from "../../../kit/edits";
@@ -16,7 +17,15 @@ import { fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup, read
 import { hidesConsumers, warnOfGoodRecord, warnOfHiddenConsumers } from "./consumer-advice";
 import { describeWait, moveWhenEmpty } from "./move-when-empty";
 import { applyMoves, describeSideEffects, parseResetTo, resetInputs } from "./reset-offsets";
-import { type Move, nothingToDo, type PartitionOffsets, planReset, type ResetTo } from "./reset-plan";
+import {
+  describeOverwritten,
+  type Move,
+  nothingToDo,
+  type PartitionOffsets,
+  planReset,
+  type ResetTo,
+  resetLoss,
+} from "./reset-plan";
 
 interface GroupPartition {
   readonly group: string;
@@ -58,7 +67,7 @@ function describePosition(target: GroupPartition, { now, start, end }: Partition
     : text("{0} is at offset {3}. Valid offsets: {1} to {2}.", ...range, figure(now));
 }
 
-const OVERWRITES = text("The committed offset is overwritten, with its metadata.");
+const NOT_PROCESSED = text("The group will not process this record. It stays in the topic.");
 
 function confirmMove({ id, listing }: GroupState, move: Move): Text {
   const position = [shown(id), count(move.then), formatName(move)] as const;
@@ -85,25 +94,23 @@ export const partitionReset: KafkaEditKind = {
     const plan = planReset(aim, [await readOffsets(context, group, target, aim)]);
     const [move] = plan.moves;
     if (!move) throw nothingToDo(target.group, plan);
-    const { now, then, skipped, bounded } = move;
+    const { now, then, bounded } = move;
     return {
-      question: text("Reset the offset of {0} in {1}?", shown(target.group), formatName(target)),
-      destroys: knownLoss(
-        ...(skipped ? [plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records.")] : []),
-        ...(now === undefined ? [] : [OVERWRITES]),
-      ),
+      question: text("Reset the offset of {0} in {1} to {2}?", shown(target.group), formatName(target), count(then)),
+      destroys: resetLoss(plan),
+      undo: UNDO_FROM_STATE,
       sideEffects: await describeSideEffects(context, group, [move]),
       writes: [],
       warnings: [
-        describeMove(move),
         ...(now !== undefined && now > then
           ? [plural(now - then, "Up to 1 record will be read again.", "Up to {0} records will be read again.")]
           : []),
         ...(bounded ? [text("The requested offset is outside of the log, so the nearest one is used.")] : []),
       ],
-      detail: [],
+      detail: [describeMove(move), ...describeOverwritten([move])],
       button: text("Reset Offset"),
-      run: (current, progress) => applyMoves(current, target.group, [move], progress, confirmMove(group, move)),
+      run: (current, progress, copy) =>
+        applyMoves(current, target.group, [move], progress, copy, confirmMove(group, move)),
     };
   },
 };
@@ -113,8 +120,8 @@ async function readNext(
   context: KafkaEditContext,
   group: IdleGroup,
   target: GroupPartition,
-): Promise<FirstRecord & { now: bigint }> {
-  const { now, start, end } = await readOffsets(context, group, target, { to: "latest" });
+): Promise<FirstRecord & { now: bigint; topicId?: string }> {
+  const { now, topicId, start, end } = await readOffsets(context, group, target, { to: "latest" });
   if (now === undefined) {
     throw new Failure({
       code: "invalid",
@@ -127,7 +134,11 @@ async function readNext(
     });
   }
   if (end !== undefined && now >= end) throw nothingToSkip(target);
-  return { now, ...(await context.look((cluster) => findFirstRecord(cluster, target, greater(now, start ?? now)))) };
+  return {
+    now,
+    topicId,
+    ...(await context.look((cluster) => findFirstRecord(cluster, target, greater(now, start ?? now)))),
+  };
 }
 
 const nothingToSkip = (target: GroupPartition): Failure =>
@@ -200,7 +211,7 @@ export const recordSkip: KafkaEditKind = {
     const { group: planned, candidates } = await readCandidates(context, addresses);
     const target = chooseTarget(candidates, answers);
     const { topic, partition, group } = target;
-    const { now, entry, firstAborted, aborted } = await readNext(context, planned, target);
+    const { now, topicId, entry, firstAborted, aborted } = await readNext(context, planned, target);
     // A form with several partitions has not read their records, and so has not asked for the isolation level.
     if (firstAborted && candidates.length > 1)
       throw new Failure({
@@ -211,7 +222,7 @@ export const recordSkip: KafkaEditKind = {
     const skipped = typed(answers, "isolation") === "read_committed" ? entry : (firstAborted ?? entry);
     if (!skipped) throw nothingToSkip(target);
     const then = skipped.offset + 1n;
-    const move: Move = { topic, partition, now, then, bounded: false, skipped: 1n };
+    const move: Move = { topic, topicId, partition, now, then, bounded: false, skipped: 1n };
     const success = confirmMove(planned, move);
     const refused = text("The record at offset {0} of {1} was not skipped.", count(skipped.offset), formatName(target));
     const wait = describeWait(planned);
@@ -223,24 +234,23 @@ export const recordSkip: KafkaEditKind = {
         shown(group),
       ),
       summary: wait.summary ?? warnOfHiddenConsumers([planned.listing])[0],
-      destroys: knownLoss(
-        text("The group will not process this record. It stays in the topic."),
+      destroys: obviousLoss(NOT_PROCESSED),
+      undo: UNDO_FROM_STATE,
+      sideEffects: [],
+      writes: [],
+      warnings: [
         ...(await warnOfGoodRecord(context, group)),
         ...(firstAborted && skipped !== firstAborted
           ? [plural(aborted, "Also skips 1 aborted record before it.", "Also skips {0} aborted records before it.")]
           : []),
-      ),
-      sideEffects: [],
-      writes: [],
-      warnings: [
         ...(await previewRecord(context, topic, skipped)),
         ...(skipped.outcome === "unstable"
           ? [text("The record is in or behind a transaction that is still open.")]
           : []),
       ],
-      detail: [describeMove(move), OVERWRITES, ...wait.detail],
+      detail: [NOT_PROCESSED, describeMove(move), ...describeOverwritten([move]), ...wait.detail],
       button: planned.members.length ? text("Wait and Skip") : text("Skip Record"),
-      run: (current, progress) => moveWhenEmpty(current, { planned, move, success, refused }, progress),
+      run: (current, progress, copy) => moveWhenEmpty(current, { planned, move, success, refused }, progress, copy),
     };
   },
 };

@@ -1,5 +1,7 @@
 import { shown } from "../../../../core/bytes";
 import type { Answers, EditInput, EditOutcome, EditStep } from "../../../../core/contract/edit";
+import type { UndoCopy } from "../../../../core/contract/undo";
+import { UNDO_FROM_STATE } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { count, type Text, text } from "../../../../core/text";
 import { assertUsable, checked, invalid, typed, unusable } from "../../../kit/edits";
@@ -7,11 +9,12 @@ import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditKind, notDone, singleTarget } from "../context";
 import { describeStreamsState } from "../topic-owner";
 import { topicNameProblem } from "../typed";
-import { commitOffsets, fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup } from "./commit-offsets";
+import { commitMoves, fetchPartitionOffsets, type GroupState, type IdleGroup, idleGroup } from "./commit-offsets";
 import { warnOfHiddenConsumers } from "./consumer-advice";
 import { parseTime, timeInput } from "./parse-time";
 import {
   aimText,
+  listDetails,
   listWarnings,
   type Move,
   nothingToDo,
@@ -47,13 +50,14 @@ export const offsetReset: KafkaEditKind = {
           : text("Reset the offsets of {0} in {1} partitions?", shown(id), count(moves.length)),
       summary: aimText(aim),
       destroys: resetLoss(plan),
+      undo: UNDO_FROM_STATE,
       sideEffects: await describeSideEffects(context, group, moves),
       writes: [],
       warnings: listWarnings(plan),
-      detail: [],
+      detail: listDetails(plan),
       button: text("Reset Offsets"),
       review: { title: text("New offsets"), text: showReset(plan) },
-      run: (now, progress) => applyMoves(now, id, moves, progress),
+      run: (now, progress, copy) => applyMoves(now, id, moves, progress, copy),
     };
   },
 };
@@ -77,6 +81,7 @@ export async function applyMoves(
   id: string,
   moves: readonly Move[],
   progress: (step: EditStep) => void,
+  copy?: UndoCopy,
   success?: Text,
 ): Promise<EditOutcome> {
   const fresh = await idleGroup(context, id, "changed").catch((error: unknown) => {
@@ -89,9 +94,9 @@ export async function applyMoves(
       fix: text("Start again to see a new plan."),
     });
   }
-  const outcome = await commitOffsets(context, fresh, moves, (done) =>
-    progress({ text: text("Resetting the offsets of {0}", shown(id)), fraction: done / moves.length }),
-  );
+  const report = (done: number) =>
+    progress({ text: text("Resetting the offsets of {0}", shown(id)), fraction: done / moves.length });
+  const outcome = await commitMoves(context, fresh, moves, report, copy);
   const isComplete = !outcome.failed.length && !outcome.left.length;
   return { ...outcome, ...(success && isComplete && { done: [success] }), changed: [addressIn(context, "groups", id)] };
 }

@@ -1,6 +1,6 @@
 import { shown } from "../../../../core/bytes";
 import type { Loss } from "../../../../core/contract/edit";
-import { knownLoss } from "../../../../core/edits/edit-plan";
+import { knownLoss, NO_LOSS, obviousLoss } from "../../../../core/edits/edit-plan";
 import { Failure } from "../../../../core/failure";
 import { count, plural, type Text, text, time } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
@@ -19,6 +19,7 @@ export type ResetTo =
 /** The offsets of a partition; unknown ones are absent. */
 export interface PartitionOffsets {
   readonly topic: string;
+  readonly topicId?: string;
   readonly partition: number;
   /** the committed offset; absent if there is none */
   readonly now?: bigint;
@@ -30,6 +31,8 @@ export interface PartitionOffsets {
 
 export interface Move {
   readonly topic: string;
+  /** The move is refused if the topic has another ID by then. */
+  readonly topicId?: string;
   readonly partition: number;
   readonly now?: bigint;
   readonly then: bigint;
@@ -60,13 +63,14 @@ export function planReset(aim: ResetTo, standings: readonly PartitionOffsets[]):
   return { moves, same, unknown };
 }
 
-function planMove(aim: ResetTo, { topic, partition, now, start, end, ofTime }: PartitionOffsets): Move | undefined {
+function planMove(aim: ResetTo, offsets: PartitionOffsets): Move | undefined {
+  const { topic, topicId, partition, now, start, end, ofTime } = offsets;
   if (start === undefined || end === undefined) return undefined;
   const wanted = wantedBy(aim, { now, start, end, ofTime });
   if (wanted === undefined) return undefined;
   const then = lesser(greater(wanted, start), end);
   const skipped = greater(then - greater(now ?? start, start), 0n);
-  return { topic, partition, ...(now === undefined ? {} : { now }), then, bounded: then !== wanted, skipped };
+  return { topic, topicId, partition, ...(now === undefined ? {} : { now }), then, bounded: then !== wanted, skipped };
 }
 
 function wantedBy(
@@ -126,23 +130,34 @@ export function indexCommits(commits: readonly TopicCommits[]): ReadonlyMap<stri
 /** "Up to", since compaction and transaction markers leave offsets without a record. */
 export function resetLoss({ moves }: ResetPlan): Loss {
   const skipped = moves.reduce((sum, move) => sum + move.skipped, 0n);
+  if (skipped) return knownLoss(plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records."));
+  const [overwritten] = describeOverwritten(moves);
+  return overwritten ? obviousLoss(overwritten) : NO_LOSS;
+}
+
+export function describeOverwritten(moves: readonly Move[]): readonly Text[] {
+  const overwritten = moves.filter(({ now }) => now !== undefined).length;
+  if (!overwritten) return [];
+  return [
+    plural(
+      overwritten,
+      "The old offset and its metadata are overwritten.",
+      "The old offsets and their metadata are overwritten.",
+    ),
+  ];
+}
+
+export function listDetails({ moves, same }: ResetPlan): readonly Text[] {
   const rewound = moves.filter(({ now, then }) => now !== undefined && then < now).length;
   const advanced = moves.filter(({ now, then }) => now !== undefined && then > now).length;
-  const overwritten = rewound + advanced;
-  return knownLoss(
+  return [
     ...(rewound ? [plural(rewound, "Rewinds 1 partition.", "Rewinds {0} partitions.")] : []),
     ...(advanced ? [plural(advanced, "Advances 1 partition.", "Advances {0} partitions.")] : []),
-    ...(skipped ? [plural(skipped, "Skips up to 1 unread record.", "Skips up to {0} unread records.")] : []),
-    ...(overwritten
-      ? [
-          plural(
-            overwritten,
-            "The old offset and its metadata are overwritten.",
-            "The old offsets and their metadata are overwritten.",
-          ),
-        ]
+    ...(same.length
+      ? [plural(same.length, "1 partition is already at this offset.", "{0} partitions are already at this offset.")]
       : []),
-  );
+    ...describeOverwritten(moves),
+  ];
 }
 
 export function aimText(aim: ResetTo): Text {
@@ -167,7 +182,7 @@ export function aimText(aim: ResetTo): Text {
 }
 
 /** Explains what is read again, and which partitions get another offset than the requested one. */
-export function listWarnings({ moves, same, unknown }: ResetPlan): readonly Text[] {
+export function listWarnings({ moves, unknown }: ResetPlan): readonly Text[] {
   const bounded = moves.filter((move) => move.bounded).length;
   const repeated = moves.reduce((sum, { now, then }) => sum + greater((now ?? then) - then, 0n), 0n);
   return [
@@ -182,9 +197,6 @@ export function listWarnings({ moves, same, unknown }: ResetPlan): readonly Text
             "{0} partitions lack this offset, and get the nearest one.",
           ),
         ]
-      : []),
-    ...(same.length
-      ? [plural(same.length, "1 partition is already at this offset.", "{0} partitions are already at this offset.")]
       : []),
     ...(unknown.length
       ? [

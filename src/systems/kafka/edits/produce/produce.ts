@@ -16,7 +16,7 @@ import type { NewRecord } from "./record-batch";
 import { detectFraming, SCHEMA_OF, schemaInput } from "./registry-format";
 import { checkSchemaRules, checkUnframedPart } from "./schema-rules";
 import { type SampledRecord, sampleTopic } from "./topic-sample";
-import { writableTopic, writeRecord } from "./write-record";
+import { NO_UNDO_OF_RECORDS, writableTopic, writeRecord } from "./write-record";
 
 /** limit in bytes for key, value and headers; a broker closes the connection if a request has more than 100 MiB */
 export const MAX_RECORD_BYTES = 64 * 1024 * 1024;
@@ -105,6 +105,7 @@ export async function recordPlan(
   return {
     question: text("Write a record to {0}, partition {1}?", topic.name, partition),
     destroys: compactionLoss([{ topic: topic.name, compacted, keys: new KeyTally().add(record) }]),
+    undo: NO_UNDO_OF_RECORDS,
     sideEffects: [
       ...(await listConcerns(context, planned)),
       ...(placement?.basis === "observed" && placement.partition !== partition

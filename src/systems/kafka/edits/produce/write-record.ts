@@ -1,4 +1,5 @@
 import type { EditOutcome } from "../../../../core/contract/edit";
+import { noUndo } from "../../../../core/edits/undo";
 import { Failure } from "../../../../core/failure";
 import { type Text, text } from "../../../../core/text";
 import { invalid } from "../../../kit/edits";
@@ -7,6 +8,8 @@ import { isInternal, needPartition, needTopic, type Topic } from "../../client/m
 import { type Fields, MalformedError, type Struct } from "../../client/protocol/schema";
 import { type KafkaEditContext, notDone, refusal, UncertainFailure } from "../context";
 import { type NewRecord, writeBatch } from "./record-batch";
+
+export const NO_UNDO_OF_RECORDS = noUndo(text("Kafka cannot take back a record that was written."));
 
 export interface Target {
   /** the topic when the partition was chosen */
@@ -46,6 +49,7 @@ export async function produce(
   try {
     const now = await writableTopic(context, name);
     if (now.id !== topic.id) throw changed(text("{0} has been replaced by another topic of the same name.", name));
+    context.tieTo(now);
     if (byKey && now.partitions.length !== topic.partitions.length)
       throw changed(text("{0} now has a different number of partitions.", name));
     const { leader } = needPartition(now, partition);

@@ -1,6 +1,7 @@
 import type { Address } from "../../../../core/address";
 import type { Answers, EditInput } from "../../../../core/contract/edit";
 import { knownLoss } from "../../../../core/edits/edit-plan";
+import { noUndo } from "../../../../core/edits/undo";
 import { type Text, text, time } from "../../../../core/text";
 import { portion } from "../../../../core/wording/quantity";
 import { checked, invalid, typed, unusable } from "../../../kit/edits";
@@ -34,11 +35,12 @@ export const recordDeletion: KafkaEditKind = {
     return {
       question: formatQuestion(label, boundary),
       destroys: knownLoss(
-        text("Permanently deletes up to {0}.", portion(deleted, stored, "records")),
+        text("Deletes up to {0}.", portion(deleted, stored, "records")),
         ...(policy?.compacts ? [text("The topic is compacted: keys without a newer record lose their value.")] : []),
         ...(policy ? [] : [text("If the topic is compacted, keys without a newer record lose their value.")]),
         ...unreadTexts(cuts, groups),
       ),
+      undo: noUndo(text("Kafka cannot put records back at their offsets.")),
       sideEffects: [
         ...(await describeOwners(context, [topic.name])),
         ...(groups.groups.some((group) => unreadBy(group, cuts) > 0n)

@@ -9,6 +9,7 @@ import { foreignResumePoint, LOOSE_POSITION } from "../../../kit/transfer/resume
 import { addressIn } from "../../call-context";
 import { type KafkaEditContext, type KafkaEditOptions, withEditContext } from "../../edits/context";
 import { compactionLoss } from "../../edits/produce/compaction";
+import { NO_UNDO_OF_RECORDS } from "../../edits/produce/write-record";
 import { describeOwners } from "../../edits/topic-owner";
 import { openRecordFile } from "../files/open-file";
 import type { RecordFile } from "../files/record-file";
@@ -97,6 +98,7 @@ function buildDraft(plan: PlannedImport): CheckedDraft<KafkaEditContext> {
     question,
     button,
     destroys,
+    undo: NO_UNDO_OF_RECORDS,
     sideEffects,
     writes: [],
     warnings: [...describeWrites(plan)],

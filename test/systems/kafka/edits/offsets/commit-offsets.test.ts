@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Fields, type Struct } from "../../../../../src/systems/kafka/client/protocol/schema";
 import type { KafkaEditContext } from "../../../../../src/systems/kafka/edits/context";
-import { commitOffsets } from "../../../../../src/systems/kafka/edits/offsets/commit-offsets";
+import { commitOffsets, NO_COMMIT } from "../../../../../src/systems/kafka/edits/offsets/commit-offsets";
 import { planReset } from "../../../../../src/systems/kafka/edits/offsets/reset-plan";
 import { told } from "../../../../support/editor";
 import { NEVER } from "../../../../support/session";
@@ -60,6 +60,18 @@ describe("committing the offsets of a plan", () => {
       "It is not known whether offsets were reset in a: partition 1. COORDINATOR_NOT_AVAILABLE. Check whether the change was applied before you try again.",
       "It is not known whether offsets were reset in b: partition 7. UNKNOWN_SERVER_ERROR. Check whether the change was applied before you try again.",
     ]);
+  });
+
+  it("names the permission that only the removal of a commit needs", async () => {
+    const GROUP_AUTHORIZATION_FAILED = 30;
+    const send: KafkaEditContext["send"] = async (_broker, _api, _fields, read) =>
+      read(new Fields({ errorCode: GROUP_AUTHORIZATION_FAILED, topics: [] }));
+    const then = NO_COMMIT;
+    const removals = [{ topic: "a", partition: 0, then }];
+    const group = { id: "g", coordinator: 1, commits: new Map() };
+    const result = await commitOffsets({ signal: NEVER, send } as KafkaEditContext, group, removals, () => {});
+    assert.match(result.failed[0]?.message ?? "", /Delete permission on the group g\.$/);
+    assert.deepEqual([result.confirmed, result.untouched], [[], removals]);
   });
 
   it("names the partitions that it has not come to", async () => {

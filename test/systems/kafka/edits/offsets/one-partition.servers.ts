@@ -132,10 +132,10 @@ describe("the offset of one partition", () => {
     assert.match(say(box?.help ?? { verbatim: "" }), /\/0 is at offset 3\. Valid offsets: 0 to \d+\.$/);
     assert.match(
       planned(await plan("resetOffset", { to: "earliest" })),
-      /from 3 to 0\..* Up to 3 records will be read again\./,
+      /\/0 to 0\? Up to 3 records will be read again\. .*from 3 to 0\./,
     );
     const reset = await plan("resetOffset", { to: "offset", offset: "99" }, 1);
-    assert.match(planned(reset), /Skips up to 2 unread records\..* from 1 to 3\..* the nearest one/);
+    assert.match(planned(reset), /Skips up to 2 unread records\..* the nearest one.* from 1 to 3\./);
     await apply(reset);
     assert.deepEqual(await committed(), ["0:3", "1:3"]);
     await assert.rejects(plan("skipRecord", {}, 1), /has no unread record/);
