@@ -117,7 +117,7 @@ describe("changing several things of a real Kafka", () => {
     const plan = await editor.plan("deleteTopic", [at("topics", ONE), at("topics", TWO)]);
     assert.match(
       planned(plan),
-      /Delete 2 topics\? Deletes 3 partitions with up to 4 records\. .* Groups with committed offsets: .*名/,
+      /Delete 2 topics\? This cannot be undone\. .* Deletes 3 partitions with up to 4 records\. .* Groups with committed offsets: .*名/,
     );
     assert.match(plan.review?.text ?? "", /edits\.more-one {2}2 .*≤ 3/);
     const admin = tools.client.admin();
