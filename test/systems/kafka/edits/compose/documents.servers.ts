@@ -146,11 +146,11 @@ describe("producing from a document", () => {
     const record = at("topics", dead, "0", "0");
     const [draft, usual] = [await template(record), await template(at("topics", home))];
     assert.match(usual, /gzip > json/);
+    const withoutFormat = await plan(at("topics", home), '{ "value": { "base64": "gaFhAQ==" } }');
+    assert.match(planned(withoutFormat), /This is written as JSON text\./);
     const moved = withTopic(draft, home, listOtherFormats(draft, usual));
     await apply(await plan(resolveTopic(record, moved), moved));
     assert.equal((await client.values(home))[1], "\x81\xa1a\x01");
-    const withoutFormat = await plan(at("topics", home), '{ "value": { "base64": "gaFhAQ==" } }');
-    assert.match(planned(withoutFormat), /This is written as JSON text\./);
   });
 
   it("resends what Confluent's serializers wrote as the same bytes, from its decoded form", async () => {
